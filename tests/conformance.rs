@@ -3,7 +3,6 @@
 //! The cases in `tests/conformance/cases` were recorded from the real server and are replayed here against
 //! the engine in virtual time. Cases that need missing features are on one list; this test fails if a case on
 //! it passes, or if another one fails.
-#![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,
@@ -14,7 +13,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use windtunnel::conformance::{Case, replay};
+use windtunnel_testing::conformance::{Case, replay};
 
 /// The names of the cases that need missing features, one on each line.
 const UNSUPPORTED: &str = include_str!("conformance/unsupported.txt");
@@ -24,7 +23,7 @@ fn is_unsupported(name: &str) -> bool {
 }
 
 fn cases() -> Vec<(String, String)> {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/conformance/cases");
+    let folder = PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join("tests/conformance/cases");
     let mut cases: Vec<(String, String)> = fs::read_dir(folder)
         .unwrap()
         .flat_map(|part| fs::read_dir(part.unwrap().path()).unwrap())
@@ -96,7 +95,7 @@ fn altered_expectations_are_noticed() {
 #[test]
 fn the_documents_and_the_page_tell_which_bugs_are_not_copied() {
     let read =
-        |path: &str| fs::read_to_string(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(path));
+        |path: &str| fs::read_to_string(PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join(path));
     let text = read("tests/conformance/known.json").unwrap();
     let known: Vec<serde_json::Value> = serde_json::from_str(&text).unwrap();
     let about = |one: &serde_json::Value| one["about"].as_str().unwrap().to_owned();

@@ -2,11 +2,11 @@
 //! and in a browser, going straight or back and forth.
 #![allow(clippy::unwrap_used, reason = "what goes wrong here is to stop the test")]
 
-use windtunnel::client::{Call, Draft};
-use windtunnel::kernel::Span;
-use windtunnel::lesson::link::{Link, SceneRef};
-use windtunnel::world::faults::{CRASH, CUT};
-use windtunnel::world::{History, Input, World, scenes};
+use windtunnel_engine::client::{Call, Draft};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::faults::{CRASH, CUT};
+use windtunnel_engine::world::{History, Input, World, scenes};
+use windtunnel_lesson::link::{Link, SceneRef};
 
 /// The share link to the end of the run below, which contains the world's digest there. It changes with every
 /// change of behaviour in a world; the failing test prints the new one. `tests/e2e/time.test.mjs` opens it in
@@ -88,7 +88,7 @@ mod seeking {
 
     use proptest::collection::vec;
     use proptest::test_runner::{Config, TestRunner};
-    use windtunnel::kernel::Machine;
+    use windtunnel_engine::kernel::Machine;
 
     use super::*;
 

@@ -36,7 +36,7 @@ function entry(url) {
 
 const licence = readFileSync(createRequire(import.meta.url).resolve("workbox-core/LICENSE"), "utf8");
 await build({
-  entryPoints: [fileURLToPath(new URL(`../src/${WORKER}`, import.meta.url))],
+  entryPoints: [fileURLToPath(new URL(`../src/js/${WORKER}`, import.meta.url))],
   outfile: join(folder, WORKER),
   bundle: true,
   minify: true,

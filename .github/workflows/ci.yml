@@ -30,7 +30,7 @@ jobs:
           toolchain: ${{ env.RUST_VERSION }}
       - uses: Swatinem/rust-cache@v2
       - run: cargo test --locked --no-fail-fast
-      - run: cargo test --locked --no-default-features --features cli --bins
+      - run: cargo test --locked --bins
 
   # Everything: lints, the real nats-server, official clients, and the page in a browser.
   xtask-test:

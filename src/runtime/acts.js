@@ -1,4 +1,4 @@
-// Collects what a program does in a turn, in the form of src/client/program/protocol.rs, and bounds its
+// Collects what a program does in a turn, in the form of crates/engine/src/client/program/protocol.rs, and bounds its
 // output.
 
 /** The bytes of output that one turn may have. */

@@ -1,4 +1,4 @@
-// The core of a worker, for any language: takes turns with the page (src/client/program/protocol.rs).
+// The core of a worker, for any language: takes turns with the page (crates/engine/src/client/program/protocol.rs).
 //
 // A language is a function `load(files, host)`. `files` maps the names of its runtime's files to their
 // Blobs. It resolves to `{ turn(events) }`, which runs the program until it waits, and resolves to

@@ -1,5 +1,5 @@
 // Embeds in a course on another origin: the element <wind-tunnel>, the messages of a plain frame, and a
-// sandboxed frame. What the messages mean for score and state is tested natively, in src/view/host.
+// sandboxed frame. What the messages mean for score and state is tested natively, in crates/view/src/host.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -4,12 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use windtunnel::client::behaviour::{Worker, WorkerMode};
-use windtunnel::client::{Answer, Behaviour, Note as ClientNote};
-use windtunnel::kernel::{ProcId, Ratio, Span};
-use windtunnel::server::Note as ServerNote;
-use windtunnel::world::faults::{CRASH, CUT, PAUSE};
-use windtunnel::world::{EventKind, History, Input, Note, Topology, World, scenes};
+use windtunnel_engine::client::behaviour::{Worker, WorkerMode};
+use windtunnel_engine::client::{Answer, Behaviour, Note as ClientNote};
+use windtunnel_engine::kernel::{ProcId, Ratio, Span};
+use windtunnel_engine::server::Note as ServerNote;
+use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE};
+use windtunnel_engine::world::{EventKind, History, Input, Note, Topology, World, scenes};
 
 use crate::cluster::Cluster;
 

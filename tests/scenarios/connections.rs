@@ -1,9 +1,9 @@
 //! Connections from outside the simulation, and servers with unusual settings.
 
-use windtunnel::kernel::{ProcState, Span, Time};
-use windtunnel::nats::protocol::ServerOp;
-use windtunnel::server::{ConsumerNote, JetStreamSettings, ServerSettings};
-use windtunnel::world::{ClientSpec, Input, Topology, World};
+use windtunnel_engine::kernel::{ProcState, Span, Time};
+use windtunnel_engine::nats::protocol::ServerOp;
+use windtunnel_engine::server::{ConsumerNote, JetStreamSettings, ServerSettings};
+use windtunnel_engine::world::{ClientSpec, Input, Topology, World};
 
 use crate::cluster::{Cluster, HELLO, Wire, consumer_note};
 

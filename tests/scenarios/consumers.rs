@@ -1,7 +1,7 @@
 //! Consumers with three replicas: what their clients receive when leaders crash, and the advisories.
 
-use windtunnel::kernel::Span;
-use windtunnel::server::ConsumerNote;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::server::ConsumerNote;
 
 use crate::cluster::{Cluster, R3, Received, consumer_note};
 

@@ -3,11 +3,11 @@
 
 use crate::cluster::{Cluster, R3};
 use serde_json::Value;
-use windtunnel::client::Call;
-use windtunnel::kernel::{ProcState, Span};
-use windtunnel::server::Note;
-use windtunnel::world::Input;
-use windtunnel::world::faults::{CORRUPT_LOG, CORRUPT_MESSAGE};
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::{ProcState, Span};
+use windtunnel_engine::server::Note;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CORRUPT_LOG, CORRUPT_MESSAGE};
 
 impl Cluster {
     /// Returns the sequences up to `last` that the leader of `S` does not find.

@@ -2,11 +2,11 @@
 //! The recorded cases in `tests/conformance/cases/gateways` cover the answers of the API.
 
 use serde_json::json;
-use windtunnel::kernel::{LinkSpec, Span};
-use windtunnel::server::{Frame, GatewayOp};
-use windtunnel::world::faults::{CUT, partition};
-use windtunnel::world::results::Count;
-use windtunnel::world::{self, ClientSpec, ClusterLink, EventKind, Input, Role, Topology};
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::server::{Frame, GatewayOp};
+use windtunnel_engine::world::faults::{CUT, partition};
+use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::{self, ClientSpec, ClusterLink, EventKind, Input, Role, Topology};
 
 use crate::cluster::{APP, Cluster, R3};
 

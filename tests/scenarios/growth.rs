@@ -1,10 +1,10 @@
 //! A world grows while it runs. The expectations are what nats-server 2.15.1 does in the same steps.
 
-use windtunnel::kernel::{EventKind, LinkSpec, Span};
-use windtunnel::world::check::{has_converged, has_recovered, nothing_is_lost};
-use windtunnel::world::faults::CUT;
-use windtunnel::world::results::Count;
-use windtunnel::world::{ClusterLink, Growth, Input};
+use windtunnel_engine::kernel::{EventKind, LinkSpec, Span};
+use windtunnel_engine::world::faults::CUT;
+use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::{ClusterLink, Growth, Input};
+use windtunnel_testing::check::{has_converged, has_recovered, nothing_is_lost};
 
 use crate::cluster::{APP, Cluster, R3};
 

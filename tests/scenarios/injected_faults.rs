@@ -2,11 +2,11 @@
 //! winner of an election, a partition; and that all of it can be healed at once.
 
 use crate::cluster::{Cluster, R3};
-use windtunnel::client::Outcome;
-use windtunnel::kernel::{DropReason, EventKind, Span};
-use windtunnel::server;
-use windtunnel::world::Input;
-use windtunnel::world::faults::{
+use windtunnel_engine::client::Outcome;
+use windtunnel_engine::kernel::{DropReason, EventKind, Span};
+use windtunnel_engine::server;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{
     BLOCK, CLOCK, CRASH_AFTER_APPEND, CUT, DUPLICATE, LOSE_ACK, PAUSE, SLOW_DISK, SPLIT_VOTE, WIN,
     partition,
 };

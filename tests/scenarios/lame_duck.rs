@@ -1,11 +1,11 @@
 //! Lame duck mode: its times, and what the recorded cases cannot see.
 
-use windtunnel::kernel::{ProcState, Span};
-use windtunnel::nats::protocol::ServerOp;
-use windtunnel::server::ServerSettings;
-use windtunnel::view::model::ActionKind;
-use windtunnel::view::{Entity, Player, PlayerCommand};
-use windtunnel::world::Topology;
+use windtunnel_engine::kernel::{ProcState, Span};
+use windtunnel_engine::nats::protocol::ServerOp;
+use windtunnel_engine::server::ServerSettings;
+use windtunnel_engine::world::Topology;
+use windtunnel_view::model::ActionKind;
+use windtunnel_view::{Entity, Player, PlayerCommand};
 
 use crate::cluster::{APP, Cluster, R3, Wire};
 

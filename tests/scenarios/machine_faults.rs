@@ -2,10 +2,12 @@
 //! wrong clock.
 
 use crate::cluster::{Cluster, R3, api, one_cluster};
-use windtunnel::client::{Answer, Call};
-use windtunnel::kernel::{EventKind, ProcState, Span};
-use windtunnel::server;
-use windtunnel::world::faults::CLOCK;
+use windtunnel_engine::client::{Answer, Call};
+use windtunnel_engine::kernel::{EventKind, ProcState, Span};
+use windtunnel_engine::server;
+use windtunnel_engine::world::faults::{CLOCK, PAUSE, STOP};
+use windtunnel_engine::world::{Input, World, scenes};
+use windtunnel_testing::check;
 
 #[test]
 fn a_power_failure_takes_what_was_not_flushed_and_a_kill_takes_nothing() {
@@ -249,4 +251,20 @@ fn a_wrong_clock_stamps_messages_and_lets_them_go_too_early() {
     let far = CLOCK.set(format!("c/{leader}"), i64::MIN);
     let why = cluster.world.check(&far).unwrap_err().to_string();
     assert!(why.contains("can go back by"), "{why}");
+}
+
+#[test]
+fn a_server_asked_to_stop_while_frozen_runs_when_all_is_healed() {
+    let process = || "us-east/n2".to_owned();
+    let (pause, stop) = (PAUSE.at(process()), STOP.at(process()));
+    for faults in [[&pause, &stop], [&stop, &pause]] {
+        let mut world = World::new(scenes::one_order()).unwrap();
+        for fault in faults {
+            world.try_apply_input(fault).unwrap();
+        }
+        world.run_until(world.now() + Span::secs(5));
+        world.try_apply_input(&Input::HealAll).unwrap();
+        world.run_until(world.now() + Span::secs(20));
+        assert_eq!(check::has_recovered(&world), Ok(()), "{faults:?}");
+    }
 }

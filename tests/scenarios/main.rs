@@ -1,6 +1,5 @@
 //! Tests of whole worlds: clusters with applications, their inputs, and the expected results. One module for
 //! each part of the engine, in one program, because each program links the whole engine.
-#![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,

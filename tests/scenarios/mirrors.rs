@@ -1,11 +1,11 @@
 //! The documented facts about mirrors and sources, one in each test.
 
 use serde_json::Value;
-use windtunnel::client::{Call, Draft, Outcome};
-use windtunnel::kernel::{EventKind, Span, Time};
-use windtunnel::server::{self, SourcingNote};
-use windtunnel::world::Note;
-use windtunnel::world::check::sourcings_have_caught_up;
+use windtunnel_engine::client::{Call, Draft, Outcome};
+use windtunnel_engine::kernel::{EventKind, Span, Time};
+use windtunnel_engine::server::{self, SourcingNote};
+use windtunnel_engine::world::Note;
+use windtunnel_testing::check::sourcings_have_caught_up;
 
 use crate::cluster::{Cluster, api};
 

@@ -1,8 +1,8 @@
 //! Streams and consumers in whole worlds that get more or fewer replicas, or leave a server.
 
 use serde_json::Value;
-use windtunnel::kernel::Span;
-use windtunnel::world::check::has_converged;
+use windtunnel_engine::kernel::Span;
+use windtunnel_testing::check::has_converged;
 
 use crate::cluster::{Cluster, HELLO, Wire};
 

@@ -1,11 +1,11 @@
 //! The results of a world: what counts as the same message, as lost, and as an outage.
 
-use windtunnel::client::{Call, Draft};
-use windtunnel::kernel::Span;
-use windtunnel::world::faults::{CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK};
-use windtunnel::world::results::Count::{self, *};
-use windtunnel::world::results::Measure;
-use windtunnel::world::{World, scenes};
+use windtunnel_engine::client::{Call, Draft};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::faults::{CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK};
+use windtunnel_engine::world::results::Count::{self, *};
+use windtunnel_engine::world::results::Measure;
+use windtunnel_engine::world::{World, scenes};
 
 use crate::cluster::{APP, Cluster, R3, Wire};
 

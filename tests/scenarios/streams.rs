@@ -1,6 +1,6 @@
 //! Replicated streams in whole worlds: the answers to publishers, and the contents of the replicas.
 
-use windtunnel::kernel::{ProcState, Span};
+use windtunnel_engine::kernel::{ProcState, Span};
 
 use crate::cluster::{Cluster, R3, Wire};
 

@@ -1,10 +1,10 @@
 //! A super-cluster on the page: its gateways, its meta leader, and what the captions say about them.
 
-use windtunnel::kernel::{LinkSpec, Span};
-use windtunnel::view::model::{LayoutHints, LinkKind, LinkLine, LinkState, Rect, Sign, Stage};
-use windtunnel::view::{Entity, Player, PlayerCommand};
-use windtunnel::world::scenes::super_cluster;
-use windtunnel::world::{ClientSpec, Role, Topology, World};
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::world::scenes::super_cluster;
+use windtunnel_engine::world::{ClientSpec, Role, Topology, World};
+use windtunnel_view::model::{LayoutHints, LinkKind, LinkLine, LinkState, Rect, Sign, Stage};
+use windtunnel_view::{Entity, Player, PlayerCommand};
 
 /// The stage of the sandbox, of a lesson, of an embed, and of a phone.
 const SIZES: [(f64, f64); 4] = [(1280.0, 480.0), (860.0, 520.0), (700.0, 340.0), (390.0, 480.0)];
@@ -126,7 +126,7 @@ fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
     );
     let gateway = gateways(&player.view_model().stage)[0].entity.clone();
     let mut inspection =
-        windtunnel::view::inspect::inspect(player.world(), &gateway, 1, &[]).unwrap();
+        windtunnel_view::inspect::inspect(player.world(), &gateway, 1, &[]).unwrap();
     player.dispatch(PlayerCommand::ApplyInput(inspection.actions.remove(0).input));
     let said = watch(&mut player);
     assert!(said.contains("The gateway between"), "{said}");

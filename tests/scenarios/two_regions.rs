@@ -1,13 +1,13 @@
 //! The page's picture of two clusters: every event has a caption, every line and every state its place.
 
-use windtunnel::kernel::{EventKind, Span};
-use windtunnel::server::Frame;
-use windtunnel::view::base::names::Names;
-use windtunnel::view::events::wire;
-use windtunnel::view::model::LinkKind;
-use windtunnel::view::{Entity, LayoutHints, Player, PlayerCommand, caption, inspect};
-use windtunnel::world::faults::CUT;
-use windtunnel::world::{History, Input, World, scenes};
+use windtunnel_engine::kernel::{EventKind, Span};
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::faults::CUT;
+use windtunnel_engine::world::{History, Input, World, scenes};
+use windtunnel_view::base::names::Names;
+use windtunnel_view::events::wire;
+use windtunnel_view::model::LinkKind;
+use windtunnel_view::{Entity, LayoutHints, Player, PlayerCommand, caption, inspect};
 
 use crate::cluster::Cluster;
 

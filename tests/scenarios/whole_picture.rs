@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel::client::Outcome;
-use windtunnel::kernel::Span;
-use windtunnel::view::model::LinkKind;
-use windtunnel::view::{LayoutHints, Player, PlayerCommand};
-use windtunnel::world::faults::CRASH;
-use windtunnel::world::{World, scenes};
+use windtunnel_engine::client::Outcome;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{World, scenes};
+use windtunnel_view::model::LinkKind;
+use windtunnel_view::{LayoutHints, Player, PlayerCommand};
 
 use crate::cluster::Cluster;
 
@@ -77,7 +77,7 @@ fn all_is_everywhere_once(world: &World) {
 
 /// Returns whether a call failed.
 fn has_failed(outcome: &Outcome) -> bool {
-    let is_error = |message: &windtunnel::nats::Message| {
+    let is_error = |message: &windtunnel_engine::nats::Message| {
         let text = String::from_utf8_lossy(&message.payload);
         // A put of an object first looks for one with that name.
         text.contains("\"error\"") && !text.contains("no message found")
@@ -155,7 +155,7 @@ fn still_so_after_a_region_was_dark() {
 fn what_is_put_in_another_region_is_stored_in_us_east_and_mirrored_back() {
     let mut clusters = begin();
     clusters.pass(Span::secs(5));
-    let mut session = windtunnel::console::Session::new("cli");
+    let mut session = windtunnel_console::Session::new("cli");
     for input in session.enter("cli-eu-west> nats kv put config db.host mine", &clusters.world) {
         clusters.apply_input(&input);
     }
@@ -213,7 +213,7 @@ fn a_summary_tells_what_is_wrong() {
     let mut player = Player::new(clusters.world);
     let said = |player: &mut Player, n: usize| player.view_model().stage.clusters[n].a11y.clone();
     assert!(said(&mut player, 2).contains("3/3 up, 6 streams, 6 apps"), "{}", said(&mut player, 2));
-    let pace = windtunnel::view::Pace::Clock { factor: 10.0 };
+    let pace = windtunnel_view::Pace::Clock { factor: 10.0 };
     player.dispatch(PlayerCommand::SetPace(pace));
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("ap-south")));
     assert!(said(&mut player, 2).contains("0/3 up"), "{}", said(&mut player, 2));

@@ -10,12 +10,12 @@
 
 use std::collections::BTreeMap;
 
-use windtunnel::client::kv::{Bucket, KvError, KvResult, Op, OpKind};
-use windtunnel::client::{Behaviour, Call, OpId, Outcome};
-use windtunnel::kernel::Span;
-use windtunnel::world::Input;
-use windtunnel::world::check::Violation;
-use windtunnel::world::faults::{CRASH, CUT, PAUSE};
+use windtunnel_engine::client::kv::{Bucket, KvError, KvResult, Op, OpKind};
+use windtunnel_engine::client::{Behaviour, Call, OpId, Outcome};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE};
+use windtunnel_testing::check::Violation;
 
 use crate::cluster::one_cluster;
 use crate::faults::LOSSY;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use windtunnel::kernel::{DropReason, EventId, EventKind, OneShotFault, ProcId, Time};
-use windtunnel::server::{self, Timer};
-use windtunnel::world::{Input, NodeTimer, Note, World};
+use windtunnel_engine::kernel::{DropReason, EventId, EventKind, OneShotFault, ProcId, Time};
+use windtunnel_engine::server::{self, Timer};
+use windtunnel_engine::world::{Input, NodeTimer, Note, World};
 
 /// All kinds of faults in the swarm. Each must happen.
 pub(crate) const KINDS: [&str; 22] = [

@@ -1,8 +1,8 @@
 //! Random load and faults of all kinds for a [`Storm`].
 
-use windtunnel::kernel::{LinkSpec, ProcId, ProcState, Ratio, Span};
-use windtunnel::world::Input;
-use windtunnel::world::faults::{
+use windtunnel_engine::kernel::{LinkSpec, ProcId, ProcState, Ratio, Span};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{
     BLOCK, CLOCK, CORRUPT_LOG, CORRUPT_MESSAGE, CRASH, CUT, DUPLICATE, LAME_DUCK, LOSE_ACK, PAUSE,
     POWER_CUT, SLOW_DISK, SPLIT_VOTE, STOP, WIN, partition,
 };

@@ -1,10 +1,10 @@
 //! Super-clusters under random faults: the streams, mirrors, sources, work queues and buckets of the swarm in
 //! two or three clusters with gateways, sometimes with a leaf, while streams move between the clusters.
 
-use windtunnel::kernel::{Rng, Span};
-use windtunnel::nats::api::{Placement, StreamConfig};
-use windtunnel::world::faults::{CUT, partition};
-use windtunnel::world::{Cluster, ClusterLink, Input, Topology};
+use windtunnel_engine::kernel::{Rng, Span};
+use windtunnel_engine::nats::api::{Placement, StreamConfig};
+use windtunnel_engine::world::faults::{CUT, partition};
+use windtunnel_engine::world::{Cluster, ClusterLink, Input, Topology};
 
 use crate::plan::{Plan, distance};
 use crate::recount;

@@ -1,8 +1,8 @@
 //! Worlds that grow during their faults: they get regions and servers, deny subjects and retire servers.
 
-use windtunnel::kernel::{LinkSpec, ProcId};
-use windtunnel::world::faults::CRASH;
-use windtunnel::world::{Cluster, ClusterLink, Growth, Input};
+use windtunnel_engine::kernel::{LinkSpec, ProcId};
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{Cluster, ClusterLink, Growth, Input};
 
 use crate::plan::Plan;
 use crate::recount;

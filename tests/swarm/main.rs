@@ -5,7 +5,6 @@
 //! Every world follows from its seed. `cargo xtask swarm --seeds N --first S` runs N of them from S on; a
 //! seed that fails is printed, with the command that runs it again. The other modules have their own plans
 //! for a [`Storm`]: super-clusters, changing replicas, mirrors, a consumer, writers of a bucket.
-#![cfg(not(target_arch = "wasm32"))]
 #![allow(
     clippy::unwrap_used,
     clippy::indexing_slicing,
@@ -39,11 +38,11 @@ use plan::Plan;
 use recount::Recount;
 use seeds::{run_all, seeds};
 use storm::Storm;
-use windtunnel::kernel::Span;
-use windtunnel::world::Input;
-use windtunnel::world::check::Violation;
-use windtunnel::world::faults::{CRASH, PAUSE, POWER_CUT};
-use windtunnel::world::results::Count;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CRASH, PAUSE, POWER_CUT};
+use windtunnel_engine::world::results::Count;
+use windtunnel_testing::check::Violation;
 
 /// The number of seeds that the test command runs.
 const SEEDS: u64 = 50;

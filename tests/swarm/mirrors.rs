@@ -3,8 +3,8 @@
 
 use std::ops::Range;
 
-use windtunnel::kernel::Span;
-use windtunnel::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
 
 use crate::cluster::api;
 use crate::plan::Plan;

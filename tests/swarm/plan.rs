@@ -2,12 +2,12 @@
 //! between them, streams, mirrors, sources, work queues and buckets in them, and applications. All of it
 //! follows from the seed.
 
-use windtunnel::client::behaviour::{Worker, WorkerMode};
-use windtunnel::client::kv::{Bucket, Op, OpKind};
-use windtunnel::client::{Behaviour, Call, ConsumerDraft};
-use windtunnel::kernel::{LinkSpec, Ratio, Rng, Span};
-use windtunnel::server::{JetStreamSettings, ServerSettings};
-use windtunnel::world::{ClientSpec, Cluster, ClusterLink, LinkKind, Role, Setup, Topology};
+use windtunnel_engine::client::behaviour::{Worker, WorkerMode};
+use windtunnel_engine::client::kv::{Bucket, Op, OpKind};
+use windtunnel_engine::client::{Behaviour, Call, ConsumerDraft};
+use windtunnel_engine::kernel::{LinkSpec, Ratio, Rng, Span};
+use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
+use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, LinkKind, Role, Setup, Topology};
 
 use crate::cluster::api;
 use crate::storm::Storm;

@@ -8,9 +8,9 @@
 //! server forgets is still on a majority of the disks; then nothing may be lost, and all properties must hold
 //! as usual. A server that flushes with every write loses nothing, and its power may fail at any time.
 
-use windtunnel::kernel::{ProcId, Span};
-use windtunnel::server::{GroupRaft, HostedStream, META, Server};
-use windtunnel::world::World;
+use windtunnel_engine::kernel::{ProcId, Span};
+use windtunnel_engine::server::{GroupRaft, HostedStream, META, Server};
+use windtunnel_engine::world::World;
 
 /// Returns whether this server's power may fail.
 pub(crate) fn may_fail(world: &World, process: ProcId) -> bool {

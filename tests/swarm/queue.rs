@@ -1,10 +1,10 @@
 //! A consumer under random faults: a message with a confirmed acknowledgement is never redelivered, whoever
 //! leads the consumer, and in the end the queue is empty on all servers.
 
-use windtunnel::kernel::{ProcState, Span};
-use windtunnel::world::Input;
-use windtunnel::world::check::{Violation, has_converged};
-use windtunnel::world::faults::{CRASH, CUT, PAUSE, STOP};
+use windtunnel_engine::kernel::{ProcState, Span};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE, STOP};
+use windtunnel_testing::check::{Violation, has_converged};
 
 use crate::cluster::{Wire, api, one_cluster};
 use crate::plan::Plan;

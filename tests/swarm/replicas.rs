@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use windtunnel::kernel::{Rng, Span};
+use windtunnel_engine::kernel::{Rng, Span};
 
 use crate::cluster::{api, one_cluster};
 use crate::plan::Plan;

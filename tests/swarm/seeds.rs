@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use windtunnel::world::check::Violation;
+use windtunnel_testing::check::Violation;
 
 use crate::storm::Storm;
 
@@ -58,7 +58,7 @@ pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
     assert!(
         failed.is_empty(),
         "{} of {} fail:\n{}\nto see one again: SWARM_SEEDS=1 SWARM_FIRST=<seed> cargo test \
-        --no-default-features --test swarm {test}",
+        --test swarm {test}",
         failed.len(),
         seeds.len(),
         failed.join("\n")

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use windtunnel::client::kv::{Op, OpKind};
-use windtunnel::client::{Call, Draft};
-use windtunnel::kernel::{LinkSpec, Rng, Span};
-use windtunnel::world::Input;
-use windtunnel::world::check::{
+use windtunnel_engine::client::kv::{Op, OpKind};
+use windtunnel_engine::client::{Call, Draft};
+use windtunnel_engine::kernel::{LinkSpec, Rng, Span};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CRASH, LOSE_DISK, POWER_CUT};
+use windtunnel_testing::check::{
     DeniedSubjects, Tasks, Violation, all_is_mirrored, has_converged, has_recovered,
     mirrored_before_removal, mirrors_agree, mirrors_are_complete, nothing_is_lost, sources_agree,
     sources_are_complete, sourcings_have_caught_up,
 };
-use windtunnel::world::faults::{CRASH, LOSE_DISK, POWER_CUT};
 
 use crate::cluster::{Cluster, api};
 use crate::fault_counts::FaultCounts;

@@ -8,11 +8,11 @@
 
 use std::sync::Arc;
 
-use windtunnel::kernel::Span;
-use windtunnel::nats::api::{StreamConfig, to_json_text};
-use windtunnel::world::Input;
-use windtunnel::world::check::Violation;
-use windtunnel::world::faults::{CRASH, LOSE_DISK, PAUSE, POWER_CUT, STOP};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::api::{StreamConfig, to_json_text};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CRASH, LOSE_DISK, PAUSE, POWER_CUT, STOP};
+use windtunnel_testing::check::Violation;
 
 use crate::storm::Storm;
 

@@ -3,16 +3,28 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{File, LAYERS, paths_after};
+use super::{ENGINE, File, LAYERS, paths_after};
 
 /// The modules directly below a layer, each with those of them that it imports.
 type Imports = BTreeMap<String, BTreeSet<String>>;
 
+/// The folders outside the engine whose modules are checked.
+const OTHER_LAYERS: &[&str] = &[
+    "crates/console/src/",
+    "crates/console/src/samples/",
+    "crates/lesson/src/",
+    "crates/testing/src/conformance/",
+    "crates/view/src/",
+    "src/",
+];
+
 /// Returns the modules of each layer that are in a cycle.
 pub(crate) fn findings(files: &[File]) -> Vec<String> {
-    let findings = LAYERS.iter().flat_map(|layer| {
-        let found = in_cycles(&imports(files, layer)).into_iter();
-        found.map(move |module| format!("src/{layer}/{module} is in a cycle of imports"))
+    let of_engine = LAYERS.iter().map(|layer| format!("{ENGINE}{layer}/"));
+    let folders = of_engine.chain(OTHER_LAYERS.iter().map(ToString::to_string));
+    let findings = folders.flat_map(|folder| {
+        let found = in_cycles(&imports(files, &folder)).into_iter();
+        found.map(move |module| format!("{folder}{module} is in a cycle of imports"))
     });
     findings.collect()
 }
@@ -33,9 +45,10 @@ fn in_cycles(imports: &Imports) -> BTreeSet<String> {
 }
 
 /// Returns the imports of each module in a layer, without its tests.
-fn imports(files: &[File], layer: &str) -> Imports {
-    let top = format!("src/{layer}/");
-    let own = files.iter().filter_map(|file| Some((file.path.strip_prefix(&top)?, file)));
+fn imports(files: &[File], folder: &str) -> Imports {
+    let in_crate = folder.split_terminator('/').skip_while(|part| *part != "src").skip(1);
+    let layer: Vec<String> = in_crate.map(str::to_owned).collect();
+    let own = files.iter().filter_map(|file| Some((file.path.strip_prefix(folder)?, file)));
     let own: Vec<(Vec<&str>, &str)> = own
         .filter(|(path, _)| path.ends_with(".rs") && !path.contains("test"))
         .map(|(path, file)| {
@@ -43,7 +56,7 @@ fn imports(files: &[File], layer: &str) -> Imports {
             (path.split('/').collect(), without_tests(&file.text))
         })
         .collect();
-    let is_root = |path: &[&str]| path == ["mod"];
+    let is_root = |path: &[&str]| matches!(path, ["mod" | "lib" | "main"]);
     let modules = own.iter().filter(|(path, _)| !is_root(path));
     let mut imports: Imports =
         modules.map(|(path, _)| (path[0].to_owned(), BTreeSet::new())).collect();
@@ -59,8 +72,7 @@ fn imports(files: &[File], layer: &str) -> Imports {
     for (module, text) in own.iter().filter(|(path, _)| !is_root(path)) {
         let from_crate = paths_after("crate::", text).into_iter();
         let from_crate = from_crate
-            .filter(|(_, path)| path[0] == layer)
-            .filter_map(|(_, path)| path.get(1).cloned());
+            .filter_map(|(_, path)| path.strip_prefix(layer.as_slice())?.first().cloned());
         let up = "super::".repeat(module.len());
         let from_layer = paths_after(&up, text).into_iter().map(|(_, path)| path[0].clone());
         for name in from_crate.chain(from_layer) {
@@ -86,17 +98,19 @@ fn without_tests(text: &str) -> &str {
 fn a_cycle_is_noticed_whichever_way_it_is_written() {
     let file = |path: &str, text: &str| File { path: path.to_owned(), text: text.to_owned() };
     let found = |files: &[File]| findings(files).len();
-    let one = || file("src/view/one.rs", "use super::two::Two;");
-    let two = |text: &str| file("src/view/two/mod.rs", text);
+    let one = || file("crates/engine/src/world/one.rs", "use super::two::Two;");
+    let two = |text: &str| file("crates/engine/src/world/two/mod.rs", text);
     assert_eq!(found(&[one(), two("use crate::kernel::Time;")]), 0);
-    assert_eq!(found(&[one(), two("use crate::view::{Token, one::One};")]), 2);
+    assert_eq!(found(&[one(), two("use crate::world::{Token, one::One};")]), 2);
     assert_eq!(found(&[one(), two("fn f() { super::one::One::new() }")]), 2);
     assert_eq!(
-        found(&[one(), two("#[cfg(test)]\nmod tests {\n    use crate::view::one::One;\n}")]),
+        found(&[one(), two("#[cfg(test)]\nmod tests {\n    use crate::world::one::One;\n}")]),
         0
     );
-    let deep = file("src/view/two/deep.rs", "use super::super::one::One;");
+    let deep = file("crates/engine/src/world/two/deep.rs", "use super::super::one::One;");
     assert_eq!(found(&[one(), two(""), deep]), 2);
-    let root = file("src/view/mod.rs", "pub use one::One;");
-    assert_eq!(found(&[one(), root, two("use crate::view::One;")]), 2, "passed on by the layer");
+    let root = file("crates/engine/src/world/mod.rs", "pub use one::One;");
+    assert_eq!(found(&[one(), root, two("use crate::world::One;")]), 2, "passed on by the layer");
+    let in_a_crate = [file("src/one.rs", "use crate::two;"), file("src/two.rs", "use crate::one;")];
+    assert_eq!(found(&in_a_crate), 2);
 }

@@ -11,21 +11,11 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-/// The layers of the code, lowest first: a module uses its own and those before it.
-const LAYERS: &[&str] = &[
-    "kernel",
-    "nats",
-    "jetstream",
-    "server",
-    "client",
-    "world",
-    "conformance",
-    "samples",
-    "console",
-    "lesson",
-    "view",
-    "app",
-];
+/// The folder of the engine's code. Between crates, Cargo keeps the order of the layers.
+const ENGINE: &str = "crates/engine/src/";
+
+/// The layers of the engine, lowest first: a module uses its own and those before it.
+const LAYERS: &[&str] = &["kernel", "nats", "jetstream", "server", "client", "world"];
 
 /// The only items of the kernel that the `nats` layer may use.
 const NATS_USES_OF_KERNEL: &[&str] = &["Time", "Span", "Rng", "Ratio"];
@@ -72,14 +62,13 @@ impl File {
 
 /// Checks that a module uses only the layers below its own.
 fn layers_hold(file: &File) -> Vec<String> {
-    let Some(inner) = file.path.strip_prefix("src/") else { return Vec::new() };
-    // The programs are above all layers.
-    if !file.is_rust() || matches!(inner, "lib.rs" | "main.rs") || inner.starts_with("bin/") {
+    let Some(inner) = file.path.strip_prefix(ENGINE) else { return Vec::new() };
+    if !file.is_rust() || inner == "lib.rs" {
         return Vec::new();
     }
     let layer = inner.trim_end_matches(".rs").split('/').next().unwrap_or(inner);
     let Some(own) = LAYERS.iter().position(|name| *name == layer) else {
-        return vec![file.finding(1, &format!("src/{layer} is no layer"))];
+        return vec![file.finding(1, &format!("{layer} is no layer"))];
     };
     let mut findings = Vec::new();
     for (line, path) in paths_after("crate::", &file.text) {
@@ -272,7 +261,7 @@ fn all_paths(root: &Path, folder: &str) -> Vec<String> {
 #[test]
 fn the_repository_is_tidy() {
     let files = repository();
-    for expected in ["src/lib.rs", "index.html", ".ci/run", "xtask/src/main.rs"] {
+    for expected in ["crates/engine/src/lib.rs", "index.html", ".ci/run", "xtask/src/main.rs"] {
         assert!(files.iter().any(|file| file.path == expected), "{expected} was not looked at");
     }
     let of_files = files.iter().flat_map(|file| RULES.iter().flat_map(|rule| rule(file)));
@@ -286,7 +275,7 @@ fn found(rule: Rule, path: &str, text: &str) -> usize {
 
 #[test]
 fn a_layer_above_is_noticed() {
-    let found = |path: &str, text: &str| found(layers_hold, path, text);
+    let found = |path: &str, text: &str| found(layers_hold, &format!("crates/engine/{path}"), text);
     assert_eq!(
         found("src/jetstream/raft.rs", "use crate::nats::Subject;\nuse crate::kernel::Time;"),
         0
@@ -296,8 +285,8 @@ fn a_layer_above_is_noticed() {
     assert_eq!(found("src/kernel/sim.rs", "use crate::{kernel::Time, nats::Subject};"), 1);
     assert_eq!(
         found(
-            "src/view/frame.rs",
-            "use crate::{\n    kernel::Time,\n    app::{A, B as C},\n    world,\n};"
+            "src/client/call.rs",
+            "use crate::{\n    kernel::Time,\n    world::{A, B as C},\n    server,\n};"
         ),
         2
     );
@@ -306,14 +295,13 @@ fn a_layer_above_is_noticed() {
         0
     );
     assert_eq!(found("src/kernel/sim.rs", "use other_crate::nats::Subject;"), 0);
-    assert_eq!(found("src/lib.rs", "use crate::app;"), 0);
-    assert_eq!(found("src/bin/bridge/serve.rs", "use crate::engine::Engine;"), 0);
+    assert_eq!(found("src/lib.rs", "use crate::world;"), 0);
     assert_eq!(found("src/helpers/mod.rs", "//! Anything."), 1);
 }
 
 #[test]
 fn nats_may_know_four_names_of_the_kernel() {
-    let found = |text: &str| found(layers_hold, "src/nats/nuid.rs", text);
+    let found = |text: &str| found(layers_hold, "crates/engine/src/nats/nuid.rs", text);
     assert_eq!(found("use crate::kernel::{Ratio, Rng, Span, Time};"), 0);
     assert_eq!(found("use crate::kernel::{Rng, Sim, Time};"), 1);
     assert_eq!(found("use crate::kernel::*;"), 1);

@@ -69,7 +69,7 @@ fn write_pages(sh: &Shell, folder: &Path, is_release: bool) -> Result<()> {
     Ok(cmd!(sh, "{site} {folder} {effort} {url...}").quiet().run()?)
 }
 
-/// Tells index.html which other pages there are. `src/boot.js` finds the one for an old address among them.
+/// Tells index.html which other pages there are. `src/js/boot.js` finds the one for an old address among them.
 fn list_pages(sh: &Shell, folder: &Path) -> Result<()> {
     let pages = files_ending_in(sh, folder, ".html")?;
     let names: Vec<&str> = pages.iter().filter_map(|page| page.file_stem()?.to_str()).collect();

@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::util::{all, build_binary, build_example, files_ending_in, root};
+use crate::util::{all, build_binary, files_ending_in, root};
 use crate::{clients, requirements, tools};
 
 const NATS_GO: &str = "github.com/nats-io/nats.go";
@@ -26,7 +26,7 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
 }
 
 fn run_as_fragments(sh: &Shell, folder: &Path) -> Result<()> {
-    let engine = build_example(sh, "program")?;
+    let engine = build_binary(sh, "program", "test")?;
     cmd!(sh, "node --test --test-reporter=spec tests/programs/samples.mjs")
         .env("CHROMIUM", requirements::browser()?)
         .env("PROGRAM", engine)

@@ -11,7 +11,7 @@ use crate::requirements;
 use crate::requirements::Requirement::{
     self, Browser, Firefox, Linters, MkDocs, Node, Python, WasmTarget,
 };
-use crate::util::{all, build_example, cargo, files_ending_in};
+use crate::util::{all, build_binary, cargo, files_ending_in};
 use crate::{clients, conformance, page, samples, tools};
 
 /// The steps of a lane run one after the other, and the lanes in parallel: while one waits for a server or a
@@ -200,9 +200,9 @@ fn native(sh: &Shell) -> Result<()> {
     ])
 }
 
-/// Runs the runtimes under Node. The tests find the engine, `examples/program.rs`, in `$PROGRAM`.
+/// Runs the runtimes under Node. The tests find the engine, `tests/programs/program.rs`, in `$PROGRAM`.
 fn programs(sh: &Shell) -> Result<()> {
-    let engine = build_example(sh, "program")?;
+    let engine = build_binary(sh, "program", "test")?;
     let tests = files_ending_in(sh, Path::new("tests/programs"), ".test.mjs")?;
     cmd!(sh, "node --test --test-reporter=spec --test-concurrency=1 {tests...}")
         .env("PROGRAM", engine)

@@ -20,7 +20,7 @@ pub(crate) fn executable(folder: &Path, name: &str) -> PathBuf {
 /// Returns a cargo command for the engine and its programs, without the page. Tasks share these features so
 /// that they share one build of the library.
 pub(crate) fn cargo<'a>(sh: &'a Shell, subcommand: &str) -> Cmd<'a> {
-    cmd!(sh, "cargo {subcommand} --locked --no-default-features --features=cli,site")
+    cmd!(sh, "cargo {subcommand} --locked")
 }
 
 /// Builds a program of `src/bin` and returns its path. With the profile `test` or `bench` it reuses the
@@ -29,12 +29,6 @@ pub(crate) fn build_binary(sh: &Shell, name: &str, profile: &str) -> Result<Path
     // With an example, the dependencies get the features of the tests; else the engine compiles twice.
     cargo(sh, "build").args(["--profile", profile, "--bin", name, "--example", "console"]).run()?;
     Ok(executable(&target(sh).join(if profile == "bench" { "release" } else { "debug" }), name))
-}
-
-/// Builds a program in `examples` as the tests are built, and returns its path.
-pub(crate) fn build_example(sh: &Shell, name: &str) -> Result<PathBuf> {
-    cargo(sh, "build").args(["--profile", "test", "--example", name]).run()?;
-    Ok(executable(&target(sh).join("debug").join("examples"), name))
 }
 
 /// Returns the folder in which Cargo builds.

@@ -1,6 +1,6 @@
 // A course page in TypeScript. It is only compiled, never run.
 
-import type { Report, Request } from "../../../src/embed.js";
+import type { Report, Request } from "../../../src/js/embed.js";
 
 const lesson = document.createElement("wind-tunnel");
 lesson.open({ lesson: "3-a-worker-dies" });

@@ -1,4 +1,4 @@
-// Joins the engine (examples/program.rs, built at $PROGRAM) with the real runtimes, as the page does.
+// Joins the engine (tests/programs/program.rs, built at $PROGRAM) with the real runtimes, as the page does.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";

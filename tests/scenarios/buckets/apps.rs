@@ -1,10 +1,10 @@
 //! Applications that use key-value buckets, in whole worlds: for configuration, registration, leader
 //! election, and a counter with concurrent updates.
 
-use windtunnel::client::kv::{Bucket, KvResult, Op, OpKind};
-use windtunnel::client::{Activity, Behaviour, KvAppEvent, Note as ClientNote, Outcome};
-use windtunnel::kernel::{EventKind, Span, Time};
-use windtunnel::world::{ClientSpec, Note, Role};
+use windtunnel_engine::client::kv::{Bucket, KvResult, Op, OpKind};
+use windtunnel_engine::client::{Activity, Behaviour, KvAppEvent, Note as ClientNote, Outcome};
+use windtunnel_engine::kernel::{EventKind, Span, Time};
+use windtunnel_engine::world::{ClientSpec, Note, Role};
 
 use super::add;
 use crate::cluster::{Cluster, Operation, one_cluster};

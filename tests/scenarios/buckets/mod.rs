@@ -5,8 +5,8 @@ mod apps;
 mod requests;
 mod ttl;
 
-use windtunnel::client::Dialect;
-use windtunnel::client::kv::{Bucket, KvResult, Op, OpKind};
+use windtunnel_engine::client::Dialect;
+use windtunnel_engine::client::kv::{Bucket, KvResult, Op, OpKind};
 
 use crate::cluster::{App, Cluster};
 

@@ -2,9 +2,9 @@
 //! and from Go's client where the console follows that.
 
 use serde_json::{Value, json};
-use windtunnel::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
-use windtunnel::client::{Call, Dialect, Outcome};
-use windtunnel::kernel::Span;
+use windtunnel_engine::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
+use windtunnel_engine::client::{Call, Dialect, Outcome};
+use windtunnel_engine::kernel::Span;
 
 use super::{add, go, with_bucket};
 use crate::cluster::{Cluster, body};

@@ -1,9 +1,9 @@
 //! Values that expire: with markers, which watchers receive, and without. The two client libraries interpret
 //! markers differently.
 
-use windtunnel::client::Dialect;
-use windtunnel::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
-use windtunnel::kernel::Span;
+use windtunnel_engine::client::Dialect;
+use windtunnel_engine::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
+use windtunnel_engine::kernel::Span;
 
 use super::{add, go, with_bucket};
 use crate::cluster::Cluster;

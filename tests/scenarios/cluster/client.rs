@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use serde_json::Value;
-use windtunnel::client::{Call, Draft, OpId, OpRecord, Outcome, kv, object};
-use windtunnel::kernel::{EventId, EventKind, ProcId, Span};
-use windtunnel::nats::Message;
-use windtunnel::nats::protocol::ClientOp;
-use windtunnel::server::Frame;
-use windtunnel::world::faults::{CRASH, PAUSE};
-use windtunnel::world::{Input, World};
+use windtunnel_engine::client::{Call, Draft, OpId, OpRecord, Outcome, kv, object};
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Span};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::protocol::ClientOp;
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::faults::{CRASH, PAUSE};
+use windtunnel_engine::world::{Input, World};
 
 use super::{Cluster, api};
 

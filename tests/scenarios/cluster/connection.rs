@@ -1,11 +1,11 @@
 //! A raw connection from outside to a server of a [`Cluster`].
 
-use windtunnel::client;
-use windtunnel::kernel::Span;
-use windtunnel::nats::codec::write_server_op;
-use windtunnel::nats::protocol::ServerOp;
-use windtunnel::world::faults::CRASH;
-use windtunnel::world::{ClientSpec, Input};
+use windtunnel_engine::client;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::codec::write_server_op;
+use windtunnel_engine::nats::protocol::ServerOp;
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{ClientSpec, Input};
 
 use super::Cluster;
 

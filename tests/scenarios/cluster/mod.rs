@@ -15,11 +15,13 @@ mod server;
 
 use std::collections::BTreeMap;
 
-use windtunnel::client::{Call, Client};
-use windtunnel::kernel::{EventId, EventKind, Span};
-use windtunnel::server::{ConsumerNote, Note as ServerNote};
-use windtunnel::world::check::{ConfirmedAcks, Leaders, Violation, logs_match, replicas_agree};
-use windtunnel::world::{self, ClientSpec, Event, Fault, Input, Note, Role, Topology, World};
+use windtunnel_engine::client::{Call, Client};
+use windtunnel_engine::kernel::{EventId, EventKind, Span};
+use windtunnel_engine::server::{ConsumerNote, Note as ServerNote};
+use windtunnel_engine::world::{
+    self, ClientSpec, Event, Fault, Input, Note, Role, Topology, World,
+};
+use windtunnel_testing::check::{ConfirmedAcks, Leaders, Violation, logs_match, replicas_agree};
 
 pub(crate) use client::{App, Operation, body};
 pub(crate) use connection::{HELLO, Received, Wire};

@@ -1,8 +1,8 @@
 //! Faults of the servers of a [`Cluster`].
 
-use windtunnel::kernel::Span;
-use windtunnel::world::Input;
-use windtunnel::world::faults::{CLOCK, CRASH, LAME_DUCK, POWER_CUT, SLOW_DISK, STOP};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CLOCK, CRASH, LAME_DUCK, POWER_CUT, SLOW_DISK, STOP};
 
 use super::Cluster;
 

@@ -1,10 +1,10 @@
 //! A connection to a world that must survive any input: it sends something, time passes, and in the end the
 //! servers restart with the resulting data on their disks.
 
-use windtunnel::kernel::{ProcState, Span};
-use windtunnel::nats::protocol::ServerOp;
-use windtunnel::world::faults::CRASH;
-use windtunnel::world::{ClientSpec, Input, Topology, World};
+use windtunnel_engine::kernel::{ProcState, Span};
+use windtunnel_engine::nats::protocol::ServerOp;
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{ClientSpec, Input, Topology, World};
 
 use super::look::look;
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use windtunnel::kernel::EventId;
-use windtunnel::view::{Entity, Player, PlayerCommand};
-use windtunnel::world::World;
+use windtunnel_engine::kernel::EventId;
+use windtunnel_engine::world::World;
+use windtunnel_view::{Entity, Player, PlayerCommand};
 
 /// The number of last events that are selected.
 const EVENTS: u64 = 6;

@@ -8,17 +8,17 @@ use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use fuzzer::Target;
 use miniz_oxide::deflate::compress_to_vec;
-use windtunnel::console::{Session, State};
-use windtunnel::jetstream::backup::Backup;
-use windtunnel::kernel::Span;
-use windtunnel::lesson::link::Link;
-use windtunnel::lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
-use windtunnel::nats::codec::{ClientParser, ServerParser};
-use windtunnel::samples::Language;
-use windtunnel::view::Player;
-use windtunnel::world::{Topology, World, scenes};
+use windtunnel_console::samples::Language;
+use windtunnel_console::{Session, State};
+use windtunnel_engine::jetstream::backup::Backup;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
+use windtunnel_engine::world::{Topology, World, scenes};
+use windtunnel_lesson::link::Link;
+use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
+use windtunnel_testing::fuzzer::Target;
+use windtunnel_view::Player;
 
 use client::{RawClient, pass};
 use look::look;
@@ -127,7 +127,7 @@ fn lesson() {
         for item in items {
             if let Part::Code(all) = &item.part {
                 for one in all {
-                    let code = windtunnel::samples::code(one, world, Some(&begins));
+                    let code = windtunnel_console::samples::code(one, world, Some(&begins));
                     let _ = code.map(|code| Language::ALL.map(|language| code.program(language)));
                 }
             }

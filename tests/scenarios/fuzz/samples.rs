@@ -7,21 +7,21 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::inflate::decompress_to_vec;
 use serde_json::Value;
-use windtunnel::client::{Call, Draft};
-use windtunnel::jetstream::backup::{Backup, s2};
-use windtunnel::kernel::{LinkSpec, LoggedInput, Span};
-use windtunnel::lesson::link::{Link, SceneRef};
-use windtunnel::world::faults::{
+use windtunnel_engine::client::{Call, Draft};
+use windtunnel_engine::jetstream::backup::{Backup, s2};
+use windtunnel_engine::kernel::{LinkSpec, LoggedInput, Span};
+use windtunnel_engine::world::faults::{
     CLOCK, CORRUPT_LOG, CORRUPT_MESSAGE, CRASH, DUPLICATE, LOSE_ACK, LOSE_DISK, SLOW_DISK, STOP,
     WIN, partition,
 };
-use windtunnel::world::{Input, World, scenes};
+use windtunnel_engine::world::{Input, World, scenes};
+use windtunnel_lesson::link::{Link, SceneRef};
 
 /// The number of steps of a case in a sample.
 const STEPS: usize = 20;
 
 fn files(folder: &str, end: &str) -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
+    let folder = Path::new(env!("CARGO_WORKSPACE_DIR")).join(folder);
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).unwrap().flatten() {
         let path = entry.path();
@@ -107,7 +107,7 @@ pub(super) fn links() -> Vec<Vec<u8>> {
         let packed = URL_SAFE_NO_PAD.decode(text.split_once('.').unwrap().1).unwrap();
         decompress_to_vec(&packed).unwrap()
     };
-    let given = include_str!("../../../src/lesson/link_corpus.txt");
+    let given = include_str!("../../../crates/lesson/src/link_corpus.txt");
     let mut samples: Vec<Vec<u8>> =
         given.lines().filter(|line| line.starts_with(char::is_numeric)).map(unpacked).collect();
     for topology in [scenes::one_order(), scenes::two_regions(), scenes::whole_picture()] {
@@ -157,13 +157,15 @@ fn inputs_for(world: &World) -> Vec<Input> {
 /// Returns a backup of the real server, an entry a line: name, time, sequence, headers and the rest.
 pub(super) fn backups() -> Vec<Vec<u8>> {
     let backup = Backup::unpack(include_bytes!("../../backup/orders.s2")).unwrap();
-    let mut lines =
-        vec![format!("state.json|1|0||{}", windtunnel::nats::go_json::to_json_text(&backup.state))];
+    let mut lines = vec![format!(
+        "state.json|1|0||{}",
+        windtunnel_engine::nats::go_json::to_json_text(&backup.state)
+    )];
     for consumer in &backup.consumers {
         lines.push(format!(
             "consumers/{}|1|0||{}",
             consumer.config.name,
-            windtunnel::nats::go_json::to_json_text(consumer)
+            windtunnel_engine::nats::go_json::to_json_text(consumer)
         ));
     }
     for message in &backup.messages {

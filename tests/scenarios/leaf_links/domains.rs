@@ -1,9 +1,9 @@
 //! Clients that use the JetStream domain of another cluster, in calls and in the console.
 
-use windtunnel::client::{self, Call, Deliver, Outcome};
-use windtunnel::console::Session;
-use windtunnel::kernel::{EventKind, Span};
-use windtunnel::world::{self, ClientSpec, ClusterLink, Note, Role, Topology};
+use windtunnel_console::Session;
+use windtunnel_engine::client::{self, Call, Deliver, Outcome};
+use windtunnel_engine::kernel::{EventKind, Span};
+use windtunnel_engine::world::{self, ClientSpec, ClusterLink, Note, Role, Topology};
 
 use crate::cluster::{Cluster, R3, one_cluster};
 

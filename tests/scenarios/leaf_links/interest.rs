@@ -3,9 +3,9 @@
 //! of two hubs forwards nothing from one to the other, like a real one.
 
 use proptest::prelude::*;
-use windtunnel::kernel::Span;
-use windtunnel::nats::subject::matches;
-use windtunnel::world::{ClusterLink, Topology};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::subject::matches;
+use windtunnel_engine::world::{ClusterLink, Topology};
 
 use super::{domain, joined, server};
 use crate::cluster::Cluster;

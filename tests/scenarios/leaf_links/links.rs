@@ -1,9 +1,9 @@
 //! Clusters with leaf links, as the clients of each see them.
 
-use windtunnel::kernel::{LinkSpec, ProcState, Span};
-use windtunnel::server::Note;
-use windtunnel::world::faults::{BLOCK, CUT};
-use windtunnel::world::{ClusterLink, Input, LinkKind, Topology, TopologyError};
+use windtunnel_engine::kernel::{LinkSpec, ProcState, Span};
+use windtunnel_engine::server::Note;
+use windtunnel_engine::world::faults::{BLOCK, CUT};
+use windtunnel_engine::world::{ClusterLink, Input, LinkKind, Topology, TopologyError};
 
 use super::{domain, joined, server};
 use crate::cluster::Cluster;

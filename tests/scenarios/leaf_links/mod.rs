@@ -6,7 +6,7 @@ mod interest;
 mod links;
 mod shapes;
 
-use windtunnel::world::{Cluster, ClusterLink, Topology};
+use windtunnel_engine::world::{Cluster, ClusterLink, Topology};
 
 /// Returns a cluster with a domain of the same name and the servers `<name>-0`, `<name>-1` …
 fn domain(name: &str, servers: usize) -> Cluster {

@@ -3,9 +3,9 @@
 //! origin at the other. Impossible topologies are refused with an error that says what is possible.
 
 use proptest::prelude::*;
-use windtunnel::kernel::{LinkSpec, Span};
-use windtunnel::world::check::{has_converged, mirrors_agree, mirrors_are_complete};
-use windtunnel::world::{self, ClusterLink, Topology};
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::world::{self, ClusterLink, Topology};
+use windtunnel_testing::check::{has_converged, mirrors_agree, mirrors_are_complete};
 
 use super::{domain, joined, server};
 use crate::cluster::{Cluster, Wire};

@@ -1,9 +1,9 @@
 //! The page right after an action of the learner: what it says then is true, and stays true.
 
-use windtunnel::kernel::Span;
-use windtunnel::samples::Language;
-use windtunnel::view::PlayerCommand;
-use windtunnel::view::model::lesson::{LessonView, NextStep};
+use windtunnel_console::samples::Language;
+use windtunnel_engine::kernel::Span;
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::model::lesson::{LessonView, NextStep};
 
 use super::learner::Learner;
 use super::{lessons, read, ways};

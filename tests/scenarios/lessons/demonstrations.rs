@@ -4,16 +4,16 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use windtunnel::kernel::{ProcState, Span};
-use windtunnel::lesson::Autoplay;
-use windtunnel::lesson::index::{self, DEMOS, Entry};
-use windtunnel::lesson::{Lesson, Part};
-use windtunnel::view::model::lesson::{LessonItem, NextStep};
-use windtunnel::view::model::{CellKind, Stage};
-use windtunnel::view::{LessonCommand, Player, PlayerCommand};
-use windtunnel::world::StreamView;
-use windtunnel::world::faults::CRASH;
-use windtunnel::world::results::{Count, Measure};
+use windtunnel_engine::kernel::{ProcState, Span};
+use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::results::{Count, Measure};
+use windtunnel_lesson::Autoplay;
+use windtunnel_lesson::index::{self, DEMOS, Entry};
+use windtunnel_lesson::{Lesson, Part};
+use windtunnel_view::model::lesson::{LessonItem, NextStep};
+use windtunnel_view::model::{CellKind, Stage};
+use windtunnel_view::{LessonCommand, Player, PlayerCommand};
 
 use super::learner::Learner;
 
@@ -41,7 +41,7 @@ const POINTS: [(&str, &str); 10] = [
 
 fn read(name: &str) -> Arc<Lesson> {
     let file = format!("{DEMOS}{name}.md");
-    let text = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(&file)).unwrap();
+    let text = fs::read_to_string(Path::new(env!("CARGO_WORKSPACE_DIR")).join(&file)).unwrap();
     Arc::new(Lesson::parse(&file, &text).unwrap_or_else(|why| panic!("{why}")))
 }
 
@@ -223,7 +223,7 @@ fn a_question_from_the_audience_gets_its_whole_answer() {
 
 #[test]
 fn the_list_says_what_the_files_say() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("demos/index.json");
+    let path = Path::new(env!("CARGO_WORKSPACE_DIR")).join("demos/index.json");
     let listed = index::read(&fs::read_to_string(path).unwrap()).unwrap();
     let files = POINTS.iter().map(|(name, _)| {
         let lesson = read(name);

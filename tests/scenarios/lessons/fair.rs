@@ -1,9 +1,9 @@
 //! Lessons are fair: a guess does not find the answer, a wrong way gets no tick, and a miss gets its reason.
 
-use windtunnel::lesson::attempt::{self, Attempt};
-use windtunnel::lesson::guessing::{self, GUESSES};
-use windtunnel::lesson::{advice, wrong_ways};
-use windtunnel::view::LessonCommand;
+use windtunnel_lesson::attempt::{self, Attempt};
+use windtunnel_lesson::guessing::{self, GUESSES};
+use windtunnel_lesson::{advice, wrong_ways};
+use windtunnel_view::LessonCommand;
 
 use super::learner::Learner;
 use super::{lessons, play, published, read, ways};

@@ -13,19 +13,19 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use windtunnel::kernel::Rng;
-use windtunnel::lesson::check::{self, CheckedLesson};
-use windtunnel::lesson::condition::{ATTRIBUTES, Condition, EVENTS};
-use windtunnel::lesson::{Lesson, LessonEvent, Part};
-use windtunnel::samples::{self, Language};
-use windtunnel::view::{LONGEST_WAIT_MS, pacing};
+use windtunnel_console::samples::{self, Language};
+use windtunnel_engine::kernel::Rng;
+use windtunnel_lesson::check::{self, CheckedLesson};
+use windtunnel_lesson::condition::{ATTRIBUTES, Condition, EVENTS};
+use windtunnel_lesson::{Lesson, LessonEvent, Part};
+use windtunnel_view::{LONGEST_WAIT_MS, pacing};
 
 use learner::Learner;
 
 /// Returns the name and the text of every lesson in a folder, sorted by name.
 fn files_in(folder: &str) -> Vec<(String, String)> {
     let mut files = Vec::new();
-    for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap() {
+    for entry in fs::read_dir(Path::new(env!("CARGO_WORKSPACE_DIR")).join(folder)).unwrap() {
         let path = entry.unwrap().path();
         if path.extension().is_some_and(|extension| extension == "md") {
             let name = format!("{folder}/{}", path.file_name().unwrap().to_string_lossy());
@@ -128,7 +128,7 @@ fn a_lesson_comes_to_its_end_whatever_its_learner_does() {
 
 /// Returns the ways to do each task; `LESSON_WAYS` may name another list.
 fn tasks() -> Vec<ways::Task> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios/lessons/ways.md");
+    let folder = Path::new(env!("CARGO_WORKSPACE_DIR")).join("tests/scenarios/lessons/ways.md");
     let file = std::env::var("LESSON_WAYS").map_or(folder, Into::into);
     ways::read(&fs::read_to_string(file).unwrap())
 }
@@ -314,7 +314,7 @@ fn a_lesson_with_an_altered_goal_fails() {
 
 /// Returns the guide for authors of lessons.
 fn guide() -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/lessons.md");
+    let path = Path::new(env!("CARGO_WORKSPACE_DIR")).join("docs/lessons.md");
     fs::read_to_string(path).unwrap()
 }
 
@@ -356,20 +356,20 @@ fn the_conditions_in_the_guide_are_understood() {
 
 #[test]
 fn the_list_of_lessons_says_what_their_files_say() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("lessons/index.json");
-    let listed = windtunnel::lesson::index::read(&fs::read_to_string(path).unwrap()).unwrap();
+    let path = Path::new(env!("CARGO_WORKSPACE_DIR")).join("lessons/index.json");
+    let listed = windtunnel_lesson::index::read(&fs::read_to_string(path).unwrap()).unwrap();
     let files: Vec<_> = lessons()
         .into_iter()
         .map(|(name, text)| {
             let lesson = read(&name, &text);
-            windtunnel::lesson::index::Entry {
+            windtunnel_lesson::index::Entry {
                 file: name.trim_start_matches("lessons/").to_owned(),
                 title: lesson.title.clone(),
                 summary: lesson.summary.clone(),
                 order: lesson.order,
                 minutes: lesson.minutes,
                 demonstration: lesson.is_demonstration,
-                tapes: windtunnel::lesson::index::tapes(&lesson).unwrap(),
+                tapes: windtunnel_lesson::index::tapes(&lesson).unwrap(),
             }
         })
         .collect();
@@ -378,7 +378,7 @@ fn the_list_of_lessons_says_what_their_files_say() {
 
 #[test]
 fn every_command_that_is_shown_is_understood_here() {
-    let others = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/samples.md");
+    let others = Path::new(env!("CARGO_WORKSPACE_DIR")).join("tests/clients/samples.md");
     let others = ("samples.md".to_owned(), fs::read_to_string(others).unwrap());
     let mut titles: Vec<&str> = Vec::new();
     for (name, text) in lessons().into_iter().chain([others]) {
@@ -403,7 +403,7 @@ fn every_command_that_is_shown_is_understood_here() {
                 let command = code.text(Language::Cli);
                 let lines: Vec<&str> = command.lines().skip_while(comment).collect();
                 let line = lines.join("\n").replace("\\\n", " ");
-                let parsed = windtunnel::console::parse(&line);
+                let parsed = windtunnel_console::parse(&line);
                 assert!(parsed.is_ok(), "{name}: {line}: {:?}", parsed.err());
                 for text in Language::ALL.map(|language| code.text(language)) {
                     for line in text.lines() {

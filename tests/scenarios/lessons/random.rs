@@ -1,10 +1,10 @@
 //! A learner with random actions while a task or a question is open: publishes, breaks, removes, types,
 //! selects, steps back, waits.
 
-use windtunnel::kernel::Rng;
-use windtunnel::view::{Entity, LessonCommand, PlayerCommand};
-use windtunnel::world::Input;
-use windtunnel::world::faults::{CRASH, PAUSE, STOP};
+use windtunnel_engine::kernel::Rng;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CRASH, PAUSE, STOP};
+use windtunnel_view::{Entity, LessonCommand, PlayerCommand};
 
 use super::Learner;
 

@@ -1,7 +1,7 @@
 //! The code of the last call is that of the command that was typed last, or none at all.
 
-use windtunnel::lesson::{LessonEvent, check};
-use windtunnel::samples::{self, Language};
+use windtunnel_console::samples::{self, Language};
+use windtunnel_lesson::{LessonEvent, check};
 
 use super::read;
 

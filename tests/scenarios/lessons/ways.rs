@@ -1,10 +1,10 @@
 //! The ways to do the tasks of lessons, as `ways.md` lists them: by clicking, by typing, and in an unusual
 //! way.
 
-use windtunnel::view::model::lesson::{LessonItem, LessonView, NextStep};
-use windtunnel::view::{Entity, PlayerCommand};
-use windtunnel::world::Input;
-use windtunnel::world::faults::{CRASH, CUT, PAUSE, STOP};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE, STOP};
+use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep};
+use windtunnel_view::{Entity, PlayerCommand};
 
 use super::Learner;
 

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use windtunnel::lesson::link::SceneRef;
-use windtunnel::lesson::{Autoplay, Lesson};
-use windtunnel::view::Player;
-use windtunnel::view::what_if::{OnStage, PairModel, WhatIf};
-use windtunnel::world::what_if::{Repeat, Study};
+use windtunnel_engine::world::what_if::{Repeat, Study};
+use windtunnel_lesson::link::SceneRef;
+use windtunnel_lesson::{Autoplay, Lesson};
+use windtunnel_view::Player;
+use windtunnel_view::what_if::{OnStage, PairModel, WhatIf};
 
 use super::{files_in, published, read};
 

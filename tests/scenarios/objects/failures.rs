@@ -1,8 +1,10 @@
 //! Object stores with failures: interrupted uploads, lost chunks, two writers, a full store.
 
-use windtunnel::client::object::{BucketConfig, Content, ObjectError, ObjectResult, Op, OpKind};
-use windtunnel::client::{Call, Dialect, OpId, Outcome};
-use windtunnel::kernel::Span;
+use windtunnel_engine::client::object::{
+    BucketConfig, Content, ObjectError, ObjectResult, Op, OpKind,
+};
+use windtunnel_engine::client::{Call, Dialect, OpId, Outcome};
+use windtunnel_engine::kernel::Span;
 
 use super::{add, with_store};
 use crate::cluster::{App, Cluster};

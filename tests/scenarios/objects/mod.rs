@@ -5,11 +5,11 @@ mod requests;
 
 use std::sync::Arc;
 
-use windtunnel::client::Dialect;
-use windtunnel::client::object::{
+use windtunnel_engine::client::Dialect;
+use windtunnel_engine::client::object::{
     BucketConfig, Content, Download, ObjectInfo, ObjectResult, Op, OpKind,
 };
-use windtunnel::jetstream::store::StoredMessage;
+use windtunnel_engine::jetstream::store::StoredMessage;
 
 use crate::cluster::{App, Cluster};
 

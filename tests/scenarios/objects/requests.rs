@@ -2,11 +2,11 @@
 //! nats-py 2.16, and from nats.go where the `nats` CLI follows that.
 
 use serde_json::{Value, json};
-use windtunnel::client::object::{
+use windtunnel_engine::client::object::{
     BucketConfig, Content, Link, ObjectError, ObjectMeta, ObjectResult, Op, OpKind,
 };
-use windtunnel::client::{Call, Dialect, Outcome};
-use windtunnel::kernel::Span;
+use windtunnel_engine::client::{Call, Dialect, Outcome};
+use windtunnel_engine::kernel::Span;
 
 use super::{add, with_store};
 use crate::cluster::{App, Cluster, body};

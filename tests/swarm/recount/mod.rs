@@ -6,14 +6,14 @@ mod work;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use windtunnel::client::kv::KvResult;
-use windtunnel::client::{self, Call, Outcome};
-use windtunnel::nats::api::{Retention, StreamConfig};
-use windtunnel::nats::protocol::ClientOp;
-use windtunnel::nats::subject::matches;
-use windtunnel::server::{self, Frame};
-use windtunnel::world::results::{Count, Results};
-use windtunnel::world::{EventKind, Note, StreamView, World};
+use windtunnel_engine::client::kv::KvResult;
+use windtunnel_engine::client::{self, Call, Outcome};
+use windtunnel_engine::nats::api::{Retention, StreamConfig};
+use windtunnel_engine::nats::protocol::ClientOp;
+use windtunnel_engine::nats::subject::matches;
+use windtunnel_engine::server::{self, Frame};
+use windtunnel_engine::world::results::{Count, Results};
+use windtunnel_engine::world::{EventKind, Note, StreamView, World};
 
 use outages::{Outage, outages};
 use work::Work;

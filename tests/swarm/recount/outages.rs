@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use windtunnel::client::{self, Call};
-use windtunnel::kernel::{EventId, ProcId, Span, Time};
-use windtunnel::nats::protocol::{ClientOp, ServerOp};
-use windtunnel::server::{self, Frame};
-use windtunnel::world::{EventKind, Note, World};
+use windtunnel_engine::client::{self, Call};
+use windtunnel_engine::kernel::{EventId, ProcId, Span, Time};
+use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
+use windtunnel_engine::server::{self, Frame};
+use windtunnel_engine::world::{EventKind, Note, World};
 
 /// The time after which a client gives up a publish.
 const TIMEOUT: Span = Span::secs(5);

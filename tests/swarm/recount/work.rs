@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use windtunnel::client::{self, Answer, Delivery};
-use windtunnel::kernel::ProcId;
-use windtunnel::nats::protocol::ServerOp;
-use windtunnel::server::Frame;
-use windtunnel::world::{EventKind, Note, World};
+use windtunnel_engine::client::{self, Answer, Delivery};
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::nats::protocol::ServerOp;
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::{EventKind, Note, World};
 
 use super::text;
 

@@ -1,4 +1,4 @@
-"""The worker around Python: its clock, and the acts of a turn (src/client/program/protocol.rs)."""
+"""The worker around Python: its clock, and the acts of a turn (crates/engine/src/client/program/protocol.rs)."""
 
 import io
 import sys

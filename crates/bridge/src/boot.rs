@@ -1,0 +1,117 @@
+//! The world with which the bridge starts: a new one, or that of the input log after a crash and a restart.
+
+use anyhow::Result;
+use serde_json::Value;
+use windtunnel_engine::kernel::{Machine, ProcState, Span, Time};
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{Input, Topology, World};
+
+use super::input_log::{InputLog, StoredLog};
+
+/// Events that are remembered: hardly any, since they are not shown here.
+const KEEP_EVENTS: usize = 256;
+/// The time before today at which servers start, so that they have settled when the first client comes.
+const HEAD_START: Span = Span::secs(10);
+/// The time that the servers get to find each other.
+const READY_TIMEOUT: Span = Span::secs(60);
+/// The time that a replayed world gets to handle its last inputs. Those without a response, such as a
+/// consumer's acks, are followed by no entry that says that they were handled.
+const LAST_INPUTS: Span = Span::millis(100);
+
+/// Returns a world that is ready for clients, and the log for its inputs if one is given. The world's time
+/// is `today`, or later if the log ends later or the servers take longer to be ready.
+///
+/// # Errors
+/// The topology is not possible, or the log cannot be used.
+pub(crate) fn boot(
+    mut topology: Topology,
+    stored: Option<StoredLog>,
+    today: Time,
+) -> Result<(World, Option<InputLog>)> {
+    topology.start = Time(today.0.saturating_sub(HEAD_START.0));
+    let Some(mut stored) = stored else {
+        let mut world = build(&topology)?;
+        settle(&mut world, today);
+        return Ok((world, None));
+    };
+    let earlier = stored.topology().cloned();
+    if let Some(earlier) = &earlier
+        && let Some(change) = difference("", &comparable(earlier)?, &comparable(&topology)?)
+    {
+        return Err(stored.refusal(&format!(
+            "can only be replayed with the configuration that it was written with, but {change}"
+        )));
+    }
+    let mut world = build(earlier.as_ref().unwrap_or(&topology))?;
+    stored.replay(&mut world)?;
+    let mut log = stored.into_writer(&topology);
+    if earlier.is_some() {
+        restart(&mut world, &mut log, today)?;
+    }
+    settle(&mut world, today);
+    log.commit()?;
+    Ok((world, Some(log)))
+}
+
+fn build(topology: &Topology) -> Result<World> {
+    Ok(World::with_memory(topology.clone(), Some(KEEP_EVENTS))?.without_results())
+}
+
+fn settle(world: &mut World, today: Time) {
+    let limit = world.now() + READY_TIMEOUT;
+    while !world.is_ready() && world.now() < limit {
+        world.run_until(world.now() + Span::millis(50));
+    }
+    world.run_until(today);
+}
+
+/// Crashes every process, lets the time pass in which the bridge did not run, and starts all again but the
+/// connections from outside. Faults end with it.
+fn restart(world: &mut World, log: &mut InputLog, today: Time) -> Result<()> {
+    world.run_until(today.clamp(world.now(), world.now() + LAST_INPUTS));
+    let running = world.sim().slots().iter().filter(|slot| slot.state != ProcState::Down);
+    let running: Vec<String> = running.map(|slot| slot.name.to_string()).collect();
+    // One by one, clients first, so that a live end takes the close of each connection. Between two dead
+    // ends that is no step, and `World::step` would go on to the next timer, however far away that is.
+    for process in running.into_iter().rev() {
+        log.apply(world, &CRASH.at(process))?;
+        world.run_until(world.now());
+    }
+    // A lone server is ready at once, and a head start would use up its consumers' inactive thresholds.
+    let head_start = if world.servers().count() > 1 { HEAD_START } else { Span::ZERO };
+    let start = Time(today.0.saturating_sub(head_start.0));
+    // Steps at the instant of the start come after it: a replay could not tell if they did nothing before.
+    world.run_until(Time(start.0.saturating_sub(1)));
+    world.idle_until(start);
+    Ok(log.apply(world, &Input::HealAll)?)
+}
+
+/// Returns a topology without what may change between runs: the seed, the date, and the address of a server
+/// that is alone in its cluster. The servers of a cluster tell clients each other's addresses.
+fn comparable(topology: &Topology) -> Result<Value> {
+    let mut topology = Topology { seed: 0, start: Time::ZERO, ..topology.clone() };
+    for cluster in topology.clusters.iter_mut().filter(|cluster| cluster.servers.len() == 1) {
+        for settings in cluster.settings.values_mut() {
+            (settings.host, settings.port) = (String::new(), 0);
+        }
+    }
+    Ok(serde_json::to_value(topology)?)
+}
+
+/// Describes the first difference between two values of the field `name`.
+fn difference(name: &str, old: &Value, new: &Value) -> Option<String> {
+    match (old, new) {
+        _ if old == new => None,
+        (Value::Object(before), Value::Object(after)) => {
+            let mut keys = before.keys().chain(after.keys());
+            keys.find_map(|key| difference(key, &old[key], &new[key]))
+        }
+        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
+            old.iter().zip(new).find_map(|(old, new)| difference(name, old, new))
+        }
+        _ => Some(format!("{name:?} was {old} and is {new} now")),
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,69 @@
+//! Lines of the `nats` command line, typed by a simulated application of the bridge's own world: `bridge type
+//! FILE 'app> nats kv put config db.host localhost'`. So the engine's own client can work on what real
+//! clients work on, at the same time.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use anyhow::{Result, bail};
+use tokio::time::{Instant, timeout_at};
+use windtunnel_console::{Session, State};
+use windtunnel_engine::world::{ClientSpec, Input};
+
+use super::serve::Bridge;
+
+/// The time for which a line that listens is run.
+const LISTEN: Duration = Duration::from_secs(2);
+/// The time after which any other line is given up.
+const TIMEOUT: Duration = Duration::from_secs(20);
+
+/// Runs a line as the application that its prompt names, and returns its output.
+pub(crate) async fn run_line(bridge: &Rc<Bridge>, line: &str) -> Result<String> {
+    let name = match line.split_once('>') {
+        Some((name, _)) if !name.contains(' ') => name,
+        _ => bail!("{line:?} must begin with an application's name, as in 'app> nats …'"),
+    };
+    ensure_client(bridge, name)?;
+    // At the console sits 'cli'; whoever else types is an application.
+    let mut session = Session::new("cli");
+    let inputs = session.enter(line, bridge.engine.borrow().world());
+    // Its ports are those of the servers that it started with.
+    if inputs.iter().any(|input| matches!(input, Input::Grow(_))) {
+        bail!("the bridge keeps the topology that it has");
+    }
+    inputs.iter().try_for_each(|input| bridge.apply_input(input))?;
+    let began = Instant::now();
+    loop {
+        let inputs = session.poll(bridge.engine.borrow().world());
+        inputs.iter().try_for_each(|input| bridge.apply_input(input))?;
+        let (text, state) = {
+            let engine = bridge.engine.borrow();
+            let Some(entry) = session.entries().last() else { return Ok(String::new()) };
+            let output = session.render(entry, engine.world());
+            let lines: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
+            (lines.join("\n"), output.state)
+        };
+        let end = match state {
+            State::Done | State::Failed => return Ok(text),
+            State::Listening => began + LISTEN,
+            State::Running | State::NotYet => began + TIMEOUT,
+        };
+        if timeout_at(end, bridge.polled()).await.is_err() {
+            return Ok(text);
+        }
+    }
+}
+
+/// Adds an application with this name, unless there is one.
+fn ensure_client(bridge: &Bridge, name: &str) -> Result<()> {
+    if bridge.engine.borrow().world().process(name).is_some() {
+        return Ok(());
+    }
+    let cluster = bridge
+        .server_names()
+        .first()
+        .map(|server_name| server_name.cluster.clone())
+        .unwrap_or_default();
+    let spec = ClientSpec { name: name.to_owned(), cluster, ..ClientSpec::default() };
+    bridge.apply_input(&Input::AddClient(spec))
+}

@@ -1,0 +1,225 @@
+//! The control port of a running bridge. `bridge fault FILE KIND SERVER FROM TO STREAM` asks the bridge that
+//! serves this topology file for a fault, and returns when it is complete. Any other KIND is a fault of the
+//! console, such as `bridge fault FILE slow-disk us/n1 50ms`. `bridge type FILE LINE` runs a console line.
+//!
+//! The port is on the loopback interface, and its address is in `FILE.control`. A connection carries one line
+//! of JSON in each direction.
+
+use std::fs;
+use std::io::{self, BufRead, BufReader, Write};
+use std::net::TcpStream;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::time::Duration;
+
+use anyhow::{Context, Error, Result, bail};
+use serde::{Deserialize, Serialize};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt};
+use tokio::net::TcpListener;
+use tokio::task::spawn_local;
+use tokio::time::{sleep, timeout};
+use windtunnel_console as console;
+use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CORRUPT_MESSAGE, CRASH, CUT, LAME_DUCK, STOP};
+
+use super::console_client;
+use super::engine::ServerName;
+use super::links;
+use super::serve::Bridge;
+use super::shutdown;
+
+/// The faults with names of their own.
+const KINDS: [&str; 7] = [
+    "stop_server",
+    "kill_server",
+    "lame_duck_server",
+    "start_server",
+    "cut_link",
+    "restore_link",
+    "corrupt_message",
+];
+/// The time after which a fault is given up.
+const TIMEOUT: Duration = Duration::from_secs(50);
+/// The pause after a fault, in which all servers learn of it. Tests grant a real cluster the same.
+const GRACE: Duration = Duration::from_millis(300);
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Fault {
+    kind: String,
+    server: String,
+    from: String,
+    to: String,
+    stream: String,
+}
+
+/// A request to a running bridge.
+#[derive(Debug, Serialize, Deserialize)]
+enum Request {
+    Fault(Fault),
+    /// A `fault` line of the console.
+    ConsoleFault(String),
+    /// A console line for a simulated application.
+    Type(String),
+}
+
+/// The text to print, or an error message.
+type Response = Result<String, String>;
+
+fn address_file(topology: &Path) -> PathBuf {
+    topology.with_added_extension("control")
+}
+
+/// Runs `bridge fault`.
+pub(crate) fn fault_command(args: &[String]) -> Result<()> {
+    let [topology, kind, rest @ ..] = args else {
+        bail!("usage: bridge fault TOPOLOGY_FILE KIND SERVER FROM TO STREAM");
+    };
+    let request = if KINDS.contains(&kind.as_str()) {
+        let [server, from, to, stream] =
+            std::array::from_fn(|n| rest.get(n).cloned().unwrap_or_default());
+        Request::Fault(Fault { kind: kind.clone(), server, from, to, stream })
+    } else {
+        Request::ConsoleFault(format!("fault {kind} {}", rest.join(" ")))
+    };
+    send(topology, &request).map(drop)
+}
+
+/// Runs `bridge type`.
+pub(crate) fn type_command(args: &[String]) -> Result<()> {
+    let [topology, line] = args else { bail!("usage: bridge type TOPOLOGY_FILE 'APP> nats ...'") };
+    println!("{}", send(topology, &Request::Type(line.clone()))?);
+    Ok(())
+}
+
+/// Sends a request to the bridge that serves a topology file, and waits for the response.
+fn send(topology: &str, request: &Request) -> Result<String> {
+    let mut stream = fs::read_to_string(address_file(Path::new(topology)))
+        .and_then(TcpStream::connect)
+        .with_context(|| format!("no bridge serves {topology}"))?;
+    writeln!(stream, "{}", serde_json::to_string(request)?)?;
+    let mut line = String::new();
+    BufReader::new(stream).read_line(&mut line)?;
+    let response: Response = serde_json::from_str(&line).context("the bridge did not answer")?;
+    response.map_err(Error::msg)
+}
+
+/// Opens the control port, and serves its requests concurrently.
+pub(crate) async fn serve(bridge: &Rc<Bridge>, topology: &Path) -> io::Result<()> {
+    let listener = TcpListener::bind(("127.0.0.1", 0)).await?;
+    fs::write(address_file(topology), listener.local_addr()?.to_string())?;
+    let bridge = Rc::clone(bridge);
+    spawn_local(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            spawn_local(respond(Rc::clone(&bridge), stream));
+        }
+    });
+    Ok(())
+}
+
+async fn respond(bridge: Rc<Bridge>, mut stream: tokio::net::TcpStream) -> Result<()> {
+    let mut line = String::new();
+    tokio::io::BufReader::new(&mut stream).read_line(&mut line).await?;
+    let result = match serde_json::from_str(&line)? {
+        Request::Fault(fault) => named_fault(&bridge, &fault).await.map(|()| String::new()),
+        Request::ConsoleFault(line) => console_fault(&bridge, &line).await.map(|()| String::new()),
+        Request::Type(line) => console_client::run_line(&bridge, &line).await,
+    };
+    bridge.engine.borrow_mut().save()?;
+    let response: Response = result.map_err(|error| format!("{error:#}"));
+    Ok(stream.write_all(format!("{}\n", serde_json::to_string(&response)?).as_bytes()).await?)
+}
+
+/// Applies one of the [`KINDS`] of faults.
+async fn named_fault(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
+    let done = async {
+        match fault.kind.as_str() {
+            "stop_server" | "kill_server" => stop(bridge, fault).await,
+            "lame_duck_server" => {
+                shutdown::begin(bridge, &find_server(bridge, &fault.server)?, &LAME_DUCK)
+            }
+            "start_server" => start(bridge, fault).await,
+            "cut_link" | "restore_link" => link(bridge, fault).await,
+            "corrupt_message" => {
+                let process = find_server(bridge, &fault.server)?.process();
+                bridge.apply_input(&CORRUPT_MESSAGE.of(process, Some(fault.stream.clone())))
+            }
+            other => bail!("there is no fault {other:?}; there are {}", KINDS.join(", ")),
+        }
+    };
+    timeout(TIMEOUT, done).await.context("the fault does not complete")??;
+    sleep(GRACE).await;
+    Ok(())
+}
+
+/// Applies a `fault` line of the console. The ports of servers that die by it close, those of
+/// servers that live again open.
+async fn console_fault(bridge: &Rc<Bridge>, line: &str) -> Result<()> {
+    let parsed = console::parse(line)?;
+    let console::Parsed::Run(parsed) = parsed else { bail!("{line:?} does nothing") };
+    let fault = console::Change::read(&parsed)
+        .with_context(|| format!("{line:?} does nothing"))?
+        .map_err(Error::msg)?;
+    let inputs = fault.inputs(bridge.engine.borrow().world()).map_err(Error::msg)?;
+    for input in &inputs {
+        bridge.apply_input(input)?;
+    }
+    bridge.polled().await;
+    for server_name in bridge.server_names() {
+        if bridge.engine.borrow().takes_clients(&server_name) {
+            bridge.reopen_port(&server_name).await?;
+        } else {
+            bridge.close_port(&server_name);
+        }
+    }
+    sleep(GRACE).await;
+    Ok(())
+}
+
+fn find_server(bridge: &Bridge, server: &str) -> Result<ServerName> {
+    let server_names = bridge.server_names();
+    let found = server_names.iter().find(|server_name| server_name.server == server).cloned();
+    found.with_context(|| {
+        let names: Vec<&str> =
+            server_names.iter().map(|server_name| &*server_name.server).collect();
+        format!("there is no server {server:?}; there are {}", names.join(", "))
+    })
+}
+
+async fn stop(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
+    let server_name = find_server(bridge, &fault.server)?;
+    bridge.close_port(&server_name);
+    let process = server_name.process();
+    bridge.apply_input(&match fault.kind.as_str() {
+        "stop_server" => STOP.at(process.clone()),
+        _ => CRASH.at(process.clone()),
+    })?;
+    while bridge.engine.borrow().state(&process) != Some(ProcState::Down) {
+        bridge.polled().await;
+    }
+    Ok(())
+}
+
+async fn start(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
+    let server_name = find_server(bridge, &fault.server)?;
+    bridge.apply_input(&Input::Restart { process: server_name.process() })?;
+    while !bridge.engine.borrow().world().is_ready() {
+        bridge.polled().await;
+    }
+    Ok(bridge.reopen_port(&server_name).await?)
+}
+
+/// Cuts the link between two clusters so that it stays cut, or heals it.
+async fn link(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
+    let (a, b) = (fault.from.clone(), fault.to.clone());
+    let cut = fault.kind == "cut_link";
+    bridge.apply_input(&if cut {
+        CUT.between(a.clone(), b.clone())
+    } else {
+        Input::Heal { a: a.clone(), b: b.clone() }
+    })?;
+    while !links::are_all(bridge.engine.borrow().world(), [&a, &b], !cut) {
+        bridge.polled().await;
+    }
+    Ok(())
+}

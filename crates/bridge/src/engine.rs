@@ -1,0 +1,470 @@
+//! The world behind the ports: bytes go in as inputs, time passes as the wall clock says, and what the
+//! servers say is written to the sockets.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::io;
+use std::net::SocketAddr;
+use std::rc::Rc;
+
+use anyhow::Result;
+use tokio::net::tcp::OwnedWriteHalf;
+use tokio::sync::Notify;
+use tokio::time::Instant;
+use windtunnel_engine::kernel::{Machine, ProcId, ProcState, Span, Time};
+use windtunnel_engine::nats::codec::write_server_op;
+use windtunnel_engine::nats::protocol::ServerOp;
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{ClientSpec, Input, InputError, Role, Topology, World};
+
+use super::address::local_address;
+use super::boot::boot;
+use super::clock::{Clock, today};
+use super::input_log::{InputLog, StoredLog};
+
+/// After so many steps the sockets get their turn.
+const STEPS_PER_POLL: u32 = 8_192;
+/// A client that leaves so many bytes unread is given up, as nats-server does (`max_pending`).
+pub(crate) const MAX_PENDING: usize = 64 << 20;
+
+/// The full name of a simulated server.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct ServerName {
+    pub(crate) cluster: String,
+    pub(crate) server: String,
+}
+
+impl ServerName {
+    /// Returns the name of its process.
+    pub(crate) fn process(&self) -> String {
+        format!("{}/{}", self.cluster, self.server)
+    }
+}
+
+/// A connection that is over, as far as the server inside does not know of it.
+#[derive(Debug, Clone)]
+pub(crate) struct ClosedConn {
+    pub(crate) server_name: ServerName,
+    /// Its number on its server.
+    pub(crate) cid: u64,
+    pub(crate) socket: SocketStats,
+    /// Why it ended, in nats-server's words.
+    pub(crate) reason: &'static str,
+}
+
+/// The facts about a client's socket.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct SocketStats {
+    pub(crate) peer: SocketAddr,
+    /// Bytes that wait for it.
+    pub(crate) pending: usize,
+    /// The time that the client took to answer the server's `INFO`.
+    pub(crate) rtt: Option<Span>,
+}
+
+/// The maximum number of closed connections that are remembered.
+const MAX_CLOSED: usize = 1_000;
+
+/// The name of a client's connection in the world.
+pub(crate) type ConnId = usize;
+
+/// A client outside, and its place in the world.
+struct Conn {
+    server_name: ServerName,
+    /// Its process in the world.
+    name: String,
+    process: ProcId,
+    peer: SocketAddr,
+    /// Its number on its server, once that has introduced itself.
+    cid: u64,
+    opened: Time,
+    rtt: Option<Span>,
+    /// Why the server gives it up.
+    reason: Option<&'static str>,
+    /// The number of protocol operations that the server has sent so far.
+    read: usize,
+    /// None once everything is said and the connection is closed from this side.
+    writer: Option<Rc<OwnedWriteHalf>>,
+    /// The bytes to be written; the first `sent` of them are written already.
+    out: Vec<u8>,
+    sent: usize,
+    /// True while a task waits for the socket to take more.
+    blocked: bool,
+    /// The server has closed the connection: what waits is written, then it ends.
+    closing: bool,
+    closed: Rc<Notify>,
+}
+
+/// The result of [`Engine::poll`].
+pub(crate) struct PollResult {
+    /// True if more can be done at once.
+    pub(crate) more: bool,
+    /// The time at which the next thing is due.
+    pub(crate) next: Option<Instant>,
+    /// The connections whose sockets are full.
+    pub(crate) blocked: Vec<(ConnId, Rc<OwnedWriteHalf>)>,
+    /// The events of connections, for the log.
+    pub(crate) log_lines: Vec<String>,
+}
+
+impl Conn {
+    fn socket(&self) -> SocketStats {
+        SocketStats { peer: self.peer, pending: self.out.len() - self.sent, rtt: self.rtt }
+    }
+}
+
+/// Why a server closes a connection to which it says this, in the words of its monitoring; none if it
+/// does not close it.
+fn reason(error: &str) -> Option<&'static str> {
+    match error {
+        "Unknown Protocol Operation" | "Parser Error" => Some("Protocol Violation"),
+        "Maximum Payload Violation" => Some("Maximum Message Payload Exceeded"),
+        "Maximum Control Line Exceeded" => Some("Maximum Control Line Exceeded"),
+        "Stale Connection" => Some("Stale Connection"),
+        _ => None,
+    }
+}
+
+fn takes_clients(world: &World, server_name: &ServerName) -> bool {
+    let own = world.process(&server_name.process());
+    let mut servers = world.servers().filter(|(id, ..)| Some(*id) == own);
+    servers.any(|(_, state, server)| state != ProcState::Down && !server.is_lame_duck())
+}
+
+/// The world, its clock and its clients.
+pub(crate) struct Engine {
+    world: World,
+    /// None without a store directory.
+    log: Option<InputLog>,
+    /// The host and port of each server in this run. A replayed world has those of its first run.
+    addresses: BTreeMap<ServerName, (String, u16)>,
+    clock: Clock,
+    conns: Vec<Option<Conn>>,
+    free: Vec<ConnId>,
+    /// Processes whose connections are over, by server: the next clients take their places.
+    idle: BTreeMap<ServerName, Vec<String>>,
+    /// The number of processes for clients.
+    wires: usize,
+    closed_conns: VecDeque<ClosedConn>,
+    pub(crate) total_connections: u64,
+    pub(crate) slow_consumers: u64,
+    pub(crate) out_messages: u64,
+    /// Headers and payloads of these messages.
+    pub(crate) out_bytes: u64,
+}
+
+impl Engine {
+    /// Builds the world, from the log if that has one, and lets it settle.
+    ///
+    /// # Errors
+    /// The topology is not possible, or the log cannot be used.
+    pub(crate) fn new(topology: Topology, stored: Option<StoredLog>) -> Result<Self> {
+        let mut addresses = BTreeMap::new();
+        for cluster in &topology.clusters {
+            for (server, settings) in &cluster.settings {
+                let name = ServerName { cluster: cluster.name.clone(), server: server.clone() };
+                addresses.insert(name, (settings.host.clone(), settings.port));
+            }
+        }
+        let (world, log) = boot(topology, stored, today())?;
+        // The connections of earlier runs are over.
+        let mut idle: BTreeMap<ServerName, Vec<String>> = BTreeMap::new();
+        for spec in world.topology().clients.iter().filter(|spec| spec.role == Role::Wire) {
+            let server = spec.server.clone().unwrap_or_default();
+            let server_name = ServerName { cluster: spec.cluster.clone(), server };
+            idle.entry(server_name).or_default().push(spec.name.clone());
+        }
+        Ok(Self {
+            clock: Clock::starting_at(world.now()),
+            world,
+            log,
+            addresses,
+            conns: Vec::new(),
+            free: Vec::new(),
+            wires: idle.values().map(Vec::len).sum(),
+            idle,
+            closed_conns: VecDeque::new(),
+            total_connections: 0,
+            slow_consumers: 0,
+            out_messages: 0,
+            out_bytes: 0,
+        })
+    }
+
+    /// Returns the host and port at which a server listens.
+    pub(crate) fn address(&self, server_name: &ServerName) -> (String, u16) {
+        self.addresses.get(server_name).cloned().unwrap_or_default()
+    }
+
+    /// Returns the world.
+    pub(crate) fn world(&self) -> &World {
+        &self.world
+    }
+
+    /// Gives the world an input, at the present time.
+    ///
+    /// # Errors
+    /// What about it makes no sense.
+    pub(crate) fn apply_input(&mut self, input: &Input) -> Result<(), InputError> {
+        // Time passes up to now, or to what is due before and has yet to happen.
+        self.world.idle_until(self.clock.now());
+        self.apply_and_log(input)
+    }
+
+    fn apply_and_log(&mut self, input: &Input) -> Result<(), InputError> {
+        match &mut self.log {
+            Some(log) => log.apply(&mut self.world, input),
+            None => self.world.try_apply_input(input).map(drop),
+        }
+    }
+
+    /// Writes the log, so that a replay reaches the present state.
+    ///
+    /// # Errors
+    /// The log cannot be written.
+    pub(crate) fn save(&mut self) -> Result<()> {
+        let Some(log) = &mut self.log else { return Ok(()) };
+        log.mark(&self.world);
+        log.commit()
+    }
+
+    /// A client connects to a server.
+    ///
+    /// # Errors
+    /// Why it cannot.
+    pub(crate) fn open(
+        &mut self,
+        server_name: &ServerName,
+        peer: SocketAddr,
+        writer: OwnedWriteHalf,
+    ) -> Result<(ConnId, Rc<Notify>), InputError> {
+        let name = match self.idle.get_mut(server_name).and_then(Vec::pop) {
+            Some(name) => {
+                self.apply_input(&Input::Restart { process: name.clone() })?;
+                name
+            }
+            None => {
+                self.wires += 1;
+                let name = format!("client-{}", self.wires);
+                let spec = ClientSpec::wire(&name, &server_name.cluster, Some(&server_name.server));
+                self.apply_input(&Input::AddClient(spec))?;
+                name
+            }
+        };
+        self.total_connections += 1;
+        let closed = Rc::new(Notify::new());
+        let conn = Conn {
+            server_name: server_name.clone(),
+            process: self.world.process(&name).unwrap_or(ProcId(u32::MAX)),
+            name,
+            peer,
+            cid: 0,
+            opened: self.clock.now(),
+            rtt: None,
+            reason: None,
+            read: 0,
+            writer: Some(Rc::new(writer)),
+            out: Vec::new(),
+            sent: 0,
+            blocked: false,
+            closing: false,
+            closed: Rc::clone(&closed),
+        };
+        let id = self.free.pop().unwrap_or_else(|| {
+            self.conns.push(None);
+            self.conns.len() - 1
+        });
+        self.conns[id] = Some(conn);
+        Ok((id, closed))
+    }
+
+    /// Passes the bytes that a client has sent to its server.
+    pub(crate) fn receive(&mut self, id: ConnId, bytes: &[u8]) {
+        let now = self.clock.now();
+        let Some(Some(conn)) = self.conns.get_mut(id) else { return };
+        conn.rtt.get_or_insert(now.since(conn.opened));
+        let input = Input::Bytes { client: conn.name.clone(), bytes: bytes.to_vec() };
+        // Only a client that is not there could be refused.
+        let _ = self.apply_input(&input);
+    }
+
+    /// Closes a client's connection in the world.
+    pub(crate) fn disconnect(&mut self, id: ConnId) {
+        let Some(conn) = self.conns.get_mut(id).and_then(Option::take) else { return };
+        self.free.push(id);
+        self.closed_conns.push_back(ClosedConn {
+            server_name: conn.server_name.clone(),
+            cid: conn.cid,
+            socket: conn.socket(),
+            reason: conn.reason.unwrap_or("Client Closed"),
+        });
+        if self.closed_conns.len() > MAX_CLOSED {
+            self.closed_conns.pop_front();
+        }
+        let _ = self.apply_input(&CRASH.at(conn.name.clone()));
+        self.idle.entry(conn.server_name).or_default().push(conn.name);
+    }
+
+    /// Runs the events that are due, and writes what the servers send.
+    ///
+    /// # Errors
+    /// The log cannot be written. Then nothing is sent.
+    pub(crate) fn poll(&mut self) -> Result<PollResult> {
+        let now = self.clock.now();
+        let mut steps = 0;
+        while steps < STEPS_PER_POLL && self.world.next_at().is_some_and(|at| at <= now) {
+            self.world.step();
+            steps += 1;
+        }
+        let mut result =
+            PollResult { more: false, next: None, blocked: Vec::new(), log_lines: Vec::new() };
+        for id in 0..self.conns.len() {
+            self.collect_output(id, &mut result);
+        }
+        // Before any client hears of it: the log has the inputs now, and with each `Read` how far they led.
+        if let Some(log) = &mut self.log {
+            log.commit()?;
+        }
+        for id in 0..self.conns.len() {
+            if let Some(writer) = self.flush(id) {
+                result.blocked.push((id, writer));
+            }
+        }
+        let next = self.world.next_at();
+        result.more = next.is_some_and(|at| at <= now);
+        result.next = next.map(|at| self.clock.instant(at));
+        Ok(result)
+    }
+
+    /// Collects what the server has sent to a client.
+    fn collect_output(&mut self, id: ConnId, result: &mut PollResult) {
+        let Some(Some(conn)) = self.conns.get_mut(id) else { return };
+        let Some(wire) = self.world.wire(conn.process) else { return };
+        conn.closing |= wire.is_closed();
+        let ops = wire.received_since(conn.read);
+        if ops.is_empty() {
+            return;
+        }
+        conn.read += ops.len();
+        for op in ops {
+            match op {
+                ServerOp::Info(info) => {
+                    let mut info = info.clone();
+                    info.client_ip = conn.peer.ip().to_string();
+                    if let Some((host, port)) = self.addresses.get(&conn.server_name) {
+                        (info.host, info.port) = (host.clone(), *port);
+                    }
+                    if info.ldm {
+                        let others = self.addresses.iter().filter(|(other, _)| {
+                            other.cluster == conn.server_name.cluster
+                                && takes_clients(&self.world, other)
+                        });
+                        info.connect_urls =
+                            others.map(|(_, (host, port))| local_address(host, *port)).collect();
+                    } else if !info.connect_info {
+                        let cid = info.client_id;
+                        conn.cid = cid;
+                        result
+                            .log_lines
+                            .push(format!("{} - cid:{cid} - Client connection created", conn.peer));
+                    }
+                    write_server_op(&ServerOp::Info(info), &mut conn.out);
+                }
+                op => {
+                    if let ServerOp::Err(why) = op {
+                        conn.reason = reason(why);
+                    }
+                    if let ServerOp::Msg { message, .. } = op {
+                        self.out_messages += 1;
+                        self.out_bytes += message.size() as u64;
+                    }
+                    write_server_op(op, &mut conn.out);
+                }
+            }
+        }
+        if conn.out.len() - conn.sent > MAX_PENDING {
+            let peer = conn.peer;
+            result.log_lines.push(format!(
+                "{peer} - Slow Consumer Detected: MaxPending of {MAX_PENDING} Exceeded"
+            ));
+            self.slow_consumers += 1;
+            conn.reason = Some("Slow Consumer (Pending Bytes)");
+            conn.closing = true;
+            conn.out.clear();
+            conn.sent = 0;
+        }
+        let read = Input::Read { client: conn.name.clone(), operations: conn.read as u64 };
+        let _ = self.apply_and_log(&read);
+    }
+
+    /// Writes as much as a client's socket takes. Returns the socket if it is full and no task
+    /// waits for it yet.
+    fn flush(&mut self, id: ConnId) -> Option<Rc<OwnedWriteHalf>> {
+        let conn = self.conns.get_mut(id)?.as_mut()?;
+        let writer = conn.writer.as_ref()?;
+        let mut full = false;
+        while conn.sent < conn.out.len() && !conn.blocked {
+            match writer.try_write(&conn.out[conn.sent..]) {
+                Ok(n) => conn.sent += n,
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
+                    full = true;
+                    break;
+                }
+                Err(_) => {
+                    // The reader notices, too, and hangs up.
+                    conn.closing = true;
+                    conn.sent = conn.out.len();
+                }
+            }
+        }
+        if conn.sent == conn.out.len() {
+            conn.out.clear();
+            conn.out.shrink_to(1 << 20);
+            conn.sent = 0;
+            if conn.closing {
+                conn.writer = None;
+                conn.closed.notify_one();
+            }
+            return None;
+        }
+        if conn.sent > conn.out.len() / 2 {
+            conn.out.drain(..conn.sent);
+            conn.sent = 0;
+        }
+        conn.blocked |= full;
+        full.then(|| Rc::clone(writer))
+    }
+
+    /// Resumes writing to a client whose socket was full.
+    pub(crate) fn unblock(&mut self, id: ConnId, writer: &Rc<OwnedWriteHalf>) {
+        if let Some(Some(conn)) = self.conns.get_mut(id)
+            && conn.writer.as_ref().is_some_and(|own| Rc::ptr_eq(own, writer))
+        {
+            conn.blocked = false;
+        }
+    }
+
+    /// Returns the number of connected clients.
+    pub(crate) fn connections(&self) -> usize {
+        self.conns.iter().flatten().count()
+    }
+
+    /// Returns the sockets of the clients, by their processes.
+    pub(crate) fn sockets(&self) -> impl Iterator<Item = (ProcId, SocketStats)> {
+        self.conns.iter().flatten().map(|conn| (conn.process, conn.socket()))
+    }
+
+    /// Returns the most recently closed connections, oldest first.
+    pub(crate) fn closed_conns(&self) -> impl Iterator<Item = &ClosedConn> {
+        self.closed_conns.iter()
+    }
+
+    /// Returns whether a server accepts clients: it is neither down nor in lame duck mode.
+    pub(crate) fn takes_clients(&self, server_name: &ServerName) -> bool {
+        takes_clients(&self.world, server_name)
+    }
+
+    /// Returns the state of a process.
+    pub(crate) fn state(&self, name: &str) -> Option<ProcState> {
+        self.world.sim().state(self.world.process(name)?)
+    }
+}

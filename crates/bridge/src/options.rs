@@ -1,0 +1,370 @@
+//! What the bridge is to do: the configuration file with the command line over it.
+
+use std::path::{Path, PathBuf};
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::time::go_duration;
+use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
+
+use super::conf::{self, ConfError, Entry, Value};
+use super::flags::Flags;
+use super::unsupported;
+
+/// Everything that can be set.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Options {
+    pub(crate) name: Option<String>,
+    pub(crate) host: String,
+    /// -1 means any free port.
+    pub(crate) port: i32,
+    pub(crate) http_host: Option<String>,
+    /// The port of the monitoring pages; -1 means any free port.
+    pub(crate) http_port: Option<i32>,
+    pub(crate) pid_file: Option<PathBuf>,
+    pub(crate) log_file: Option<PathBuf>,
+    pub(crate) ports_file_dir: Option<PathBuf>,
+    pub(crate) logtime: bool,
+    pub(crate) debug: bool,
+    pub(crate) trace: bool,
+    pub(crate) jetstream: bool,
+    pub(crate) store_dir: Option<PathBuf>,
+    pub(crate) domain: Option<String>,
+    pub(crate) config: Option<PathBuf>,
+    /// The settings that were accepted without effect, in words.
+    pub(crate) notices: Vec<String>,
+    settings: ServerSettings,
+    js: JetStreamSettings,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            name: None,
+            host: "0.0.0.0".to_owned(),
+            port: 4222,
+            http_host: None,
+            http_port: None,
+            pid_file: None,
+            log_file: None,
+            ports_file_dir: None,
+            logtime: true,
+            debug: false,
+            trace: false,
+            jetstream: false,
+            store_dir: None,
+            domain: None,
+            config: None,
+            notices: Vec::new(),
+            settings: ServerSettings::default(),
+            js: JetStreamSettings::default(),
+        }
+    }
+}
+
+type Result<T> = std::result::Result<T, ConfError>;
+
+impl Options {
+    /// Reads the configuration file that the flags name, if they do, and puts the flags over it.
+    ///
+    /// # Errors
+    /// What is wrong with the file.
+    pub(crate) fn new(flags: &Flags) -> Result<Self> {
+        let mut options = Self::default();
+        if let Some(file) = &flags.config {
+            options.config = Some(file.into());
+            for entry in conf::read(Path::new(file))? {
+                options.apply_entry(&entry)?;
+            }
+        }
+        options.apply_flags(flags);
+        if options.trace {
+            let notice = "Trace is accepted, but the bridge writes no protocol lines into the log";
+            options.notices.push(notice.to_owned());
+        }
+        Ok(options)
+    }
+
+    fn apply_flags(&mut self, flags: &Flags) {
+        let path = |text: &Option<String>| text.as_ref().map(PathBuf::from);
+        if let Some(host) = &flags.host {
+            self.host.clone_from(host);
+        }
+        self.notices.extend(flags.notices.iter().cloned());
+        self.port = flags.port.unwrap_or(self.port);
+        self.http_port = flags.http_port.or(self.http_port).filter(|port| *port != 0);
+        self.name = flags.name.clone().or(self.name.take());
+        self.pid_file = path(&flags.pid_file).or(self.pid_file.take());
+        self.log_file = path(&flags.log_file).or(self.log_file.take());
+        self.ports_file_dir = path(&flags.ports_file_dir).or(self.ports_file_dir.take());
+        self.store_dir = path(&flags.store_dir).or(self.store_dir.take());
+        self.jetstream = flags.jetstream.unwrap_or(self.jetstream);
+        self.debug = flags.debug.unwrap_or(self.debug);
+        self.trace = flags.trace.unwrap_or(self.trace);
+        self.logtime = flags.logtime.unwrap_or(self.logtime);
+    }
+
+    fn apply_entry(&mut self, entry: &Entry) -> Result<()> {
+        match entry.key.as_str() {
+            "listen" => {
+                let (host, port) = entry.address()?;
+                self.host = host.unwrap_or(std::mem::take(&mut self.host));
+                self.port = port;
+            }
+            "host" | "net" => self.host = entry.text()?,
+            "port" => self.port = entry.port()?,
+            "server_name" => {
+                let name = entry.text()?;
+                if name.contains(char::is_whitespace) {
+                    return Err(entry.error("server name cannot contain spaces"));
+                }
+                self.name = Some(name);
+            }
+            "http" | "http_port" | "monitor_port" => {
+                let (host, port) = entry.address()?;
+                self.http_host = host;
+                self.http_port = Some(port);
+            }
+            "max_payload" => {
+                let size = entry.size()?;
+                if !(1..=MAX_PAYLOAD).contains(&size) {
+                    let what = format!("\"max_payload\" must be from 1 to {MAX_PAYLOAD} bytes");
+                    return Err(entry.error(what));
+                }
+                self.settings.max_payload = size as usize;
+            }
+            "ping_interval" => {
+                let span = entry.span()?;
+                if span == Span::ZERO {
+                    return Err(entry.error("\"ping_interval\" must be more than 0"));
+                }
+                self.settings.ping_interval = span;
+            }
+            "ping_max" => self.settings.ping_max = entry.number(1_000_000)? as u32,
+            "lame_duck_duration" => {
+                let span = entry.span()?;
+                if span < SHORTEST_LAME_DUCK {
+                    let span = go_duration(span.0);
+                    let what =
+                        format!("invalid lame_duck_duration of {span}, minimum is 30 seconds");
+                    return Err(entry.error(what));
+                }
+                self.settings.lame_duck_duration = span;
+            }
+            // Zero says nothing.
+            "lame_duck_grace_period" => match entry.span()? {
+                Span::ZERO => {}
+                span => self.settings.lame_duck_grace_period = span,
+            },
+            "server_tags" => self.settings.tags = entry.texts()?,
+            "ports_file_dir" => self.ports_file_dir = Some(entry.text()?.into()),
+            "pidfile" | "pid_file" => self.pid_file = Some(entry.text()?.into()),
+            "logfile" | "log_file" => self.log_file = Some(entry.text()?.into()),
+            "logtime" => self.logtime = entry.boolean()?,
+            "debug" => self.debug = entry.boolean()?,
+            "trace" => self.trace = entry.boolean()?,
+            "jetstream" => self.apply_jetstream(entry)?,
+            "store_dir" | "storedir" => self.store_dir = Some(entry.text()?.into()),
+            _ => self.notices.extend(unsupported::entry(unsupported::TOP, entry)?),
+        }
+        Ok(())
+    }
+
+    fn apply_jetstream(&mut self, entry: &Entry) -> Result<()> {
+        match &entry.item.value {
+            Value::Bool(on) => self.jetstream = *on,
+            Value::Text(text) => match text.to_ascii_lowercase().as_str() {
+                "enabled" | "enable" => self.jetstream = true,
+                "disabled" | "disable" => self.jetstream = false,
+                other => {
+                    let what = format!("expected 'enabled' or 'disabled', not {other:?}");
+                    return Err(entry.error(what));
+                }
+            },
+            Value::Block(inner) => {
+                self.jetstream = true;
+                for entry in inner {
+                    self.apply_jetstream_entry(entry)?;
+                }
+            }
+            _ => return Err(entry.error("\"jetstream\" wants a block, or 'enabled'")),
+        }
+        Ok(())
+    }
+
+    fn apply_jetstream_entry(&mut self, entry: &Entry) -> Result<()> {
+        match entry.key.as_str() {
+            "enable" | "enabled" => self.jetstream = entry.boolean()?,
+            "strict" => {
+                self.js.strict = entry.boolean()?;
+                if !self.js.strict {
+                    let notice =
+                        "\"strict: false\" is accepted, but unknown fields are refused still";
+                    self.notices.push(notice.to_owned());
+                }
+            }
+            "store" | "store_dir" | "storedir" => self.store_dir = Some(entry.text()?.into()),
+            "max_memory_store" | "max_mem_store" | "max_mem" => {
+                self.js.max_memory = entry.size_limit()?.unwrap_or(self.js.max_memory);
+            }
+            "max_file_store" | "max_file" => {
+                self.js.max_storage = entry.size_limit()?.unwrap_or(self.js.max_storage);
+            }
+            "limits" => self.apply_jetstream_limits(entry)?,
+            "sync" | "sync_interval" => {
+                let always = entry.text().is_ok_and(|text| text == "always");
+                self.js.sync_interval = if always { Span::ZERO } else { entry.span()? };
+            }
+            "domain" => self.domain = Some(entry.text()?),
+            _ => self.notices.extend(unsupported::entry("jetstream", entry)?),
+        }
+        Ok(())
+    }
+
+    fn apply_jetstream_limits(&mut self, entry: &Entry) -> Result<()> {
+        let Value::Block(inner) = &entry.item.value else {
+            return Err(entry.error("\"limits\" wants a block"));
+        };
+        for entry in inner {
+            match entry.key.as_str() {
+                "default_max_consumers" => match entry.item.value {
+                    // 0 says nothing, -1 that there is no limit.
+                    Value::Int(0) => {}
+                    Value::Int(-1) => self.js.default_max_consumers = -1,
+                    _ => self.js.default_max_consumers = entry.number(i64::MAX)?,
+                },
+                _ => self.notices.extend(unsupported::entry("limits", entry)?),
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the configuration of the simulated server, once its port is known.
+    pub(crate) fn settings(&self, port: u16) -> ServerSettings {
+        ServerSettings {
+            host: self.host.clone(),
+            port,
+            jetstream: self.jetstream.then(|| self.js.clone()),
+            ..self.settings.clone()
+        }
+    }
+}
+
+/// nats-server takes no larger messages either.
+const MAX_PAYLOAD: u64 = 64 * 1024 * 1024;
+/// The shortest `lame_duck_duration` that nats-server accepts.
+const SHORTEST_LAME_DUCK: Span = Span::secs(30);
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use windtunnel_engine::world::{Topology, World};
+    use windtunnel_testing::fuzzer::Target;
+
+    use super::super::conf::tests::read_text;
+    use super::*;
+
+    fn options(text: &str) -> Result<Options> {
+        let mut options = Options::default();
+        read_text("options.conf", text)?.iter().try_for_each(|entry| options.apply_entry(entry))?;
+        Ok(options)
+    }
+
+    fn jetstream(inner: &str) -> JetStreamSettings {
+        options(&format!("jetstream {{ {inner} }}")).unwrap().js
+    }
+
+    fn assert_refused(texts: &[&str], with: &str) {
+        for text in texts {
+            let error = options(text).unwrap_err().to_string();
+            assert!(error.contains(with), "{text}: {error}");
+        }
+    }
+
+    #[test]
+    fn tuning_is_accepted_with_a_warning_each() {
+        let text = "PORT: 5, port: $PORT, Write_Deadline: '10s', server_metadata { rack: a }
+            jetstream { request_queue_limit: 9, limits { batch { max_msgs: 5 } } }
+            leafnodes { port: 7422, compression { mode: s2_auto, rtt_thresholds: ['10ms'] } }";
+        let options = options(text).unwrap();
+        let names: Vec<_> =
+            options.notices.iter().filter_map(|text| text.split('"').nth(1)).collect();
+        let expected =
+            ["write_deadline", "server_metadata", "request_queue_limit", "batch", "leafnodes"];
+        assert_eq!((options.port, names), (5, expected.to_vec()));
+    }
+
+    #[test]
+    fn a_variable_is_no_typo_if_it_is_used() {
+        assert_eq!(options("MINE: 5, port: $MINE").unwrap().port, 5);
+        assert_refused(&["MINE: 5, port: 5"], "unknown field");
+    }
+
+    #[test]
+    fn security_is_never_ignored() {
+        let known = [
+            "authorization { user: a, password: b }",
+            "Accounts { A {} }",
+            "tls {}",
+            "https_port: 1",
+            "jetstream { enabled: false, key: secret }",
+            "leafnodes { port: 1, authorization { user: a } }",
+            "websocket { port: 1, tls {} }",
+            "mqtt { no_auth_user: a }",
+            "WS: { tls {} }, websocket: $WS",
+            "no_auth_user: a, server_name: $no_auth_user",
+        ];
+        assert_refused(&known, "is not simulated: the bridge has no accounts");
+        assert_refused(&["write_deadline { tls {} }", "ws { port { tls {} } }"], "unknown field");
+        let hidden = ["max_subs: [{ tls {} }]", "server_metadata { tls { verify: true } }"];
+        assert_refused(&hidden, "not a block");
+        assert_refused(&["leafnodes: [{ tls {} }]"], "wants a block");
+    }
+
+    #[test]
+    fn clustering_is_refused_and_typos_stay_errors() {
+        assert_refused(
+            &["cluster {}", "gateway {}", "leafnodes { remotes: [] }"],
+            "--topology FILE",
+        );
+        let typos = [
+            "write_dedline: 1",
+            "authorisation {}",
+            "jetstream { write_deadline: 1 }",
+            "ws { prot: 1 }",
+        ];
+        assert_refused(&typos, "unknown field");
+    }
+
+    #[test]
+    fn what_says_nothing_leaves_the_defaults() {
+        let usual = JetStreamSettings::default();
+        let nothing =
+            "max_memory_store: -1, max_file_store: -1, limits { default_max_consumers: 0 }";
+        assert_eq!(jetstream(nothing), usual);
+        let limited = jetstream("max_file: 1KB, limits { default_max_consumers: 5 }");
+        assert_eq!((limited.max_storage, limited.default_max_consumers), (1_024, 5));
+        assert_eq!(jetstream("limits { default_max_consumers: -1 }").default_max_consumers, -1);
+    }
+    /// The last of the fuzz targets: the others are in `tests/scenarios/fuzz`.
+    #[test]
+    fn config() {
+        let run = |input: &[u8]| {
+            let text = String::from_utf8_lossy(input);
+            let Ok(entries) = read_text("fuzz.conf", &text) else { return false };
+            let mut options = Options::default();
+            if entries.iter().any(|entry| options.apply_entry(entry).is_err()) {
+                return false;
+            }
+            let mut topology = Topology::single("main", &["n1"]);
+            topology.clusters[0].settings.insert("n1".to_owned(), options.settings(4222));
+            let Ok(mut world) = World::new(topology) else { return false };
+            world.run_until(world.now() + Span::secs(1));
+            true
+        };
+        let files = concat!(env!("CARGO_WORKSPACE_DIR"), "/tests/scenarios/fuzz/conf");
+        let files =
+            fs::read_dir(files).unwrap().map(|file| fs::read(file.unwrap().path()).unwrap());
+        Target { name: "config", samples: files.collect(), cases: 400, run: &run }.fuzz();
+    }
+}

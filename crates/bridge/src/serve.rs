@@ -1,0 +1,226 @@
+//! The sockets: one listener a server, one reading task a client, and the driver that moves the world.
+//! Everything runs on one thread; nothing polls, each task sleeps until bytes come or something is due.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::io;
+use std::net::SocketAddr;
+use std::rc::Rc;
+use std::time::Duration;
+
+use tokio::net::tcp::OwnedReadHalf;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Notify;
+use tokio::task::{AbortHandle, spawn_local};
+use tokio::time::{sleep_until, timeout};
+use windtunnel_engine::world::Input;
+
+use super::engine::{ConnId, Engine, ServerName};
+use super::log::Log;
+
+/// The most that is read from one client before the others get their turn.
+const READ_BUFFER: usize = 64 << 10;
+/// The time that a client gets to close a connection that the server has closed.
+const LINGER: Duration = Duration::from_secs(1);
+
+/// The state that all tasks share.
+pub(crate) struct Bridge {
+    pub(crate) engine: RefCell<Engine>,
+    pub(crate) log: Log,
+    /// Wakes the driver.
+    wake: Notify,
+    /// The driver has done it.
+    polled: Notify,
+    listeners: RefCell<BTreeMap<ServerName, Listener>>,
+    scratch: RefCell<Vec<u8>>,
+}
+
+/// A listener that runs, or waits for its server to come back.
+struct Listener {
+    address: SocketAddr,
+    accepting: Option<AbortHandle>,
+}
+
+impl Bridge {
+    pub(crate) fn new(engine: Engine, log: Log) -> Rc<Self> {
+        Rc::new(Self {
+            engine: RefCell::new(engine),
+            log,
+            wake: Notify::new(),
+            polled: Notify::new(),
+            listeners: RefCell::default(),
+            scratch: RefCell::new(vec![0; READ_BUFFER]),
+        })
+    }
+
+    /// Accepts the clients of a server from now on.
+    pub(crate) fn listen(
+        self: &Rc<Self>,
+        server_name: ServerName,
+        listener: TcpListener,
+    ) -> io::Result<()> {
+        let address = listener.local_addr()?;
+        let accepting =
+            spawn_local(Rc::clone(self).accept(server_name.clone(), listener)).abort_handle();
+        let listening = Listener { address, accepting: Some(accepting) };
+        self.listeners.borrow_mut().insert(server_name, listening);
+        Ok(())
+    }
+
+    /// Closes the port of a server.
+    pub(crate) fn close_port(&self, server_name: &ServerName) {
+        if let Some(listening) = self.listeners.borrow_mut().get_mut(server_name)
+            && let Some(accepting) = listening.accepting.take()
+        {
+            accepting.abort();
+        }
+    }
+
+    /// Opens the port of a server again.
+    pub(crate) async fn reopen_port(self: &Rc<Self>, server_name: &ServerName) -> io::Result<()> {
+        let closed =
+            |listening: &Listener| listening.accepting.is_none().then_some(listening.address);
+        let address = self.listeners.borrow().get(server_name).and_then(closed);
+        match address {
+            Some(address) => self.listen(server_name.clone(), TcpListener::bind(address).await?),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the servers that have ports.
+    pub(crate) fn server_names(&self) -> Vec<ServerName> {
+        self.listeners.borrow().keys().cloned().collect()
+    }
+
+    /// Applies an input to the world, and has the engine polled.
+    pub(crate) fn apply_input(&self, input: &Input) -> anyhow::Result<()> {
+        self.engine.borrow_mut().apply_input(input)?;
+        self.wake();
+        Ok(())
+    }
+
+    /// Wakes the task that polls the engine.
+    pub(crate) fn wake(&self) {
+        self.wake.notify_one();
+    }
+
+    /// Waits until the engine has been polled once more.
+    pub(crate) async fn polled(&self) {
+        self.polled.notified().await;
+    }
+
+    async fn accept(self: Rc<Self>, server_name: ServerName, listener: TcpListener) {
+        loop {
+            match listener.accept().await {
+                Ok((stream, peer)) => {
+                    // A listener for IPv6 has clients with IPv4 addresses, too.
+                    let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
+                    self.add_client(&server_name, stream, peer);
+                }
+                Err(error) => {
+                    // As nats-server does: out of files, most likely; some will be free again.
+                    self.log.error(format!("Error accepting a client connection: {error}"));
+                    tokio::time::sleep(Duration::from_millis(10)).await;
+                }
+            }
+        }
+    }
+
+    fn add_client(self: &Rc<Self>, server_name: &ServerName, stream: TcpStream, peer: SocketAddr) {
+        // Small messages are not to wait for more of their kind; where it fails, they do.
+        let _ = stream.set_nodelay(true);
+        let (reader, writer) = stream.into_split();
+        let opened = self.engine.borrow_mut().open(server_name, peer, writer);
+        match opened {
+            Ok((id, closed)) => {
+                spawn_local(Rc::clone(self).read(id, reader, closed));
+                self.wake();
+            }
+            Err(error) => self.log.error(format!("{peer} - {error}")),
+        }
+    }
+
+    /// Forwards what a client sends, until it or the server ends the connection.
+    async fn read(self: Rc<Self>, id: ConnId, reader: OwnedReadHalf, closed: Rc<Notify>) {
+        let open = tokio::select! {
+            () = self.forward_input(id, &reader) => false,
+            () = closed.notified() => true,
+        };
+        if open {
+            // Closing with bytes unread would reset the connection, and what was said last be lost.
+            let _ = timeout(LINGER, self.discard(&reader)).await;
+        }
+        self.engine.borrow_mut().disconnect(id);
+        self.wake();
+    }
+
+    async fn forward_input(&self, id: ConnId, reader: &OwnedReadHalf) {
+        while reader.readable().await.is_ok() {
+            match self.read_once(id, reader) {
+                Ok(0) => return,
+                // What was read is worked off before more is.
+                Ok(_) => tokio::task::yield_now().await,
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
+                Err(_) => return,
+            }
+        }
+    }
+
+    fn read_once(&self, id: ConnId, reader: &OwnedReadHalf) -> io::Result<usize> {
+        let mut scratch = self.scratch.borrow_mut();
+        let n = reader.try_read(&mut scratch)?;
+        if n > 0 {
+            self.engine.borrow_mut().receive(id, &scratch[..n]);
+            self.wake();
+        }
+        Ok(n)
+    }
+
+    async fn discard(&self, reader: &OwnedReadHalf) {
+        while reader.readable().await.is_ok() {
+            match reader.try_read(&mut self.scratch.borrow_mut()) {
+                Ok(0) => return,
+                Err(error) if error.kind() != io::ErrorKind::WouldBlock => return,
+                Ok(_) | Err(_) => {}
+            }
+        }
+    }
+
+    /// Polls the engine whenever bytes have come, and whenever something is due.
+    /// Ends only if the input log cannot be written, and returns that error.
+    pub(crate) async fn drive(self: Rc<Self>) -> anyhow::Error {
+        loop {
+            let result = match self.engine.borrow_mut().poll() {
+                Ok(result) => result,
+                Err(error) => return error,
+            };
+            for log_lines in result.log_lines {
+                self.log.debug(|| log_lines);
+            }
+            for (id, writer) in result.blocked {
+                let bridge = Rc::clone(&self);
+                spawn_local(async move {
+                    // If the socket is broken, the next write says so.
+                    let _ = writer.writable().await;
+                    bridge.engine.borrow_mut().unblock(id, &writer);
+                    bridge.wake();
+                });
+            }
+            self.polled.notify_waiters();
+            if result.more {
+                tokio::task::yield_now().await;
+                continue;
+            }
+            let due = async {
+                match result.next {
+                    Some(at) => sleep_until(at).await,
+                    None => std::future::pending().await,
+                }
+            };
+            tokio::select! {
+                () = self.wake.notified() => {}
+                () = due => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,261 @@
+//! Startup and shutdown, with the log lines and files of nats-server.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use anyhow::{Context, Result, anyhow};
+use tokio::net::TcpListener;
+use tokio::task::spawn_local;
+use windtunnel_engine::kernel::Rng;
+use windtunnel_engine::nats::api::{API_LEVEL, SERVER_VERSION};
+use windtunnel_engine::world::Topology;
+use windtunnel_engine::world::faults::STOP;
+
+use super::address::{address, local_address};
+use super::clock::unix_ns;
+use super::control;
+use super::engine::{Engine, ServerName};
+use super::input_log::{FILE_NAME, StoredLog};
+use super::log::Log;
+use super::monitor::Monitor;
+use super::options::Options;
+use super::serve::Bridge;
+use super::{shutdown, signals, topology};
+
+/// Serves a lone server until a signal ends the process.
+pub(crate) async fn server(options: &Options) -> Result<()> {
+    let log = open_log(options)?;
+    let seed = seed();
+    let stored = if options.jetstream { open_store(&log, options)? } else { None };
+    // The server of a replayed world keeps the name that it made up in its first run.
+    let earlier = || stored.as_ref()?.topology()?.clusters.first()?.servers.first().cloned();
+    let name = options.name.clone().or_else(earlier).unwrap_or_else(|| server_id(seed));
+    log.info("Starting nats-server");
+    log.info(format!("  Version:  {SERVER_VERSION} (simulated by windtunnel, in memory)"));
+    log.info(format!("  Name:     {name}"));
+    if let Some(config) = &options.config {
+        log.info(format!("Using configuration file: {}", config.display()));
+    }
+    options.notices.iter().for_each(|notice| log.warn(notice));
+    let clients = bind(&log, &options.host, options.port).await?;
+    let port = clients.local_addr()?.port();
+    let http_host = options.http_host.as_ref().unwrap_or(&options.host);
+    let monitor = match options.http_port {
+        Some(port) => Some(bind(&log, http_host, port).await?),
+        None => None,
+    };
+    let server_name = ServerName { cluster: "bridge".to_owned(), server: name };
+    let settings = BTreeMap::from([(server_name.server.clone(), options.settings(port))]);
+    let cluster = topology::cluster(&server_name.cluster, options.domain.clone(), settings);
+    let topology =
+        Topology { seed, clusters: vec![cluster], ..Topology::single(&server_name.cluster, &[]) };
+    let engine = start_engine(&log, topology, stored)?;
+    let start = engine.world().now();
+    let bridge = Bridge::new(engine, log);
+    if options.jetstream {
+        announce_jetstream(&bridge.log, options, port);
+    }
+    let mut ports = vec![("nats", format!("nats://{}", local_address(&options.host, port)))];
+    if let Some(listener) = monitor {
+        let http_port = listener.local_addr()?.port();
+        let http_host = http_host.clone();
+        bridge.log.info(format!("Starting http monitor on {}", address(&http_host, http_port)));
+        ports.push(("monitoring", format!("http://{}", local_address(&http_host, http_port))));
+        let store_dir = store_dir(options).map(|dir| dir.display().to_string()).unwrap_or_default();
+        let bridge = Rc::clone(&bridge);
+        let server_name = server_name.clone();
+        Monitor { bridge, server_name, http_host, http_port, store_dir, start }.serve(listener);
+    }
+    let listening = address(&options.host, port);
+    bridge.listen(server_name, clients)?;
+    let ports_file = write_files(options, &ports)?;
+    bridge.log.info(format!("Listening for client connections on {listening}"));
+    bridge.log.info("Server is ready");
+    run(&bridge, ports_file.as_deref()).await
+}
+
+/// Serves every server of a topology until a signal ends the process.
+pub(crate) async fn topology(file: &Path, options: &Options) -> Result<()> {
+    let log = open_log(options)?;
+    let (topology, ports) = topology::read(file, seed()).map_err(anyhow::Error::msg)?;
+    options.notices.iter().for_each(|notice| log.warn(notice));
+    let stored = open_store(&log, options)?;
+    let mut listeners = Vec::new();
+    for port in ports {
+        let listener = bind(&log, &port.host, i32::from(port.port)).await?;
+        log.info(format!(
+            "Listening for client connections of {} on {}",
+            port.server_name.server,
+            address(&port.host, port.port)
+        ));
+        listeners.push((port.server_name, listener));
+    }
+    let engine = start_engine(&log, topology, stored)?;
+    let bridge = Bridge::new(engine, log);
+    for (server_name, listener) in listeners {
+        bridge.listen(server_name, listener)?;
+    }
+    control::serve(&bridge, file).await.context("cannot open the control port")?;
+    write_files(options, &[])?;
+    bridge.log.info("Server is ready");
+    println!("READY");
+    run(&bridge, None).await
+}
+
+/// Opens the input log, if there is a store directory.
+fn open_store(log: &Log, options: &Options) -> Result<Option<StoredLog>> {
+    let stored = store_dir(options).map(|dir| StoredLog::open(&dir)).transpose();
+    stored.inspect_err(|error| log.fatal(format!("{error:#}")))
+}
+
+fn start_engine(log: &Log, topology: Topology, stored: Option<StoredLog>) -> Result<Engine> {
+    if stored.as_ref().is_some_and(|stored| stored.topology().is_some()) {
+        log.info("Replaying the input log");
+    }
+    Engine::new(topology, stored).inspect_err(|error| log.fatal(format!("{error:#}")))
+}
+
+/// Runs until a signal says to end, or the input log cannot be written.
+async fn run(bridge: &Rc<Bridge>, ports_file: Option<&Path>) -> Result<()> {
+    let log = &bridge.log;
+    let driver = spawn_local(Rc::clone(bridge).drive());
+    let serve = async {
+        signals::wait_for_shutdown(bridge).await?;
+        log.info("Initiating Shutdown...");
+        // Clients with open pull requests rely on being told.
+        shutdown::all(bridge, &STOP).await?;
+        bridge.engine.borrow_mut().save()
+    };
+    let result = tokio::select! {
+        result = serve => result,
+        error = driver => Err(error?),
+    };
+    if let Some(file) = ports_file {
+        // It may have been removed already.
+        let _ = std::fs::remove_file(file);
+    }
+    result.inspect_err(|error| log.fatal(format!("{error:#}")))?;
+    log.info("Server Exiting..");
+    Ok(())
+}
+
+fn open_log(options: &Options) -> Result<Log> {
+    let file = options.log_file.as_deref();
+    Log::new(file, options.logtime, options.debug).with_context(|| {
+        format!("log file {} cannot be opened", file.unwrap_or(Path::new("")).display())
+    })
+}
+
+async fn bind(log: &Log, host: &str, port: i32) -> Result<TcpListener> {
+    let port = u16::try_from(port).unwrap_or(0);
+    // For nats-server this means all addresses there are, those of IPv6 as well. On Windows an IPv6
+    // socket would refuse IPv4 clients.
+    if cfg!(unix)
+        && host == "0.0.0.0"
+        && let Ok(listener) = TcpListener::bind(("::", port)).await
+    {
+        return Ok(listener);
+    }
+    TcpListener::bind((host, port)).await.map_err(|error| {
+        let what = format!("Error listening on port: {}, {error}", address(host, port));
+        log.fatal(&what);
+        anyhow!(what)
+    })
+}
+
+/// Writes the pid file and the ports file, if they are asked for. Returns the latter.
+fn write_files(options: &Options, ports: &[(&str, String)]) -> Result<Option<PathBuf>> {
+    let pid = std::process::id();
+    let write = |path: &Path, text: String| {
+        std::fs::write(path, text).with_context(|| path.display().to_string())
+    };
+    if let Some(file) = &options.pid_file {
+        write(file, pid.to_string())?;
+    }
+    let Some(folder) = &options.ports_file_dir else { return Ok(None) };
+    // As nats-server names it, so that whoever looks for it finds it.
+    let file = folder.join(format!("nats-server_{pid}.ports"));
+    let ports: BTreeMap<&str, Vec<&String>> =
+        ports.iter().map(|(kind, url)| (*kind, vec![url])).collect();
+    write(&file, serde_json::to_string(&ports).unwrap_or_default())?;
+    Ok(Some(file))
+}
+
+fn store_dir(options: &Options) -> Option<PathBuf> {
+    options
+        .store_dir
+        .as_ref()
+        .filter(|dir| !dir.as_os_str().is_empty())
+        .map(|dir| dir.join("jetstream"))
+}
+
+fn announce_jetstream(log: &Log, options: &Options, port: u16) {
+    let settings = options.settings(port);
+    let Some(js) = settings.jetstream else { return };
+    log.info("Starting JetStream");
+    log.info("---------------- JETSTREAM ----------------");
+    log.info(format!("  Strict:          {}", js.strict));
+    log.info(format!("  Max Memory:      {}", human_bytes(js.max_memory)));
+    log.info(format!("  Max Storage:     {}", human_bytes(js.max_storage)));
+    match store_dir(options) {
+        Some(dir) => {
+            log.info(format!("  Store Directory: \"{}\"", dir.display()));
+            log.info(format!("  Input Log:       {FILE_NAME}, replayed at the next start"));
+        }
+        None => log.info("  Store Directory: none, everything is kept in memory"),
+    }
+    if let Some(domain) = &options.domain {
+        log.info(format!("  Domain:          {domain}"));
+    }
+    log.info(format!("  API Level:       {API_LEVEL}"));
+    log.info("-------------------------------------------");
+}
+
+/// Formats a number of bytes as nats-server's log has it.
+fn human_bytes(bytes: u64) -> String {
+    let mut unit = 1_u64;
+    for name in ["B", "KB", "MB", "GB", "TB"] {
+        if bytes < unit << 10 || name == "TB" {
+            return match name {
+                "B" => format!("{bytes} B"),
+                _ => format!("{}.{:02} {name}", bytes / unit, bytes % unit * 100 / unit),
+            };
+        }
+        unit <<= 10;
+    }
+    String::new()
+}
+
+/// Every run differs from the one before: names that servers make up are not to repeat.
+fn seed() -> u64 {
+    unix_ns() ^ u64::from(std::process::id()) << 32
+}
+
+/// Returns 56 letters and digits that begin with N, as a server without a name calls itself.
+fn server_id(seed: u64) -> String {
+    const ALPHABET: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+    let mut rng = Rng::new(seed).fork("server id");
+    let mut id = String::from("N");
+    id.extend((0..55).map(|_| char::from(ALPHABET[rng.below(32) as usize])));
+    id
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::net::TcpStream;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn all_addresses_are_those_of_ipv6_too() {
+        let log = Log::new(None, false, false).unwrap();
+        let listener = bind(&log, "0.0.0.0", -1).await.unwrap();
+        let port = listener.local_addr().unwrap().port();
+        TcpStream::connect(("127.0.0.1", port)).await.unwrap();
+        // Some machines have no IPv6.
+        if cfg!(unix) && TcpListener::bind(("::1", 0)).await.is_ok() {
+            TcpStream::connect(("::1", port)).await.unwrap();
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! The file that `--topology` names: clusters of servers, each with the address it is to serve at.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use serde::Deserialize;
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
+use windtunnel_engine::world::{Cluster, ClusterLink, LinkKind, Topology};
+
+use super::engine::ServerName;
+
+/// Unknown fields are errors: one could be meant as a security setting.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Document {
+    clusters: Vec<ClusterEntry>,
+    #[serde(default)]
+    links: Vec<LinkEntry>,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ClusterEntry {
+    name: String,
+    #[serde(default)]
+    domain: Option<String>,
+    servers: Vec<ServerEntry>,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct LinkEntry {
+    kind: String,
+    from: String,
+    to: String,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ServerEntry {
+    name: String,
+    host: String,
+    port: u16,
+    #[serde(default)]
+    tags: Vec<String>,
+}
+
+/// A server and where its clients find it.
+pub(crate) struct Port {
+    pub(crate) server_name: ServerName,
+    pub(crate) host: String,
+    pub(crate) port: u16,
+}
+
+/// Nothing on the way takes time: between a real client and the bridge, and between its servers, the
+/// real network and the real processor take enough.
+const NO_LATENCY: LinkSpec = LinkSpec::latency(Span::ZERO);
+
+/// A cluster behind real ports.
+pub(crate) fn cluster(
+    name: &str,
+    domain: Option<String>,
+    settings: BTreeMap<String, ServerSettings>,
+) -> Cluster {
+    Cluster {
+        name: name.to_owned(),
+        domain,
+        servers: settings.keys().cloned().collect(),
+        settings,
+        route: NO_LATENCY,
+        access: NO_LATENCY,
+    }
+}
+
+/// Reads a topology file.
+///
+/// # Errors
+/// What is wrong with it, with the file's name.
+pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>), String> {
+    let with_path = |why: String| format!("{}: {why}", path.display());
+    let text = std::fs::read_to_string(path).map_err(|error| with_path(error.to_string()))?;
+    let document: Document =
+        serde_json::from_str(&text).map_err(|error| with_path(error.to_string()))?;
+    let mut topology = Topology { seed, clusters: Vec::new(), ..Topology::single("none", &[]) };
+    let mut ports = Vec::new();
+    for ClusterEntry { name, domain, servers } in document.clusters {
+        let mut settings = BTreeMap::new();
+        for ServerEntry { name: server, host, port, tags } in servers {
+            let own = ServerSettings {
+                host: host.clone(),
+                port,
+                tags,
+                jetstream: Some(JetStreamSettings {
+                    max_memory: 256 << 20,
+                    max_storage: 1 << 30,
+                    strict: true,
+                    ..JetStreamSettings::default()
+                }),
+                ..ServerSettings::default()
+            };
+            settings.insert(server.clone(), own);
+            ports.push(Port {
+                server_name: ServerName { cluster: name.clone(), server },
+                host,
+                port,
+            });
+        }
+        topology.clusters.push(cluster(&name, domain, settings));
+    }
+    for LinkEntry { kind, from, to } in document.links {
+        let kind = match kind.as_str() {
+            "leafnode" => LinkKind::Leaf,
+            "gateway" => LinkKind::Gateway,
+            other => {
+                return Err(with_path(format!(
+                    "there is no kind of link {other:?}; there are leafnode and gateway"
+                )));
+            }
+        };
+        topology.links.push(ClusterLink {
+            kind,
+            link: NO_LATENCY,
+            ..ClusterLink::leaf(&from, &to)
+        });
+    }
+    topology.validate().map_err(|why| with_path(why.to_string()))?;
+    Ok((topology, ports))
+}

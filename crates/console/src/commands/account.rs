@@ -1,0 +1,53 @@
+//! The commands about the account, the connection and JetStream's events.
+
+use crate::scripts::{account, events, rtt};
+
+use super::{Arg, Command, Flag, Kind, Verb};
+
+pub(super) const ACCOUNT: Command = Command {
+    aliases: &["a"],
+    subs: &[INFO],
+    ..Command::new("account", "Look at the account", &[])
+};
+
+const INFO: Command = Command {
+    aliases: &["nfo"],
+    verb: Verb::AccountInfo,
+    script: Some(account::info),
+    ..Command::new(
+        "info",
+        "Show the connection and what the account uses",
+        &["All clients share the account $G, which has no limits."],
+    )
+};
+
+pub(super) const RTT: Command = Command {
+    verb: Verb::Rtt,
+    script: Some(rtt::rtt),
+    args: &[Arg::new("iterations", Kind::Number, "How many times to measure (default 5)")],
+    flags: &[&[Flag::new("json", Kind::Switch, "Print JSON").short('j')]],
+    ..Command::new("rtt", "Measure the round-trip time to the client's server", &[])
+};
+
+pub(super) const EVENTS: Command = Command {
+    aliases: &["event", "e"],
+    script: Some(events::events),
+    flags: &[&[
+        Flag::new("all", Kind::Switch, "Show all events").short('a'),
+        Flag::new("json", Kind::Switch, "Print JSON").short('j'),
+        Flag::new("short", Kind::Switch, "One line for each"),
+        Flag::new("filter", Kind::Text, "Only events that contain this text"),
+        Flag::new("js-metric", Kind::Toggle, "Show JetStream's metrics"),
+        Flag::new("js-advisory", Kind::Toggle, "Show JetStream's advisories"),
+        Flag::new("srv-advisory", Kind::Toggle, "Ignored: servers send no advisories here"),
+        Flag::new("subjects", Kind::Pattern, "Show the messages on this subject").many(),
+    ]],
+    ..Command::new(
+        "events",
+        "Show JetStream's advisories",
+        &[
+            "By default, the real CLI shows the advisories of the servers. They need the system",
+            "account, which is not simulated. So JetStream's advisories are shown instead.",
+        ],
+    )
+};

@@ -1,0 +1,148 @@
+//! The load generator.
+
+use crate::scripts::bench::{core, js, js_publish};
+
+use super::{Arg, Command, Flag, Kind};
+
+pub(super) const BENCH: Command = Command {
+    subs: &[PUB, SUB, JS],
+    ..Command::new(
+        "bench",
+        "Measure the throughput",
+        &[
+            "It runs in one client, and its times are simulated. So it measures the simulated network",
+            "and servers, not your computer. You can watch every message, so there are far",
+            "fewer messages than in the real CLI: 100 by default, and at most",
+            "1,000.",
+        ],
+    )
+};
+
+const SUBJECT: Arg = Arg::required("subject", Kind::Subject, "The subject to use");
+
+/// The flags of all benchmarks.
+const COMMON: &[Flag] = &[
+    Flag::new("clients", Kind::Number, "Ignored: it is always one client here").default("1"),
+    Flag::new("msgs", Kind::Number, "How many messages").default("100"),
+    Flag::new("size", Kind::Bytes, "The size of each message").default("128"),
+    Flag::new("progress", Kind::Toggle, "Show the progress").default("true"),
+];
+
+/// The flags of those that publish.
+const PUBLISH: &[Flag] = &[
+    Flag::new("multisubject", Kind::Switch, "A subject of its own for each message"),
+    Flag::new("multisubjectmax", Kind::Number, "Ignored: every message has its own number"),
+    Flag::new("header", Kind::Header, "A header of the messages, as name:value").short('H').many(),
+];
+
+const SLEEP: Flag = Flag::new("sleep", Kind::Duration, "How long to wait after each").default("0s");
+
+const PUB: Command = Command {
+    script: Some(core::publish),
+    args: &[SUBJECT],
+    flags: &[COMMON, PUBLISH, &[SLEEP]],
+    ..Command::new("pub", "Publish messages", &[])
+};
+
+const SUB: Command = Command {
+    script: Some(core::subscribe),
+    args: &[Arg { kind: Kind::Pattern, ..SUBJECT }],
+    flags: &[
+        COMMON,
+        &[Flag::new("multisubject", Kind::Switch, "Receive from all subjects of --multisubject")],
+    ],
+    ..Command::new(
+        "sub",
+        "Receive messages",
+        &["Start it, then publish from another client: 'checkout> nats bench pub orders.new'."],
+    )
+};
+
+const JS: Command = Command {
+    subs: &[JS_PUB, ORDERED, CONSUME, FETCH],
+    flags: &[
+        COMMON,
+        &[Flag::new("stream", Kind::Stream, "The stream to use").default("benchstream"), SLEEP],
+    ],
+    ..Command::new("js", "JetStream", &[])
+};
+
+const JS_PUB: Command = Command {
+    subs: &[SYNC, ASYNC, BATCHED],
+    ..Command::new("pub", "Publish messages to a stream", &[])
+};
+
+const PURGE: Flag = Flag::new("purge", Kind::Switch, "Empty the stream first");
+
+/// The flags of those that publish to a stream.
+const JS_PUBLISH: &[Flag] = &[
+    Flag::new("create", Kind::Switch, "Create the stream first"),
+    Flag::new(
+        "storage",
+        Kind::OneOf(&["memory", "file"]),
+        "Where the new stream keeps its messages",
+    )
+    .default("file"),
+    Flag::new("replicas", Kind::Number, "How many replicas the new stream has").default("1"),
+    Flag::new("maxbytes", Kind::Bytes, "The maximum size of the new stream").default("1GB"),
+    Flag::new("dedup", Kind::Switch, "Give each message an ID"),
+    Flag::new("dedupwindow", Kind::Duration, "How long the new stream remembers IDs").default("2m"),
+    PURGE,
+];
+
+const SYNC: Command = Command {
+    script: Some(|run, line| js_publish::publish(run, line, js_publish::PublishMode::Sync)),
+    args: &[SUBJECT],
+    flags: &[PUBLISH, JS_PUBLISH],
+    ..Command::new("sync", "Wait for each acknowledgement before the next message", &[])
+};
+
+const ASYNC: Command = Command {
+    script: Some(|run, line| js_publish::publish(run, line, js_publish::PublishMode::Async)),
+    args: &[SUBJECT],
+    flags: &[PUBLISH, JS_PUBLISH, &[BATCH]],
+    ..Command::new("async", "Publish many messages, then wait for their acknowledgements", &[])
+};
+
+const BATCHED: Command = Command {
+    aliases: &["atomic"],
+    script: Some(|run, line| js_publish::publish(run, line, js_publish::PublishMode::Batch)),
+    args: &[SUBJECT],
+    flags: &[PUBLISH, JS_PUBLISH, &[BATCH]],
+    ..Command::new(
+        "batch",
+        "Publish in batches. Each is stored completely or not at all",
+        &["The stream must allow batches: --create creates one that does."],
+    )
+};
+
+const BATCH: Flag =
+    Flag::new("batch", Kind::Number, "How many messages may be in flight").default("500");
+
+/// The flags of those that read through a consumer.
+const READ: &[Flag] = &[
+    Flag::new("consumer", Kind::Consumer, "The consumer to create and use").default("nats-bench"),
+    BATCH,
+    Flag::new("acks", Kind::OneOf(&["explicit", "none", "all"]), "How messages are acknowledged")
+        .default("explicit"),
+    Flag::new("filter", Kind::Pattern, "Only messages of such subjects").many(),
+    PURGE,
+];
+
+const ORDERED: Command = Command {
+    script: Some(js::ordered),
+    flags: &[&[BATCH, PURGE, Flag::new("filter", Kind::Pattern, "Only such subjects").many()]],
+    ..Command::new("ordered", "Read a stream through an ordered consumer", &[])
+};
+
+const CONSUME: Command = Command {
+    script: Some(js::consume),
+    flags: &[READ],
+    ..Command::new("consume", "Read a stream through a consumer that pulls ahead", &[])
+};
+
+const FETCH: Command = Command {
+    script: Some(js::fetch),
+    flags: &[READ],
+    ..Command::new("fetch", "Read a stream through a consumer, batch after batch", &[])
+};

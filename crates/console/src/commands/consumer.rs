@@ -1,0 +1,313 @@
+//! Consumers: create, change, look at, take messages from, remove.
+
+use crate::scripts::consumer::{change, list, state, take};
+use crate::scripts::{balance, graph};
+
+use super::stream::{ALL, FILE, GRAPH_HELP};
+use super::{Arg, Command, Flag, Kind, Verb};
+
+pub(super) const CONSUMER: Command = Command {
+    aliases: &["con", "obs", "c"],
+    subs: &[
+        ADD, EDIT, LS, FIND, INFO, STATE, RM, COPY, NEXT, SUB, PAUSE, UNPIN, RESUME, RESET, REPORT,
+        GRAPH, CLUSTER,
+    ],
+    flags: &[&[ALL]],
+    ..Command::new("consumer", "Work with consumers", &[])
+};
+
+const STREAM: Arg = Arg::new("stream", Kind::Stream, "The stream's name");
+const CONSUMER_NAME: Arg = Arg::new("consumer", Kind::Consumer, "The consumer's name");
+const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
+const FORCE: Flag = Flag::new("force", Kind::Switch, "Do it without asking").short('f');
+const NO_SELECT: Flag =
+    Flag::new("no-select", Kind::Switch, "Ignored: a list is offered only if the name is missing");
+
+/// The flags of `add`, `copy` and `edit`.
+const CONFIG: &[Flag] = &[
+    Flag::new("description", Kind::Text, "What it is for"),
+    Flag::new("filter", Kind::Subjects, "Only messages of these subjects, separated by commas")
+        .many(),
+    Flag::new("wait", Kind::Duration, "The ack wait: how long a client has before a redelivery"),
+    Flag::new("max-deliver", Kind::Number, "How many times a message is delivered; -1: no limit"),
+    Flag::new("max-pending", Kind::Number, "How many messages may wait for an ack"),
+    Flag::new("backoff", Kind::OneOf(&["linear", "none"]), "Longer waits with each redelivery"),
+    Flag::new("backoff-steps", Kind::Number, "How many different waits").default("10"),
+    Flag::new("backoff-min", Kind::Duration, "The shortest wait").default("1m"),
+    Flag::new("backoff-max", Kind::Duration, "The longest wait").default("20m"),
+    Flag::new("max-pull-batch", Kind::Number, "How many messages a pull may ask for"),
+    Flag::new("max-pull-expire", Kind::Duration, "How long a pull may wait"),
+    Flag::new("max-pull-bytes", Kind::Number, "How many bytes a pull may ask for"),
+    Flag::new("headers-only", Kind::Toggle, "Deliver headers and no bodies"),
+    Flag::new("inactive-threshold", Kind::Duration, "Remove it when it is unused for this long"),
+    Flag::new("sample", Kind::Number, "The percentage of acks with a metric"),
+    Flag::new("target", Kind::Text, "Push to this subject"),
+    Flag::new("replicas", Kind::Number, "The number of replicas; 0: as many as the stream"),
+    Flag::new("metadata", Kind::Pair, "Your own metadata, as name=value").many(),
+];
+
+/// The flags of `add` and `copy` only.
+const CREATE: &[Flag] = &[
+    Flag::new("pull", Kind::Switch, "Clients ask for messages (the default without --target)"),
+    Flag::new("deliver", Kind::Text, "Where it starts: all, new, last, subject, 1h, a sequence")
+        .default("all"),
+    Flag::new("deliver-group", Kind::Text, "Push to one member of this queue group"),
+    Flag::new("ack", Kind::OneOf(&["none", "all", "explicit"]), "How clients acknowledge"),
+    Flag::new(
+        "replay",
+        Kind::OneOf(&["instant", "original"]),
+        "How fast old messages are delivered",
+    ),
+    Flag::new("ephemeral", Kind::Switch, "Remove it when it is no longer used"),
+    Flag::new("flow-control", Kind::Switch, "A push consumer waits for a slow subscriber"),
+    Flag::new(
+        "heartbeat",
+        Kind::Duration,
+        "How often a push consumer sends a heartbeat; -1: never",
+    ),
+    Flag::new("max-waiting", Kind::Number, "How many pulls may wait"),
+    Flag::new("bps", Kind::Number, "The maximum bits per second of a push consumer"),
+    Flag::new("memory", Kind::Switch, "Keep its state in memory only"),
+    Flag::new("pause", Kind::Text, "Start paused, until a time or for a duration"),
+    Flag::new("pinned-groups", Kind::Text, "Priority groups in which one client gets all").many(),
+    Flag::new("pinned-ttl", Kind::Duration, "How long a client stays pinned without asking again"),
+    Flag::new("overflow-groups", Kind::Text, "Priority groups that help out when much is pending")
+        .many(),
+    Flag::new("prioritized-groups", Kind::Text, "Priority groups in which urgent pulls come first")
+        .many(),
+];
+
+const ADD: Command = Command {
+    aliases: &["create", "new"],
+    script: Some(change::add),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[
+        CONFIG,
+        CREATE,
+        &[FILE, JSON, Flag::new("defaults", Kind::Switch, "Use the defaults for everything else")],
+    ],
+    ..Command::new(
+        "add",
+        "Create a consumer",
+        &[
+            "Without a name, or without --pull or --target, it asks, and offers the other settings.",
+            "The real CLI asks for each of them. Here, they otherwise have their defaults, as with",
+            "--defaults: a durable pull consumer that delivers all messages and needs an ack for",
+            "each of them. With --target it is a push consumer, which needs no acks",
+            "unless --ack says so.",
+        ],
+    )
+};
+
+const EDIT: Command = Command {
+    aliases: &["update"],
+    script: Some(change::edit),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[
+        CONFIG,
+        &[
+            JSON,
+            FILE,
+            FORCE,
+            Flag::new("dry-run", Kind::Switch, "Show what would change, change nothing"),
+        ],
+    ],
+    ..Command::new("edit", "Change a consumer's configuration", &[])
+};
+
+const COPY: Command = Command {
+    aliases: &["cp"],
+    script: Some(change::copy),
+    args: &[
+        Arg { required: true, ..STREAM },
+        Arg::required("source", Kind::Consumer, "The consumer to copy"),
+        Arg::required("destination", Kind::Text, "The name of the new consumer"),
+    ],
+    flags: &[CONFIG, CREATE, &[JSON]],
+    ..Command::new("copy", "Create a consumer with the same settings", &[])
+};
+
+const LS: Command = Command {
+    aliases: &["list"],
+    script: Some(list::ls),
+    args: &[STREAM],
+    flags: &[&[JSON, Flag::new("names", Kind::Switch, "Names only").short('n'), NO_SELECT]],
+    ..Command::new("ls", "List the consumers of a stream", &[])
+};
+
+/// The flags that select consumers for `find` and `cluster balance`.
+const QUERY: &[Flag] = &[
+    Flag::new("pull", Kind::Switch, "Only pull consumers"),
+    Flag::new("push", Kind::Switch, "Only push consumers"),
+    Flag::new("bound", Kind::Switch, "Only those in use"),
+    Flag::new("waiting", Kind::Number, "Only those with fewer waiting pulls"),
+    Flag::new("ack-pending", Kind::Number, "Only those with fewer messages waiting for an ack"),
+    Flag::new("pending", Kind::Number, "Only those with fewer messages not delivered yet"),
+    Flag::new("idle", Kind::Duration, "Only those that delivered nothing for this long"),
+    Flag::new("created", Kind::Duration, "Only those created before this long ago"),
+    Flag::new("replicas", Kind::Number, "Only those with at most this many replicas"),
+    Flag::new("leader", Kind::Server, "Only those that this server leads"),
+    Flag::new("pinned", Kind::Switch, "Only those in which a client is pinned"),
+    Flag::new("invert", Kind::Toggle, "Show all others instead"),
+];
+
+const FIND: Command = Command {
+    aliases: &["query"],
+    script: Some(list::find),
+    args: &[STREAM],
+    flags: &[QUERY],
+    ..Command::new("find", "List the consumers that match", &[])
+};
+
+const INFO: Command = Command {
+    aliases: &["nfo", "i"],
+    verb: Verb::ConsumerInfo,
+    script: Some(|run, line| state::info(run, line, false)),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[&[JSON, NO_SELECT]],
+    ..Command::new("info", "Show a consumer's configuration, cluster and state", &[])
+};
+
+const STATE: Command = Command {
+    script: Some(|run, line| state::info(run, line, true)),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[&[JSON, NO_SELECT]],
+    ..Command::new("state", "Show a consumer's cluster and state", &[])
+};
+
+const RM: Command = Command {
+    aliases: &["delete", "del"],
+    script: Some(change::rm),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[&[FORCE]],
+    ..Command::new("rm", "Remove a consumer", &[])
+};
+
+const NEXT: Command = Command {
+    verb: Verb::ConsumerNext,
+    script: Some(take::next),
+    args: &[Arg { required: true, ..STREAM }, Arg { required: true, ..CONSUMER_NAME }],
+    flags: &[&[
+        Flag::new("ack", Kind::Toggle, "Acknowledge the messages").default("true"),
+        Flag::new("nak", Kind::Switch, "Reject it: it will be delivered again"),
+        Flag::new("term", Kind::Switch, "Terminate it: it will not be delivered again"),
+        Flag::new("count", Kind::Number, "How many messages, each with a pull of its own")
+            .default("1"),
+        Flag::new("wait", Kind::Duration, "Acknowledge after a random time up to this"),
+        Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
+    ]],
+    ..Command::new(
+        "next",
+        "Get the next messages of a pull consumer",
+        &["--timeout is how long a pull waits for a message."],
+    )
+};
+
+const SUB: Command = Command {
+    script: Some(take::sub),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[&[
+        Flag::new("ack", Kind::Toggle, "Acknowledge the messages").default("true"),
+        Flag::new("deliver-group", Kind::Text, "Ignored: the consumer's own group is used"),
+        Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
+    ]],
+    ..Command::new(
+        "sub",
+        "Receive the messages of a consumer",
+        &[
+            "From a push consumer it receives until it is interrupted (Ctrl+C); from a pull consumer",
+            "it takes one message, as 'nats consumer next' does.",
+        ],
+    )
+};
+
+const PAUSE: Command = Command {
+    script: Some(state::pause),
+    args: &[
+        STREAM,
+        CONSUMER_NAME,
+        Arg::new("until", Kind::Text, "A time such as '2026-01-05 10:00:00', or a duration"),
+    ],
+    flags: &[&[FORCE]],
+    ..Command::new(
+        "pause",
+        "Pause a consumer",
+        &["If you give no time, it pauses for one hour. The real CLI asks."],
+    )
+};
+
+const RESUME: Command = Command {
+    script: Some(state::resume),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[&[FORCE]],
+    ..Command::new("resume", "Resume a paused consumer", &[])
+};
+
+const RESET: Command = Command {
+    script: Some(state::reset),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[&[Flag::new("sequence", Kind::Number, "The sequence to deliver next"), FORCE]],
+    ..Command::new(
+        "reset",
+        "Make a consumer deliver again",
+        &["Without --sequence, it goes back to the first message that is not acknowledged."],
+    )
+};
+
+const UNPIN: Command = Command {
+    script: Some(state::unpin),
+    args: &[STREAM, CONSUMER_NAME, Arg::new("group", Kind::Text, "The priority group")],
+    flags: &[&[FORCE]],
+    ..Command::new("unpin", "Unpin the client of a priority group", &[])
+};
+
+const REPORT: Command = Command {
+    script: Some(list::report),
+    args: &[STREAM],
+    flags: &[&[
+        Flag::new("raw", Kind::Switch, "Show plain numbers").short('r'),
+        Flag::new("leaders", Kind::Switch, "Count the consumers that each server leads").short('l'),
+    ]],
+    ..Command::new("report", "Compare the consumers of a stream", &[])
+};
+
+const GRAPH: Command = Command {
+    script: Some(graph::of_consumer),
+    args: &[STREAM, CONSUMER_NAME],
+    ..Command::new("graph", "Draw a consumer's deliveries and acks, every second", GRAPH_HELP)
+};
+
+const CLUSTER: Command = Command {
+    aliases: &["c"],
+    subs: &[STEP_DOWN, BALANCE],
+    ..Command::new("cluster", "Work with a consumer's replicas", &[])
+};
+
+const STEP_DOWN: Command = Command {
+    aliases: &["stepdown", "sd", "elect", "down", "d"],
+    script: Some(state::step_down),
+    args: &[STREAM, CONSUMER_NAME],
+    flags: &[&[
+        Flag::new("preferred", Kind::Server, "The server that should become the leader"),
+        FORCE,
+    ]],
+    ..Command::new(
+        "step-down",
+        "Make a consumer's leader step down, so that another is elected",
+        &[],
+    )
+};
+
+const BALANCE: Command = Command {
+    script: Some(balance::consumers),
+    args: &[STREAM],
+    flags: &[QUERY],
+    ..Command::new(
+        "balance",
+        "Spread the consumer leaders of a stream evenly over the servers",
+        &[
+            "The real CLI picks consumers and new leaders at random. Here, it picks the first by name",
+            "and the server that leads the fewest. A consumer with one replica stays where it is.",
+        ],
+    )
+};

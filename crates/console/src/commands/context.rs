@@ -1,0 +1,118 @@
+//! Contexts, and the flags that say how the real CLI connects.
+
+use crate::scripts::ContextAction;
+
+use super::{Arg, Command, Flag, Kind, Verb};
+
+/// The flags for authentication and TLS. Every command takes them, and says that they have no effect.
+pub(crate) const CREDENTIALS: &[Flag] = &[
+    ignored("user"),
+    ignored("password"),
+    ignored("token"),
+    ignored("creds"),
+    ignored("nkey"),
+    // Earlier versions have it, and tutorials on accounts use it.
+    ignored("nsc"),
+    ignored("jwt"),
+    ignored("seed"),
+    ignored("tlscert"),
+    ignored("tlskey"),
+    ignored("tlsca"),
+    Flag { kind: Kind::Toggle, ..ignored("tlsfirst") },
+    Flag { kind: Kind::Toggle, ..ignored("tls-first") },
+];
+
+/// The other flags that every command takes without an effect.
+pub(crate) const SETTINGS: &[Flag] = &[
+    ignored("connection-name"),
+    ignored("inbox-prefix"),
+    ignored("socks-proxy"),
+    ignored("colors"),
+];
+
+const fn ignored(name: &'static str) -> Flag {
+    Flag::new(name, Kind::Text, "Ignored")
+}
+
+pub(super) const CONTEXT: Command = Command {
+    aliases: &["ctx"],
+    subs: &[ADD, COPY, LS, RM, SELECT, UNSELECT, PREVIOUS, INFO, VALIDATE],
+    ..Command::new(
+        "context",
+        "Choose the region that commands connect to",
+        &[
+            "Each region is a context already. A new one leads to the region that its --server or its name",
+            "mentions, or else to the current one. It also keeps a --js-domain.",
+        ],
+    )
+};
+
+const NAME: Arg = Arg::new("name", Kind::Cluster, "The context's name");
+const NEW_NAME: Arg = Arg::required("name", Kind::Text, "The name of the new context");
+const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
+const CONNECT: Flag = Flag::new("connect", Kind::Switch, "Ignored: consoles are connected already");
+
+/// The flags of `add` and `copy`.
+const NEW: &[Flag] = &[
+    Flag::new("description", Kind::Text, "What it is for"),
+    Flag::new("select", Kind::Switch, "Use it from now on"),
+    Flag::new("embed", Kind::Switch, "Ignored: there are no credentials to keep"),
+];
+
+const fn command(name: &'static str, action: ContextAction, help: &'static str) -> Command {
+    Command { verb: Verb::Context(action), ..Command::new(name, help, &[]) }
+}
+
+const ADD: Command = Command {
+    aliases: &["create", "save"],
+    args: &[NEW_NAME],
+    flags: &[NEW],
+    ..command("add", ContextAction::Add, "Create or change a context")
+};
+
+const COPY: Command = Command {
+    aliases: &["cp"],
+    args: &[Arg::required("source", Kind::Cluster, "The context to copy"), NEW_NAME],
+    flags: &[NEW],
+    ..command("copy", ContextAction::Copy, "Create a context with the same settings")
+};
+
+const LS: Command = Command {
+    aliases: &["list", "l"],
+    flags: &[&[JSON, Flag::new("names", Kind::Switch, "Names only")]],
+    ..command("ls", ContextAction::List, "List the contexts")
+};
+
+const RM: Command = Command {
+    aliases: &["remove"],
+    args: &[Arg { required: true, ..NAME }],
+    flags: &[&[Flag::new("force", Kind::Switch, "Ignored: it never asks").short('f')]],
+    ..command("rm", ContextAction::Remove, "Remove a context")
+};
+
+const SELECT: Command = Command {
+    aliases: &["switch", "set"],
+    args: &[NAME],
+    ..command("select", ContextAction::Select, "Use a context from now on")
+};
+
+const UNSELECT: Command =
+    command("unselect", ContextAction::Unselect, "Go back to the first region");
+
+const PREVIOUS: Command = Command {
+    aliases: &["-"],
+    ..command("previous", ContextAction::Previous, "Go back to the previous context")
+};
+
+const INFO: Command = Command {
+    aliases: &["show", "v", "view"],
+    args: &[NAME],
+    flags: &[&[JSON, CONNECT]],
+    ..command("info", ContextAction::Show, "Show a context")
+};
+
+const VALIDATE: Command = Command {
+    args: &[NAME],
+    flags: &[&[CONNECT]],
+    ..command("validate", ContextAction::Show, "The same as info")
+};

@@ -1,0 +1,142 @@
+//! Publish, subscribe, request, reply.
+
+use crate::scripts::{publish, subscribe, trace};
+
+use super::{Arg, Command, Flag, Kind, Verb};
+
+const HEADER: Flag =
+    Flag::new("header", Kind::Header, "A header of the message, as name:value").short('H').many();
+
+const FORCE_STDIN: Flag = Flag::new("force-stdin", Kind::Switch, "Ignored: a pipe is always read");
+
+const TEMPLATES: &str =
+    "In subject, body and headers {{Count}} is the number of the message, {{ID}} a unique id,";
+const TEMPLATES_2: &str = "{{Random 3 5}} 3 to 5 characters, and {{Time}}, {{TimeStamp}}, {{Unix}} and {{UnixNano}} the time.";
+
+pub(super) const PUBLISH: Command = Command {
+    aliases: &["publish"],
+    verb: Verb::Publish,
+    script: Some(publish::publish),
+    args: &[
+        Arg::required("subject", Kind::Subject, "The subject to publish to"),
+        Arg::new("body", Kind::Text, "The text of the message"),
+    ],
+    flags: &[&[
+        Flag::new("reply", Kind::Subject, "The subject for replies"),
+        HEADER,
+        Flag::new("count", Kind::Number, "How many messages to publish").default("1"),
+        Flag::new("sleep", Kind::Duration, "How long to wait between the messages"),
+        Flag::new("jetstream", Kind::Toggle, "Wait for the stream's acknowledgement").short('J'),
+        Flag::new("quiet", Kind::Switch, "Print nothing").short('q'),
+        FORCE_STDIN,
+    ]],
+    ..Command::new("pub", "Publish messages", &[TEMPLATES, TEMPLATES_2])
+};
+
+pub(super) const SUBSCRIBE: Command = Command {
+    aliases: &["subscribe"],
+    script: Some(subscribe::subscribe),
+    args: &[Arg::new("subject", Kind::Pattern, "Which messages, wildcards allowed")],
+    flags: &[&[
+        Flag::new("queue", Kind::Text, "Share the messages with the others of this queue group"),
+        Flag::new("count", Kind::Number, "End after this many messages"),
+        Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
+        Flag::new("headers-only", Kind::Switch, "Print the headers only"),
+        Flag::new("subjects-only", Kind::Switch, "Print the subjects only"),
+        Flag::new("timestamp", Kind::Switch, "Print when each message arrived").short('t'),
+        Flag::new("delta-time", Kind::Switch, "Print the time since the start").short('d'),
+        Flag::new("stream", Kind::Stream, "Read this stream, in order, without acknowledgements"),
+        Flag::new("all", Kind::Switch, "Start at the first message of the stream"),
+        Flag::new("new", Kind::Switch, "Only new messages"),
+        Flag::new("last", Kind::Switch, "Start at the last message of the stream"),
+        Flag::new("last-per-subject", Kind::Switch, "Start at the last message of each subject"),
+        Flag::new("start-sequence", Kind::Number, "Start at this sequence of the stream"),
+    ]],
+    ..Command::new(
+        "sub",
+        "Subscribe and print the messages",
+        &[
+            "It listens until it is interrupted (Ctrl+C) or has received --count messages. With",
+            "--stream or a flag for the start, it reads a stream instead.",
+        ],
+    )
+};
+
+pub(super) const REQUEST: Command = Command {
+    aliases: &["req"],
+    verb: Verb::Request,
+    script: Some(publish::request),
+    args: &[
+        Arg::required("subject", Kind::Subject, "The subject of the request"),
+        Arg::new("body", Kind::Text, "The text of the message"),
+    ],
+    flags: &[&[
+        HEADER,
+        Flag::new("count", Kind::Number, "How many requests to send, one after the other")
+            .default("1"),
+        Flag::new("replies", Kind::Number, "How many replies to wait for; 0 waits for the timeout")
+            .default("1"),
+        Flag::new("raw", Kind::Switch, "Print the replies only").short('r'),
+        Flag::new("wait", Kind::Toggle, "Ignored: a request always waits").short('w'),
+        FORCE_STDIN,
+    ]],
+    ..Command::new(
+        "request",
+        "Send a request and wait for replies",
+        &["--timeout is how long to wait.", TEMPLATES, TEMPLATES_2],
+    )
+};
+
+pub(super) const REPLY: Command = Command {
+    script: Some(subscribe::reply),
+    args: &[
+        Arg::required("subject", Kind::Pattern, "Which requests, wildcards allowed"),
+        Arg::new("body", Kind::Text, "What to answer; {{Request}} or no text is the request"),
+    ],
+    flags: &[&[
+        Flag::new("echo", Kind::Switch, "Answer with the request itself"),
+        Flag::new(
+            "command",
+            Kind::Text,
+            "Answer with the output of 'echo …'; {{1}} is the second token",
+        ),
+        Flag::new("queue", Kind::Text, "The queue group").short('q').default("NATS-RPLY-22"),
+        Flag::new("count", Kind::Number, "End after this many requests"),
+    ]],
+    ..Command::new(
+        "reply",
+        "Answer requests",
+        &["It listens until it is interrupted (Ctrl+C) or has answered --count requests."],
+    )
+};
+
+pub(super) const TRACE: Command = Command {
+    script: Some(trace::trace),
+    args: &[
+        Arg::required("subject", Kind::Subject, "The subject to publish to"),
+        Arg::new("payload", Kind::Text, "The text of the message"),
+    ],
+    flags: &[&[
+        HEADER,
+        Flag::new("deliver", Kind::Switch, "Deliver the message as well"),
+        Flag::new("timestamp", Kind::Switch, "Print how long each step took").short('T'),
+    ]],
+    ..Command::new(
+        "trace",
+        "Show the path of a message",
+        &[
+            "Each server on the path reports what it does with the message. Without --deliver, no one receives it.",
+        ],
+    )
+};
+
+pub(super) const HELP: Command = Command {
+    verb: Verb::Help,
+    args: &[
+        Arg::new("command", Kind::Command, "The command to explain"),
+        Arg::new("subcommand", Kind::Command, "Its subcommand"),
+        Arg::new("subsubcommand", Kind::Command, "And the subcommand of that"),
+        Arg::new("subsubsubcommand", Kind::Command, "And the one below it"),
+    ],
+    ..Command::new("help", "Explain a command", &[])
+};

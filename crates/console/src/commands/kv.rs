@@ -1,0 +1,188 @@
+//! Key-value buckets: make, change, read, write, watch, tidy up.
+
+use crate::scripts::kv::{bucket, key, read};
+
+use super::{Arg, Command, Flag, Kind, Verb};
+
+pub(super) const KV: Command = Command {
+    subs: &[
+        ADD, EDIT, PUT, GET, CREATE, UPDATE, DEL, PURGE, HISTORY, REVERT, INFO, WATCH, LS, COMPACT,
+    ],
+    ..Command::new(
+        "kv",
+        "Work with key-value buckets",
+        &[
+            "The bucket NAME is the stream KV_NAME, a key is a subject, and a revision is a sequence.",
+            "Each command sends the same messages as the real CLI.",
+        ],
+    )
+};
+
+const BUCKET: Arg = Arg::required("bucket", Kind::Bucket, "The bucket");
+const ANY: Arg = Arg::new("bucket", Kind::Bucket, "The bucket");
+const KEY: Arg = Arg::required("key", Kind::Key, "The key");
+const VALUE: Arg = Arg::new("value", Kind::Text, "The value");
+const FORCE: Flag = Flag::new("force", Kind::Switch, "Do it without asking").short('f');
+const TTL: Flag = Flag::new("ttl", Kind::Duration, "How long the value lives");
+
+const SOURCE: Flag = Flag::new("source", Kind::Bucket, "Copy the values of this bucket").many();
+
+/// The flags of `add` and `edit`.
+const CONFIG: &[Flag] = &[
+    Flag::new("history", Kind::Number, "How many values of a key are kept, 1 to 64").default("1"),
+    Flag::new("ttl", Kind::Duration, "How long values live"),
+    Flag::new(
+        "marker-ttl",
+        Kind::Duration,
+        "How long markers of expired values stay; allows a TTL per key",
+    ),
+    Flag::new("replicas", Kind::Number, "The number of replicas").default("1"),
+    Flag::new("max-value-size", Kind::Bytes, "The maximum size of a value"),
+    Flag::new("max-bucket-size", Kind::Bytes, "The maximum size of the bucket"),
+    Flag::new("description", Kind::Text, "What it is for"),
+    Flag::new("tags", Kind::Text, "Place it on servers with this tag").many(),
+    Flag::new("cluster", Kind::Text, "Place it in this cluster"),
+    Flag::new("compress", Kind::Toggle, "Compress it"),
+    Flag::new("metadata", Kind::Pair, "Your own metadata, as name=value").many(),
+    Flag::new("republish-source", Kind::Pattern, "Which values are published again when stored"),
+    Flag::new("republish-destination", Kind::Text, "On which subject"),
+    Flag::new("republish-headers", Kind::Switch, "Publish only their headers again"),
+];
+
+const ADD: Command = Command {
+    aliases: &["new"],
+    script: Some(bucket::add),
+    args: &[BUCKET],
+    flags: &[
+        CONFIG,
+        &[
+            Flag::new(
+                "storage",
+                Kind::OneOf(&["file", "f", "memory", "m"]),
+                "Where its values are kept",
+            ),
+            Flag::new("mirror", Kind::Bucket, "Mirror this bucket"),
+            Flag::new("mirror-domain", Kind::Token, "The JetStream domain of that bucket"),
+            SOURCE,
+        ],
+    ],
+    ..Command::new("add", "Create a bucket", &[])
+};
+
+const EDIT: Command = Command {
+    script: Some(bucket::edit),
+    args: &[BUCKET],
+    flags: &[CONFIG, &[SOURCE, Flag::new("no-mirror", Kind::Switch, "Stop mirroring")]],
+    ..Command::new("edit", "Change the configuration of a bucket", &[])
+};
+
+const PUT: Command = Command {
+    verb: Verb::KvPut,
+    script: Some(key::put),
+    args: &[BUCKET, KEY, VALUE],
+    ..Command::new("put", "Set a key to a value", &[])
+};
+
+const GET: Command = Command {
+    verb: Verb::KvGet,
+    script: Some(read::get),
+    args: &[BUCKET, KEY],
+    flags: &[&[
+        Flag::new("revision", Kind::Number, "The value it had at this revision"),
+        Flag::new("raw", Kind::Switch, "Print the value and nothing else"),
+    ]],
+    ..Command::new("get", "Show the value of a key", &[])
+};
+
+const CREATE: Command = Command {
+    verb: Verb::KvPut,
+    script: Some(key::create),
+    args: &[BUCKET, KEY, VALUE],
+    flags: &[&[TTL]],
+    ..Command::new("create", "Set a key to a value if it has none", &[])
+};
+
+const UPDATE: Command = Command {
+    script: Some(key::update),
+    args: &[
+        BUCKET,
+        KEY,
+        Arg::required("value", Kind::Text, "The value"),
+        Arg::required("revision", Kind::Number, "The revision that must be its latest"),
+    ],
+    ..Command::new("update", "Set a key to a value if it has not changed since a revision", &[])
+};
+
+const DEL: Command = Command {
+    aliases: &["rm"],
+    script: Some(key::del),
+    args: &[BUCKET, Arg::new("key", Kind::Key, "The key. Without it, the whole bucket is deleted")],
+    flags: &[&[FORCE]],
+    ..Command::new(
+        "del",
+        "Delete a key, or a bucket",
+        &["A deleted key keeps its history; see purge."],
+    )
+};
+
+const PURGE: Command = Command {
+    script: Some(key::purge),
+    args: &[BUCKET, KEY],
+    flags: &[&[FORCE, TTL]],
+    ..Command::new("purge", "Delete a key and its history", &[])
+};
+
+const HISTORY: Command = Command {
+    script: Some(read::history),
+    args: &[BUCKET, KEY],
+    ..Command::new("history", "Show all stored values of a key", &[])
+};
+
+const REVERT: Command = Command {
+    script: Some(key::revert),
+    args: &[BUCKET, KEY, Arg::required("revision", Kind::Number, "The revision to go back to")],
+    flags: &[&[FORCE]],
+    ..Command::new("revert", "Set a key to an earlier value", &[])
+};
+
+const INFO: Command = Command {
+    aliases: &["view", "status"],
+    script: Some(bucket::info),
+    args: &[ANY],
+    ..Command::new("info", "Show a bucket's settings and state", &[])
+};
+
+const WATCH: Command = Command {
+    script: Some(read::watch),
+    args: &[BUCKET, Arg::new("key", Kind::Key, "The key, or a pattern. Without it, all keys")],
+    flags: &[&[
+        Flag::new("history", Kind::Switch, "Start with all stored values"),
+        Flag::new("deletes", Kind::Toggle, "Show deletions").default("true"),
+        Flag::new("updates", Kind::Switch, "Show only new changes"),
+        Flag::new("revision", Kind::Number, "Start at this revision"),
+    ]],
+    ..Command::new("watch", "Show the values of keys as they change", &[])
+};
+
+const LS: Command = Command {
+    aliases: &["list"],
+    script: Some(bucket::ls),
+    args: &[ANY, Arg::new("key", Kind::Key, "The keys that match this pattern")],
+    flags: &[&[
+        Flag::new("names", Kind::Switch, "Print the names of the buckets only").short('n'),
+        Flag::new("verbose", Kind::Switch, "Show more of each key").short('v'),
+        Flag::new("display-value", Kind::Switch, "Show the values, too"),
+    ]],
+    ..Command::new("ls", "List the buckets, or the keys of one", &[])
+};
+
+const COMPACT: Command = Command {
+    script: Some(bucket::compact),
+    args: &[BUCKET],
+    flags: &[&[FORCE]],
+    ..Command::new(
+        "compact",
+        "Remove the history of deleted keys",
+        &["Delete markers of less than 30 minutes stay. The values before them are removed."],
+    )
+};

@@ -1,0 +1,350 @@
+//! The table of commands: names, arguments, flags, helps, as data.
+//!
+//! Parsing, usage errors, help, completion and "did you mean" all read this table, so either all of them know
+//! a command or none does. Names, short names and flags are those of the `nats` CLI (natscli 0.4); a script
+//! written for it works here, or is told what does not.
+
+mod absent;
+mod account;
+mod app;
+mod bench;
+mod consumer;
+mod context;
+mod core;
+mod fault;
+mod kv;
+mod object;
+pub(crate) mod real;
+mod region;
+mod server;
+mod stream;
+
+pub(crate) use absent::{instead_of_command, instead_of_flag};
+pub(crate) use context::{CREDENTIALS, SETTINGS};
+pub use region::LEAF_OR_GATEWAY;
+
+use super::scripts::{Script, Verb};
+
+/// A command, or a group of commands.
+#[derive(Debug)]
+pub struct Command {
+    /// Its name.
+    pub name: &'static str,
+    /// Its aliases.
+    pub aliases: &'static [&'static str],
+    /// Its help, in one line.
+    pub help: &'static str,
+    /// More help, above all where it differs from the real CLI.
+    pub more: &'static [&'static str],
+    /// The script it runs, if it has one.
+    pub(crate) script: Option<Script>,
+    /// Its name, if other code treats it differently.
+    pub verb: Verb,
+    /// Its arguments, in order.
+    pub args: &'static [Arg],
+    /// Its flags, in groups.
+    pub flags: &'static [&'static [Flag]],
+    /// The subcommands of a group.
+    pub subs: &'static [Self],
+    /// True if only this console has it: the real CLI has no such command, so it is written without `nats` in
+    /// front.
+    pub own: bool,
+}
+
+/// An argument.
+#[derive(Debug, Clone, Copy)]
+pub struct Arg {
+    /// Its name.
+    pub name: &'static str,
+    /// The kind of its value.
+    pub kind: Kind,
+    /// True if the parser rejects a line without it.
+    pub required: bool,
+    /// Its help, in one line.
+    pub help: &'static str,
+}
+
+/// A flag.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Flag {
+    /// Its name, without the dashes.
+    pub name: &'static str,
+    /// Its short form, one letter.
+    pub short: Option<char>,
+    /// The kind of its value.
+    pub kind: Kind,
+    /// Its default, for the help and for reading.
+    pub default: &'static str,
+    /// True if it may be repeated.
+    pub many: bool,
+    /// Its help, in one line.
+    pub help: &'static str,
+}
+
+/// The kind of value of an argument or a flag. It decides how a value is checked and completed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    /// No value: given or not.
+    Switch,
+    /// No value, but `--no-` in front turns it off.
+    Toggle,
+    /// A whole number.
+    Number,
+    /// A duration such as `90s` or `1h30m`.
+    Duration,
+    /// A size such as `100`, `64KB` or `1MiB`.
+    Bytes,
+    /// One of these words.
+    OneOf(&'static [&'static str]),
+    /// `name:value`.
+    Header,
+    /// A stream to copy from: its name, or its settings as JSON.
+    Origin,
+    /// `name=value`.
+    Pair,
+    /// Any text.
+    Text,
+    /// The name of a stream.
+    Stream,
+    /// The name of a consumer of the stream given before it.
+    Consumer,
+    /// The name of a key-value bucket.
+    Bucket,
+    /// A key of the bucket given before it.
+    Key,
+    /// The name of an object store.
+    Store,
+    /// The name of an object of the store given before it.
+    Object,
+    /// The name of a file that was given to the console.
+    File,
+    /// A subject to send to.
+    Subject,
+    /// A subject, with wildcards or without.
+    Pattern,
+    /// Subjects for a stream; the server checks them.
+    Subjects,
+    /// The name of a server.
+    Server,
+    /// The name of a client.
+    Client,
+    /// A single token of a subject, such as the name of a domain.
+    Token,
+    /// The name of a command.
+    Command,
+    /// A server, written `cluster/server`, or one of these words.
+    Member(&'static [&'static str]),
+    /// An end of a link: a process, a cluster for all its servers, or one of these words.
+    End(&'static [&'static str]),
+    /// A server, written `cluster/server`, or a cluster for all its servers.
+    Machine,
+    /// Processes and clusters, separated by commas.
+    Side,
+    /// The name of a cluster.
+    Cluster,
+    /// The stream whose leader is meant, if the word before it is `leader`.
+    Led,
+    /// A percentage such as `10%`.
+    Percent,
+    /// The rest of the line: a condition in the language of lessons.
+    Condition,
+}
+
+/// The root of the table: `nats` itself, with the flags that every command takes.
+pub static NATS: Command = Command {
+    flags: &[GLOBAL],
+    subs: &[
+        core::PUBLISH,
+        core::SUBSCRIBE,
+        core::REQUEST,
+        core::REPLY,
+        core::TRACE,
+        stream::STREAM,
+        consumer::CONSUMER,
+        kv::KV,
+        object::OBJECT,
+        server::SERVER,
+        account::ACCOUNT,
+        account::RTT,
+        account::EVENTS,
+        bench::BENCH,
+        context::CONTEXT,
+        core::HELP,
+        fault::FAULT,
+        fault::LINK,
+        fault::TOPOLOGY,
+        region::REGION,
+        fault::UNTIL,
+        app::APP,
+        app::ANSWER,
+    ],
+    ..Command::new(
+        "nats",
+        "The NATS command line",
+        &[
+            "Each command is run by the client 'cli', which sends NATS messages. You can watch them.",
+            "You can leave out the word 'nats'. To let another client run a command, type",
+            "'checkout> nats pub …' or add '--as checkout'. 'cli-eu-west> nats …' runs it through a",
+            "connection in the region eu-west. There is no authentication: --user, --creds and the like",
+            "are accepted and ignored. Commands and flags are those of natscli 0.4.",
+        ],
+    )
+};
+
+/// The flags of every command.
+const GLOBAL: &[Flag] = &[
+    Flag::new("as", Kind::Client, "The client that runs the command"),
+    Flag::new("server", Kind::Cluster, "A region; any other address leads to the current one")
+        .short('s'),
+    Flag::new("context", Kind::Cluster, "The context to use; each region is one"),
+    Flag::new("no-context", Kind::Switch, "Do not use the selected context's domain"),
+    Flag::new("js-domain", Kind::Token, "The JetStream domain to talk to"),
+    Flag::new("domain", Kind::Token, "The same as --js-domain"),
+    Flag::new("js-api-prefix", Kind::Text, "The domain as a prefix: $JS.DOMAIN.API"),
+    Flag::new("trace", Kind::Switch, "Print the API requests about streams and consumers"),
+    Flag::new("timeout", Kind::Duration, "How long to wait for an answer").default("5s"),
+    Flag::new("help", Kind::Switch, "Show what a command does and takes").short('h'),
+];
+
+impl Command {
+    const fn new(name: &'static str, help: &'static str, more: &'static [&'static str]) -> Self {
+        Self {
+            name,
+            aliases: &[],
+            help,
+            more,
+            script: None,
+            verb: Verb::Other,
+            args: &[],
+            flags: &[],
+            subs: &[],
+            own: false,
+        }
+    }
+
+    /// Returns the subcommand with this name or alias.
+    pub fn sub(&self, word: &str) -> Option<&'static Self> {
+        self.subs.iter().find(|sub| sub.name == word || sub.aliases.contains(&word))
+    }
+
+    /// Returns its own flags.
+    pub fn flags(&self) -> impl Iterator<Item = &'static Flag> + use<> {
+        self.flags.iter().flat_map(|group| group.iter())
+    }
+}
+
+impl Arg {
+    const fn new(name: &'static str, kind: Kind, help: &'static str) -> Self {
+        Self { name, kind, required: false, help }
+    }
+
+    const fn required(name: &'static str, kind: Kind, help: &'static str) -> Self {
+        Self { required: true, ..Self::new(name, kind, help) }
+    }
+
+    /// Returns a flag with the same name, kind and help.
+    pub(crate) const fn as_flag(&self) -> Flag {
+        Flag::new(self.name, self.kind, self.help)
+    }
+}
+
+/// The parts of an origin: a form has a field for each.
+const ORIGIN: &[Flag] = &[
+    Flag::new("stream", Kind::Stream, "The stream to copy"),
+    Flag::new("domain", Kind::Token, "The JetStream domain it is in, if it is another one"),
+    Flag::new("filter", Kind::Pattern, "Only messages of these subjects"),
+    Flag::new("transform", Kind::Text, "What their subjects are rewritten to, such as eu.>"),
+];
+
+/// The headers with a meaning for streams that a form has a field for.
+const HEADERS: &[Flag] = &[Flag::new(
+    "Nats-Msg-Id",
+    Kind::Text,
+    "The message's ID: a stream stores only one message with it",
+)];
+
+impl Kind {
+    /// Returns the parts of a value that consists of several.
+    pub(crate) const fn parts(self) -> &'static [Flag] {
+        match self {
+            Self::Origin => ORIGIN,
+            Self::Header => HEADERS,
+            _ => &[],
+        }
+    }
+}
+
+impl Flag {
+    const fn new(name: &'static str, kind: Kind, help: &'static str) -> Self {
+        Self { name, short: None, kind, default: "", many: false, help }
+    }
+
+    const fn short(self, short: char) -> Self {
+        Self { short: Some(short), ..self }
+    }
+
+    const fn default(self, default: &'static str) -> Self {
+        Self { default, ..self }
+    }
+
+    const fn many(self) -> Self {
+        Self { many: true, ..self }
+    }
+
+    /// Returns whether it takes no value.
+    pub(crate) const fn is_switch(&self) -> bool {
+        matches!(self.kind, Kind::Switch | Kind::Toggle)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    fn check(command: &Command, path: &str, above: &BTreeSet<&str>) -> usize {
+        let path = format!("{path} {}", command.name);
+        assert!(!command.help.is_empty(), "{path} has no help");
+        let runs = command.script.is_some() || command.verb != Verb::Other;
+        assert_eq!(runs, command.subs.is_empty(), "{path}: command or group");
+        let mut names = above.clone();
+        for flag in command.flags() {
+            assert!(names.insert(flag.name), "{path}: --{} twice", flag.name);
+            assert!(!flag.help.is_empty() && !flag.help.ends_with('.'), "{path} --{}", flag.name);
+            if flag.name != "as" {
+                assert!(flag.short != Some('h') || flag.name == "help");
+            }
+        }
+        let shorts: Vec<char> =
+            NATS.flags().chain(command.flags()).filter_map(|flag| flag.short).collect();
+        let distinct: BTreeSet<char> = shorts.iter().copied().collect();
+        if !std::ptr::eq(command, &raw const NATS) {
+            assert_eq!(shorts.len(), distinct.len(), "{path}: a short flag twice");
+        }
+        let mut words = BTreeSet::new();
+        for sub in command.subs {
+            for word in [sub.name].iter().chain(sub.aliases) {
+                assert!(words.insert(*word), "{path}: {word} twice");
+            }
+        }
+        let first_optional = command.args.iter().position(|arg| !arg.required);
+        let last_required = command.args.iter().rposition(|arg| arg.required);
+        assert!(first_optional.is_none() || last_required < first_optional, "{path}: arguments");
+        1 + command.subs.iter().map(|sub| check(sub, &path, &names)).sum::<usize>()
+    }
+
+    #[test]
+    fn the_table_is_sound() {
+        assert!(check(&NATS, "", &BTreeSet::new()) > 20);
+        for (path, absent) in absent::ABSENT {
+            let words = path.split(' ').filter(|word| !word.is_empty());
+            let group = words.fold(&NATS, |group, word| group.sub(word).expect(word));
+            for (name, _) in *absent {
+                assert!(group.sub(name).is_none(), "{path} {name} is not absent");
+                let path: Vec<&str> = path.split_whitespace().chain([*name]).collect();
+                assert!(real::command(&path).is_some(), "{path:?} is not real");
+            }
+        }
+    }
+}

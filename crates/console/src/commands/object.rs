@@ -1,0 +1,190 @@
+//! Object stores and their objects.
+
+use crate::scripts::object::{bucket, change, list, transfer};
+
+use super::{Arg, Command, Flag, Kind, Verb};
+
+pub(super) const OBJECT: Command = Command {
+    aliases: &["obj"],
+    subs: &[ADD, EDIT, PUT, GET, DEL, INFO, LS, SEAL, WATCH, META, RENAME, LINK],
+    ..Command::new(
+        "object",
+        "Work with object stores",
+        &[
+            "The bucket NAME is the stream OBJ_NAME. An object consists of chunks, and a last message",
+            "that describes them.",
+        ],
+    )
+};
+
+const BUCKET: Arg = Arg::new("bucket", Kind::Store, "The bucket");
+const OBJECT_NAME: Arg = Arg::new("file", Kind::Object, "The object");
+const FORCE: Flag = Flag::new("force", Kind::Switch, "Do it without asking").short('f');
+const PROGRESS: Flag =
+    Flag::new("progress", Kind::Toggle, "Ignored: the page shows the progress").default("true");
+
+const DESCRIPTION: Flag = Flag::new("description", Kind::Text, "What it is");
+const HEADER: Flag = Flag::new("header", Kind::Header, "A header, as name:value").short('H').many();
+/// The note on commands that Go's client can do but the real CLI cannot.
+const OWN: &str =
+    "The real CLI has no such command. It does the same as this call of the Go client:";
+
+/// The flags of `add` and `edit`.
+const CONFIG: &[Flag] = &[
+    Flag::new("ttl", Kind::Duration, "How long objects are kept"),
+    Flag::new("replicas", Kind::Number, "The number of replicas").default("1"),
+    Flag::new("max-bucket-size", Kind::Bytes, "The maximum size; -1: no limit"),
+    Flag::new("description", Kind::Text, "What it is for"),
+    Flag::new("tags", Kind::Text, "Place it on servers with this tag").many(),
+    Flag::new("cluster", Kind::Text, "Place it in this cluster"),
+    Flag::new("metadata", Kind::Pair, "Your own metadata, as name=value").many(),
+    Flag::new("compress", Kind::Toggle, "Compress its file"),
+];
+
+const ADD: Command = Command {
+    script: Some(bucket::add),
+    args: &[Arg::required("bucket", Kind::Text, "The bucket")],
+    flags: &[
+        CONFIG,
+        &[Flag::new("storage", Kind::OneOf(&["file", "f", "memory", "m"]), "Where it is kept")],
+    ],
+    ..Command::new("add", "Create an object store", &[])
+};
+
+const EDIT: Command = Command {
+    script: Some(bucket::edit),
+    args: &[Arg { required: true, ..BUCKET }],
+    flags: &[CONFIG],
+    ..Command::new("edit", "Change the configuration of an object store", &[])
+};
+
+const OBJECT_METADATA: Flag =
+    Flag::new("metadata", Kind::Pair, "Metadata, as name=value (the real CLI has no such flag)")
+        .many();
+
+const PUT: Command = Command {
+    verb: Verb::ObjectPut,
+    script: Some(transfer::put),
+    args: &[
+        Arg { required: true, ..BUCKET },
+        Arg::new(
+            "file",
+            Kind::File,
+            "The name of a file; the console asks for one that it does not have",
+        ),
+    ],
+    flags: &[&[
+        Flag::new("name", Kind::Text, "The name of the object, if it is not the file's"),
+        DESCRIPTION,
+        HEADER,
+        Flag::new("chunk-size", Kind::Bytes, "The size of its chunks").default("128KiB"),
+        PROGRESS,
+        FORCE,
+        Flag::new("text", Kind::Text, "Use this text as content"),
+        Flag::new(
+            "size",
+            Kind::Bytes,
+            "This many random bytes, not a file (the real CLI has no such flag)",
+        ),
+        Flag::new("seed", Kind::Number, "Choose other random bytes").default("0"),
+        OBJECT_METADATA,
+    ]],
+    ..Command::new(
+        "put",
+        "Put an object",
+        &[
+            "The real CLI reads a file or its standard input. Here, drop the file on the console, or",
+            "give the content with --text, or its size with --size.",
+        ],
+    )
+};
+
+const GET: Command = Command {
+    script: Some(transfer::get),
+    args: &[Arg { required: true, ..BUCKET }, Arg { required: true, ..OBJECT_NAME }],
+    flags: &[&[
+        Flag::new("output", Kind::Text, "The name of the file").short('O'),
+        PROGRESS,
+        FORCE,
+    ]],
+    ..Command::new(
+        "get",
+        "Get an object, and check its digest",
+        &["The real CLI writes a file. Here, you can download it from the page."],
+    )
+};
+
+const DEL: Command = Command {
+    aliases: &["rm"],
+    script: Some(transfer::del),
+    args: &[Arg { required: true, ..BUCKET }, OBJECT_NAME],
+    flags: &[&[FORCE]],
+    ..Command::new("del", "Delete an object, or a whole bucket", &[])
+};
+
+const INFO: Command = Command {
+    aliases: &["show", "i"],
+    script: Some(list::info),
+    args: &[BUCKET, OBJECT_NAME],
+    ..Command::new("info", "Show a bucket or an object", &[])
+};
+
+const LS: Command = Command {
+    script: Some(list::ls),
+    args: &[BUCKET],
+    flags: &[&[Flag::new("names", Kind::Switch, "Names only").short('n')]],
+    ..Command::new("ls", "List the buckets, or the objects of one", &[])
+};
+
+const SEAL: Command = Command {
+    script: Some(bucket::seal),
+    args: &[Arg { required: true, ..BUCKET }],
+    flags: &[&[FORCE]],
+    ..Command::new("seal", "Make a bucket read-only, forever", &[])
+};
+
+const WATCH: Command = Command {
+    script: Some(list::watch),
+    args: &[Arg { required: true, ..BUCKET }],
+    ..Command::new("watch", "Show all objects, then every change", &[])
+};
+
+const META: Command = Command {
+    script: Some(change::meta),
+    args: &[Arg { required: true, ..BUCKET }, Arg { required: true, ..OBJECT_NAME }],
+    flags: &[&[DESCRIPTION, HEADER, OBJECT_METADATA]],
+    ..Command::new(
+        "meta",
+        "Change an object's description, headers and metadata",
+        &[OWN, "store.UpdateMeta(…). It replaces all of them; the chunks stay."],
+    )
+};
+
+const RENAME: Command = Command {
+    script: Some(change::rename),
+    args: &[
+        Arg { required: true, ..BUCKET },
+        Arg { required: true, ..OBJECT_NAME },
+        Arg::required("name", Kind::Text, "Its new name"),
+    ],
+    ..Command::new(
+        "rename",
+        "Rename an object",
+        &[OWN, "store.UpdateMeta(…) with another name. Links to the old name stop working."],
+    )
+};
+
+const LINK: Command = Command {
+    script: Some(change::link),
+    args: &[
+        Arg { required: true, ..BUCKET },
+        Arg::required("name", Kind::Text, "The name of the link"),
+        Arg::required("to", Kind::Store, "The bucket it points to"),
+        Arg::new("object", Kind::Text, "The object it points to. Without it, the whole bucket"),
+    ],
+    ..Command::new(
+        "link",
+        "Create a link to another object or bucket",
+        &[OWN, "store.AddLink(…) or store.AddBucketLink(…)."],
+    )
+};

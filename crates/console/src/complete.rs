@@ -1,0 +1,391 @@
+//! Completion with the Tab key.
+
+use windtunnel_engine::client::object::name::bucket_of;
+
+use super::commands::{Command, Flag, Kind, NATS};
+use super::facts::Facts;
+use super::parse::prompt;
+
+/// The possible completions of a line.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Completion {
+    /// The position in the line where the completed word begins, in bytes.
+    pub start: usize,
+    /// The possible words. Each begins with what is typed of it, including a quote, and ends with a space if
+    /// another word may follow.
+    pub options: Vec<String>,
+}
+
+impl Completion {
+    /// Returns the common prefix of all options: what can be filled in at once.
+    pub fn common(&self) -> &str {
+        let Some(first) = self.options.first() else {
+            return "";
+        };
+        let mut length = first.len();
+        for option in &self.options {
+            let same = first.bytes().zip(option.bytes()).take_while(|(a, b)| a == b).count();
+            length = length.min(same);
+        }
+        while !first.is_char_boundary(length) {
+            length -= 1;
+        }
+        &first[..length]
+    }
+}
+
+/// Completes the end of a line.
+pub fn complete(line: &str, facts: &Facts) -> Completion {
+    let (start, before) = split(line);
+    let word = &line[start..];
+    let (_, words) = prompt(&before);
+    let mut place =
+        CommandPosition { command: &NATS, path: vec![&NATS], args: Vec::new(), value_of: None };
+    let mut first = true;
+    for typed in words {
+        if std::mem::take(&mut first) && typed == "nats" {
+            continue;
+        }
+        if !place.pass(typed) {
+            return Completion { start, options: Vec::new() };
+        }
+    }
+    let quote = word.chars().next().filter(|c| matches!(c, '\'' | '"'));
+    let (bare, before) = match quote {
+        Some(quote) => (&word[1..], quote.to_string()),
+        None => (word, String::new()),
+    };
+    let mut options = if let Some(flag) = place.value_of {
+        values(flag.kind, bare, &before, &place, facts)
+    } else if let Some((name, value)) = word.split_once('=').filter(|_| word.starts_with("--")) {
+        let flag = place.flags().find(|flag| format!("--{}", flag.name) == name);
+        let kind = flag.map_or(Kind::Text, |flag| flag.kind);
+        values(kind, value, &format!("{name}="), &place, facts)
+    } else if word.starts_with('-') {
+        flags(&place, word)
+    } else if place.command.subs.is_empty() {
+        let kind = place.command.args.get(place.args.len()).map_or(Kind::Text, |arg| arg.kind);
+        match kind {
+            Kind::Command => commands(&NATS, word),
+            kind => values(kind, bare, &before, &place, facts),
+        }
+    } else {
+        let mut options = commands(place.command, word);
+        if words.first().is_some_and(|first| first == "nats") {
+            // Commands that only this console has are written without `nats`.
+            let own = |option: &String| NATS.sub(option.trim_end()).is_some_and(|sub| sub.own);
+            options.retain(|option| place.path.len() > 1 || !own(option));
+        }
+        if words.is_empty() && "nats".starts_with(word) && !word.is_empty() {
+            options.push("nats ".to_owned());
+        }
+        options
+    };
+    // Options must continue the typed word, byte for byte.
+    options.retain(|option| option.starts_with(word));
+    options.sort();
+    options.dedup();
+    Completion { start, options }
+}
+
+/// The position in the command table at the end of a line.
+struct CommandPosition {
+    command: &'static Command,
+    path: Vec<&'static Command>,
+    /// The arguments typed so far.
+    args: Vec<String>,
+    value_of: Option<&'static Flag>,
+}
+
+impl CommandPosition {
+    /// Moves past a word; false if the word is unknown, so nothing can follow it.
+    fn pass(&mut self, word: &str) -> bool {
+        if self.value_of.take().is_some() {
+            return true;
+        }
+        if word.starts_with('-') && word.len() > 1 {
+            let flag = self.flags().find(|flag| match word.strip_prefix("--") {
+                Some(long) => flag.name == long,
+                None => word.chars().last() == flag.short,
+            });
+            self.value_of = flag.filter(|flag| !flag.is_switch());
+            return true;
+        }
+        if self.command.subs.is_empty() {
+            self.args.push(word.to_owned());
+            return true;
+        }
+        match self.command.sub(word) {
+            Some(sub) => {
+                self.command = sub;
+                self.path.push(sub);
+                true
+            }
+            None => false,
+        }
+    }
+
+    fn flags(&self) -> impl Iterator<Item = &'static Flag> {
+        self.path.iter().rev().flat_map(|command| command.flags())
+    }
+}
+
+/// Splits a line into the start of its last word and the words before it. An open quote belongs to the last
+/// word.
+fn split(line: &str) -> (usize, Vec<String>) {
+    let mut start = 0;
+    let mut quote = None;
+    for (i, c) in line.char_indices() {
+        match quote {
+            Some(open) if c == open => quote = None,
+            Some(_) => {}
+            None if c == '\'' || c == '"' => quote = Some(c),
+            None if c.is_whitespace() => start = i + c.len_utf8(),
+            None => {}
+        }
+    }
+    let before = &line[..start];
+    let words = shlex::split(before)
+        .unwrap_or_else(|| before.split_whitespace().map(str::to_owned).collect());
+    (start, words)
+}
+
+/// Returns the subcommands that begin with a word. Aliases are offered only if no name matches.
+fn commands(group: &Command, word: &str) -> Vec<String> {
+    let fits = |name: &str| name.starts_with(word).then(|| format!("{name} "));
+    let names: Vec<String> = group.subs.iter().filter_map(|sub| fits(sub.name)).collect();
+    if !names.is_empty() {
+        return names;
+    }
+    group.subs.iter().flat_map(|sub| sub.aliases).filter_map(|alias| fits(alias)).collect()
+}
+
+fn flags(place: &CommandPosition, word: &str) -> Vec<String> {
+    let mut options = Vec::new();
+    // Every command has many global flags; they are offered only once a letter is typed.
+    let own = place.command.flags();
+    let all = place.flags().filter(|_| word.len() > 2);
+    for flag in own.chain(all) {
+        let end = if flag.is_switch() { ' ' } else { '=' };
+        options.push(format!("--{}{end}", flag.name));
+        if flag.kind == Kind::Toggle && word.starts_with("--n") {
+            options.push(format!("--no-{} ", flag.name));
+        }
+    }
+    options
+}
+
+/// Returns the known values of a kind. `args` are the arguments in front of it, and `word` is its beginning.
+pub(super) fn known<'f>(kind: Kind, word: &str, args: &[String], facts: &'f Facts) -> Vec<&'f str> {
+    let mut found: Vec<&'f str> = Vec::new();
+    let first = args.first().map_or("", String::as_str);
+    for stream in &facts.streams {
+        let name = stream.name.as_str();
+        match kind {
+            Kind::Stream | Kind::Origin => found.push(name),
+            Kind::Led if first == "leader" => found.push(name),
+            Kind::Bucket => found.extend(name.strip_prefix("KV_")),
+            Kind::Store => found.extend(bucket_of(name)),
+            Kind::Key if name.strip_prefix("KV_") == Some(first) => add(&mut found, &stream.keys),
+            Kind::Subject | Kind::Pattern | Kind::Subjects => add(&mut found, &stream.subjects),
+            _ => {}
+        }
+    }
+    for process in &facts.processes {
+        match kind {
+            Kind::Member(_) | Kind::Machine if process.contains('/') => found.push(process),
+            Kind::Side | Kind::End(_) => found.push(process),
+            _ => {}
+        }
+    }
+    match kind {
+        Kind::OneOf(words) | Kind::Member(words) => found.extend_from_slice(words),
+        Kind::Consumer => {
+            let is_known = facts.streams.iter().any(|stream| stream.name == first);
+            for consumer in &facts.consumers {
+                if !is_known || consumer.stream == first {
+                    found.push(&consumer.name);
+                }
+            }
+        }
+        Kind::Object => {
+            for (store, name) in &facts.objects {
+                if store == first && !name.contains([' ', '\'', '"']) {
+                    found.push(name);
+                }
+            }
+        }
+        Kind::Server | Kind::Token => {
+            for server in &facts.servers {
+                match kind {
+                    Kind::Server => found.push(&server.name),
+                    _ => found.extend(server.domain.as_deref()),
+                }
+            }
+            found.dedup();
+        }
+        Kind::File => add(&mut found, &facts.files),
+        Kind::Client => add(&mut found, &facts.clients),
+        Kind::Subject | Kind::Pattern | Kind::Subjects => add(&mut found, &facts.subjects),
+        Kind::Cluster | Kind::Machine => add(&mut found, &facts.clusters),
+        Kind::Side => {
+            add(&mut found, &facts.clusters);
+            let done = word.rfind(',').map_or("", |comma| word.split_at(comma).0);
+            found.retain(|end| !done.split(',').any(|listed| listed == *end));
+        }
+        Kind::End(words) => {
+            add(&mut found, &facts.clusters);
+            found.extend_from_slice(words);
+        }
+        Kind::Command => found.extend(NATS.subs.iter().map(|sub| sub.name)),
+        _ => {}
+    }
+    found
+}
+
+fn add<'f>(to: &mut Vec<&'f str>, names: &'f [String]) {
+    for name in names {
+        to.push(name);
+    }
+}
+
+/// Returns the values that begin with a word. `before` is put in front of each: a quote, which also ends it,
+/// or a flag.
+fn values(
+    kind: Kind,
+    word: &str,
+    before: &str,
+    place: &CommandPosition,
+    facts: &Facts,
+) -> Vec<String> {
+    let words = known(kind, word, &place.args, facts);
+    let literal =
+        |word: &&str| kind != Kind::Subject || windtunnel_engine::nats::subject::is_literal(word);
+    // Of several names, only the last one is completed.
+    let (head, word) = match word.rfind(',').filter(|_| kind == Kind::Side) {
+        Some(comma) => word.split_at(comma + 1),
+        None => ("", word),
+    };
+    let fits = words.into_iter().filter(|value| value.starts_with(word)).filter(literal);
+    let end = if before.starts_with('-') { "" } else { before };
+    fits.map(|value| format!("{before}{head}{value}{end} ")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::facts::{ConsumerFacts, ServerFacts, StreamFacts};
+
+    fn facts() -> Facts {
+        let stream = |name: &str, subject: &str| StreamFacts {
+            name: name.to_owned(),
+            subjects: vec![subject.to_owned()],
+            acknowledges: true,
+            ..StreamFacts::default()
+        };
+        let bucket = StreamFacts {
+            keys: vec!["db.host".to_owned(), "mail".to_owned()],
+            name: "KV_config".to_owned(),
+            ..StreamFacts::default()
+        };
+        let server = |name: &str| ServerFacts { name: name.to_owned(), ..ServerFacts::default() };
+        let consumer = |stream: &str, name: &str| ConsumerFacts {
+            stream: stream.to_owned(),
+            name: name.to_owned(),
+        };
+        Facts {
+            consumers: vec![consumer("ORDERS", "billing"), consumer("OFFERS", "mailer")],
+            clients: vec!["checkout".to_owned(), "cli".to_owned()],
+            processes: ["us/n1", "us/n2", "checkout"].map(str::to_owned).to_vec(),
+            clusters: vec!["us".to_owned()],
+            servers: vec![server("n1"), server("n2")],
+            streams: vec![stream("ORDERS", "orders.>"), stream("OFFERS", "offers"), bucket],
+            subjects: vec!["orders.new".to_owned()],
+            ..Facts::default()
+        }
+    }
+
+    #[test]
+    fn what_comes_next_is_offered() {
+        for (line, start, options) in [
+            ("na", 0, &["nats "][..]),
+            ("nats str", 5, &["stream "]),
+            ("nats stream inf", 12, &["info "]),
+            ("nats stream create", 12, &["create "]),
+            ("nats stream info O", 17, &["OFFERS ", "ORDERS "]),
+            ("checkout> pub o", 14, &["offers ", "orders.new "]),
+            ("sub '", 4, &["'offers' ", "'orders.>' ", "'orders.new' "]),
+            ("sub orders.", 4, &["orders.> ", "orders.new "]),
+            ("s purge ORDERS --k", 15, &["--keep="]),
+            ("s add A --storage=f", 8, &["--storage=f ", "--storage=file "]),
+            ("s add A --discard ", 18, &["new ", "old "]),
+            ("s c sd ORDERS --preferred n", 26, &["n1 ", "n2 "]),
+            ("--as ch", 5, &["checkout "]),
+            ("help serv", 5, &["server "]),
+            ("nats pub a b --no-j", 13, &["--no-jetstream "]),
+            ("nats consumer info ORDERS ", 26, &["billing "]),
+            ("nats c next OFFERS m", 19, &["mailer "]),
+            ("c pause ORDERS billing 1", 23, &[]),
+            ("consumer ne", 9, &["next "]),
+            ("fault clock us", 12, &["us ", "us/n1 ", "us/n2 "]),
+            ("fault partition us/n1,us", 16, &["us/n1,us ", "us/n1,us/n2 "]),
+            ("consumer add ORDERS x --max-d", 22, &["--max-deliver="]),
+            ("consumer add ORDERS x --ack ", 28, &["all ", "explicit ", "none "]),
+            ("consumer next ORDERS billing --no", 29, &["--no-ack ", "--no-context "]),
+            ("bench js fetch --consumer b", 26, &["billing "]),
+            ("kv ge", 3, &["get "]),
+            ("nats kv get c", 12, &["config "]),
+            ("kv watch config ", 16, &["db.host ", "mail "]),
+            ("kv put other ", 13, &[]),
+            ("nats nonsense ", 14, &[]),
+            ("fau", 0, &["fault "]),
+            ("nats fau", 5, &[]),
+            ("fault crash ", 12, &["checkout ", "leader ", "us ", "us/n1 ", "us/n2 "]),
+            ("fault crash leader OR", 19, &["ORDERS "]),
+            ("fault crash us/n1 ", 18, &[]),
+            ("fault stop ", 11, &["leader ", "us/n1 ", "us/n2 "]),
+            ("fault dark ", 11, &["us "]),
+            ("fault cut u", 10, &["us ", "us/n1 ", "us/n2 "]),
+            ("fault heal a", 11, &["all "]),
+            ("fault remove ch", 13, &["checkout "]),
+            ("link l", 5, &["ls "]),
+            ("link us/n1 us/n2 --la", 17, &["--latency="]),
+            ("topology ", 9, &["ls ", "show "]),
+        ] {
+            let found = complete(line, &facts());
+            assert_eq!(
+                (found.start, found.options.as_slice()),
+                (start, &options.iter().map(|&o| o.to_owned()).collect::<Vec<_>>()[..]),
+                "{line}"
+            );
+        }
+        assert_eq!(complete("nats stream info O", &facts()).common(), "O");
+        assert_eq!(complete("nats stream inf", &facts()).common(), "info ");
+        assert!(complete("nats ", &facts()).options.contains(&"stream ".to_owned()));
+        assert!(complete("nats pub a --", &facts()).options.contains(&"--count=".to_owned()));
+    }
+
+    proptest! {
+        #[test]
+        fn an_option_continues_what_is_typed(
+            line in r#"(nats )?(stream|pub|s|sub|help|--as)? ?(info|add|c)? ?[-a-zA-Z'"= .]{0,12}"#
+        ) {
+            let found = complete(&line, &facts());
+            let typed = &line[found.start..];
+            prop_assert!(found.options.iter().all(|option| option.starts_with(typed)));
+            prop_assert!(found.options.is_empty() || found.common().starts_with(typed));
+            // Taking an option and asking again does not lose the word.
+            for option in &found.options {
+                let longer = format!("{}{option}", &line[..found.start]);
+                prop_assert!(complete(&longer, &facts()).start >= found.start);
+            }
+        }
+
+        #[test]
+        fn no_line_makes_it_panic(line in ".{0,60}") {
+            let _ = complete(&line, &facts());
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Operations on key-value buckets and object stores, as command lines.
+
+use windtunnel_engine::client::kv::{Op, OpKind};
+use windtunnel_engine::client::object::{self, Content};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::time::go_duration;
+
+use super::line_builder::LineBuilder;
+
+/// Adds the command of a key-value operation; none if the CLI has no such command.
+pub(super) fn kv(words: &mut LineBuilder, op: &Op) -> Option<()> {
+    let command = match op.act {
+        OpKind::Add => "add",
+        OpKind::Edit | OpKind::Entries => return None,
+        OpKind::Remove | OpKind::Delete => "del",
+        OpKind::Status => "info",
+        OpKind::Buckets | OpKind::Keys => "ls",
+        OpKind::Put => "put",
+        OpKind::Get => "get",
+        OpKind::Create => "create",
+        OpKind::Update => "update",
+        OpKind::Purge => "purge",
+        OpKind::PurgeDeletes => "compact",
+        OpKind::History => "history",
+        OpKind::Watch => "watch",
+    };
+    words.add("kv").add(command);
+    if op.act != OpKind::Buckets {
+        words.add(&op.bucket);
+    }
+    if !op.key.is_empty() {
+        words.add(&op.key);
+    }
+    let revision = op.revision.map(|revision| revision.to_string());
+    match op.act {
+        OpKind::Put | OpKind::Create => {
+            words.add(&op.value);
+        }
+        OpKind::Update => {
+            words.add(&op.value).flag("", revision.as_deref());
+        }
+        OpKind::Get => {
+            words.flag("--revision", revision.as_deref());
+        }
+        OpKind::Watch | OpKind::Keys => match op.keys.as_slice() {
+            [] => {}
+            [key] => {
+                words.add(key);
+            }
+            _ => return None,
+        },
+        OpKind::Remove | OpKind::Delete | OpKind::Purge | OpKind::PurgeDeletes => {
+            words.add("-f");
+        }
+        OpKind::Add => {
+            let config = op.config.as_deref().cloned().unwrap_or_default();
+            let number = |n: u32| (n != 1).then(|| n.to_string());
+            words.flag("--history", number(config.history).as_deref());
+            words.flag("--replicas", number(config.replicas).as_deref());
+            let ttl = (config.ttl != Span::ZERO).then(|| go_duration(config.ttl.as_nanos()));
+            words.flag("--ttl", ttl.as_deref());
+            let ttl = config.marker_ttl.map(|ttl| go_duration(ttl.as_nanos()));
+            words.flag("--marker-ttl", ttl.as_deref());
+        }
+        _ => {}
+    }
+    Some(())
+}
+
+/// Adds the command of an object store operation; none if there is no such command.
+pub(super) fn object(words: &mut LineBuilder, op: &object::Op) -> Option<()> {
+    use object::OpKind;
+    words.add("object");
+    let verb = match op.act {
+        OpKind::Add => "add",
+        OpKind::Remove | OpKind::Delete => "del",
+        OpKind::Status | OpKind::Info => "info",
+        OpKind::Seal => "seal",
+        OpKind::Put => "put",
+        OpKind::Get => "get",
+        OpKind::List => "ls",
+        OpKind::Watch => "watch",
+        OpKind::Link => "link",
+        OpKind::Update => return None,
+    };
+    words.add(verb).add(&op.bucket);
+    if !op.name.is_empty() {
+        words.add(&op.name);
+    }
+    match &op.content {
+        Some(Content::Text(text)) if op.act == OpKind::Put => {
+            words.add("--text").add(text);
+        }
+        Some(Content::Generated { size, .. }) if op.act == OpKind::Put => {
+            words.add("--size").add(&size.to_string());
+        }
+        _ => {}
+    }
+    if let (OpKind::Link, Some(to)) = (op.act, &op.link) {
+        words.add(&to.bucket);
+        if !to.name.is_empty() {
+            words.add(&to.name);
+        }
+    }
+    if matches!(op.act, OpKind::Remove | OpKind::Delete | OpKind::Seal | OpKind::Put) {
+        words.add("-f");
+    }
+    Some(())
+}

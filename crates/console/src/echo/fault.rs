@@ -1,0 +1,123 @@
+//! Faults, link changes and apps, as lines of Windtunnel's own commands.
+
+use windtunnel_engine::client::Behaviour;
+use windtunnel_engine::nats::time::go_duration;
+use windtunnel_engine::world::faults::ValueKind;
+use windtunnel_engine::world::{ClientSpec, ClusterLink, Fault, Growth, Input, LinkKind};
+
+use super::line_builder::LineBuilder;
+
+/// Returns the line that does the same as an input; none if it is no fault or cannot be typed.
+pub(super) fn fault(input: &Input) -> Option<String> {
+    let (line, names): (&str, &[&String]) = match input {
+        Input::Fault(fault) => return Some(inject(fault)),
+        Input::Restart { process } => ("fault restart", &[process]),
+        Input::Resume { process } => ("fault resume", &[process]),
+        Input::Heal { a, b } => ("fault heal", &[a, b]),
+        Input::HealAll => ("fault heal all", &[]),
+        Input::RemoveClient { client } => ("fault remove", &[client]),
+        Input::Link { a, b, .. } => ("link", &[a, b]),
+        Input::SetKnob { client, knob, value } => ("app set", &[client, knob, value]),
+        Input::MoveClient { client, cluster, fallbacks } if fallbacks.len() < 2 => {
+            let mut words = LineBuilder("app move".to_owned());
+            words
+                .add(client)
+                .add(cluster)
+                .flag("--fallback", fallbacks.first().map(String::as_str));
+            return Some(words.0);
+        }
+        Input::AddClient(spec) => return added(spec),
+        Input::Grow(growth) => return Some(grown(growth)),
+        _ => return None,
+    };
+    let mut words = LineBuilder(line.to_owned());
+    for name in names {
+        words.add(name);
+    }
+    if let Input::Link { spec, .. } = input {
+        let hundredfold = u64::from(spec.loss.numerator) * 100;
+        let whole = u64::from(spec.loss.denominator.max(1));
+        if hundredfold % whole != 0 {
+            return None;
+        }
+        words.add("--latency").add(&go_duration(spec.latency.as_nanos()));
+        words.add("--jitter").add(&go_duration(spec.jitter.as_nanos()));
+        words.add("--loss").add(&format!("{}%", hundredfold / whole));
+        words.add("--bandwidth").add(&spec.bandwidth.to_string());
+    }
+    Some(words.0)
+}
+
+/// Returns the line that adds an app, with every setting that is not the usual one.
+fn added(spec: &ClientSpec) -> Option<String> {
+    let behaviour = spec.behaviour.as_ref()?;
+    let usual = Behaviour::of_kind(behaviour.kind()).ok()?;
+    let value = |of: &Behaviour, name: &str| of.get(name).ok();
+    let mut words = LineBuilder("app add".to_owned());
+    words.add(behaviour.kind()).add(&spec.name).add("--cluster").add(&spec.cluster);
+    for knob in behaviour.knobs() {
+        let own = value(behaviour, knob.name)?;
+        // Without any setting, it would get those that suit the streams.
+        if knob.name == "running" || value(&usual, knob.name).as_ref() != Some(&own) {
+            words.add("--set").add(&format!("{}={own}", knob.name));
+        }
+    }
+    Some(words.0)
+}
+
+/// Returns the line that grows a world.
+fn grown(growth: &Growth) -> String {
+    let link = |words: &mut LineBuilder, link: &ClusterLink| {
+        words.add("--link").add(if link.kind == LinkKind::Gateway { "gateway" } else { "leaf" });
+        words.add("--latency").add(&go_duration(link.link.latency.as_nanos()));
+    };
+    let mut words = LineBuilder("region".to_owned());
+    match growth {
+        Growth::AddRegion { name, servers, link: first } => {
+            words.add("add").add(name).add("--force").add("--servers").add(&servers.to_string());
+            match first {
+                Some(first) => link(words.add("--to").add(&first.to), first),
+                None => {
+                    words.add("--link").add("none");
+                }
+            }
+        }
+        Growth::AddServer { cluster } => {
+            words.add("add-server").add(cluster).add("--force");
+        }
+        Growth::AddLink { link: new } => link(words.add("link").add(&new.from).add(&new.to), new),
+        Growth::Deny { a, b, subjects } => {
+            let subjects = subjects.join(",");
+            words
+                .add("deny")
+                .add(a)
+                .add(b)
+                .flag("", Some(&*subjects).filter(|all| !all.is_empty()));
+        }
+        Growth::Retire { server } => {
+            return format!("nats server cluster peer-remove {server} --force");
+        }
+    }
+    words.0
+}
+
+/// Returns the line that injects a fault.
+fn inject(fault: &Fault) -> String {
+    let mut words = LineBuilder("fault".to_owned());
+    words.add(fault.kind.name);
+    for name in &fault.at {
+        words.add(name);
+    }
+    let is_on = match fault.kind.value_kind {
+        ValueKind::Duration(_) | ValueKind::Offset(..) => {
+            words.add(&go_duration(fault.value.unsigned_abs()));
+            fault.value < 0
+        }
+        _ => fault.value != 0,
+    };
+    if let Some(switch) = fault.kind.value_kind.switch().filter(|_| is_on) {
+        words.add(&format!("--{}", switch.name));
+    }
+    words.flag("", fault.stream.as_deref());
+    words.0
+}

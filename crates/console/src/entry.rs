@@ -1,0 +1,159 @@
+//! A line that was typed, and what it prints.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::object::File;
+use windtunnel_engine::client::{Call, OpId};
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::{Input, World};
+
+use super::line::Line;
+use super::question::Question;
+use super::scripts::Invocation;
+
+/// A line that was typed. Its output follows from it and the world that is shown; see
+/// [`super::Session::render`].
+#[derive(Debug, Clone)]
+pub struct Entry {
+    /// The line as it was typed.
+    pub line: String,
+    /// The client that runs it.
+    pub client: String,
+    /// The world's position when it was typed.
+    pub position: u64,
+    /// The virtual time when it was typed.
+    pub at: Time,
+    /// True if its line is a question with the answer, and no command.
+    pub is_answer: bool,
+    /// The file that it wrote with `>`.
+    pub written: Option<Arc<File>>,
+    pub(super) what: EntryKind,
+}
+
+/// The kind of line, with its output or its operations.
+#[derive(Debug, Clone)]
+pub(super) enum EntryKind {
+    /// A line with immediate output, which never changes.
+    Fixed(Output),
+    /// Likewise, but it changed the world at its position.
+    Applied(Output),
+    /// A command that sends messages.
+    Script {
+        invocation: Box<Invocation>,
+        /// The operations it has issued so far.
+        ops: Vec<IssuedOp>,
+        /// Its final output, and the position at which it was complete.
+        finished: Option<(u64, Output)>,
+        /// True if it shows a click on the page. Then it sends nothing itself.
+        is_echo: bool,
+    },
+}
+
+impl EntryKind {
+    /// Returns it with remarks of this console before its output.
+    pub(super) fn with_notes(mut self, notes: Vec<String>) -> Self {
+        match &mut self {
+            Self::Fixed(output) | Self::Applied(output) => {
+                output.lines.splice(..0, notes.into_iter().map(Line::hint));
+            }
+            Self::Script { invocation, .. } => _ = invocation.flags.insert("@notes", notes),
+        }
+        self
+    }
+}
+
+/// An operation that a line issued.
+#[derive(Debug, Clone)]
+pub(super) struct IssuedOp {
+    /// The world's position when it was issued.
+    pub(super) position: u64,
+    /// The operation's ID in the client.
+    pub(super) op: OpId,
+    /// The call, because another branch of history may have another operation with that ID.
+    pub(super) call: Call,
+    /// The time when it ended, once noticed.
+    pub(super) ended: Option<Time>,
+}
+
+/// The work of a command before its questions. It does not repeat that when it runs again with the answers.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Earlier {
+    /// Its operations.
+    pub(super) ops: Vec<IssuedOp>,
+    /// Its output.
+    pub(super) lines: Vec<Line>,
+    /// True if it has asked for confirmation, and got it.
+    pub(super) is_confirmed: bool,
+}
+
+/// The output of a line so far.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Output {
+    /// The lines.
+    pub lines: Vec<Line>,
+    /// The progress of the line.
+    pub state: State,
+    /// The number of the JetStream API's error with which it failed, or [`windtunnel_engine::nats::NO_RESPONDERS`].
+    pub err_code: Option<u16>,
+    /// The next input it needs, if any at this time.
+    pub next: Option<Input>,
+    /// The questions that it ended with instead of an error. It has failed until they are answered.
+    pub questions: Vec<Question>,
+}
+
+impl Output {
+    /// Creates an output that consists only of lines.
+    pub(super) const fn new(lines: Vec<Line>, state: State) -> Self {
+        Self { lines, state, err_code: None, next: None, questions: Vec::new() }
+    }
+}
+
+/// The progress of a line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum State {
+    /// The world has not reached its position yet.
+    NotYet,
+    /// It waits for an answer, or for time to pass.
+    Running,
+    /// It listens until it is interrupted.
+    Listening,
+    /// It has ended.
+    Done,
+    /// It has failed.
+    Failed,
+}
+
+impl Entry {
+    /// Creates the entry of a line that is typed in this state of the world.
+    pub(super) fn new(line: &str, client: String, what: EntryKind, world: &World) -> Self {
+        let (line, position, at) = (line.trim().to_owned(), world.position(), world.now());
+        Self { line, client, position, at, is_answer: false, written: None, what }
+    }
+
+    /// Returns the client and the rest of the line: `bob> nats …` already has its prompt.
+    pub fn prompt(&self) -> (&str, &str) {
+        let typed = self.line.split_once(char::is_whitespace);
+        let named =
+            typed.and_then(|(first, rest)| Some((first.strip_suffix('>')?, rest.trim_start())));
+        named
+            .filter(|(name, _)| !name.is_empty() && !name.contains('.'))
+            .unwrap_or((&self.client, &self.line))
+    }
+
+    /// Returns the operations that it has issued.
+    pub(super) fn ops(&self) -> &[IssuedOp] {
+        match &self.what {
+            EntryKind::Script { ops, .. } => ops,
+            EntryKind::Fixed(_) | EntryKind::Applied(_) => &[],
+        }
+    }
+
+    /// Returns whether the world has reached the line at a position.
+    pub fn is_visible_at(&self, position: u64) -> bool {
+        match self.what {
+            EntryKind::Fixed(_) | EntryKind::Applied(_) => self.position <= position,
+            // Its first input advanced the world.
+            EntryKind::Script { .. } => self.position < position,
+        }
+    }
+}

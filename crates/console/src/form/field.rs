@@ -1,0 +1,264 @@
+//! A field of a form: an argument, a flag, or a part of a flag's value.
+
+use crate::commands::{Flag, Kind};
+use crate::complete::known;
+use crate::echo::LineBuilder;
+use crate::facts::Facts;
+use crate::format::capitalized;
+use crate::parse::check;
+use crate::usage::UsageError;
+
+use super::filled;
+use super::parts::add;
+use super::steps::written;
+
+/// A field.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Field {
+    /// Its name, kind, default and help in the table of commands.
+    pub flag: Flag,
+    /// Its value; for a switch, `true` or `false`.
+    pub value: String,
+    /// The value that it had when the form opened.
+    pub(super) offered: String,
+    /// The known values it can have.
+    pub options: Vec<String>,
+    /// True if it has the value that belongs to the action: it is no field for people.
+    pub is_fixed: bool,
+    /// True if it is shown at once, false if only on request.
+    pub is_first: bool,
+    /// True if it can only have one of its options, whatever its kind.
+    pub(super) is_choice: bool,
+    /// The setting that the thing has now. Only another value is written.
+    pub(super) before: Option<String>,
+    pub(super) place: FieldKind,
+}
+
+/// The place of a value in the line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum FieldKind {
+    /// An argument.
+    Argument { required: bool },
+    /// A flag.
+    Flag,
+    /// A part of the value of a flag of this name and kind.
+    Part { flag: &'static str, of: Kind },
+    /// The region: it is not written, but selects a variant of the form.
+    Region,
+}
+
+/// The way in which a field is drawn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Control {
+    /// A checkbox.
+    Switch,
+    /// A list to choose from.
+    Choice,
+    /// A number that can be changed in steps.
+    Steps,
+    /// Several values, a line each.
+    Lines,
+    /// A line of text.
+    Text,
+}
+
+impl Field {
+    /// Creates a field from its text in a line with holes; nothing if a hole has no value.
+    pub(super) fn filled(
+        place: FieldKind,
+        flag: Flag,
+        text: &str,
+        fill: impl Fn(&str) -> Option<String>,
+    ) -> Option<Self> {
+        let asked = text.strip_prefix('?');
+        let mut field = Self::other(place, flag);
+        field.is_first = true;
+        field.is_fixed = asked.is_none();
+        let text = asked.unwrap_or(text);
+        let now = text.strip_prefix('{').and_then(|name| name.strip_suffix('}'));
+        if let Some(name) = now.filter(|name| name.starts_with('=')) {
+            field.value = written(flag.kind, fill(name)?);
+            field.before = Some(field.value.clone());
+            return Some(field);
+        }
+        field.value = filled(text, fill)?;
+        if field.value.is_empty() && flag.kind == Kind::Toggle {
+            flag.default.clone_into(&mut field.value);
+        }
+        Some(field)
+    }
+
+    /// Creates a field without a value, which is shown on request.
+    pub(super) fn other(place: FieldKind, flag: Flag) -> Self {
+        let value = if flag.kind == Kind::Toggle { flag.default.to_owned() } else { String::new() };
+        let (offered, options, before) = (String::new(), Vec::new(), None);
+        let (is_fixed, is_first, is_choice) = (false, false, false);
+        Self { flag, value, offered, options, is_fixed, is_first, is_choice, before, place }
+    }
+
+    /// Adds the known values. `args` are the arguments of the line.
+    pub(super) fn add_known_values(&mut self, args: &[String], facts: &Facts) {
+        self.options = match (self.place, self.flag.name) {
+            // Copies are often told apart by the place they come from.
+            (FieldKind::Part { of: Kind::Origin, .. }, "transform") => {
+                facts.clusters.iter().map(|cluster| format!("{cluster}.>")).collect()
+            }
+            (FieldKind::Part { of: Kind::Origin, .. }, "stream") => {
+                facts.streams.iter().map(|stream| stream.origin.clone()).collect()
+            }
+            _ => known(self.flag.kind, "", args, facts).into_iter().map(str::to_owned).collect(),
+        };
+        // Words come with their short forms: `memory`, `m`.
+        let is_word = matches!(self.flag.kind, Kind::OneOf(_));
+        self.options.dedup_by(|next, word| next == word || is_word && word.starts_with(&**next));
+    }
+
+    /// Returns what an empty field shows: its default, or an example of a value that needs a unit.
+    pub const fn placeholder(&self) -> &'static str {
+        match (self.flag.default.is_empty(), self.flag.kind) {
+            (true, Kind::Duration) => "such as 30s",
+            (true, Kind::Bytes) => "such as 64KB",
+            _ => self.flag.default,
+        }
+    }
+
+    pub(super) const fn is_argument(&self) -> bool {
+        matches!(self.place, FieldKind::Argument { .. })
+    }
+
+    /// Returns whether it is the name of a stream, a consumer or the like that the line is about.
+    pub(super) const fn names_asset(&self) -> bool {
+        let kinds = matches!(
+            self.flag.kind,
+            Kind::Stream | Kind::Consumer | Kind::Bucket | Kind::Store | Kind::Client
+        );
+        kinds && self.is_argument()
+    }
+
+    /// Returns the name of the flag that it belongs to.
+    pub(super) const fn flag_name(&self) -> Option<&'static str> {
+        match self.place {
+            FieldKind::Argument { .. } | FieldKind::Region => None,
+            FieldKind::Flag => Some(self.flag.name),
+            FieldKind::Part { flag, .. } => Some(flag),
+        }
+    }
+
+    /// Returns whether it is an argument that says nothing. An empty text may be meant.
+    pub(super) fn can_be_left_out(&self) -> bool {
+        let optional = matches!(self.place, FieldKind::Argument { required: false });
+        optional && self.value.is_empty() && self.flag.kind != Kind::Text
+    }
+
+    /// Returns its label: `max-age` is "Max age".
+    pub fn label(&self) -> String {
+        let name = self.flag.name;
+        match self.place {
+            FieldKind::Part { of: Kind::Origin, flag } => capitalized(&format!("{flag} {name}")),
+            FieldKind::Part { .. } => name.to_owned(),
+            FieldKind::Region => "In which region?".to_owned(),
+            _ => {
+                let words = name.split('-').map(|word| match word {
+                    "ttl" => "TTL",
+                    "js" => "JetStream",
+                    "id" => "ID",
+                    word => word,
+                });
+                capitalized(&words.collect::<Vec<&str>>().join(" "))
+            }
+        }
+    }
+
+    /// Returns the way in which it is drawn.
+    pub fn control(&self) -> Control {
+        match self.flag.kind {
+            _ if self.is_choice => Control::Choice,
+            Kind::Switch | Kind::Toggle => Control::Switch,
+            Kind::OneOf(_) => Control::Choice,
+            Kind::Cluster if !self.options.is_empty() => Control::Choice,
+            // An argument may name something new.
+            Kind::Stream
+            | Kind::Bucket
+            | Kind::Store
+            | Kind::Client
+            | Kind::Token
+            | Kind::Server
+                if !self.is_argument() && !self.options.is_empty() =>
+            {
+                Control::Choice
+            }
+            Kind::Number | Kind::Duration | Kind::Bytes => Control::Steps,
+            Kind::Subjects => Control::Text,
+            _ if self.flag.many => Control::Lines,
+            _ => Control::Text,
+        }
+    }
+
+    /// Returns whether the line makes no sense without it.
+    pub fn is_required(&self) -> bool {
+        match self.place {
+            // An action that proposes a region is about one, even if its command can do without.
+            _ if self.flag.kind == Kind::Cluster && !self.offered.is_empty() => true,
+            FieldKind::Argument { required } => required,
+            FieldKind::Region => true,
+            FieldKind::Flag if self.is_choice => true,
+            FieldKind::Part { of, .. } => {
+                of == Kind::Origin && self.is_first && self.flag.name == "stream"
+            }
+            // Such a setting can be changed, but not taken back.
+            FieldKind::Flag => {
+                matches!(self.flag.kind, Kind::Number | Kind::OneOf(_))
+                    && self.before.as_ref().is_some_and(|before| !before.is_empty())
+            }
+        }
+    }
+
+    /// Returns its values: one, or one a line.
+    fn values(&self) -> Vec<&str> {
+        if self.control() != Control::Lines {
+            return vec![&self.value];
+        }
+        self.value.split('\n').filter(|line| !line.trim().is_empty()).collect()
+    }
+
+    /// Returns the reason why its value is rejected, in the words of the console.
+    pub fn error(&self) -> Option<UsageError> {
+        let is_argument = self.is_argument();
+        if self.value.is_empty() {
+            let is_missing = is_argument && !self.can_be_left_out() && self.flag.kind != Kind::Text;
+            let is_missing = is_missing || self.is_required();
+            let missing = UsageError::MissingArgument { name: self.flag.name, path: Vec::new() };
+            return is_missing.then_some(missing);
+        }
+        if matches!(self.control(), Control::Switch) {
+            return None;
+        }
+        let name = || self.label();
+        self.values().into_iter().find_map(|value| check(self.flag.kind, value, name).err())
+    }
+
+    /// Writes it as a flag, unless it says nothing new.
+    pub(super) fn write(&self, all: bool, line: &mut LineBuilder) {
+        let usual = self.before.as_deref().unwrap_or(self.flag.default);
+        let (name, is_on) = (self.flag.name, self.value == "true");
+        // The value that takes back the setting that there was.
+        let none = match self.flag.kind {
+            Kind::Switch | Kind::Toggle => {
+                if is_on != (usual == "true") {
+                    line.add(&format!("--{}{name}", if is_on { "" } else { "no-" }));
+                }
+                return;
+            }
+            Kind::Duration => "0s",
+            Kind::Bytes => "-1",
+            _ => "",
+        };
+        if !self.value.is_empty() {
+            if all || self.value != usual || (self.is_fixed && self.before.is_none()) {
+                self.values().into_iter().for_each(|value| add(line, name, value));
+            }
+        } else if self.before.is_some() && !usual.is_empty() && self.control() != Control::Lines {
+            add(line, name, none);
+        }
+    }
+}

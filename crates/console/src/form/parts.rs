@@ -1,0 +1,67 @@
+//! Flags in the line. Several fields may belong to one: an origin is written as JSON, a header as `name:value`.
+
+use serde_json::json;
+
+use crate::commands::Kind;
+use crate::echo::LineBuilder;
+
+use super::field::{Field, FieldKind};
+
+/// Writes a flag with the values of all fields that belong to it.
+pub(super) fn write(fields: &[Field], name: &str, line: &mut LineBuilder) {
+    let mut whole = Vec::new();
+    let mut parts = Vec::new();
+    for field in fields.iter().filter(|field| field.flag_name() == Some(name)) {
+        match field.place {
+            FieldKind::Part { of, .. } if !field.value.is_empty() => parts.push((of, field)),
+            FieldKind::Flag => whole.push(field),
+            _ => {}
+        }
+    }
+    for field in whole {
+        // What is added to a list must not replace it.
+        field.write(!parts.is_empty(), line);
+    }
+    if let Some((Kind::Origin, _)) = parts.first() {
+        let part = |wanted: &str| {
+            let found = parts.iter().find(|(_, field)| field.flag.name == wanted);
+            found.map_or("", |(_, field)| field.value.as_str())
+        };
+        return add(line, name, &origin(part));
+    }
+    for (_, field) in parts {
+        add(line, name, &format!("{}:{}", field.flag.name, field.value));
+    }
+}
+
+/// Adds a flag with a value.
+pub(super) fn add(line: &mut LineBuilder, name: &str, value: &str) {
+    // A value with a dash in front would be read as a flag.
+    if value.starts_with('-') {
+        line.add(&format!("--{name}={value}"));
+    } else {
+        line.add(&format!("--{name}")).add(value);
+    }
+}
+
+/// Returns an origin as the console reads it: its name, or its settings as JSON. The name may follow its
+/// domain and a slash.
+fn origin<'a>(part: impl Fn(&str) -> &'a str) -> String {
+    let (domain, name) = part("stream").split_once('/').unwrap_or((part("domain"), part("stream")));
+    let (filter, transform) = (part("filter"), part("transform"));
+    if domain.is_empty() && filter.is_empty() && transform.is_empty() {
+        return name.to_owned();
+    }
+    let mut settings = json!({ "name": name });
+    if !domain.is_empty() {
+        settings["domain"] = domain.into();
+    }
+    // The server takes a filter or transforms, not both. A transform has its own filter.
+    if !transform.is_empty() {
+        let src = if filter.is_empty() { ">" } else { filter };
+        settings["subject_transforms"] = json!([{ "src": src, "dest": transform }]);
+    } else if !filter.is_empty() {
+        settings["filter_subject"] = filter.into();
+    }
+    settings.to_string()
+}

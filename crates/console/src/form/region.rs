@@ -1,0 +1,44 @@
+//! The question "In which region?". A form that asks it has a variant for each region, with the values that
+//! fit there.
+
+use crate::commands::{Flag, Kind};
+
+use super::Form;
+use super::field::{Field, FieldKind};
+
+const REGION: Flag =
+    Flag { name: "region", short: None, kind: Kind::Cluster, default: "", many: false, help: "" };
+
+impl Form {
+    /// Joins the forms of one action in several regions, by their names, into one that asks for the region
+    /// first, and explains it with `help`. Returns nothing if `chosen` is not among them.
+    pub fn in_regions(
+        variants: Vec<(String, Self)>,
+        chosen: &str,
+        help: &'static str,
+    ) -> Option<Self> {
+        let names: Vec<String> = variants.iter().map(|(name, _)| name.clone()).collect();
+        let at = names.iter().position(|name| name == chosen)?;
+        let asking = |(name, mut form): (String, Self)| {
+            let mut field = Field::other(FieldKind::Region, Flag { help, ..REGION });
+            (field.is_first, field.is_choice) = (true, true);
+            (field.offered, field.value, field.options) = (name.clone(), name, names.clone());
+            form.fields.insert(0, field);
+            form
+        };
+        let variants: Vec<Self> = variants.into_iter().map(asking).collect();
+        Some(Self { regions: variants.clone(), ..variants.into_iter().nth(at)? })
+    }
+
+    /// Becomes the variant for a region. The values that were entered stay.
+    pub(super) fn choose_region(&mut self, region: &str) {
+        let is_it = |form: &&Self| form.fields.first().is_some_and(|field| field.value == region);
+        let Some(mut next) = self.regions.iter().find(is_it).cloned() else { return };
+        for (field, old) in next.fields.iter_mut().zip(&self.fields) {
+            if !old.is_fixed && old.value != old.offered {
+                field.value.clone_from(&old.value);
+            }
+        }
+        *self = Self { regions: std::mem::take(&mut self.regions), ..next };
+    }
+}

@@ -1,0 +1,212 @@
+//! A form writes lines that the console reads as the same values.
+
+use proptest::prelude::*;
+
+use super::*;
+use crate::commands::Kind;
+use crate::parse::{Parsed, parse};
+use crate::scripts::Invocation;
+
+/// Returns the commands of the table that run something, with their paths.
+fn all() -> Vec<(String, &'static Command)> {
+    fn add(command: &'static Command, path: &str, found: &mut Vec<(String, &'static Command)>) {
+        for sub in command.subs {
+            add(sub, &format!("{path} {}", sub.name), found);
+        }
+        if command.subs.is_empty() && command.name != "help" {
+            found.push((path.trim().to_owned(), command));
+        }
+    }
+    let mut found = Vec::new();
+    add(&NATS, "", &mut found);
+    found
+}
+
+/// Returns valid values of a kind.
+fn values(kind: Kind) -> BoxedStrategy<String> {
+    let one_of = |words: &'static [&'static str]| {
+        proptest::sample::select(words).prop_map(str::to_owned).boxed()
+    };
+    match kind {
+        Kind::Switch | Kind::Toggle => one_of(&["true", "false"]),
+        Kind::Number => any::<i64>().prop_map(|n| n.to_string()).boxed(),
+        Kind::Duration => one_of(&["5s", "1h30m", "2d", "-1"]),
+        Kind::Bytes => one_of(&["100", "64KB", "1MiB", "-1"]),
+        Kind::Percent => one_of(&["10%", "0%"]),
+        Kind::OneOf(words) => one_of(words),
+        Kind::Header => "[A-Z][a-z-]{0,5}:\\PC{0,9}".boxed(),
+        Kind::Pair => "[a-z]{1,5}=\\PC{0,9}".boxed(),
+        Kind::Subject => one_of(&["orders.new", "$KV.config.a"]),
+        Kind::Pattern | Kind::Subjects => one_of(&["orders.>", "a.*,b", ">"]),
+        Kind::Token => "[a-z-]{1,5}".boxed(),
+        _ => "\\PC{1,12}".boxed(),
+    }
+}
+
+fn read(line: &str) -> Invocation {
+    match parse(line) {
+        Ok(Parsed::Run(invocation)) => invocation,
+        other => panic!("{line}: {other:?}"),
+    }
+}
+
+fn form(line: &str, fill: impl Fn(&str) -> Option<String>) -> Form {
+    Form::new(String::new(), line, &Facts::default(), fill).expect(line)
+}
+
+proptest! {
+    #[test]
+    fn what_a_form_writes_is_read_as_the_same_values(
+        (path, args, flags) in proptest::sample::select(all()).prop_flat_map(|(path, command)| {
+            let args: Vec<_> = command.args.iter().map(|arg| values(arg.kind)).collect();
+            let known = command.flags().filter(|flag| !FOR_TYPING.contains(&flag.name));
+            let flag = |flag: &'static Flag| values(flag.kind).prop_map(move |value| (*flag, value));
+            let flags: Vec<_> = known.map(flag).collect();
+            (Just(path), args, flags)
+        })
+    ) {
+        let mut line = path;
+        for n in 0..args.len() {
+            line.push_str(&format!(" ?{{{n}}}"));
+        }
+        for (n, (flag, _)) in flags.iter().enumerate() {
+            line.push_str(&format!(" --{}=?{{{}}}", flag.name, args.len() + n));
+        }
+        let all = || args.iter().chain(flags.iter().map(|(_, value)| value));
+        let form = form(&line, |hole| all().nth(hole.parse().ok()?).cloned());
+        prop_assert!(form.fields.iter().all(|field| field.error().is_none()));
+        let read = read(&form.line());
+        prop_assert_eq!(&read.args, &args);
+        for (flag, value) in &flags {
+            if flag.kind == Kind::Toggle {
+                let on = read.toggle(flag.name).unwrap_or(flag.default == "true");
+                prop_assert_eq!(on, value == "true", "{}", flag.name);
+            } else if flag.kind == Kind::Switch {
+                prop_assert_eq!(read.on(flag.name), value == "true", "{}", flag.name);
+            } else {
+                let text = read.text(flag.name).unwrap_or(flag.default);
+                prop_assert_eq!(text, value, "{}", flag.name);
+            }
+        }
+    }
+}
+
+#[test]
+fn only_changed_settings_are_written() {
+    let fill = |hole: &str| {
+        Some(match hole {
+            "stream" => "ORDERS".to_owned(),
+            "=max_age" => "3600000000000".to_owned(),
+            "=retention" => "workqueue".to_owned(),
+            "=max_msgs" => "-1".to_owned(),
+            _ => return None,
+        })
+    };
+    let line = "stream edit {stream} --max-age=?{=max_age} --max-msgs=?{=max_msgs} --retention=?{=retention} --force";
+    let mut form = form(line, fill);
+    let values: Vec<&str> = form.fields.iter().take(4).map(|field| field.value.as_str()).collect();
+    assert_eq!(values, ["ORDERS", "1h", "-1", "workq"]);
+    assert!(form.fields[0].is_fixed && form.has_open_fields());
+    assert_eq!(form.line(), "nats stream edit ORDERS --force");
+    form.fields[1].value = String::new();
+    form.fields[2].value = "10".to_owned();
+    assert_eq!(form.line(), "nats stream edit ORDERS --max-age 0s --max-msgs 10 --force");
+    let unknown = Form::new(String::new(), "stream rm {seq}", &Facts::default(), fill);
+    assert_eq!(unknown, None);
+}
+
+#[test]
+fn parts_are_fields_and_one_value() {
+    let mut form = form(
+        "stream add ?COPY --mirror.stream=?ORDERS --mirror.domain=? --mirror.filter=? --mirror.transform=?",
+        |_| None,
+    );
+    assert_eq!(form.fields[3].label(), "Mirror filter");
+    assert_eq!(form.line(), "nats stream add COPY --mirror ORDERS");
+    form.fields[2].value = "hub".to_owned();
+    form.fields[3].value = "orders.eu.>".to_owned();
+    let text = r#"{"domain":"hub","filter_subject":"orders.eu.>","name":"ORDERS"}"#;
+    assert_eq!(read(&form.line()).text("mirror"), Some(text));
+    form.fields[4].value = "eu.>".to_owned();
+    let text = read(&form.line()).text("mirror").map(str::to_owned).unwrap_or_default();
+    assert!(
+        text.contains(r#""subject_transforms":[{"dest":"eu.>","src":"orders.eu.>"}]"#),
+        "{text}"
+    );
+
+    let mut form = self::form("pub ?a ?b --header.Nats-Msg-Id=?7 --header=?", |_| None);
+    assert_eq!(form.line(), "nats pub a b --header Nats-Msg-Id:7");
+    form.fields[3].value = "A:1\nB:2\n".to_owned();
+    assert_eq!(read(&form.line()).all("header"), ["A:1", "B:2", "Nats-Msg-Id:7"]);
+}
+
+#[test]
+fn a_wrong_value_says_so_at_its_field() {
+    let mut form = form("kv add ?settings --ttl=? --history=?5", |_| None);
+    form.fields[1].value = "soon".to_owned();
+    let error = form.fields[1].error().map(|error| error.to_string());
+    let words = r#"TTL takes a duration such as 90s, 1h30m or 2d, not "soon""#;
+    assert_eq!(error.as_deref(), Some(words));
+    form.fields[0].value.clear();
+    let error = form.fields[0].error().map(|error| error.to_string());
+    assert_eq!(error.as_deref(), Some("required argument 'bucket' not provided"));
+    assert_eq!(form.fields[2].error(), None);
+}
+
+#[test]
+fn numbers_go_in_usual_steps() {
+    for (kind, text, by, next) in [
+        (Kind::Duration, "1h", 1, "2h"),
+        (Kind::Duration, "90s", 1, "2m"),
+        (Kind::Duration, "90s", -1, "1m"),
+        (Kind::Duration, "", 1, "1m"),
+        (Kind::Number, "3", -5, "0"),
+        (Kind::Number, "-1", 1, "0"),
+        (Kind::Bytes, "1MB", 1, "4MB"),
+        (Kind::Bytes, "9GB", 1, "9GB"),
+        (Kind::Bytes, "9GB", -1, "1GB"),
+        (Kind::Duration, "90d", 1, "90d"),
+        (Kind::Duration, "90s", 0, "90s"),
+        (Kind::Duration, "", 0, ""),
+        (Kind::Number, "-1", -1, "-1"),
+        (Kind::Number, "3", 100, "1000000"),
+    ] {
+        assert_eq!(step(kind, text, by).as_deref(), Some(next), "{text} {by}");
+    }
+    assert_eq!(step(Kind::Text, "1", 1), None);
+}
+
+#[test]
+fn settings_that_a_thing_has_are_not_shown_as_defaults() {
+    let fill = |hole: &str| Some(if hole == "=num_replicas" { "3" } else { "old" }.to_owned());
+    let line = "stream edit {stream} --replicas=?{=num_replicas} --discard=?{=discard} --force";
+    let mut edit = form(line, fill);
+    assert_eq!(edit.fields.len(), 4, "{edit:?}");
+    // They can be changed, but not taken back.
+    for n in [1, 2] {
+        edit.fields[n].value.clear();
+        assert!(edit.fields[n].error().is_some());
+    }
+}
+
+#[test]
+fn a_choice_has_each_word_once_and_every_client() {
+    let mut add = form("stream add ?A --storage=? --retention=?", |_| None);
+    assert_eq!(add.fields[1].options, ["file", "memory"]);
+    assert_eq!(add.fields[2].options, ["limits", "interest", "workq"]);
+    let client = add.fields.iter_mut().find(|field| field.flag.name == "as").expect("a field");
+    client.value = "cli".to_owned();
+    assert_eq!(read(&add.line()).client.as_deref(), Some("cli"));
+}
+
+#[test]
+fn the_subjects_of_a_new_stream_follow_its_name() {
+    let mut form = form("stream add ?EVENTS --subjects=?events.>", |_| None);
+    for (name, subjects) in [("", ".>"), ("TASKS", "tasks.>")] {
+        form.set(0, name.to_owned());
+        assert_eq!(form.fields[1].value, subjects);
+    }
+    form.set(1, "other.>".to_owned());
+    form.set(0, "JOBS".to_owned());
+    assert_eq!(form.line(), "nats stream add JOBS --subjects 'other.>'");
+}

@@ -1,0 +1,48 @@
+//! The lines that grow a world, and their consequences.
+
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::world::{ClusterLink, Consequence, Growth, Input, LinkKind, World};
+
+use super::parse::{Parsed, parse};
+use super::scripts::{Invocation, Verb, patterns};
+
+/// The latency of a new link, unless the line gives one.
+const LATENCY: Span = Span::millis(40);
+
+/// Returns the growth that a line asks for, which is possible now; nothing if it is another command.
+pub(super) fn read(line: &Invocation, world: &World) -> Option<Result<Growth, String>> {
+    let word = |n: usize| line.arg(n).unwrap_or_default().to_owned();
+    let link = |to: &str| ClusterLink {
+        kind: if line.text("link") == Some("gateway") { LinkKind::Gateway } else { LinkKind::Leaf },
+        link: LinkSpec::latency(line.span("latency").unwrap_or(LATENCY)),
+        ..ClusterLink::leaf(&word(0), to)
+    };
+    let growth = match line.verb {
+        Verb::AddRegion => {
+            let first = world.topology().clusters.first().map_or("", |cluster| &cluster.name);
+            let servers = line.number("servers").map_or(3, |n| usize::try_from(n).unwrap_or(0));
+            let link =
+                (line.text("link") != Some("none")).then(|| link(line.text("to").unwrap_or(first)));
+            Growth::AddRegion { name: word(0), servers, link }
+        }
+        Verb::AddServer => Growth::AddServer { cluster: word(0) },
+        Verb::AddLink => Growth::AddLink { link: link(&word(1)) },
+        Verb::Deny => {
+            let subjects = patterns(&word(2)).map(str::to_owned).collect();
+            Growth::Deny { a: word(0), b: word(1), subjects }
+        }
+        Verb::Retire => match world.full_name(&word(0)) {
+            Ok(server) => Growth::Retire { server },
+            Err(why) => return Some(Err(why.into())),
+        },
+        _ => return None,
+    };
+    Some(world.check(&Input::Grow(growth.clone())).map(|()| growth).map_err(|why| why.to_string()))
+}
+
+/// Returns what a line would do besides what it says: the restarts and losses that come with a growth.
+pub fn consequences(line: &str, world: &World) -> Vec<Consequence> {
+    let Ok(Parsed::Run(line)) = parse(line) else { return Vec::new() };
+    let growth = read(&line, world).and_then(Result::ok);
+    growth.map_or_else(Vec::new, |growth| world.consequences(&growth))
+}

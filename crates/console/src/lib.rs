@@ -1,0 +1,79 @@
+//! The `nats` command language: a line typed by a client of the world becomes plain NATS messages of that
+//! client, and the results are printed as the real CLI prints them.
+//!
+//! * [`commands`]: the table of commands, as data; parsing, help, errors and completion read it.
+//! * `parse`: from a line to an [`Invocation`] with checked values, or a [`UsageError`].
+//! * [`form`]: the same commands as forms, for people who point instead of typing.
+//! * `scripts`: one script per command; a script runs again for each printing.
+//! * `session`: the [`Session`] that a page or a lesson drives.
+//! * `terminal`: the [`Terminal`] in front of it, for a person: pasted blocks, questions, pipes and files.
+//!
+//! Lines that begin with `fault`, `link`, `region` or `topology` are this console's own: they do what can
+//! also be clicked on the page ([`Change`]), or show the topology.
+//!
+//! Facts about the real CLI are those of natscli 0.4 for commands and flags (`commands/natscli.txt`), and
+//! of natscli 0.3 for the layout of its output.
+
+mod chance;
+mod change;
+mod chart;
+mod columns;
+pub mod commands;
+mod complete;
+mod contexts;
+mod echo;
+mod entry;
+mod facts;
+pub mod form;
+mod format;
+mod growth;
+mod history;
+mod line;
+mod meta_leader;
+mod move_app;
+mod new_app;
+mod parse;
+mod question;
+mod regions;
+mod reports;
+mod runnable;
+pub mod samples;
+mod scripts;
+mod servers;
+mod session;
+mod suggest;
+mod table;
+mod terminal;
+mod topology;
+mod usage;
+mod width;
+mod world_facts;
+
+#[cfg(test)]
+mod tests;
+
+pub use change::{Change, LinkChange, NewApp, with_full_names};
+pub use complete::{Completion, complete};
+pub use echo::echo;
+pub use entry::{Entry, Output, State};
+pub use facts::{
+    ConnectionFacts, ConsumerFacts, Facts, MetaFacts, MetaPeerFacts, ServerFacts, StreamFacts,
+};
+pub use form::Form;
+pub use growth::consequences;
+pub use history::LineHistory;
+pub use line::{Line, LineKind};
+pub use move_app::MoveApp;
+pub use new_app::{example_subject, new_app};
+pub use parse::{Parsed, parse};
+pub use question::Question;
+pub use runnable::{Part, commands_in};
+pub use scripts::{ContextAction, Invocation, TRACES, Verb};
+pub use session::{Session, Submission};
+pub use terminal::Terminal;
+pub use usage::{UsageError, help};
+
+pub use format::capitalized;
+pub use regions::{console_for, is_running, replicas_for, shares_jetstream};
+pub use scripts::describe_failure;
+pub use world_facts::{domain, facts, origin};

@@ -1,0 +1,90 @@
+//! `nats server cluster step-down`. The real CLI sends a request through the system account, which is not
+//! simulated; so the leader gets the request as an input.
+
+use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
+use windtunnel_engine::world::faults::TAKE_OVER;
+use windtunnel_engine::world::{Input, World};
+
+use super::entry::{EntryKind, Output, State};
+use super::format::{clock, quoted};
+use super::line::Line;
+use super::scripts::Invocation;
+
+/// The number of checks for a new leader, and the pause before each, as in the CLI.
+const TRIES: u64 = 5;
+const PAUSE: Span = Span::millis(500);
+
+/// Returns the entry of the line, and the input that makes the meta leader of its region step down.
+pub(super) fn step_down(mut line: Invocation, world: &World) -> (EntryKind, Vec<Input>) {
+    match hand_over(&mut line, world) {
+        Ok(input) => {
+            let (invocation, ops) = (Box::new(line), Vec::new());
+            (EntryKind::Script { invocation, ops, finished: None, is_echo: false }, vec![input])
+        }
+        Err(why) => {
+            (EntryKind::Fixed(Output::new(vec![Line::error(why)], State::Failed)), Vec::new())
+        }
+    }
+}
+
+/// Returns the output of a line that began at this time, and the time of its next check, if it needs one.
+pub(super) fn progress(line: &Invocation, began: Time, world: &World) -> (Output, Option<Time>) {
+    let (old, peers) =
+        (line.text("@leader").unwrap_or_default(), line.number("@peers").unwrap_or(0));
+    let mut lines: Vec<Line> = line.all("@notes").iter().map(Line::hint).collect();
+    let request =
+        format!("Requesting leader step down of {} in a {peers} peer RAFT group", quoted(old));
+    lines.push(Line::plain(format!("{} {request}", clock(began))));
+    let checks = world.now().since(began).0 / PAUSE.0;
+    let leader = world.meta_group(region(line, world)).and_then(|group| group.leader);
+    let state = match leader.map(|leader| world.short_name(leader)) {
+        Some(new) if checks > 0 && line.text("@process") != leader.map(|it| world.name(it)) => {
+            let at = clock(began + PAUSE * checks);
+            lines.push(Line::plain(format!("{at} New leader elected {}", quoted(new))));
+            State::Done
+        }
+        _ if checks >= TRIES => {
+            lines.push(Line::error("the meta group did not elect a new leader in time"));
+            State::Failed
+        }
+        _ => State::Running,
+    };
+    (Output::new(lines, state), (state == State::Running).then(|| began + PAUSE * (checks + 1)))
+}
+
+/// Returns the input for the next leader, and notes the present one in the line.
+fn hand_over(line: &mut Invocation, world: &World) -> Result<Input, &'static str> {
+    if line.domain().is_some() {
+        return Err("step-down takes no JetStream domain; choose the region with --context");
+    }
+    let group = world.meta_group(region(line, world)).ok_or("a single server has no meta group")?;
+    let leader = group.leader.ok_or("cluster has no current leader")?;
+    let successor = successor(line, leader, world).ok_or(
+        "no other server is up to date and fits the placement; see 'nats server report jetstream'",
+    )?;
+    line.set("@leader", world.short_name(leader));
+    line.set("@process", world.name(leader));
+    line.set("@peers", &group.servers.to_string());
+    Ok(TAKE_OVER.of(world.name(successor), None))
+}
+
+fn region(line: &Invocation, world: &World) -> usize {
+    line.text("@region").and_then(|name| world.cluster_index(name)).unwrap_or(0)
+}
+
+/// Returns the first follower that is up to date and fits the line's `--host`, `--cluster` and `--tags`.
+fn successor(line: &Invocation, leader: ProcId, world: &World) -> Option<ProcId> {
+    let raft = world.server(leader)?.meta()?;
+    let mut followers = world.servers().filter(|(id, state, _)| {
+        let is_member = world.jetstream_of(*id) == world.jetstream_of(leader);
+        is_member && *id != leader && *state == ProcState::Up && raft.is_current(id.0, world.now())
+    });
+    let found = followers.find(|(id, _, server)| {
+        let config = server.config();
+        let has_tag = |tag: &String| config.tags.get(id).is_some_and(|tags| tags.contains(tag));
+        line.text("host").is_none_or(|host| *host == *config.name || host == world.name(*id))
+            && line.text("cluster").is_none_or(|cluster| *cluster == *config.cluster)
+            && line.all("tags").iter().all(has_tag)
+    });
+    found.map(|(id, ..)| id)
+}

@@ -1,0 +1,379 @@
+//! The call that a client made, as code.
+
+use serde_json::Value as Json;
+
+use windtunnel_engine::client::{
+    Answer, Call as Made, Client, OpId, OpRecord, Outcome, kv, object,
+};
+use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::nats::api::{MsgDeleteRequest, MsgGetRequest};
+use windtunnel_engine::nats::time::go_duration;
+use windtunnel_engine::world::World;
+
+use super::build::{
+    consumer, holder, key_code, message, number, of_consumer, of_stream, publish, purge, sent,
+    stream, work,
+};
+use super::calls::{Call, bucket, consumer as pull, core, object as store, stream as js};
+use super::code::Code;
+use super::config::at;
+use super::snippet::{KeyCall, ObjectCall, WorkAnswer};
+use super::value::Value;
+
+/// The last call of a client, as code if it can be shown, with its place among those of others: its time, and
+/// at the same time a subscription comes first, because time stands still after it.
+type Last = ((Time, bool), Option<Code>);
+
+/// Returns the last call that a person made with any client.
+pub fn latest(world: &World) -> Option<Code> {
+    let all =
+        world.clients().filter_map(|(process, _, client)| Some((process, last(client, false)?)));
+    let (process, (_, code)) = all.max_by_key(|(_, (place, _))| *place)?;
+    Some(located(world, process, code?))
+}
+
+/// Returns the code with the region where the call was made.
+fn located(world: &World, client: ProcId, code: Code) -> Code {
+    let cluster = match &code.domain {
+        Some(domain) => world.cluster_with_domain(domain),
+        None => world.cluster_of(client),
+    };
+    code.at(world, cluster)
+}
+
+/// Returns the last call of one client: of a person if there was one, else of its own behaviour.
+pub fn latest_of(world: &World, process: ProcId) -> Option<Code> {
+    let client = world.client(process)?;
+    let (_, code) = last(client, false).or_else(|| last(client, true))?;
+    Some(located(world, process, code?))
+}
+
+/// Returns the last call that a client made by itself or not. Reads that have no code are skipped: the CLI
+/// makes some after each change.
+fn last(client: &Client, own: bool) -> Option<Last> {
+    let calls = client.ops().rev();
+    let mut calls = calls.filter(|(_, op)| op.part_of.is_none() && op.own == own).peekable();
+    while let Some((id, op)) = calls.next() {
+        // The CLI shows a stream that it has changed, and the page asks why no message came.
+        let is_extra = |before: &OpRecord| {
+            is_shown_after(&before.call, &op.call) || is_asked_after(before, &op.call)
+        };
+        if calls.peek().is_some_and(|(_, before)| is_extra(before)) {
+            continue;
+        }
+        // After a leader steps down, the CLI asks for the state until there is another leader.
+        let asked = after(&op.call, ".INFO.");
+        let cause = calls.clone().find(|(_, before)| after(&before.call, ".INFO.").is_none());
+        let changed = cause.and_then(|(_, cause)| after(&cause.call, ".STEPDOWN."));
+        if asked.is_some() && asked == changed {
+            continue;
+        }
+        // `nats kv revert` gets the old value, writes it again, and shows the history.
+        let acts = calls.clone().take(2).map(|(_, op)| act_of(&op.call));
+        if act_of(&op.call) == Some(kv::OpKind::History)
+            && acts.eq([Some(kv::OpKind::Update), Some(kv::OpKind::Get)])
+        {
+            continue;
+        }
+        let code = code_of(client, id, op);
+        if code.is_some() || !is_read(&op.call) {
+            return Some(((op.started, !op.runs_until_cancelled()), code));
+        }
+    }
+    None
+}
+
+/// Returns the operation on a key-value bucket, if the call is one.
+fn act_of(call: &Made) -> Option<kv::OpKind> {
+    match call {
+        Made::Kv(op) => Some(op.act),
+        _ => None,
+    }
+}
+
+/// Returns whether a call changes nothing.
+fn is_read(call: &Made) -> bool {
+    match call {
+        Made::Api { subject, .. } => {
+            ["INFO", "LIST", "NAMES"].iter().any(|word| subject.contains(word))
+        }
+        Made::Kv(op) => {
+            matches!(op.act, kv::OpKind::Status | kv::OpKind::Buckets | kv::OpKind::Entries)
+        }
+        Made::Object(op) => op.act == object::OpKind::Status,
+        Made::Ordered { .. } | Made::Cancel { .. } => true,
+        _ => false,
+    }
+}
+
+/// Returns what follows these tokens in the subject of a call to the JetStream API: the name of a stream, or
+/// that of a consumer after it.
+fn after<'a>(call: &'a Made, tokens: &str) -> Option<&'a str> {
+    match call {
+        Made::Api { subject, .. } => subject.split_once(tokens).map(|(_, name)| name),
+        _ => None,
+    }
+}
+
+/// Returns whether a call only asks for the state of the stream that the one before has changed.
+fn is_shown_after(before: &Made, call: &Made) -> bool {
+    let (Made::Api { subject, .. }, Made::Api { subject: before, .. }) = (call, before) else {
+        return false;
+    };
+    const INFO: &str = "STREAM.INFO.";
+    let (Some((domain, asked)), Some((other, before))) = (endpoint(subject), endpoint(before))
+    else {
+        return false;
+    };
+    let is_change = domain == other && !before.starts_with(INFO);
+    let changed = before.rsplit_once('.').filter(|_| is_change);
+    let asked = asked.strip_prefix(INFO);
+    asked.is_some_and(|asked| changed.is_some_and(|(_, changed)| changed == asked))
+}
+
+/// Returns whether a call only asks for the state of the consumer that had no message for the one before.
+fn is_asked_after(before: &OpRecord, call: &Made) -> bool {
+    let Made::Next { stream, consumer, .. } = &*before.call else { return false };
+    let subject = match call {
+        Made::Api { subject, .. } => subject,
+        Made::Request { message, .. } => &message.subject,
+        _ => return false,
+    };
+    let got = match before.outcome.as_deref() {
+        Some(Outcome::Fetched { messages, .. }) => messages.len(),
+        _ => 0,
+    };
+    got == 0 && subject.ends_with(&format!("CONSUMER.INFO.{stream}.{consumer}"))
+}
+
+/// Returns the endpoint of a subject of the JetStream API, with its domain if it names one.
+fn endpoint(subject: &str) -> Option<(Option<&str>, &str)> {
+    let rest = subject.strip_prefix("$JS.")?;
+    match rest.strip_prefix("API.") {
+        Some(endpoint) => Some((None, endpoint)),
+        None => rest.split_once(".API.").map(|(domain, endpoint)| (Some(domain), endpoint)),
+    }
+}
+
+/// Returns the configuration of a stream or consumer that a client got before this call, if it asked for it
+/// last: the CLI does before it changes something. `name` is the end of the subject.
+fn former(client: &Client, id: OpId, name: &str) -> Option<Json> {
+    let mut before = client.ops().rev().skip_while(|(own, _)| *own >= id);
+    let asked = before.find_map(|(_, op)| match &*op.call {
+        Made::Api { subject, .. } if subject.ends_with(name) => Some((subject, op)),
+        _ => None,
+    });
+    match asked.map(|(subject, op)| (subject.contains(".INFO."), op.outcome.as_deref()))? {
+        (true, Some(Outcome::Replies(replies))) => {
+            let reply =
+                serde_json::from_slice::<serde_json::Value>(&replies.first()?.payload).ok()?;
+            Some(at(&reply, "config").clone()).filter(|config| !config.is_null())
+        }
+        _ => None,
+    }
+}
+
+fn code_of(client: &Client, id: OpId, op: &OpRecord) -> Option<Code> {
+    let mut domain = op.call.domain();
+    let code = match &*op.call {
+        Made::Publish { message, count } => Some(publish(message, false).one_of(*count)),
+        Made::JsPublish { message, count, .. } | Made::JsPublishAll { message, count, .. } => {
+            Some(publish(message, true).one_of(*count))
+        }
+        Made::Request { message, .. } => Some(sent(&core::REQUEST, message)),
+        Made::Subscribe { subject, queue, max } => {
+            let subject = Value::Text(subject.clone());
+            let code = Code::new(&core::SUBSCRIBE, vec![("subject", subject)]);
+            let queue = queue.clone().map(Value::Text);
+            let options = (queue.is_some() || max.is_some()).then_some(Value::Nothing);
+            Some(code.with("queue", queue).with("count", max.map(number)).with("options", options))
+        }
+        Made::Api { subject, body } => {
+            let (of, endpoint) = endpoint(subject)?;
+            domain = of;
+            api(client, id, endpoint, body)
+        }
+        Made::Next { stream, consumer, answer, .. } => {
+            let mut code = work(stream, consumer, answer_of(answer.as_ref()));
+            // An application answers with calls of its own.
+            if answer.is_none() && !op.own {
+                code.answer = Some(&pull::LATER);
+            }
+            Some(code)
+        }
+        Made::Consume { stream, consumer: Some(consumer), answer, .. } => {
+            Some(work(stream, consumer, answer_of(answer.as_ref())))
+        }
+        Made::Answer { op, answer, .. } => {
+            let call = &client.op(*op)?.call;
+            domain = call.domain();
+            match &**call {
+                Made::Next { stream, consumer, .. }
+                | Made::Consume { stream, consumer: Some(consumer), .. } => {
+                    Some(work(stream, consumer, answer_of(Some(answer))))
+                }
+                _ => None,
+            }
+        }
+        Made::Kv(op) => key_value(client, id, op),
+        Made::Object(op) => stored(op),
+        Made::Flush => Some(Code::new(&core::ROUND_TRIP, Vec::new())),
+        _ => None,
+    };
+    Some(Code { domain: domain.map(str::to_owned), ..code? })
+}
+
+fn answer_of(answer: Option<&Answer>) -> WorkAnswer {
+    match answer {
+        Some(Answer::Nak { delay: Some(delay) }) => WorkAnswer::NakLater(*delay),
+        Some(Answer::Nak { delay: None }) => WorkAnswer::Nak,
+        Some(Answer::Term { .. }) => WorkAnswer::Term,
+        Some(Answer::InProgress) => WorkAnswer::InProgress,
+        Some(Answer::Ack) | None => WorkAnswer::Ack,
+    }
+}
+
+/// Returns a call to an endpoint of the JetStream API.
+fn api(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Code> {
+    let tokens: Vec<&str> = endpoint.split('.').collect();
+    let body = body.as_bytes();
+    match tokens.as_slice() {
+        ["STREAM", "CREATE", _] => {
+            Some(stream_of(&serde_json::from_slice::<serde_json::Value>(body).ok()?, None))
+        }
+        ["STREAM", "UPDATE", name] => changed(client, id, name, body),
+        ["STREAM", "INFO", name] => Some(of_stream(&js::INFO, name)),
+        ["STREAM", "PURGE", name] => Some(purge(
+            name,
+            &serde_json::from_slice::<serde_json::Value>(body).unwrap_or_default(),
+        )),
+        ["STREAM", "DELETE", name] => Some(of_stream(&js::DELETE, name)),
+        ["STREAM", "MSG", "GET", name] => {
+            let request = MsgGetRequest::decode(body).ok()?;
+            match (request.seq, request.last_by_subj) {
+                (0, subject) if subject.is_empty() => None,
+                (0, subject) => {
+                    let code = of_stream(&js::GET_MESSAGE, name);
+                    Some(code.with("last", Some(Value::Text(subject))))
+                }
+                (sequence, _) => Some(message(&js::GET_MESSAGE, name, sequence)),
+            }
+        }
+        ["STREAM", "MSG", "DELETE", name] => {
+            Some(message(&js::DELETE_MESSAGE, name, MsgDeleteRequest::decode(body).ok()?.seq))
+        }
+        ["CONSUMER", "CREATE", name, ..] | ["CONSUMER", "DURABLE", "CREATE", name, _] => {
+            let request = serde_json::from_slice::<serde_json::Value>(body).ok()?;
+            let config = at(&request, "config");
+            let of = at(config, "durable_name").as_str()?;
+            consumer(name, config, former(client, id, &format!(".{name}.{of}")).as_ref())
+        }
+        ["CONSUMER", "PAUSE", name, of] => {
+            let request = serde_json::from_slice::<serde_json::Value>(body).unwrap_or_default();
+            Some(match at(&request, "pause_until").as_str() {
+                Some(until) => {
+                    let until = Some(Value::Text(until.to_owned()));
+                    of_consumer(&pull::PAUSE, name, of).with("until", until)
+                }
+                None => of_consumer(&pull::RESUME, name, of),
+            })
+        }
+        ["CONSUMER", "INFO", name, of] => Some(of_consumer(&pull::INFO, name, of)),
+        ["CONSUMER", "DELETE", name, of] => Some(of_consumer(&pull::DELETE, name, of)),
+        _ => None,
+    }
+}
+
+/// Returns the change of a stream, of a bucket or of a store, if its former configuration is known.
+fn changed(client: &Client, id: OpId, name: &str, body: &[u8]) -> Option<Code> {
+    let was = former(client, id, &format!(".{name}"))?;
+    Some(stream_of(&serde_json::from_slice::<serde_json::Value>(body).ok()?, Some(&was)))
+}
+
+/// Returns the creation or the change of a stream, of a bucket or of a store.
+fn stream_of(config: &Json, was: Option<&Json>) -> Code {
+    let name = at(config, "name").as_str().unwrap_or_default();
+    match (name.strip_prefix("KV_"), name.strip_prefix("OBJ_")) {
+        (Some(bucket), _) => holder(bucket, config, was, true),
+        (_, Some(store)) => holder(store, config, was, false),
+        _ => stream(config, was),
+    }
+}
+
+fn key_value(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
+    let call = match op.act {
+        kv::OpKind::Put => KeyCall::Put,
+        kv::OpKind::Get => KeyCall::Get,
+        kv::OpKind::Create => KeyCall::Create,
+        kv::OpKind::Update => KeyCall::Update,
+        kv::OpKind::Delete => KeyCall::Delete,
+        kv::OpKind::Purge => KeyCall::Purge,
+        kv::OpKind::History => KeyCall::History,
+        kv::OpKind::Watch => KeyCall::Watch,
+        kv::OpKind::Keys => KeyCall::Keys,
+        kv::OpKind::Add | kv::OpKind::Edit => {
+            let config = op.config.clone().unwrap_or_default();
+            let body = config.body(&op.bucket, op.act, op.dialect);
+            return match op.act {
+                kv::OpKind::Add => {
+                    Some(stream_of(&serde_json::from_str::<serde_json::Value>(&body).ok()?, None))
+                }
+                _ => changed(client, id, &op.stream(), body.as_bytes()),
+            };
+        }
+        kv::OpKind::Remove => {
+            let bucket = Value::Text(op.bucket.clone());
+            return Some(Code::new(&bucket::DELETE_BUCKET, vec![("bucket", bucket)]));
+        }
+        _ => return None,
+    };
+    let key = match (op.key.as_str(), op.keys.as_slice()) {
+        ("", [key]) => key,
+        ("", _) => ">",
+        (key, _) => key,
+    };
+    let mut code = key_code(&op.bucket, key, call, op.value.clone(), op.revision);
+    if let Some(ttl) = op.ttl {
+        let nanos = i64::try_from(ttl.as_nanos()).unwrap_or(i64::MAX);
+        let text = Value::Text(go_duration(ttl.as_nanos()));
+        code.values.extend([("ttl", Value::Span(nanos)), ("text", text)]);
+    }
+    if key != ">" {
+        code.values.push(("filter", Value::Text(key.to_owned())));
+    }
+    code.values.retain(|(name, _)| !op.updates || *name != "current");
+    let flags = [
+        ("history", op.history),
+        ("updatesOnly", op.updates),
+        ("ignoreDeletes", op.ignore_deletes),
+    ];
+    for (name, is_on) in flags {
+        if is_on {
+            code.values.push((name, Value::Flag(true)));
+        }
+    }
+    Some(code)
+}
+
+fn stored(op: &object::Op) -> Option<Code> {
+    let in_store = |call: &'static Call| {
+        Some(Code::new(call, vec![("bucket", Value::Text(op.bucket.clone()))]))
+    };
+    let call = match op.act {
+        object::OpKind::Put => ObjectCall::Put,
+        object::OpKind::Get => ObjectCall::Get,
+        object::OpKind::Info => ObjectCall::Info,
+        object::OpKind::List => ObjectCall::List,
+        object::OpKind::Delete => ObjectCall::Delete,
+        object::OpKind::Remove => return in_store(&store::DELETE_STORE),
+        object::OpKind::Seal => return in_store(&store::SEAL),
+        object::OpKind::Watch => return in_store(&store::WATCH),
+        object::OpKind::Add => {
+            let body = op.config.clone().unwrap_or_default().stream(&op.bucket, op.dialect);
+            return Some(stream_of(&serde_json::from_str::<serde_json::Value>(&body).ok()?, None));
+        }
+        _ => return None,
+    };
+    let meta = op.meta.clone().unwrap_or_default();
+    Some(super::build::object(&op.bucket, &op.name, call, &meta))
+}

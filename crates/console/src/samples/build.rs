@@ -1,0 +1,395 @@
+//! Makes code from what a world has.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde_json::{Value as Json, json};
+
+use windtunnel_engine::client::object::{self as objects, CHUNK_SIZE, ObjectInfo, ObjectMeta};
+use windtunnel_engine::client::{Call as Made, Dialect, Draft};
+use windtunnel_engine::jetstream::store::{MessageStore, StoredMessage};
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::nats::Headers;
+use windtunnel_engine::nats::subject::matches;
+use windtunnel_engine::world::World;
+
+use super::calls::{Call, bucket as kv, consumer as pull, core, object as obj, stream as js};
+use super::code::Code;
+use super::config::{at, options};
+use super::options::{self, Table};
+use super::snippet::{KeyCall, ObjectCall, Snippet, WorkAnswer};
+use super::value::Value;
+
+/// The size from which a payload is too long for code, in bytes.
+const LONG: usize = 2_000;
+
+/// Returns a call as code, with the names and values of this world, or nothing if they do not exist. `before`
+/// is an earlier world: the code changes what already existed then, and creates the rest.
+pub fn code(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<Code> {
+    let snippet = &snippet.located(world).ok()?;
+    let cluster = snippet.cluster().and_then(|name| world.cluster_index(name));
+    Some(code_of(snippet, world, before)?.at(world, cluster))
+}
+
+fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<Code> {
+    let stream_of = |cluster: &str, name: &str| {
+        let now = stream_config(world, cluster, name)?;
+        let before = before.and_then(|before| stream_config(before, cluster, name));
+        let was = earlier(&now, before);
+        Some((now.1, was))
+    };
+    match snippet {
+        Snippet::Stream { cluster, name } => {
+            stream_of(cluster, name).map(|(now, was)| stream(&now, was.as_ref()))
+        }
+        Snippet::Consumer { cluster, stream, name } => {
+            let now = consumer_config(world, cluster, stream, name)?;
+            let before = before.and_then(|before| consumer_config(before, cluster, stream, name));
+            consumer(stream, &now.1, earlier(&now, before).as_ref())
+        }
+        Snippet::Work { stream, consumer, answer } => Some(work(stream, consumer, *answer)),
+        Snippet::Publish { subject } => {
+            published(world, subject).map(|draft| publish(&draft, true))
+        }
+        Snippet::Subscribe { subject } => {
+            Some(Code::new(&core::SUBSCRIBE, vec![("subject", text(subject))]))
+        }
+        Snippet::Get { stream, sequence, .. } => Some(message(&js::GET_MESSAGE, stream, *sequence)),
+        Snippet::Info { cluster, stream } => {
+            let now = stream_config(world, cluster, stream);
+            let is_mirror = now.is_some_and(|(_, config)| !at(&config, "mirror").is_null());
+            let call = if is_mirror { &js::MIRROR_INFO } else { &js::INFO };
+            Some(of_stream(call, stream))
+        }
+        Snippet::Bucket { cluster, bucket } => stream_of(cluster, &format!("KV_{bucket}"))
+            .map(|(now, was)| holder(bucket, &now, was.as_ref(), true)),
+        Snippet::Key { cluster, bucket, key, call } => {
+            let view = world.stream(world.cluster_index(cluster)?, &format!("KV_{bucket}"))?;
+            key_call(bucket, key, *call, view.best()?.stream.store())
+        }
+        Snippet::Store { cluster, store } => stream_of(cluster, &format!("OBJ_{store}"))
+            .map(|(now, was)| holder(store, &now, was.as_ref(), false)),
+        Snippet::Object { cluster, store, name, call } => {
+            let meta = stored_meta(world, cluster, store, name).unwrap_or_default();
+            Some(object(store, name, *call, &meta))
+        }
+    }
+}
+
+/// A configuration with the time when its stream or consumer was created.
+type Created = (Time, Json);
+
+/// Returns the earlier configuration, if it belongs to the same stream or consumer.
+fn earlier(now: &Created, before: Option<Created>) -> Option<Json> {
+    before.filter(|(created, _)| *created == now.0).map(|(_, config)| config)
+}
+
+fn stream_config(world: &World, cluster: &str, name: &str) -> Option<Created> {
+    let stream = world.stream(world.cluster_index(cluster)?, name)?.best()?.stream;
+    Some((stream.created(), json!(**stream.config())))
+}
+
+fn consumer_config(world: &World, cluster: &str, stream: &str, name: &str) -> Option<Created> {
+    let view = world.consumer(world.cluster_index(cluster)?, stream, name)?;
+    let consumer = view.best()?.consumer;
+    Some((consumer.created(), json!(**consumer.config())))
+}
+
+fn text(text: &str) -> Value {
+    Value::Text(text.to_owned())
+}
+
+pub(super) fn number(number: u64) -> Value {
+    Value::Number(i64::try_from(number).unwrap_or(i64::MAX))
+}
+
+/// Returns the options that the code sets, with the call: one that changes a thing if it differs from what it
+/// was, else one that creates it.
+fn set(
+    table: &Table,
+    now: &Json,
+    was: Option<&Json>,
+    calls: [&'static Call; 2],
+) -> (Value, &'static Call) {
+    let changed = was.map(|was| options(table, now, Some(was)));
+    match changed.filter(|changed| !changed.is_empty()) {
+        Some(changed) => (Value::Fields(changed), calls[1]),
+        None => (Value::Fields(options(table, now, None)), calls[0]),
+    }
+}
+
+/// Returns the code that creates a stream, or changes it from what it `was`.
+pub(super) fn stream(now: &Json, was: Option<&Json>) -> Code {
+    // The real CLI rejects the flags of new sources in an update.
+    let is_sourced = was.is_some_and(|was| {
+        let differs = |name| at(now, name) != at(was, name);
+        differs("sources") || !at(now, "mirror").is_null() && differs("mirror")
+    });
+    let update = if is_sourced { &js::UPDATE_SOURCES } else { &js::UPDATE };
+    let (fields, call) = set(&options::STREAM, now, was, [&js::CREATE, update]);
+    Code::new(call, vec![("stream", named(now, "name")), ("fields", fields)])
+}
+
+/// Returns a field of a configuration that is a text.
+fn named(config: &Json, name: &str) -> Value {
+    text(at(config, name).as_str().unwrap_or_default())
+}
+
+/// Returns the code that creates a consumer, or changes it from what it `was`; none if it does not wait for
+/// workers: a library makes such a consumer by itself.
+pub(super) fn consumer(stream: &str, now: &Json, was: Option<&Json>) -> Option<Code> {
+    let name = named(now, "durable_name");
+    if name == text("") || !at(now, "deliver_subject").is_null() {
+        return None;
+    }
+    let (fields, call) = set(&options::CONSUMER, now, was, [&pull::CREATE, &pull::UPDATE]);
+    Some(Code::new(call, vec![("stream", text(stream)), ("consumer", name), ("fields", fields)]))
+}
+
+/// Returns the code that creates a bucket or store, or changes it from what it `was`, from the configuration
+/// of its stream.
+pub(super) fn holder(name: &str, now: &Json, was: Option<&Json>, is_bucket: bool) -> Code {
+    let (table, calls) = match is_bucket {
+        true => (&options::BUCKET, [&kv::CREATE_BUCKET, &js::UPDATE_BUCKET]),
+        false => (&options::STORE, [&obj::CREATE_STORE, &js::UPDATE_STORE]),
+    };
+    let (fields, call) = set(table, now, was, calls);
+    if *call == *calls[0] {
+        return Code::new(call, vec![("bucket", text(name)), ("fields", fields)]);
+    }
+    let values = vec![
+        ("bucket", text(name)),
+        ("stream", named(now, "name")),
+        ("flags", fields),
+        ("fields", Value::Fields(options(&options::STREAM, now, was))),
+    ];
+    Code::new(call, values)
+}
+
+/// Returns a call on a stream.
+pub(super) fn of_stream(call: &'static Call, stream: &str) -> Code {
+    Code::new(call, vec![("stream", text(stream))])
+}
+
+/// Returns the call that deletes the messages of a stream, or those that a request names.
+pub(super) fn purge(stream: &str, request: &Json) -> Code {
+    let mut code = of_stream(&js::PURGE, stream);
+    for (name, field) in [("subject", "filter"), ("keep", "keep"), ("seq", "seq")] {
+        match at(request, field) {
+            Json::String(filter) if !filter.is_empty() => code.values.push((name, text(filter))),
+            Json::Number(least) => {
+                code.values.push((name, number(least.as_u64().unwrap_or_default())));
+            }
+            _ => {}
+        }
+    }
+    let only = code.values.len() > 1;
+    code.with("only", only.then_some(Value::Nothing))
+}
+
+/// Returns a call on a message of a stream.
+pub(super) fn message(call: &'static Call, stream: &str, sequence: u64) -> Code {
+    Code::new(call, vec![("stream", text(stream)), ("sequence", number(sequence))])
+}
+
+/// Returns a call on a consumer.
+pub(super) fn of_consumer(call: &'static Call, stream: &str, consumer: &str) -> Code {
+    Code::new(call, vec![("stream", text(stream)), ("consumer", text(consumer))])
+}
+
+/// Returns the code with which a worker takes a message and answers it.
+pub(super) fn work(stream: &str, consumer: &str, answer: WorkAnswer) -> Code {
+    let (answer, delay) = match answer {
+        WorkAnswer::Ack => (&pull::ACK, 0),
+        WorkAnswer::Nak => (&pull::NAK, 0),
+        WorkAnswer::NakLater(delay) => (&pull::NAK_LATER, delay.as_nanos()),
+        WorkAnswer::Term => (&pull::TERM, 0),
+        WorkAnswer::InProgress => (&pull::IN_PROGRESS, 0),
+    };
+    let mut code = of_consumer(&pull::WORK, stream, consumer);
+    code.answer = Some(answer);
+    if delay > 0 {
+        code.values.push(("delay", Value::Span(i64::try_from(delay).unwrap_or(i64::MAX))));
+        code.values.push(("millis", number(delay / 1_000_000)));
+    }
+    code
+}
+
+/// Returns the code that publishes a stored message, unless it is too long to be shown.
+pub fn stored(message: &StoredMessage) -> Option<Code> {
+    let headers = message.headers.iter().flat_map(Headers::iter);
+    let draft = Draft {
+        subject: message.subject.to_string(),
+        headers: headers.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
+        text: String::from_utf8_lossy(&message.payload).into_owned(),
+        ..Draft::default()
+    };
+    (message.payload.len() < LONG).then(|| publish(&draft, true))
+}
+
+/// Returns the last message that any client published on a matching subject.
+fn published(world: &World, pattern: &str) -> Option<Draft> {
+    let mut last: Option<(Time, &Draft)> = None;
+    for (_, _, client) in world.clients() {
+        for (_, op) in client.ops() {
+            let (Made::Publish { message, .. }
+            | Made::JsPublish { message, .. }
+            | Made::JsPublishAll { message, .. }) = &*op.call
+            else {
+                continue;
+            };
+            if matches(pattern, &message.subject) && last.is_none_or(|(at, _)| op.started >= at) {
+                last = Some((op.started, message));
+            }
+        }
+    }
+    last.map(|(_, draft)| draft.clone())
+}
+
+/// Returns the code that publishes a message: to a stream, which acknowledges it, or to anyone.
+pub(super) fn publish(draft: &Draft, to_stream: bool) -> Code {
+    let call = match (to_stream, draft.headers.is_empty()) {
+        (true, true) => &core::PUBLISH,
+        (true, false) => &core::PUBLISH_WITH_HEADERS,
+        (false, true) => &core::PUBLISH_TO_ANYONE,
+        (false, false) => &core::PUBLISH_TO_ANYONE_WITH_HEADERS,
+    };
+    let mut code = sent(call, draft);
+    code.values.push(("headers", Value::Headers(draft.headers.clone())));
+    code
+}
+
+/// Returns a call that sends a message.
+pub(super) fn sent(call: &'static Call, draft: &Draft) -> Code {
+    // The console counts the messages of a line; this is the first.
+    let fill = |text: &str| text.replace("{{Count}}", "1");
+    let payload = Value::Payload(fill(&draft.text));
+    Code::new(call, vec![("subject", Value::Text(fill(&draft.subject))), ("value", payload)])
+}
+
+/// Returns an operation on a key of a bucket; nothing if it needs a value and the key never had one.
+fn key_call(bucket: &str, key: &str, call: KeyCall, store: &MessageStore) -> Option<Code> {
+    let subject = format!("$KV.{bucket}.{key}");
+    let needs_value = matches!(call, KeyCall::Put | KeyCall::Create | KeyCall::Update);
+    let value = if needs_value { last_value(store, &subject)? } else { String::new() };
+    let revision = match call {
+        KeyCall::Update => Some(store.last_of(&subject)?.seq),
+        KeyCall::GetRevision(revision) => Some(revision),
+        _ => None,
+    };
+    Some(key_code(bucket, key, call, value, revision))
+}
+
+/// Returns an operation on a key with this value.
+pub(super) fn key_code(
+    bucket: &str,
+    key: &str,
+    call: KeyCall,
+    value: String,
+    revision: Option<u64>,
+) -> Code {
+    let call = match call {
+        KeyCall::Put => &kv::PUT,
+        KeyCall::Get | KeyCall::GetRevision(_) => &kv::GET,
+        KeyCall::Create => &kv::CREATE,
+        KeyCall::Update => &kv::UPDATE,
+        KeyCall::Delete => &kv::DELETE,
+        KeyCall::Purge => &kv::PURGE,
+        KeyCall::History => &kv::HISTORY,
+        KeyCall::Watch => &kv::WATCH,
+        KeyCall::Keys => &kv::KEYS,
+    };
+    let values =
+        vec![("bucket", text(bucket)), ("key", text(key)), ("value", Value::Payload(value))];
+    // Without one, a watch begins with the current values.
+    let current = revision.is_none().then_some(Value::Nothing);
+    Code::new(call, values).with("revision", revision.map(number)).with("current", current)
+}
+
+/// Returns the last value put on this subject, even if it was deleted later.
+fn last_value(store: &MessageStore, subject: &str) -> Option<String> {
+    let is_value = |message: &&Arc<StoredMessage>| {
+        message.header("KV-Operation").is_none() && message.header("Nats-Marker-Reason").is_none()
+    };
+    let mut values = store.iter_back_from(u64::MAX).filter(|message| *message.subject == *subject);
+    let last = values.find(is_value)?;
+    Some(String::from_utf8_lossy(&last.payload).into_owned())
+}
+
+/// Returns what an object was put with.
+fn stored_meta(world: &World, cluster: &str, store: &str, name: &str) -> Option<ObjectMeta> {
+    let view = world.stream(world.cluster_index(cluster)?, &objects::name::stream(store))?;
+    let message = view.best()?.stream.store().last_of(&objects::name::meta(store, name))?;
+    let info = ObjectInfo::read(&message.payload, Dialect::Python).ok()?;
+    Some(ObjectMeta {
+        headers: info.header_lines(),
+        max_chunk_size: info.options.map(|options| options.max_chunk_size),
+        description: info.description,
+        metadata: info.metadata,
+        ..ObjectMeta::default()
+    })
+}
+
+/// Returns an operation on an object of a store; only a put uses `meta`.
+pub(super) fn object(store: &str, name: &str, call: ObjectCall, meta: &ObjectMeta) -> Code {
+    let code =
+        |call: &'static Call| Code::new(call, vec![("bucket", text(store)), ("name", text(name))]);
+    match call {
+        ObjectCall::Put => with_meta(code(&obj::PUT), meta),
+        ObjectCall::Get => code(&obj::GET),
+        ObjectCall::Info => code(&obj::INFO),
+        ObjectCall::List => code(&obj::LIST),
+        ObjectCall::Delete => code(&obj::DELETE),
+    }
+}
+
+/// Adds what a put says about its object.
+fn with_meta(code: Code, meta: &ObjectMeta) -> Code {
+    let mut lists: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for (name, value) in &meta.headers {
+        lists.entry(name.clone()).or_default().push(value.clone());
+    }
+    let chunk = meta.max_chunk_size.filter(|size| ![0, CHUNK_SIZE].contains(size));
+    let (has_headers, plain) = (!lists.is_empty(), code.values.len());
+    let code = code
+        .with("description", meta.description.as_deref().filter(|own| !own.is_empty()).map(text))
+        .with("headers", has_headers.then(|| Value::Headers(meta.headers.clone())))
+        .with("lists", has_headers.then_some(Value::Lists(lists)))
+        .with("metadata", (!meta.metadata.is_empty()).then(|| Value::Pairs(meta.metadata.clone())))
+        .with("chunk", chunk.map(|size| number(size.into())));
+    let form = if code.values.len() > plain { "meta" } else { "plain" };
+    code.with(form, Some(Value::Nothing))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::samples::Language;
+    use windtunnel_engine::jetstream::store::Ttl;
+    use windtunnel_engine::nats::api::Storage;
+
+    #[test]
+    fn a_key_whose_sequence_is_the_last_there_is_has_a_value() {
+        let mut store = MessageStore::new(Storage::File, u64::MAX);
+        let (subject, payload) = ("$KV.config.colour".into(), "red".into());
+        let message = StoredMessage {
+            seq: u64::MAX,
+            at: Time::ZERO,
+            subject,
+            headers: None,
+            payload,
+            ttl: Ttl::Unset,
+        };
+        store.store(message).unwrap();
+        let code = key_call("config", "colour", KeyCall::Put, &store).unwrap();
+        assert_eq!(code.text(Language::Cli), "nats kv put config colour red\n");
+    }
+
+    #[test]
+    fn what_was_removed_and_made_again_is_created() {
+        let created = |at| (Time(at), Json::Null);
+        assert!(earlier(&created(1), Some(created(1))).is_some());
+        assert_eq!(earlier(&created(2), Some(created(1))), None);
+        assert_eq!(earlier(&created(2), None), None);
+    }
+}

@@ -1,0 +1,294 @@
+//! A call with its values, written in any of the languages.
+
+use windtunnel_engine::world::World;
+
+use super::calls::core::ROUND_TRIP;
+use super::calls::{Call, Cells, with_optional_parts};
+use super::language::Language;
+use super::layout::{Layout, Line, WIDTH, command, parse};
+use super::notes::{NOTES, Note};
+use super::value::{Field, Value};
+
+/// A call with its values. It becomes text only in the language that is shown.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Code {
+    pub(super) call: &'static Call,
+    /// The answer to a message, if it gives one.
+    pub(super) answer: Option<&'static Cells>,
+    /// The region where it is made, if there are several.
+    pub(super) region: Option<String>,
+    /// The JetStream domain that the CLI has to name.
+    pub(super) domain: Option<String>,
+    pub(super) values: Vec<(&'static str, Value)>,
+}
+
+impl Code {
+    pub(super) fn new(call: &'static Call, values: Vec<(&'static str, Value)>) -> Self {
+        Self { call, answer: None, region: None, domain: None, values }
+    }
+
+    /// Returns the call as the first of several for a command that repeats it.
+    #[must_use]
+    pub(super) fn one_of(mut self, count: u32) -> Self {
+        if count > 1 {
+            self.values.push(("messages", Value::Number(count.into())));
+        }
+        self
+    }
+
+    /// Returns the call with an optional value, if there is one.
+    #[must_use]
+    pub(super) fn with(mut self, name: &'static str, value: Option<Value>) -> Self {
+        self.values.extend(value.map(|value| (name, value)));
+        self
+    }
+
+    /// Returns the call as one for a cluster of a world.
+    #[must_use]
+    pub(super) fn at(self, world: &World, cluster: Option<usize>) -> Self {
+        let clusters = &world.topology().clusters;
+        let found = cluster.filter(|_| clusters.len() > 1).and_then(|at| clusters.get(at));
+        Self { region: found.map(|cluster| cluster.name.clone()), ..self }
+    }
+
+    /// Returns its title: "Put a value".
+    pub fn title(&self) -> &'static str {
+        self.call.title
+    }
+
+    /// Returns the region where it is made, if the world has several.
+    pub fn region(&self) -> Option<&str> {
+        self.region.as_deref()
+    }
+
+    /// Returns the call in a language, in lines that fit beside a lesson.
+    pub fn text(&self, language: Language) -> String {
+        self.text_within(language, WIDTH)
+    }
+
+    /// Returns the call in a language, in lines of this width if possible.
+    pub fn text_within(&self, language: Language, width: usize) -> String {
+        match language {
+            Language::Cli => self.command(width),
+            _ => self.body(language, width).0,
+        }
+    }
+
+    /// Returns a program that makes the call and runs as it is.
+    pub fn program(&self, language: Language) -> String {
+        let mut body = match language {
+            Language::Cli => (self.command(WIDTH), String::new()),
+            _ => self.body(language, WIDTH),
+        };
+        if !self.call.says.is_empty() && language != Language::Cli {
+            let print = language.print(self.call.says);
+            body.1.push_str(&print);
+            body.0.push_str(&format!("{print}\n"));
+        }
+        let mut before = (String::new(), String::new());
+        for (mark, line) in language.setup().lines().filter_map(|line| line.split_once(' ')) {
+            if body.1.contains(mark) {
+                self.write(&Layout(language, WIDTH), line, "", &mut before);
+            }
+        }
+        let imports = language.imports(&(before.1 + &body.1));
+        let body = before.0 + &body.0;
+        let mut out = String::new();
+        for line in language.frame().lines() {
+            let inner = line.trim_start();
+            let level = (line.len() - inner.len()) / 4;
+            let lines = match inner {
+                "$imports" => imports.lines(),
+                "$body" => body.lines(),
+                _ => inner.lines(),
+            };
+            if inner.is_empty() {
+                out.push('\n');
+            }
+            for line in lines {
+                let indent = language.indent().repeat(level);
+                if let Some(region) = self.region.as_ref().filter(|_| inner.contains("localhost")) {
+                    let mark = language.comment();
+                    out.push_str(&[&indent, mark, " A server in ", region, ".\n"].concat());
+                }
+                if !line.is_empty() {
+                    out.push_str(&indent);
+                    out.push_str(line);
+                }
+                out.push('\n');
+            }
+        }
+        out
+    }
+
+    /// Returns the forms of this call that are often printed and fail.
+    pub fn notes(&self, language: Language) -> impl Iterator<Item = &'static Note> {
+        let call = self.call;
+        NOTES.iter().filter(move |note| language == Language::Python && note.call == call)
+    }
+
+    /// Returns the lines of the call, and the code in them without texts.
+    fn body(&self, language: Language, width: usize) -> (String, String) {
+        let (layout, mut out) = (Layout(language, width), (self.missing(language), String::new()));
+        if let Some(opens) = self.call.opens {
+            self.write(&layout, opens.of(language), "", &mut out);
+        }
+        self.write(&layout, self.call.cells.of(language), "", &mut out);
+        out
+    }
+
+    /// Writes a template in a language, and the code in it without texts.
+    fn write(&self, layout: &Layout, template: &str, indent: &str, out: &mut (String, String)) {
+        let language = layout.0;
+        for line in self.with_optional_parts(template).lines() {
+            let inner = line.trim_start_matches('\t');
+            let indent = format!("{indent}{}", language.indent().repeat(line.len() - inner.len()));
+            if inner == "$answer" {
+                if let Some(answer) = self.answer {
+                    self.write(layout, answer.of(language), &indent, out);
+                }
+                continue;
+            }
+            let returned = Some(inner).filter(|_| language == Language::Go);
+            let returned = returned.and_then(|line| line.strip_suffix('?'));
+            let find = |name: &str| self.find(name, language);
+            for line in parse(returned.unwrap_or(inner), &find) {
+                out.0.push_str(&indent);
+                // The brackets of a statement that opens a block hold no list.
+                match inner.ends_with('{') {
+                    true => layout.flat(&line, true, &mut out.0),
+                    false => layout.write(&line, &indent, 0, &mut out.0),
+                }
+                out.0.push('\n');
+                layout.flat(&line, false, &mut out.1);
+                out.1.push('\n');
+            }
+            if returned.is_some() {
+                let lines = ["if err != nil {", "\treturn err", "}"];
+                lines.iter().for_each(|line| out.0.push_str(&format!("{indent}{line}\n")));
+            }
+        }
+    }
+
+    /// Returns a template with the optional parts that have a value.
+    fn with_optional_parts(&self, template: &str) -> String {
+        with_optional_parts(template, |name| self.value(name).is_some())
+    }
+
+    fn value(&self, name: &str) -> Option<&Value> {
+        self.values.iter().find(|(own, _)| *own == name).map(|(_, value)| value)
+    }
+
+    /// Returns the values of a name in a template.
+    fn find(&self, name: &str, language: Language) -> Vec<Line> {
+        match (name, self.value("fields")) {
+            ("changes", Some(Value::Fields(fields))) => {
+                let end = if language == Language::Rust { ";" } else { "" };
+                let set = |field: &Field| field.set(language, ["config.", " = ", end]);
+                fields.iter().filter_map(set).collect()
+            }
+            _ => self.value(name).map(|value| value.items(language)).unwrap_or_default(),
+        }
+    }
+
+    /// Returns comments that name what this language leaves out.
+    fn missing(&self, language: Language) -> String {
+        let flags = self.value("flags").filter(|_| language == Language::Cli);
+        let (mut names, mut out) = (Vec::new(), String::new());
+        if let Some(options) = flags.or_else(|| self.value("fields")) {
+            options.add_missing(language, &mut names);
+        }
+        let own = self.call.cells.of(language);
+        with_optional_parts(self.call.cells.of(Language::Cli), |name| {
+            if self.value(name).is_some() && !own.contains(&["~", name, ":"].concat()) {
+                names.push(name);
+            }
+            false
+        });
+        // Not even the command has this part.
+        if self.value("metadata").is_some() && !own.contains("~metadata:") {
+            names.push("metadata");
+        }
+        for name in names {
+            out.push_str(&[language.comment(), " Not included: ", name, "\n"].concat());
+        }
+        if let Some(Value::Number(count)) = self.value("messages") {
+            out.push_str(&format!("{} The first of {count} messages.\n", language.comment()));
+        }
+        out
+    }
+
+    /// Returns the command.
+    fn command(&self, width: usize) -> String {
+        let mut out = self.missing(Language::Cli);
+        let template = self.call.cells.of(Language::Cli);
+        for line in self.with_optional_parts(template).lines() {
+            if line.starts_with('#') {
+                out.push_str(line);
+            } else {
+                out.push_str(&command(&self.words(line), width));
+            }
+            out.push('\n');
+        }
+        out
+    }
+
+    /// Returns the words of a command, each flag with its value.
+    fn words(&self, line: &str) -> Vec<String> {
+        let mut words: Vec<String> = Vec::new();
+        // Arguments from the first that looks like a flag.
+        let mut last = String::new();
+        let mut flag = false;
+        for word in line.split(' ') {
+            let value = word.strip_prefix('$').and_then(|name| self.value(name));
+            let argument = match value.map(|value| (value.flags(), value)) {
+                Some((Some(flags), _)) => {
+                    words.extend(flags);
+                    continue;
+                }
+                Some((None, value)) => value.word(),
+                None if word == "$answer" => self
+                    .answer
+                    .map(|answer| answer.of(Language::Cli))
+                    .unwrap_or_default()
+                    .to_owned(),
+                // A name stands for a value that is not known.
+                None => match word.strip_prefix('$') {
+                    Some(name) => name.to_ascii_uppercase(),
+                    None => word.to_owned(),
+                },
+            };
+            // The value of a flag stays with it.
+            let is_set = std::mem::replace(&mut flag, value.is_none() && word.starts_with("--"));
+            if let Some(flag) = words.last_mut().filter(|_| is_set && value.is_some()) {
+                flag.push(if argument.starts_with('-') { '=' } else { ' ' });
+                flag.push_str(&argument);
+                continue;
+            }
+            let is_value =
+                value.is_some() && argument.trim_start_matches(['\'', '"']).starts_with('-');
+            if is_value || value.is_some() && !last.is_empty() {
+                last.push_str(if last.is_empty() { "-- " } else { " " });
+                last.push_str(&argument);
+                continue;
+            }
+            match words.last_mut().filter(|_| !argument.starts_with("--")) {
+                Some(word) => {
+                    word.push(' ');
+                    word.push_str(&argument);
+                }
+                None => words.push(argument),
+            }
+        }
+        words.extend(self.domain.as_ref().map(|domain| format!("--js-domain {domain}")));
+        words.extend(Some(last).filter(|last| !last.is_empty()));
+        words
+    }
+}
+
+/// A question to the server, for a world without anything else.
+impl Default for Code {
+    fn default() -> Self {
+        Self::new(&ROUND_TRIP, Vec::new())
+    }
+}

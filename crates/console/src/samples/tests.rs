@@ -1,0 +1,295 @@
+//! The code for things that a step creates, changes or leaves as they are, in all languages.
+
+use serde_json::json;
+
+use super::build::{publish, work};
+use super::calls::{ALL, Cells};
+use super::*;
+use windtunnel_engine::client::Draft;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::api::{
+    AckPolicy, ClientTime, ConsumerConfig, DeliverPolicy, External, Placement, Retention,
+    StreamConfig, StreamSource, SubjectTransform,
+};
+
+fn stream(now: &StreamConfig, was: Option<&StreamConfig>) -> Code {
+    build::stream(&json!(now), was.map(|was| json!(was)).as_ref())
+}
+
+fn holder(name: &str, now: &StreamConfig, was: Option<&StreamConfig>, is_bucket: bool) -> Code {
+    build::holder(name, &json!(now), was.map(|was| json!(was)).as_ref(), is_bucket)
+}
+
+fn consumer(stream: &str, now: &ConsumerConfig, was: Option<&ConsumerConfig>) -> Code {
+    build::consumer(stream, &json!(now), was.map(|was| json!(was)).as_ref()).unwrap()
+}
+
+fn tasks() -> StreamConfig {
+    StreamConfig {
+        name: "TASKS".to_owned(),
+        subjects: vec!["tasks.>".to_owned()],
+        retention: Retention::WorkQueue,
+        num_replicas: 3,
+        duplicate_window: 120_000_000_000,
+        ..StreamConfig::default()
+    }
+}
+
+fn workers() -> ConsumerConfig {
+    ConsumerConfig {
+        durable_name: "workers".to_owned(),
+        ack_policy: AckPolicy::Explicit,
+        ack_wait: 30_000_000_000,
+        ..ConsumerConfig::default()
+    }
+}
+
+fn cli(code: &Code) -> String {
+    code.text(Language::Cli)
+}
+
+fn python(code: &Code) -> String {
+    code.text(Language::Python)
+}
+
+#[test]
+fn every_call_is_there_in_every_language() {
+    let mut titles: Vec<&str> = Vec::new();
+    for call in ALL.iter().flat_map(|calls| calls.iter()) {
+        let is_full = |cells: &Cells| Language::ALL.iter().all(|one| !cells.of(*one).is_empty());
+        assert!(is_full(&call.cells), "{}", call.title);
+        assert!(!titles.contains(&call.title), "{} is there twice", call.title);
+        titles.push(call.title);
+    }
+}
+
+#[test]
+fn a_stream_that_is_new_is_added_and_one_that_changes_is_edited() {
+    let added = stream(&tasks(), None);
+    assert!(cli(&added).starts_with("nats stream add TASKS "), "{}", cli(&added));
+    assert!(python(&added).starts_with("await js.add_stream("), "{}", python(&added));
+    assert_eq!(stream(&tasks(), Some(&tasks())), added);
+
+    let limited = StreamConfig { max_msgs: 5, ..tasks() };
+    let edited = stream(&limited, Some(&tasks()));
+    assert_eq!(cli(&edited), "nats stream edit TASKS --max-msgs 5 --force\n");
+    let expected = "info = await js.stream_info(\"TASKS\")\n\
+                    await js.update_stream(info.config, max_msgs=5)\n";
+    assert_eq!(python(&edited), expected);
+    let free = stream(&tasks(), Some(&limited));
+    assert_eq!(cli(&free), "nats stream edit TASKS --max-msgs=-1 --force\n");
+}
+
+#[test]
+fn a_stream_is_created_in_every_language() {
+    let created = stream(&tasks(), None);
+    let text = |language| created.text(language);
+    let go = "_, err = js.CreateStream(ctx, jetstream.StreamConfig{\n\
+              \tName: \"TASKS\",\n\
+              \tSubjects: []string{\"tasks.>\"},\n\
+              \tRetention: jetstream.WorkQueuePolicy,\n\
+              \tReplicas: 3,\n\
+              })\n\
+              if err != nil {\n\
+              \treturn err\n\
+              }\n";
+    assert_eq!(text(Language::Go), go);
+    let javascript = "await jsm.streams.add({\n  \
+                      name: \"TASKS\",\n  \
+                      subjects: [\"tasks.>\"],\n  \
+                      retention: RetentionPolicy.Workqueue,\n  \
+                      num_replicas: 3,\n\
+                      });\n";
+    assert_eq!(text(Language::JavaScript), javascript);
+    let rust = "js.create_stream(stream::Config {\n    \
+                name: \"TASKS\".into(),\n    \
+                subjects: vec![\"tasks.>\".into()],\n    \
+                retention: stream::RetentionPolicy::WorkQueue,\n    \
+                num_replicas: 3,\n    \
+                ..Default::default()\n\
+                }).await?;\n";
+    assert_eq!(text(Language::Rust), rust);
+}
+
+#[test]
+fn a_program_connects_imports_and_prints() {
+    let program = stream(&tasks(), None).program(Language::Python);
+    for part in
+        ["import nats\n", "    js = nc.jetstream()\n", "    print(\"The stream is ready.\")\n"]
+    {
+        assert!(program.contains(part), "{program}");
+    }
+    let program = stream(&tasks(), None).program(Language::JavaScript);
+    let import = "import { RetentionPolicy, jetstreamManager } from \"@nats-io/jetstream\";\n";
+    assert!(program.contains(import) && !program.contains("jetstream(nc)"), "{program}");
+}
+
+#[test]
+fn one_of_several_messages_says_so() {
+    let draft = Draft { subject: "a".to_owned(), ..Draft::default() };
+    let first = publish(&draft, true).one_of(4);
+    assert!(python(&first).starts_with("# The first of 4 messages.\n"), "{}", python(&first));
+    assert!(!python(&publish(&draft, true).one_of(1)).contains('#'));
+}
+
+#[test]
+fn a_mirror_that_becomes_a_stream_says_so() {
+    let external = Some(External { api: "$JS.us-east.API".to_owned(), ..External::default() });
+    let origin = StreamSource { name: "ORDERS".to_owned(), external, ..StreamSource::default() };
+    let mirror = StreamConfig { subjects: Vec::new(), mirror: Some(origin), ..tasks() };
+    let edited = stream(&tasks(), Some(&mirror));
+    assert!(
+        cli(&edited).contains("--no-mirror") && !cli(&edited).contains('#'),
+        "{}",
+        cli(&edited)
+    );
+    assert!(python(&edited).contains("mirror=None"), "{}", python(&edited));
+    // The real CLI cannot edit mirrors and sources with flags.
+    assert!(cli(&stream(&mirror, Some(&tasks()))).contains("--config FILE"));
+}
+
+#[test]
+fn a_consumer_that_changes_is_edited() {
+    let added = consumer("TASKS", &workers(), None);
+    assert!(cli(&added).starts_with("nats consumer add TASKS workers --pull"), "{}", cli(&added));
+    let changed = ConsumerConfig { max_deliver: 4, ..workers() };
+    let edited = consumer("TASKS", &changed, Some(&workers()));
+    assert_eq!(cli(&edited), "nats consumer edit TASKS workers --max-deliver 4 --force\n");
+    assert!(python(&edited).contains("info.config, max_deliver=4"), "{}", python(&edited));
+}
+
+#[test]
+fn buckets_and_stores_that_change_are_edited() {
+    let config = |name: &str| StreamConfig {
+        name: name.to_owned(),
+        max_msgs_per_subject: 1,
+        ..StreamConfig::default()
+    };
+    let now = StreamConfig { max_msgs_per_subject: 5, ..config("KV_config") };
+    let edited = holder("config", &now, Some(&config("KV_config")), true);
+    assert_eq!(cli(&edited), "nats kv edit config --history 5\n");
+    let changed = "info.config, max_msgs_per_subject=5";
+    assert!(python(&edited).contains(changed), "{}", python(&edited));
+    let now = StreamConfig { num_replicas: 3, ..config("OBJ_assets") };
+    let edited = holder("assets", &now, Some(&config("OBJ_assets")), false);
+    assert_eq!(cli(&edited), "nats object edit assets --replicas 3\n");
+}
+
+#[test]
+fn a_worker_takes_a_task_and_answers() {
+    let code = work("TASKS", "workers", WorkAnswer::Nak);
+    assert_eq!(cli(&code), "nats consumer next TASKS workers --nak\n");
+    assert!(python(&code).ends_with("    await msg.nak()\n"), "{}", python(&code));
+}
+
+#[test]
+fn a_rejected_task_may_wait() {
+    let code = work("TASKS", "workers", WorkAnswer::NakLater(Span::secs(30)));
+    assert!(python(&code).ends_with("    await msg.nak(delay=30)\n"), "{}", python(&code));
+    assert!(code.text(Language::JavaScript).contains("msg.nak(30000);"));
+    assert!(code.text(Language::Rust).contains("AckKind::Nak(Some(Duration::from_secs(30)))"));
+}
+
+#[test]
+fn batches_counters_and_schedules_are_in_the_code_of_every_language() {
+    let config = StreamConfig {
+        allow_atomic: true,
+        allow_msg_counter: true,
+        allow_msg_schedules: true,
+        ..tasks()
+    };
+    for language in Language::ALL {
+        let text = stream(&config, None).text(language).to_lowercase();
+        assert!(text.contains("schedules") && !text.contains("not included"), "{text}");
+    }
+}
+
+#[test]
+fn an_option_that_code_cannot_have_is_named() {
+    let placement = Some(Placement { cluster: "us-east".to_owned(), ..Placement::default() });
+    let code = stream(&StreamConfig { placement, ..tasks() }, None);
+    assert!(cli(&code).starts_with("# Not included: placement\nnats stream add"), "{}", cli(&code));
+    assert!(code.text(Language::Go).starts_with("// Not included: placement\n_, err"));
+
+    let uneven = [1, 5, 10].map(|secs| secs * 1_000_000_000);
+    let code = consumer("TASKS", &ConsumerConfig { backoff: uneven.into(), ..workers() }, None);
+    assert!(cli(&code).starts_with("# Not included: backoff, which needs"), "{}", cli(&code));
+    assert!(python(&code).contains("backoff=[1, 5, 10]") && !python(&code).contains('#'));
+
+    let origin = StreamSource { name: "KV_config".to_owned(), ..StreamSource::default() };
+    let copy = StreamConfig { name: "KV_copy".to_owned(), mirror: Some(origin), ..tasks() };
+    let code = holder("copy", &copy, None, true);
+    assert!(cli(&code).contains("--mirror config"), "{}", cli(&code));
+    assert!(python(&code).starts_with("# Not included: mirror\n"), "{}", python(&code));
+}
+
+#[test]
+fn a_consumer_may_begin_later() {
+    let deliver_policy = DeliverPolicy::ByStartSequence;
+    let from = ConsumerConfig { deliver_policy, opt_start_seq: 5, ..workers() };
+    let code = consumer("TASKS", &from, None);
+    assert!(cli(&code).contains("--deliver 5 "), "{}", cli(&code));
+    assert!(python(&code).contains("deliver_policy=\"by_start_sequence\",\n    opt_start_seq=5,"));
+    assert!(code.text(Language::Go).contains("jetstream.DeliverByStartSequencePolicy"));
+    let rust = code.text(Language::Rust);
+    assert!(rust.contains("ByStartSequence {") && rust.contains("start_sequence: 5"), "{rust}");
+
+    let deliver_policy = DeliverPolicy::ByStartTime;
+    let opt_start_time = Some(ClientTime::from(windtunnel_engine::kernel::Time::ZERO));
+    let code =
+        consumer("TASKS", &ConsumerConfig { deliver_policy, opt_start_time, ..workers() }, None);
+    assert!(python(&code).contains("opt_start_time=\"20"), "{}", python(&code));
+    assert!(cli(&code).starts_with("# Not included: opt_start_time\n"), "{}", cli(&code));
+}
+
+#[test]
+fn a_transform_has_flags() {
+    let to = |dest: &str| SubjectTransform { src: "tasks.>".to_owned(), dest: dest.to_owned() };
+    let code = stream(&StreamConfig { subject_transform: Some(to("jobs.>")), ..tasks() }, None);
+    let flags = "--transform-source 'tasks.>' --transform-destination 'jobs.>'";
+    assert!(code.text_within(Language::Cli, 900).contains(flags), "{}", cli(&code));
+}
+
+#[test]
+fn a_header_may_have_two_values() {
+    let header = |value: &str| ("Shop".to_owned(), value.to_owned());
+    let headers = vec![header("a"), header("b")];
+    let code = publish(&Draft { subject: "a".to_owned(), headers, ..Draft::default() }, true);
+    let go = code.text(Language::Go);
+    assert_eq!(go.matches("message.Header.Add(\"Shop\", ").count(), 2, "{go}");
+}
+
+#[test]
+fn a_value_that_looks_like_a_flag_comes_last() {
+    let text = |text: &str, headers: Vec<(String, String)>| {
+        let draft = Draft { subject: "a".to_owned(), text: text.to_owned(), headers, reply: None };
+        cli(&publish(&draft, false))
+    };
+    assert_eq!(text("-5", Vec::new()), "nats pub a -- -5\n");
+    assert_eq!(text("- 5", vec![("A".to_owned(), "b".to_owned())]), "nats pub a -H A:b -- '- 5'\n");
+}
+
+#[test]
+fn an_object_is_put_with_its_headers_in_every_language() {
+    let headers = vec![("Type".to_owned(), "png".to_owned())];
+    let meta = windtunnel_engine::client::object::ObjectMeta { headers, ..Default::default() };
+    let code = build::object("files", "a", ObjectCall::Put, &meta);
+    assert!(
+        python(&code).contains(r#"ObjectMeta(headers={"Type": ["png"]})"#),
+        "{}",
+        python(&code)
+    );
+    for text in Language::ALL.map(|language| code.text(language)) {
+        assert!(text.contains("png") && !text.contains("Not included"), "{text}");
+    }
+}
+
+#[test]
+fn a_flag_keeps_its_value() {
+    let key = |key, revision| build::key_code("b", key, KeyCall::Get, String::new(), revision);
+    assert_eq!(cli(&key("a", Some(3))), "nats kv get b a --revision 3\n");
+    assert_eq!(cli(&key("-a", Some(3))), "nats kv get b --revision 3 -- -a\n");
+    let described = build::object("files", "a", ObjectCall::Put, &Default::default())
+        .with("description", Some(value::Value::Text("-x".to_owned())));
+    assert_eq!(cli(&described), "nats object put files a --description=-x\n");
+}

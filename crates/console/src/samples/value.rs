@@ -1,0 +1,485 @@
+//! Values in each language: texts, numbers, durations, options of a configuration.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::nats::time::go_duration;
+
+use super::Language;
+use super::calls::Cells;
+use super::calls::core::HEADER;
+use super::layout::{Line, Piece, group, parse};
+
+/// A value. Its cells are constants, or the beginnings of an object or a list. A Rust structure with defaults
+/// ends with `..`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Value {
+    /// A text.
+    Text(String),
+    /// A payload.
+    Payload(String),
+    /// A number.
+    Number(i64),
+    /// A duration in nanoseconds.
+    Span(i64),
+    /// True or false.
+    Flag(bool),
+    /// One of the words for an option.
+    Word(&'static Cells),
+    /// No value: the option is removed.
+    Nothing,
+    /// A list, with its beginnings.
+    List(&'static Cells, Vec<Self>),
+    /// An object, with its beginnings, and the same as a word of a command.
+    Object(&'static Cells, Vec<Field>, String),
+    /// Options, each an item.
+    Fields(Vec<Field>),
+    /// Headers, each an item or a line.
+    Headers(Vec<(String, String)>),
+    /// The entries of a map from texts to texts, each an item.
+    Pairs(BTreeMap<String, String>),
+    /// The entries of a map from texts to lists of texts, each an item; for Python and Go.
+    Lists(BTreeMap<String, Vec<String>>),
+}
+
+/// An option of a configuration.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct ConfigOption {
+    /// Its names, empty in a language that does not need it, `!` in one that lacks it. Rust's begins with `?`
+    /// if it is an `Option`, with `#` if it is the start of a consumer, JavaScript's with `@` if it is a
+    /// duration in milliseconds instead of nanoseconds, the CLI's with `~` if it is any duration.
+    pub(super) names: Cells,
+    /// Its name in JSON.
+    pub(super) key: &'static str,
+    /// Its default, as text; empty for the zero value.
+    pub(super) default: &'static str,
+    /// True if it is shown whatever its value.
+    pub(super) is_always_shown: bool,
+}
+
+/// Creates an option from its names in the order of [`Language::ALL`]. Its name in JSON is Python's.
+pub(super) const fn option(names: [&'static str; 5]) -> ConfigOption {
+    ConfigOption { names: Cells::new(names), key: names[0], default: "", is_always_shown: false }
+}
+
+/// Creates an option that Python, JavaScript and Rust name as JSON does.
+pub(super) const fn plain(json: &'static str, go: &'static str, cli: &'static str) -> ConfigOption {
+    option([json, go, json, json, cli])
+}
+
+impl ConfigOption {
+    pub(super) const fn rust(self, rust: &'static str) -> Self {
+        Self { names: Cells { rust, ..self.names }, ..self }
+    }
+
+    pub(super) const fn json(self, key: &'static str) -> Self {
+        Self { key, ..self }
+    }
+
+    pub(super) const fn default(self, default: &'static str) -> Self {
+        Self { default, ..self }
+    }
+
+    pub(super) const fn always_shown(self) -> Self {
+        Self { is_always_shown: true, ..self }
+    }
+}
+
+/// An option of a configuration.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Field {
+    pub(super) option: &'static ConfigOption,
+    pub(super) value: Value,
+}
+
+pub(super) static TEXTS: Cells = Cells::new(["[", "[]string{", "[", "vec![", ""]);
+pub(super) static SPANS: Cells = Cells::new(["[", "[]time.Duration{", "[", "vec![", ""]);
+
+fn text(text: &str) -> Line {
+    vec![Piece::Text(text.to_owned())]
+}
+
+fn around(before: &str, mut inner: Line, after: &str) -> Line {
+    inner.insert(0, Piece::Text(before.to_owned()));
+    inner.push(Piece::Text(after.to_owned()));
+    inner
+}
+
+fn items(fields: &[Field], language: Language) -> Vec<Line> {
+    let between = if language == Language::Python { "=" } else { ": " };
+    fields.iter().filter_map(|field| field.set(language, ["", between, ""])).collect()
+}
+
+impl Value {
+    /// Returns it as items of a call.
+    pub(super) fn items(&self, language: Language) -> Vec<Line> {
+        match self {
+            Self::Fields(fields) => items(fields, language),
+            Self::Headers(headers) => {
+                headers.iter().flat_map(|one| header(language, one)).collect()
+            }
+            Self::Pairs(pairs) => {
+                let quoted = |text: &String| Self::Text(text.clone()).line(language, true);
+                let entry = |(name, value)| match language {
+                    Language::Rust => group("(", vec![quoted(name), quoted(value)]),
+                    _ => [quoted(name), text(": "), quoted(value)].concat(),
+                };
+                pairs.iter().map(entry).collect()
+            }
+            Self::Lists(lists) => {
+                let quoted = |text: &String| vec![Piece::Literal(string(language, text))];
+                let open = if language == Language::Go { ": {" } else { ": [" };
+                let entry = |(name, values): (&String, &Vec<String>)| {
+                    [quoted(name), group(open, values.iter().map(quoted).collect())].concat()
+                };
+                lists.iter().map(entry).collect()
+            }
+            Self::Payload(payload) => {
+                let quoted = vec![Piece::Literal(string(language, payload))];
+                vec![match language {
+                    Language::Python if payload.is_ascii() => around("b", quoted, ""),
+                    Language::Python => around("", quoted, ".encode()"),
+                    Language::Go => around("[]byte(", quoted, ")"),
+                    Language::Rust => around("", quoted, ".into()"),
+                    Language::JavaScript | Language::Cli => quoted,
+                }]
+            }
+            _ => vec![self.line(language, false)],
+        }
+    }
+
+    /// Returns it as one value; in a field of a Rust structure, texts are owned.
+    fn line(&self, language: Language, in_field: bool) -> Line {
+        match self {
+            Self::Text(of) | Self::Payload(of) => {
+                let quoted = vec![Piece::Literal(string(language, of))];
+                let owned = in_field && language == Language::Rust;
+                if owned { around("", quoted, ".into()") } else { quoted }
+            }
+            Self::Number(number) => text(&number.to_string()),
+            Self::Span(nanos) => text(&span(language, *nanos)),
+            Self::Flag(yes) => text(match (language, yes) {
+                (Language::Python, true) => "True",
+                (Language::Python, false) => "False",
+                (_, true) => "true",
+                (_, false) => "false",
+            }),
+            Self::Word(names) => {
+                let word = names.of(language);
+                if language == Language::Python {
+                    vec![Piece::Literal(format!("\"{word}\""))]
+                } else {
+                    text(word)
+                }
+            }
+            Self::Nothing => text(match language {
+                Language::Go => "nil",
+                Language::JavaScript => "undefined",
+                _ => "None",
+            }),
+            Self::List(begins, values) => {
+                let values = values.iter().map(|value| match value {
+                    // Go knows the type from the list.
+                    Self::Object(_, fields, _) if language == Language::Go => {
+                        object("{", language, fields)
+                    }
+                    _ => value.line(language, true),
+                });
+                group(begins.of(language), values.collect())
+            }
+            Self::Object(begins, fields, _) => object(begins.of(language), language, fields),
+            Self::Fields(_) | Self::Headers(_) | Self::Pairs(_) | Self::Lists(_) => Line::new(),
+        }
+    }
+
+    /// Returns it as flags of a command; none if it is an argument.
+    pub(super) fn flags(&self) -> Option<Vec<String>> {
+        let mut flags = Vec::new();
+        match self {
+            Self::Fields(fields) => fields.iter().for_each(|field| field.add_flags(&mut flags)),
+            Self::Headers(headers) => {
+                for (name, value) in headers {
+                    flags.push(format!("-H {}", shell(&format!("{name}:{value}"))));
+                }
+            }
+            _ => return None,
+        }
+        Some(flags)
+    }
+
+    /// Adds the names of what code in this language leaves out.
+    pub(super) fn add_missing<'a>(&'a self, language: Language, out: &mut Vec<&'a str>) {
+        match self {
+            Self::Object(..) if language == Language::Cli => {}
+            Self::Fields(fields) | Self::Object(_, fields, _) => {
+                for Field { option, value } in fields {
+                    match value {
+                        Self::Text(name) if option.key == "!" => out.push(name),
+                        _ if option.names.of(language) == "!" => out.push(option.key),
+                        Self::List(begins, waits)
+                            if **begins == SPANS
+                                && language == Language::Cli
+                                && linear(waits).is_empty() =>
+                        {
+                            out.push("backoff, which needs --config FILE");
+                        }
+                        _ => value.add_missing(language, out),
+                    }
+                }
+            }
+            Self::List(_, values) => {
+                values.iter().for_each(|value| value.add_missing(language, out));
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns it as one word of a command.
+    pub(super) fn word(&self) -> String {
+        match self {
+            Self::Text(text) | Self::Payload(text) => shell(text),
+            Self::Number(number) => number.to_string(),
+            Self::Span(nanos) => go_duration(u64::try_from(*nanos).unwrap_or_default()),
+            Self::Word(names) => names.of(Language::Cli).to_owned(),
+            Self::Object(_, _, word) => word.clone(),
+            _ => String::new(),
+        }
+    }
+}
+
+fn object(begins: &str, language: Language, fields: &[Field]) -> Line {
+    let mut items = items(fields, language);
+    if begins.ends_with("..") {
+        items.push(text("..Default::default()"));
+    }
+    group(begins.trim_end_matches('.'), items)
+}
+
+fn header(language: Language, (name, value): &(String, String)) -> Vec<Line> {
+    let find = |wanted: &str| {
+        let wanted = if wanted == "name" { name } else { value };
+        vec![vec![Piece::Literal(string(language, wanted))]]
+    };
+    parse(HEADER.of(language), &find)
+}
+
+impl Field {
+    /// Returns its name in a language, without marks; empty if the language does not have it.
+    fn name(&self, language: Language) -> &'static str {
+        match &self.value {
+            Value::Word(names) if names.of(language).is_empty() => "",
+            _ => self.option.names.of(language).trim_start_matches(['?', '@', '~', '#', '!']),
+        }
+    }
+
+    /// Returns the code that sets it, with these texts around its name and after its value; none if the
+    /// language does not have it.
+    pub(super) fn set(&self, language: Language, around: [&str; 3]) -> Option<Line> {
+        let name = Some(self.name(language)).filter(|name| !name.is_empty())?;
+        let [before, between, end] = around;
+        let mut line = self.value(language);
+        line.insert(0, Piece::Text(format!("{before}{name}{between}")));
+        if !end.is_empty() {
+            line.push(Piece::Text(end.to_owned()));
+        }
+        Some(line)
+    }
+
+    fn value(&self, language: Language) -> Line {
+        let mark = self.option.names.of(language).chars().next();
+        match (&self.value, mark) {
+            (Value::Span(nanos), Some('@')) => text(&(nanos / 1_000_000).to_string()),
+            (Value::Nothing, _) => self.value.line(language, true),
+            (Value::Number(start), Some('#')) => group(
+                "consumer::DeliverPolicy::ByStartSequence {",
+                vec![text(&format!("start_sequence: {start}"))],
+            ),
+            (value, Some('?')) => vec![
+                Piece::Text("Some".to_owned()),
+                Piece::Group('(', vec![value.line(language, true)], ')'),
+            ],
+            (value, _) => value.line(language, true),
+        }
+    }
+
+    /// Adds it as flags of a command.
+    fn add_flags(&self, words: &mut Vec<String>) {
+        let name = self.name(Language::Cli);
+        if name.is_empty() {
+            return;
+        }
+        let mut add = |parts: [&str; 3], value: &str| {
+            words.push(["--", parts[0], parts[1], parts[2], value].concat());
+        };
+        match &self.value {
+            Value::Nothing | Value::Flag(false) => {
+                add(["no-", name.trim_end_matches('-'), ""], "");
+            }
+            Value::Flag(true) => add(["", name, ""], ""),
+            Value::Object(_, fields, _) if name.ends_with('-') => {
+                for field in fields {
+                    add([name, field.name(Language::Cli), " "], &field.value.word());
+                }
+            }
+            Value::List(begins, values) if **begins == SPANS => words.extend(linear(values)),
+            Value::List(_, values) if matches!(values.first(), Some(Value::Object(..))) => {
+                values.iter().for_each(|value| add([name, " ", ""], &value.word()));
+            }
+            value => {
+                let value = match value {
+                    Value::List(_, values) => {
+                        let mut texts = String::new();
+                        for value in values {
+                            if let Value::Text(text) = value {
+                                texts.push_str(if texts.is_empty() { "" } else { "," });
+                                texts.push_str(text);
+                            }
+                        }
+                        shell(&texts)
+                    }
+                    value => value.word(),
+                };
+                // A filter is removed for others, which have a flag of their own.
+                if value != "''" {
+                    add([name, if value.starts_with('-') { "=" } else { " " }, ""], &value);
+                }
+            }
+        }
+    }
+}
+
+/// Returns the CLI's flags for this list of waits, if they grow evenly. The CLI divides the range by the
+/// number of waits, starting from the shortest, so it never reaches the longest.
+fn linear(waits: &[Value]) -> Vec<String> {
+    let nanos = |value: &Value| if let Value::Span(nanos) = value { *nanos } else { 0 };
+    let waits: Vec<i64> = waits.iter().map(nanos).collect();
+    let [first, rest @ ..] = waits.as_slice() else { return vec!["--backoff none".to_owned()] };
+    let Some(step) = rest.first().and_then(|second| second.checked_sub(*first)) else {
+        return Vec::new();
+    };
+    let mut pairs = waits.iter().zip(rest);
+    if step < 0 || !pairs.all(|(one, next)| next.checked_sub(*one) == Some(step)) {
+        return Vec::new();
+    }
+    let most = step.saturating_mul(waits.len() as i64).saturating_add(*first);
+    let duration = |nanos: i64| go_duration(u64::try_from(nanos).unwrap_or_default());
+    vec![
+        "--backoff linear".to_owned(),
+        format!("--backoff-steps {}", waits.len()),
+        format!("--backoff-min {}", duration(*first)),
+        format!("--backoff-max {}", duration(most)),
+    ]
+}
+
+/// Returns a text in quotes. If it has quotes in it, others around it are easier to read.
+pub(super) fn string(language: Language, text: &str) -> String {
+    let is_plain = text.contains('"') && !text.contains(|c: char| c == '\\' || c.is_control());
+    let (open, close) = match language {
+        Language::Go => ("`", "`"),
+        Language::Rust => ("r#\"", "\"#"),
+        Language::Python | Language::JavaScript | Language::Cli => ("'", "'"),
+    };
+    if is_plain && !text.contains(close) {
+        return format!("{open}{text}{close}");
+    }
+    let mut out = String::from("\"");
+    for letter in text.chars() {
+        match letter {
+            '"' => out.push_str("\\\""),
+            '\\' => out.push_str("\\\\"),
+            '\n' => out.push_str("\\n"),
+            '\0'..' ' | '\u{7f}' => out.push_str(&format!("\\x{:02x}", letter as u32)),
+            other => out.push(other),
+        }
+    }
+    out + "\""
+}
+
+/// Returns a duration as code.
+fn span(language: Language, nanos: i64) -> String {
+    const UNITS: [(i64, &str, &str); 5] = [
+        (3_600_000_000_000, "time.Hour", ""),
+        (60_000_000_000, "time.Minute", ""),
+        (1_000_000_000, "time.Second", "secs"),
+        (1_000_000, "time.Millisecond", "millis"),
+        (1, "time.Nanosecond", "nanos"),
+    ];
+    let (whole, rest) = (nanos / 1_000_000_000, nanos % 1_000_000_000);
+    let fits = |of: &&(i64, &str, &str)| {
+        nanos % of.0 == 0 && (language == Language::Go || !of.2.is_empty())
+    };
+    let (unit, go, rust) = UNITS.iter().find(fits).copied().unwrap_or((1, "", "nanos"));
+    match language {
+        Language::Rust => format!("Duration::from_{rust}({})", nanos / unit),
+        _ if nanos == 0 => "0".to_owned(),
+        Language::Go if nanos == unit => go.to_owned(),
+        Language::Go => format!("{} * {go}", nanos / unit),
+        Language::JavaScript if unit > 1 => format!("nanos({})", nanos / 1_000_000),
+        Language::JavaScript => nanos.to_string(),
+        _ if rest == 0 => whole.to_string(),
+        _ => format!("{whole}.{rest:09}").trim_end_matches('0').to_owned(),
+    }
+}
+
+/// Returns a word of a command line, quoted if a shell needs it.
+pub(super) fn shell(text: &str) -> String {
+    let quoted = shlex::try_quote(text).map(std::borrow::Cow::into_owned);
+    quoted.unwrap_or_else(|_| string(Language::Cli, text))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn texts_are_written_as_each_language_reads_them() {
+        let all = |text| Language::ALL.map(|language| string(language, text));
+        assert_eq!(all("a\"b\\")[0], r#""a\"b\\""#);
+        assert_eq!(all("a\tb")[1], r#""a\x09b""#);
+        let json = ["'[\"a\"]'", "`[\"a\"]`", "'[\"a\"]'", "r#\"[\"a\"]\"#", "'[\"a\"]'"];
+        assert_eq!(all("[\"a\"]"), json);
+        let python = |text: &str| {
+            let mut out = String::new();
+            let line = Value::Payload(text.to_owned()).items(Language::Python).concat();
+            super::super::layout::Layout(Language::Python, 60).flat(&line, true, &mut out);
+            out
+        };
+        assert_eq!(python(r#"{"id":1}"#), r#"b'{"id":1}'"#);
+        assert_eq!(python("it's"), "b\"it's\"");
+        assert_eq!(python("é"), "\"é\".encode()");
+    }
+
+    #[test]
+    fn durations_have_the_units_of_each_language() {
+        let all = |nanos| Language::ALL.map(|language| span(language, nanos))[..4].join(" | ");
+        assert_eq!(
+            all(30_000_000_000),
+            "30 | 30 * time.Second | nanos(30000) | Duration::from_secs(30)"
+        );
+        assert_eq!(
+            all(1_500_000_000),
+            "1.5 | 1500 * time.Millisecond | nanos(1500) | Duration::from_millis(1500)"
+        );
+        assert_eq!(
+            all(3_600_000_000_000),
+            "3600 | time.Hour | nanos(3600000) | Duration::from_secs(3600)"
+        );
+        assert_eq!(all(0), "0 | 0 | 0 | Duration::from_secs(0)");
+    }
+
+    #[test]
+    fn words_are_quoted_for_a_shell() {
+        assert_eq!(shell("orders.new"), "orders.new");
+        assert_eq!(shell("orders.>"), "'orders.>'");
+        assert_eq!(shell(r#"{"id":1}"#), r#"'{"id":1}'"#);
+    }
+
+    #[test]
+    fn the_cli_makes_waits_that_grow_evenly() {
+        let secs = |list: &[i64]| {
+            linear(&list.iter().map(|n| Value::Span(n * 1_000_000_000)).collect::<Vec<_>>())
+        };
+        assert_eq!(secs(&[2, 5, 8])[2..], ["--backoff-min 2s", "--backoff-max 11s"]);
+        assert!(secs(&[1, 5, 15]).is_empty() && secs(&[1]).is_empty());
+        assert_eq!(secs(&[]), ["--backoff none"]);
+    }
+}

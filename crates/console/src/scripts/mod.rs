@@ -1,0 +1,53 @@
+//! The commands' scripts, one per command.
+
+pub(super) mod account;
+mod advisory;
+pub(super) mod answer;
+pub(super) mod balance;
+pub(super) mod bench;
+pub(super) mod cluster;
+mod config;
+pub(super) mod consumer;
+mod differences;
+pub(super) mod events;
+pub(super) mod graph;
+mod invocation;
+pub(super) mod kv;
+pub(super) mod mapping;
+mod message;
+pub(super) mod object;
+pub(super) mod publish;
+mod replication;
+pub(super) mod rtt;
+mod run;
+mod settings;
+mod show;
+mod stream;
+pub(super) mod stream_backup;
+pub(super) mod stream_change;
+pub(super) mod stream_find;
+pub(super) mod stream_list;
+pub(super) mod stream_read;
+pub(super) mod subscribe;
+pub(super) mod trace;
+mod verb;
+
+pub use invocation::Invocation;
+pub use trace::TRACES;
+pub use verb::{ContextAction, Verb};
+
+pub(crate) use invocation::{Script, patterns};
+pub use run::describe_failure;
+pub(crate) use run::{OpView, Run, ScriptResult, Stop};
+
+#[cfg(test)]
+mod tests;
+
+/// Runs the script of a command. Some have none: their output is complete when they are typed.
+pub(crate) fn run(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    line.all("@notes").iter().for_each(|note| run.hint(note));
+    if line.on("trace") {
+        run.set_tracing();
+    }
+    line.script.map_or(Ok(()), |script| script(run, line))
+}

@@ -1,0 +1,99 @@
+//! The settings of a new stream or consumer that are not in its flags: from answers, or from a file.
+//!
+//! The real CLI asks for every setting. Here, a line that has the essential ones runs at once.
+
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+
+use crate::question::Question;
+use windtunnel_engine::nats::go_json;
+
+use super::{Invocation, Run, ScriptResult};
+
+/// A setting that is asked for on request: its flag, question, default and choices, if any.
+type Setting = (&'static str, &'static str, &'static str, &'static [&'static str]);
+
+const OF_STREAM: &[Setting] = &[
+    ("storage", "Storage", "file", &["file", "memory"]),
+    ("replicas", "Replication", "1", &[]),
+    ("retention", "Retention Policy", "limits", &["limits", "interest", "workq"]),
+    ("discard", "Discard Policy", "old", &["new", "old"]),
+    ("max-msgs", "Stream Messages Limit", "-1", &[]),
+    ("max-msgs-per-subject", "Per Subject Messages Limit", "-1", &[]),
+    ("max-bytes", "Total Stream Size", "-1", &[]),
+    ("max-age", "Message TTL", "-1", &[]),
+    ("max-msg-size", "Max Message Size", "-1", &[]),
+    // Its default depends on the TTL.
+    ("dupe-window", "Duplicate tracking time window (empty for up to 2m)", "", &[]),
+];
+
+const OF_CONSUMER: &[Setting] = &[
+    ("deliver", "Start policy (all, new, last, subject, 1h, msg sequence)", "all", &[]),
+    ("ack", "Acknowledgment policy", "explicit", &["explicit", "all", "none"]),
+    ("replay", "Replay policy", "instant", &["instant", "original"]),
+    ("filter", "Filter Stream by subjects (empty for all)", "", &[]),
+    ("max-deliver", "Maximum Allowed Deliveries", "-1", &[]),
+    ("max-pending", "Maximum Acknowledgments Pending", "0", &[]),
+];
+
+/// Returns the questions of `nats stream add`.
+pub(super) fn stream_questions(line: &Invocation) -> Vec<Question> {
+    let has_origin = ["subjects", "mirror", "source"].iter().any(|flag| line.has_flag(flag));
+    let essential = [
+        line.arg(0).is_none().then(|| Question::argument("Stream Name")),
+        (!has_origin).then(|| Question::flag("Subjects, such as orders.*", "subjects")),
+    ];
+    questions(line, essential, OF_STREAM)
+}
+
+/// Returns the questions of `nats consumer add`, besides that for the stream.
+pub(super) fn consumer_questions(line: &Invocation) -> Vec<Question> {
+    let has_name = line.arg(1).is_some() || line.on("ephemeral");
+    let has_kind = ["pull", "target", "defaults"].iter().any(|flag| line.has_flag(flag));
+    let target = || Question::flag("Delivery target (empty for Pull Consumers)", "target").or("");
+    let essential =
+        [(!has_name).then(|| Question::argument("Consumer name")), (!has_kind).then(target)];
+    questions(line, essential, OF_CONSUMER)
+}
+
+/// Returns the essential questions and, if there are any, those for the other settings that a line lacks.
+fn questions(
+    line: &Invocation,
+    essential: [Option<Question>; 2],
+    rest: &[Setting],
+) -> Vec<Question> {
+    let essential = essential.into_iter().flatten().filter(|_| !line.has_flag("config"));
+    let mut questions: Vec<Question> = essential.collect();
+    if !questions.is_empty() && !line.on("defaults") {
+        questions.push(Question::defaults());
+        let missing = rest.iter().filter(|(flag, ..)| !line.has_flag(flag));
+        questions.extend(missing.map(|&(flag, text, default, choices)| {
+            Question::flag(text, flag).among(choices.iter().copied()).or(default)
+        }));
+    }
+    questions
+}
+
+/// Returns the configuration in the file of `--config`, if the line has that flag. The file may also hold
+/// the whole output of `info --json`.
+pub(super) fn from_file<T: DeserializeOwned>(
+    run: &mut Run<'_>,
+    line: &Invocation,
+) -> ScriptResult<Option<T>> {
+    let Some(path) = line.text("config") else { return Ok(None) };
+    let Some(content) = line.file().and_then(|file| file.bytes.as_ref()) else {
+        run.prompt([Question::file(path)])?;
+        let stop = run.fail(format!("open {path}: no such file or directory"));
+        run.hint("Drop the file on the console first.");
+        return Err(stop);
+    };
+    let whole = serde_json::from_slice::<Value>(content).ok();
+    let inner = whole.as_ref().and_then(|info| info.get("config")).map(Value::to_string);
+    let config = go_json::from_slice(inner.as_ref().map_or(&content[..], String::as_bytes));
+    config.map(Some).map_err(|why| {
+        let stop = run.fail(format!("invalid configuration in {path}: {why}"));
+        // The console keeps the file, so the same line would not ask for it again.
+        run.hint("Drop a corrected file on the console, or give --config a new name to paste one.");
+        stop
+    })
+}

@@ -1,0 +1,273 @@
+//! The progress of running commands: their next inputs and their output so far.
+
+use windtunnel_engine::client::{Call, Client, Outcome};
+use windtunnel_engine::kernel::{ProcId, Span, Time};
+use windtunnel_engine::nats::NO_RESPONDERS;
+use windtunnel_engine::world::{Input, World};
+
+use super::{Session, TIMEOUT};
+use crate::entry::{Entry, EntryKind, IssuedOp, Output, State};
+use crate::line::Line;
+use crate::scripts::publish::LINES;
+use crate::scripts::{self, Invocation, OpView, Run, Stop, Verb};
+use crate::{meta_leader, world_facts};
+
+/// The number of a command's latest operations that a poll looks at. It has seen the others end.
+const RECENT: usize = 256;
+
+impl Session {
+    /// Runs a new command up to its first call. Returns that, after the lookups that it need not repeat.
+    ///
+    /// # Errors
+    /// Its output, if it ends without a call.
+    pub(super) fn first_call(
+        &self,
+        invocation: &Invocation,
+        process: ProcId,
+        client: &Client,
+        world: &World,
+    ) -> Result<(Vec<IssuedOp>, Call), Box<Output>> {
+        let (mut ops, mut views) = (Vec::<IssuedOp>::new(), Vec::new());
+        loop {
+            let mut run = script(invocation, &views, world.now());
+            let call = match scripts::run(&mut run, invocation) {
+                Err(Stop::Ask(call, _)) => *call,
+                result => {
+                    let state = if result.is_ok() { State::Done } else { State::Failed };
+                    let questions = run.take_questions();
+                    return Err(Box::new(Output {
+                        questions,
+                        ..Output::new(run.into_lines(), state)
+                    }));
+                }
+            };
+            let known = self.earlier.iter().flat_map(|earlier| &earlier.ops).find_map(|issued| {
+                let is_unused = ops.iter().all(|used| used.op != issued.op);
+                let record = client.op(issued.op).filter(|record| *record.call == call)?;
+                (is_unused && record.outcome.is_some()).then_some((issued, record))
+            });
+            let Some((issued, record)) = known else { return Ok((ops, call)) };
+            views.push(world_facts::view(world, process, issued, record));
+            ops.push(issued.clone());
+        }
+    }
+
+    /// Returns the next inputs of running commands. Call it after each advance of the world, at the head of
+    /// the branch; each input is returned once and must be given to the world.
+    pub fn poll(&mut self, world: &World) -> Vec<Input> {
+        let mut inputs: Vec<Input> = Vec::new();
+        for index in 0..self.entries.len() {
+            let entry = &self.entries[index];
+            if !matches!(&entry.what, EntryKind::Script { finished: None, .. }) {
+                continue;
+            }
+            let output = self.render(entry, world);
+            let client = entry.client.clone();
+            let ends = self.end_times(entry, world);
+            let asked = match &output.next {
+                Some(input @ Input::Call { call, .. }) if world.check(input).is_ok() => {
+                    let ahead = inputs.iter().filter(|input| is_of(input, &client)).count() as u64;
+                    let next =
+                        world_facts::client(world, &client).map(|(_, client)| client.next_op());
+                    next.map(|next| IssuedOp {
+                        position: world.position() + inputs.len() as u64,
+                        op: self.next_op(&client, next, ahead, world.position()),
+                        call: call.clone(),
+                        ended: None,
+                    })
+                }
+                _ => None,
+            };
+            let EntryKind::Script { ops, finished, .. } = &mut self.entries[index].what else {
+                continue;
+            };
+            ops.iter_mut().rev().zip(ends).for_each(|(issued, ended)| issued.ended = ended);
+            match output.state {
+                State::Done | State::Failed => *finished = Some((world.position(), output)),
+                _ => {
+                    if let Some(issued) = asked {
+                        ops.push(issued);
+                        inputs.extend(output.next);
+                    }
+                }
+            }
+        }
+        inputs
+    }
+
+    /// Returns the times when the latest operations of an entry ended, as far as they have, newest first.
+    fn end_times(&self, entry: &Entry, world: &World) -> Vec<Option<Time>> {
+        let EntryKind::Script { ops, .. } = &entry.what else { return Vec::new() };
+        let found = world_facts::client(world, &entry.client);
+        let end = |issued: &IssuedOp| {
+            let (process, client) = found?;
+            let record = client.op(issued.op).filter(|record| *record.call == issued.call)?;
+            world_facts::view(world, process, issued, record).ended
+        };
+        ops.iter().rev().take(RECENT).map(end).collect()
+    }
+
+    /// Runs a world, giving it the inputs of the commands, until no command waits any more or the time limit
+    /// is reached. For worlds without a player.
+    pub fn run(&mut self, world: &mut World, limit: Span) {
+        let end = world.now() + limit;
+        while world.now() < end {
+            for input in self.poll(world) {
+                // It was checked when it was requested; an invalid one has no effect.
+                let _ = world.try_apply_input(&input);
+            }
+            if !self.is_running(world) {
+                return;
+            }
+            match (world.next_at(), self.wakes_at(world)) {
+                (next, Some(at)) if next.is_none_or(|next| at < next) => {
+                    world.run_until(at.min(end));
+                }
+                (Some(_), _) => {
+                    world.step();
+                }
+                (None, _) => return,
+            }
+        }
+    }
+
+    /// Returns the time at which to poll the session even if nothing happens before: a command waits for that
+    /// time.
+    pub fn wakes_at(&self, world: &World) -> Option<Time> {
+        let wakes = self.entries.iter().filter_map(|entry| match &entry.what {
+            EntryKind::Script { finished: None, .. } => self.advance(entry, world).1,
+            _ => None,
+        });
+        wakes.filter(|at| *at > world.now()).min()
+    }
+
+    /// Returns whether a command waits for an answer or for time to pass. Those that listen do not count.
+    pub fn is_running(&self, world: &World) -> bool {
+        let position = world.position();
+        self.entries.iter().any(|entry| match &entry.what {
+            EntryKind::Fixed(_) | EntryKind::Applied(_) => false,
+            EntryKind::Script { finished: Some((noticed, _)), .. } if *noticed <= position => false,
+            // No one waits for its output.
+            EntryKind::Script { is_echo: true, .. } => false,
+            EntryKind::Script { .. } => self.render(entry, world).state == State::Running,
+        })
+    }
+
+    /// Returns the commands that have not ended, each with the number of its calls so far. Every poll runs
+    /// their scripts again from the beginning.
+    pub fn unfinished(&self) -> impl Iterator<Item = (&Entry, usize)> {
+        self.entries.iter().filter_map(|entry| match &entry.what {
+            EntryKind::Script { ops, finished: None, .. } => Some((entry, ops.len())),
+            _ => None,
+        })
+    }
+
+    /// Returns the output of an entry in this state of the world.
+    pub fn render(&self, entry: &Entry, world: &World) -> Output {
+        if !entry.is_visible_at(world.position()) {
+            return Output::new(Vec::new(), State::NotYet);
+        }
+        match &entry.what {
+            EntryKind::Fixed(output) | EntryKind::Applied(output) => output.clone(),
+            EntryKind::Script { finished: Some((position, output)), .. }
+                if *position <= world.position() =>
+            {
+                output.clone()
+            }
+            EntryKind::Script { .. } => self.advance(entry, world).0,
+        }
+    }
+
+    /// Returns the output of an entry that waits for time to pass, as if it ended now; nothing if it does not
+    /// wait.
+    pub(super) fn paused(&self, entry: &Entry, world: &World) -> Option<Output> {
+        if !entry.is_visible_at(world.position()) {
+            return None;
+        }
+        let (output, wakes) = self.advance(entry, world);
+        wakes.map(|_| Output { state: State::Done, next: None, ..output })
+    }
+
+    /// Runs the script of an entry as far as possible, and returns its output and the time at which it
+    /// continues, if it only waits for that.
+    fn advance(&self, entry: &Entry, world: &World) -> (Output, Option<Time>) {
+        let EntryKind::Script { invocation, ops, is_echo, .. } = &entry.what else {
+            return (self.render(entry, world), None);
+        };
+        if invocation.verb == Verb::MetaStepDown {
+            return meta_leader::progress(invocation, entry.at, world);
+        }
+        // A client forgets old operations, and `pub` needs only those for which it prints a line.
+        let issued = ops.partition_point(|issued| issued.position < world.position());
+        let skipped = if invocation.verb == Verb::Publish {
+            issued.saturating_sub(LINES as usize)
+        } else {
+            0
+        };
+        let ops = &ops[skipped..];
+        let mut views: Vec<OpView<'_>> = Vec::new();
+        let (mut lost, mut lasting, mut away) = (false, false, false);
+        if let Some((process, client)) = world_facts::client(world, &entry.client) {
+            away = client.connection().connected_to().is_none();
+            for issued in ops {
+                match client.op(issued.op) {
+                    Some(record) if *record.call == issued.call => {
+                        lasting = record.runs_until_cancelled();
+                        views.push(world_facts::view(world, process, issued, record));
+                    }
+                    _ => {
+                        lost = issued.op < client.next_op();
+                        break;
+                    }
+                }
+            }
+        }
+        let mut run = script(invocation, &views, entry.at).after(skipped);
+        let result = scripts::run(&mut run, invocation);
+        let all_used = run.used() == ops.len();
+        lasting = (lasting || run.is_continuous()) && !run.is_ending();
+        let questions = run.take_questions();
+        let mut lines = run.into_lines();
+        let waiting = if lasting { State::Listening } else { State::Running };
+        let mut wakes = None;
+        let (state, next) = match result {
+            Ok(()) => (State::Done, None),
+            Err(Stop::Failed) => (State::Failed, None),
+            Err(Stop::Waiting) => (waiting, None),
+            Err(Stop::Ask(..)) if lost => {
+                lines.push(Line::hint("The result is no longer available."));
+                (State::Done, None)
+            }
+            Err(Stop::Ask(..)) if all_used && *is_echo => (State::Done, None),
+            Err(Stop::Ask(call, at)) if all_used => {
+                wakes = Some(at);
+                let input = Input::Call { client: entry.client.clone(), call: *call };
+                (waiting, (at <= world.now()).then_some(input))
+            }
+            Err(Stop::Ask(..)) => (waiting, None),
+        };
+        if away && matches!(state, State::Running | State::Listening) {
+            let who = &entry.client;
+            lines.push(Line::hint(format!(
+                "{who} is reconnecting. The command continues as soon as it is connected."
+            )));
+        }
+        let failed = views.last().filter(|_| state == State::Failed);
+        let err_code = failed.and_then(|op| match op.outcome? {
+            Outcome::NoResponders => Some(NO_RESPONDERS),
+            other => Some(other.error()?.err_code),
+        });
+        (Output { lines, state, err_code, next, questions }, wakes)
+    }
+}
+
+fn script<'a>(invocation: &'a Invocation, views: &'a [OpView<'a>], at: Time) -> Run<'a> {
+    let timeout = invocation.span("timeout").filter(|timeout| *timeout != TIMEOUT);
+    let run = Run::new(views, at, invocation.domain(), timeout);
+    let run = if invocation.on("@terminal") { run.at_terminal() } else { run };
+    if invocation.client.is_some() { run.for_app() } else { run }
+}
+
+fn is_of(input: &Input, name: &str) -> bool {
+    matches!(input, Input::Call { client, .. } if client == name)
+}

@@ -1,0 +1,132 @@
+//! The parts of a session that a [`crate::Terminal`] uses: entries of its own, and files.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use crate::entry::{Earlier, EntryKind, Output};
+use crate::format::ibytes;
+use crate::line::{Line, LineKind};
+use windtunnel_engine::client::object::{File, Hasher};
+use windtunnel_engine::world::{Input, World};
+
+use super::{Session, fixed};
+
+/// The largest downloaded object that later commands can name, in bytes. It is copied and hashed at once.
+const MOST_KEPT: u64 = 4 << 20;
+
+/// The text that an entry shows above its output.
+#[derive(Debug)]
+pub(crate) enum Label {
+    /// A command as it was typed.
+    Command(String),
+    /// A question with its answer.
+    Answer(String),
+    /// None: the entry is a remark.
+    Nothing,
+}
+
+impl Session {
+    /// Enters a line that is shown with a label. It can ask questions if it gets its `earlier` work,
+    /// which may be none. Returns the inputs for the world.
+    pub(crate) fn enter_as(
+        &mut self,
+        label: Label,
+        line: &str,
+        earlier: Option<Earlier>,
+        world: &World,
+    ) -> Vec<Input> {
+        self.earlier = earlier;
+        let inputs = self.enter(line, world);
+        self.earlier = None;
+        let last = self.entries.last();
+        if last.is_some_and(|it| it.position == world.position() && it.line == line.trim()) {
+            self.label_last(label);
+        } else {
+            // A line without a command has no entry.
+            self.say(label, Vec::new(), world);
+        }
+        inputs
+    }
+
+    /// Adds an entry that only prints.
+    pub(crate) fn say(&mut self, label: Label, lines: Vec<Line>, world: &World) {
+        let is_fine = lines.iter().all(|line| line.kind != LineKind::Error);
+        self.push_entry("", self.client.clone(), fixed(lines, is_fine), Vec::new(), world);
+        self.label_last(label);
+    }
+
+    fn label_last(&mut self, label: Label) {
+        let Some(entry) = self.entries.last_mut() else { return };
+        (entry.line, entry.is_answer) = match label {
+            Label::Command(text) => (text, false),
+            Label::Answer(text) => (text, true),
+            Label::Nothing => (String::new(), false),
+        };
+    }
+
+    /// Returns the files that lines can name.
+    pub(crate) fn files(&self) -> impl Iterator<Item = &Arc<File>> {
+        self.files.iter()
+    }
+
+    /// Returns the file with a path. There are no directories, so only its last part counts.
+    pub(crate) fn file(&self, path: &str) -> Option<&Arc<File>> {
+        self.files().find(|file| base_name(&file.name) == base_name(path))
+    }
+
+    /// Moves the output of an entry that has ended into a file. Remarks stay.
+    pub(crate) fn redirect(&mut self, index: usize, path: &str, appends: bool, world: &World) {
+        let Some(entry) = self.entries.get(index) else { return };
+        let mut output = self.render(entry, world);
+        let printed = output.lines.extract_if(.., |line| line.kind == LineKind::Plain);
+        let text: String = printed.map(|line| line.text + "\n").collect();
+        match &mut self.entries[index].what {
+            EntryKind::Fixed(old) | EntryKind::Applied(old) => *old = output,
+            EntryKind::Script { finished: Some((at, old)), .. } => {
+                (*at, *old) = (world.position().min(*at), output);
+            }
+            EntryKind::Script { finished, .. } => *finished = Some((world.position(), output)),
+        }
+        self.write(index, path, appends, text.as_bytes());
+    }
+
+    /// Writes a file for an entry that has ended, and says so in its output.
+    pub(crate) fn write(&mut self, index: usize, path: &str, appends: bool, new: &[u8]) {
+        let old = self.file(path).filter(|_| appends).and_then(|file| file.bytes.as_deref());
+        let file = new_file(base_name(path), [old.unwrap_or_default(), new].concat());
+        self.add_file(Arc::clone(&file));
+        let Some(entry) = self.entries.get_mut(index) else { return };
+        if let EntryKind::Fixed(Output { lines, .. })
+        | EntryKind::Applied(Output { lines, .. })
+        | EntryKind::Script { finished: Some((_, Output { lines, .. })), .. } = &mut entry.what
+        {
+            let size = ibytes(file.size);
+            let name = &file.name;
+            lines.push(Line::hint(format!("Saved as {name} ({size}), for later commands.")));
+        }
+        entry.written = Some(file);
+    }
+
+    /// Keeps the object that an entry has downloaded as a file, if it is small.
+    pub(crate) fn keep_download(&mut self, index: usize, world: &World) {
+        let Some(entry) = self.entries.get(index) else { return };
+        let EntryKind::Script { invocation, .. } = &entry.what else { return };
+        if let Some(got) = self.download_of(entry, world).filter(|got| got.info.size <= MOST_KEPT) {
+            let path = invocation.text("output").unwrap_or(&got.info.name);
+            self.add_file(new_file(base_name(path), got.chunks.concat()));
+        }
+    }
+}
+
+/// Returns the last part of a path.
+pub(crate) fn base_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+/// Creates a file with this content.
+pub(crate) fn new_file(name: &str, content: impl Into<Bytes>) -> Arc<File> {
+    let (content, mut hasher) = (content.into(), Hasher::default());
+    hasher.update(&content);
+    Arc::new(File::new(name, content, hasher.finish()))
+}

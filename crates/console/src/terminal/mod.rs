@@ -1,0 +1,303 @@
+//! The console as a person uses it: pasted blocks run in order, and commands ask for what they lack.
+//!
+//! A [`Session`] runs single, complete lines, like the CLI in a script; lessons, forms and buttons use it so.
+//! A [`Terminal`] feeds a session. It sends nothing by itself either: the caller calls [`Terminal::poll`]
+//! when time has passed, and [`Terminal::start_next`] when the terminal is ready.
+
+mod adapt;
+mod block;
+mod programs;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use windtunnel_engine::client::object::File;
+use windtunnel_engine::world::{Input, World};
+
+use super::entry::{Earlier, State};
+use super::line::{Line, LineKind};
+use super::parse::{Parsed, parse};
+use super::question::{Purpose, Question, is_yes};
+use super::session::{Label, Session, base_name, new_file};
+use block::Command;
+use programs::{Plan, is_filter, plan, print, quote};
+
+/// The commands that a person has typed and that have not ended.
+#[derive(Debug, Clone, Default)]
+pub struct Terminal {
+    current: Option<(Command, Phase)>,
+    waiting: VecDeque<Command>,
+    /// True if the last command that ran has failed.
+    has_failed: bool,
+    /// True if the last command that started runs in the background.
+    is_detached: bool,
+    /// The work of the current command before it asked.
+    earlier: Earlier,
+    /// The number of the session's entries, and the world's position, when it began to ask.
+    asked_at: (usize, u64),
+}
+
+/// The progress of the current command.
+#[derive(Debug, Clone)]
+enum Phase {
+    /// It is the session's entry with this position and text.
+    Running(u64, String),
+    /// It waits for the answer to the first of these.
+    Asking(VecDeque<Question>),
+    /// It can run again. Its entry shows this last answer.
+    Answered(String),
+}
+
+impl Terminal {
+    /// Returns the question that waits for an answer.
+    pub fn question(&self) -> Option<&Question> {
+        match &self.current {
+            Some((_, Phase::Asking(questions))) => questions.front(),
+            _ => None,
+        }
+    }
+
+    /// Returns that question, unless the world is at an earlier moment or other lines have run since.
+    pub fn latest_question(&self, session: &Session, world: &World) -> Option<&Question> {
+        let (entries, position) = self.asked_at;
+        let is_latest = || session.entries().iter().skip(entries).all(|entry| entry.is_answer);
+        self.question().filter(|_| world.position() >= position && is_latest())
+    }
+
+    /// Returns the number of commands that have not started.
+    pub fn waiting(&self) -> usize {
+        self.waiting.len()
+    }
+
+    /// Returns whether a command can start.
+    pub fn is_ready(&self) -> bool {
+        match &self.current {
+            None => !self.waiting.is_empty(),
+            Some((_, phase)) => matches!(phase, Phase::Answered(_)),
+        }
+    }
+
+    /// Returns whether the next command starts at the same moment as the last, which ended with `&`.
+    pub fn starts_at_once(&self) -> bool {
+        self.is_detached && self.is_ready()
+    }
+
+    /// Takes a typed or pasted text: the answer to the open question, or commands. A command in place of an
+    /// answer cancels the one that asks. Returns true if the text was commands.
+    pub fn type_text(&mut self, text: &str, session: &mut Session, world: &World) -> bool {
+        let commands = block::split(text);
+        if self.question().is_some() {
+            if !commands.first().is_some_and(is_clearly_a_command) {
+                self.answer(text, session, world);
+                return false;
+            }
+            self.cancel(session, world);
+        }
+        // Only the commands of a block wait for each other, and a block does not continue in its own past.
+        let is_ahead =
+            matches!(self.current, Some((_, Phase::Running(at, _))) if at > world.position());
+        if self.waiting.is_empty() || is_ahead {
+            (self.current, self.waiting) = (None, VecDeque::new());
+        }
+        self.waiting.extend(commands);
+        true
+    }
+
+    /// Takes a file that the person gives to the console. If one is asked for, it is that one, whatever its
+    /// name.
+    pub fn give_file(&mut self, file: &File, session: &mut Session, world: &World) {
+        let wanted = self.question().and_then(|question| match &question.purpose {
+            Purpose::File { path, .. } => Some((base_name(path), &question.text)),
+            _ => None,
+        });
+        let name = wanted.map_or(file.name.as_str(), |(name, _)| name).to_owned();
+        let answer = wanted.map(|(_, question)| format!("{question}: {}", file.name));
+        session.add_file(Arc::new(File { name, ..file.clone() }));
+        match (answer, &mut self.current) {
+            (Some(answer), Some((_, phase))) => *phase = Phase::Answered(answer),
+            _ => {
+                let name = shlex::try_quote(&file.name).unwrap_or_default();
+                let example = match name.rsplit('.').next() {
+                    Some("json") => format!("nats stream add NAME --config {name}"),
+                    _ => format!("nats object put BUCKET {name}"),
+                };
+                let hint =
+                    format!("The console has {} now. Use it like this: `{example}`", file.name);
+                session.say(Label::Nothing, vec![Line::hint(hint)], world);
+            }
+        }
+    }
+
+    /// Drops the command that asks and those that wait, like Ctrl+C. Returns true if one was asking.
+    pub fn cancel(&mut self, session: &mut Session, world: &World) -> bool {
+        let asked = self.question().map(|question| Label::Answer(question.text.clone()));
+        let was_asking = asked.is_some();
+        let text = match self.waiting.len() {
+            0 if !was_asking => return false,
+            0 => "Cancelled.".to_owned(),
+            1 => "Cancelled. One more command was not run.".to_owned(),
+            more => format!("Cancelled. {more} more commands were not run."),
+        };
+        session.say(asked.unwrap_or(Label::Nothing), vec![Line::hint(text)], world);
+        *self = Self::default();
+        was_asking
+    }
+
+    /// Notices that the current command has ended, listens or asks.
+    pub fn poll(&mut self, session: &mut Session, world: &World) {
+        let Some((command, phase)) = &mut self.current else { return };
+        let Phase::Running(position, text) = &*phase else { return };
+        let entries = session.entries();
+        let found = entries.iter().rposition(|it| it.position == *position && it.line == *text);
+        // The user has undone it, or has gone to another branch.
+        let Some(index) = found else { return *self = Self::default() };
+        let output = session.render(&entries[index], world);
+        match output.state {
+            State::NotYet | State::Running => return,
+            State::Failed if !output.questions.is_empty() => {
+                self.earlier.ops.extend_from_slice(entries[index].ops());
+                self.earlier.lines.extend(output.lines);
+                self.asked_at = (entries.len(), world.position());
+                return *phase = Phase::Asking(output.questions.into());
+            }
+            State::Failed => {}
+            State::Done => match &command.output {
+                Some(target) => session.redirect(index, &target.path, target.appends, world),
+                None => session.keep_download(index, world),
+            },
+            State::Listening => {
+                let hints = [
+                    (!self.waiting.is_empty()).then_some(
+                        "It keeps listening while the next commands run. Ctrl+C stops it.",
+                    ),
+                    command.output.as_ref().map(|_| "Its output has no end, so it stays here."),
+                ];
+                let hints: Vec<Line> = hints.into_iter().flatten().map(Line::hint).collect();
+                if !hints.is_empty() {
+                    session.say(Label::Nothing, hints, world);
+                }
+            }
+        }
+        self.has_failed = output.state == State::Failed;
+        self.current = None;
+    }
+
+    /// Starts the next command, if it is ready. Returns the inputs for the world.
+    pub fn start_next(&mut self, session: &mut Session, world: &World) -> Vec<Input> {
+        if !self.is_ready() {
+            return Vec::new();
+        }
+        self.is_detached = false;
+        let (command, label) = match self.current.take() {
+            Some((command, Phase::Answered(answer))) => (command, Label::Answer(answer)),
+            _ => {
+                let Some(command) = self.waiting.pop_front() else { return Vec::new() };
+                let label = Label::Command(command.text.clone());
+                self.earlier = Earlier::default();
+                if command.needs_success == Some(self.has_failed) {
+                    let result = if self.has_failed { "failed" } else { "succeeded" };
+                    let hint = Line::hint(format!("Not run, because the command before {result}."));
+                    session.say(label, vec![hint], world);
+                    return Vec::new();
+                }
+                (command, label)
+            }
+        };
+        self.has_failed = false;
+        match plan(&command, session) {
+            Plan::Enter(line, notes) => {
+                let is_first = matches!(label, Label::Command(_));
+                // No one would notice a question from the background.
+                let earlier = (!command.in_background).then(|| self.earlier.clone());
+                let inputs = session.enter_as(label, &line, earlier, world);
+                self.is_detached = command.in_background;
+                let entry = session.entries().last().filter(|_| !command.in_background);
+                self.current =
+                    entry.map(|it| (command, Phase::Running(it.position, it.line.clone())));
+                if is_first && !notes.is_empty() {
+                    session.say(Label::Nothing, notes, world);
+                }
+                return inputs;
+            }
+            Plan::Output(output) => match &command.output {
+                Some(target) => {
+                    session.say(label, Vec::new(), world);
+                    let content = output.bytes.clone().unwrap_or_default();
+                    let index = session.entries().len() - 1;
+                    session.write(index, &target.path, target.appends, &content);
+                }
+                None => session.say(label, print(&output), world),
+            },
+            Plan::Say(lines) => {
+                self.has_failed = lines.iter().any(|line| line.kind == LineKind::Error);
+                session.say(label, lines, world);
+            }
+            Plan::Missing(path) => {
+                session.say(label, Vec::new(), world);
+                self.asked_at = (session.entries().len(), world.position());
+                self.current = Some((command, Phase::Asking([Question::file(&path)].into())));
+            }
+        }
+        Vec::new()
+    }
+
+    /// Adds an answer to the command's line. After a wrong one, the question stays.
+    fn answer(&mut self, typed: &str, session: &mut Session, world: &World) {
+        let Some((command, phase)) = &mut self.current else { return };
+        let Phase::Asking(questions) = phase else { return };
+        let asks = command.programs.iter_mut().rfind(|program| !is_filter(program));
+        let (Some(question), Some(line)) = (questions.front(), asks) else { return };
+        let show = |answer: &str| format!("{}: {answer}", question.text);
+        let mut reject = |why| session.say(Label::Answer(show(typed.trim())), vec![why], world);
+        let answer = match question.read(typed) {
+            Ok(answer) => answer,
+            Err(why) => return reject(Line::hint(why)),
+        };
+        let words = match &question.purpose {
+            Purpose::Argument => quote(&answer),
+            Purpose::Flag(_) if answer.is_empty() => String::new(),
+            Purpose::Flag(flag) => format!("--{flag}={}", quote(&answer)),
+            Purpose::Confirmation => "--force".to_owned(),
+            Purpose::Defaults => "--defaults".to_owned(),
+            Purpose::File { instead: Some(words), .. } if typed.trim().is_empty() => {
+                (*words).to_owned()
+            }
+            Purpose::File { .. } => String::new(),
+        };
+        let completed = format!("{line} {words}");
+        if !words.is_empty()
+            && let Err(why) = parse(completed.strip_prefix("./").unwrap_or(&completed))
+        {
+            return reject(Line::error(why));
+        }
+        *line = completed;
+        let mut shown = show(&answer);
+        match &question.purpose {
+            Purpose::Confirmation if !is_yes(&answer) => {
+                session.say(Label::Answer(shown), vec![Line::hint("Nothing was done.")], world);
+                return self.current = None;
+            }
+            Purpose::Confirmation => self.earlier.is_confirmed = true,
+            Purpose::Defaults if is_yes(&answer) => questions.clear(),
+            Purpose::File { path, .. } if words.is_empty() => {
+                shown = show(&format!("{} bytes", answer.len()));
+                session.add_file(new_file(base_name(path), answer));
+            }
+            _ => {}
+        }
+        questions.pop_front();
+        if questions.is_empty() {
+            *phase = Phase::Answered(shown);
+        } else {
+            session.say(Label::Answer(shown), Vec::new(), world);
+        }
+    }
+}
+
+/// Returns whether a command cannot be meant as an answer. One word can: `events` may be a stream.
+fn is_clearly_a_command(command: &Command) -> bool {
+    command.programs.iter().any(|line| {
+        let is_valid = || matches!(parse(line), Ok(Parsed::Run(_) | Parsed::Help(_)));
+        line.starts_with("nats ") || line.contains(' ') && is_valid()
+    })
+}

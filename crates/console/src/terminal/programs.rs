@@ -1,0 +1,294 @@
+//! The programs around `nats` in a tutorial. The few that only supply text work; the others are explained.
+
+use std::sync::Arc;
+
+use crate::line::Line;
+use crate::parse::{Parsed, parse};
+use crate::scripts::Verb;
+use crate::session::{Session, new_file};
+use windtunnel_engine::client::object::File;
+
+use super::adapt;
+use super::block::{Command, Source, Unsupported};
+
+/// The largest file that is printed or becomes part of a line, in bytes: a server's default `max_payload`.
+const MOST_TEXT: u64 = 1 << 20;
+/// The programs with which tutorials start a server.
+const SERVERS: &[&str] = &["docker", "docker-compose", "gnatsd", "nats-server", "podman"];
+/// The programs with which they install one, or prepare a directory.
+const SETUP: &[&str] =
+    &["apt", "apt-get", "brew", "cd", "choco", "mkdir", "scoop", "set", "source", "unset", "yay"];
+/// The programs that only show a part of their input, or show it in another way.
+const FILTERS: &[&str] =
+    &["awk", "cut", "grep", "head", "jq", "less", "more", "sed", "sort", "tail", "tr", "wc"];
+/// Other programs that they use. An unknown word may rather be a mistyped command of `nats`.
+const OTHERS: &[&str] = &[
+    "bash",
+    "cargo",
+    "chmod",
+    "cp",
+    "curl",
+    "date",
+    "deno",
+    "git",
+    "go",
+    "helm",
+    "java",
+    "kubectl",
+    "mv",
+    "nano",
+    "nats-top",
+    "nc",
+    "nk",
+    "node",
+    "npm",
+    "npx",
+    "nsc",
+    "openssl",
+    "pip",
+    "pip3",
+    "psql",
+    "python",
+    "python3",
+    "seq",
+    "sh",
+    "systemctl",
+    "tar",
+    "tee",
+    "telnet",
+    "touch",
+    "unzip",
+    "vi",
+    "vim",
+    "watch",
+    "wget",
+    "xargs",
+];
+
+/// The way to run a command.
+#[derive(Debug)]
+pub(super) enum Plan {
+    /// The session runs this line. The remarks say how it differs from the command.
+    Enter(String, Vec<Line>),
+    /// This is its output.
+    Output(Arc<File>),
+    /// It only prints these lines. It fails if one of them is an error.
+    Say(Vec<Line>),
+    /// It needs the file with this path first.
+    Missing(String),
+}
+
+/// Returns the way to run a command.
+pub(super) fn plan(command: &Command, session: &Session) -> Plan {
+    match (&command.unsupported, command.programs.first().and_then(|first| foreign(first))) {
+        // Its variables do not matter if it does not run.
+        (Some(Unsupported::Variable(_)), Some(plan)) => return plan,
+        (Some(unsupported), _) => return explain(unsupported),
+        (None, _) => {}
+    }
+    let (mut programs, mut notes) = (&command.programs[..], Vec::new());
+    if !command.wrapper.is_empty() {
+        notes.push(Line::hint(format!("That ran here, without `{}`.", command.wrapper)));
+    }
+    let last_other = programs.iter().rposition(|program| !is_filter(program));
+    if let Some((kept, filters @ [_, ..])) = last_other.map(|at| programs.split_at(at + 1))
+        && command.output.is_none()
+    {
+        let filters = filters.join(" | ");
+        notes.push(Line::hint(format!("The output is not filtered: `{filters}` cannot run here.")));
+        programs = kept;
+    }
+    match pipe(command, programs, session) {
+        Plan::Enter(line, more) => Plan::Enter(line, [more, notes].concat()),
+        Plan::Output(output) if !notes.is_empty() => Plan::Say([print(&output), notes].concat()),
+        other => other,
+    }
+}
+
+/// Returns whether a program only changes how the output before it is shown.
+pub(super) fn is_filter(program: &str) -> bool {
+    program.split(' ').next().is_some_and(|name| FILTERS.contains(&name))
+}
+
+/// Returns the way to run these programs of a command.
+fn pipe(command: &Command, programs: &[String], session: &Session) -> Plan {
+    let mut input = match &command.input {
+        None => None,
+        Some(Source::Text(text)) => Some(new_file("", text.clone())),
+        Some(Source::File(path)) => match session.file(path) {
+            Some(file) => Some(Arc::clone(file)),
+            None => return Plan::Missing(path.clone()),
+        },
+    };
+    let Some((last, before)) = programs.split_last() else { return Plan::Say(Vec::new()) };
+    for program in before {
+        match run(program, input, session) {
+            Plan::Output(output) => input = Some(output),
+            Plan::Enter(..) => {
+                return refuse(
+                    "only echo, printf and cat can write to a pipe here",
+                    format!("Run it without the pipe: `{program}`"),
+                );
+            }
+            other => return other,
+        }
+    }
+    if command.in_background && command.output.is_some() {
+        return refuse("a command in the background cannot write to a file", "Leave out > or &.");
+    }
+    run(last, input, session)
+}
+
+/// Returns the way to run one program with this standard input.
+fn run(program: &str, input: Option<Arc<File>>, session: &Session) -> Plan {
+    if let Some(plan) = foreign(program) {
+        return plan;
+    }
+    let program = bare(program);
+    let words = shlex::split(program).unwrap_or_default();
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    let text = |text: String| Plan::Output(new_file("", text));
+    match words.as_slice() {
+        ["echo", "-n", words @ ..] => text(words.join(" ")),
+        ["echo", "-e", words @ ..] => text(unescape(&words.join(" ")) + "\n"),
+        ["echo", words @ ..] => text(words.join(" ") + "\n"),
+        ["printf", "%s", word] => text((*word).to_owned()),
+        ["printf", format] if !format.contains('%') => text(unescape(format)),
+        ["printf", ..] => refuse("printf has no formats here", "Use echo."),
+        ["cat"] => input.map_or_else(|| text(String::new()), Plan::Output),
+        ["cat", path] => match session.file(path) {
+            Some(file) => Plan::Output(Arc::clone(file)),
+            None => Plan::Missing((*path).to_owned()),
+        },
+        ["cat", ..] => refuse("cat takes one file here", "For example: cat orders.json"),
+        ["ls", ..] => text(session.files().flat_map(|file| [file.name.as_str(), "\n"]).collect()),
+        ["sleep", time] => {
+            let unit = if time.ends_with(char::is_alphabetic) { "" } else { "s" };
+            enter(format!("until elapsed >= {time}{unit}"))
+        }
+        ["true" | ":" | "wait" | "clear", ..] => text(String::new()),
+        _ => match (input, adapt::bench(&words)) {
+            (Some(input), _) => feed(program, &input),
+            (None, Some(line)) => {
+                let note = format!(
+                    "That is the syntax of an older CLI. It ran with one client, as `{line}`"
+                );
+                Plan::Enter(line, vec![Line::hint(note)])
+            }
+            (None, None) => enter(program.to_owned()),
+        },
+    }
+}
+
+/// Returns the answer to a program that does not run here; none for any other.
+fn foreign(program: &str) -> Option<Plan> {
+    let skip = |why: &str| Some(Plan::Say(vec![Line::hint(format!("Skipped: {why}"))]));
+    let program = bare(program);
+    match program.split(' ').next()? {
+        name if SERVERS.contains(&name) || program.starts_with("nats server run") => {
+            skip("the servers on the stage are already running. `topology show` lists them.")
+        }
+        name if SETUP.contains(&name) => skip("there is nothing to install or prepare here."),
+        "kill" | "pkill" => {
+            skip("Ctrl+C stops a command that listens, and `fault crash` a server.")
+        }
+        name if OTHERS.contains(&name)
+            || FILTERS.contains(&name)
+            || name.rsplit('.').next() == Some("sh") =>
+        {
+            Some(refuse(
+                &format!("{name} cannot run here"),
+                "This console runs nats, and also echo, printf, cat, ls and sleep. It is not a shell.",
+            ))
+        }
+        _ => None,
+    }
+}
+
+/// Returns a program without what may stand before its name.
+fn bare(program: &str) -> &str {
+    let program = program.strip_prefix("sudo ").unwrap_or(program);
+    program.strip_prefix("./").unwrap_or(program)
+}
+
+const fn enter(line: String) -> Plan {
+    Plan::Enter(line, Vec::new())
+}
+
+/// Returns the line that does what a `nats` command does with this standard input.
+fn feed(line: &str, input: &File) -> Plan {
+    // The session explains a wrong line.
+    let Ok(Parsed::Run(command)) = parse(line) else { return enter(line.to_owned()) };
+    let before = match (command.verb, command.args.len()) {
+        (Verb::ObjectPut, 1) if !input.name.is_empty() => {
+            return enter(format!("{line} {}", quote(&input.name)));
+        }
+        (Verb::ObjectPut, 1) => "--text=",
+        (Verb::Publish | Verb::Request, 1) | (Verb::KvPut, 2) => "-- ",
+        _ => {
+            return refuse(
+                "this command reads no input",
+                "Input is the missing body or value of pub, request, kv put, kv create and object put.",
+            );
+        }
+    };
+    match text_of(input) {
+        Some(text) => enter(format!("{line} {before}{}", quote(text))),
+        None => not_text(input),
+    }
+}
+
+/// Returns the lines that show a program's output.
+pub(super) fn print(output: &File) -> Vec<Line> {
+    /// The number of lines that the page can draw at once without delay.
+    const MOST: usize = 500;
+    let Some(text) = text_of(output) else {
+        return vec![Line::hint(format!("{} has {} bytes.", output.name, output.size))];
+    };
+    let more = text.lines().count().saturating_sub(MOST);
+    let more = (more > 0).then(|| Line::hint(format!("… and {more} more lines.")));
+    text.lines().take(MOST).map(Line::plain).chain(more).collect()
+}
+
+/// Returns a text as one word of a line.
+pub(super) fn quote(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+fn text_of(file: &File) -> Option<&str> {
+    str::from_utf8(file.bytes.as_ref().filter(|_| file.size <= MOST_TEXT)?).ok()
+}
+
+fn not_text(file: &File) -> Plan {
+    refuse(
+        "the input has to be text of up to 1 MiB here",
+        format!("An object store takes any file: nats object put BUCKET {}", file.name),
+    )
+}
+
+fn unescape(text: &str) -> String {
+    text.replace("\\n", "\n").replace("\\t", "\t")
+}
+
+fn explain(unsupported: &Unsupported) -> Plan {
+    match unsupported {
+        Unsupported::Assignment => Plan::Say(vec![Line::hint(
+            "Skipped: there are no shell variables here. Addresses and credentials need none.",
+        )]),
+        Unsupported::Variable(word) => refuse(
+            &format!("shell variables and $(…) do not work here: {word}"),
+            "Type the value itself. In single quotes, $ is an ordinary character.",
+        ),
+        Unsupported::Placeholder(word) => {
+            refuse(&format!("{word} is a placeholder"), "Type your own value in its place.")
+        }
+        Unsupported::Compound => refuse(
+            "loops and conditions of a shell, and its functions, do not work here",
+            "To repeat a message: `nats pub demo 'message {{Count}}' --count 10`",
+        ),
+    }
+}
+
+fn refuse(error: &str, hint: impl Into<String>) -> Plan {
+    Plan::Say(vec![Line::own_error(error), Line::hint(hint)])
+}

@@ -1,0 +1,193 @@
+//! Every command with random arguments and flags: each line prints something and ends, and nothing panics.
+
+use super::*;
+use crate::commands::{Command, Flag, Kind, NATS};
+use crate::{LineKind, parse};
+use windtunnel_engine::kernel::Rng;
+
+/// Returns all commands that do something, with their paths.
+fn leaves(
+    command: &'static Command,
+    path: &str,
+    flags: &[&'static Flag],
+) -> Vec<(String, &'static Command, Vec<&'static Flag>)> {
+    let all: Vec<&Flag> = flags.iter().copied().chain(command.flags()).collect();
+    if command.subs.is_empty() {
+        return vec![(path.to_owned(), command, all)];
+    }
+    let below = |sub: &'static Command| leaves(sub, &format!("{path} {}", sub.name), &all);
+    command.subs.iter().flat_map(below).collect()
+}
+
+fn pick<'w>(rng: &mut Rng, words: &[&'w str]) -> &'w str {
+    words[rng.below(words.len() as u64) as usize]
+}
+
+/// Returns a value that may be valid or invalid in the test's world.
+fn value(rng: &mut Rng, kind: Kind) -> &'static str {
+    let words: &[&str] = match kind {
+        Kind::Number => &["0", "1", "3", "-1", "99"],
+        Kind::Duration => &["200ms", "100ms", "0s", "-1"],
+        Kind::Bytes => &["1", "1KB", "-1"],
+        Kind::OneOf(words) => words,
+        Kind::Header => &["A:b", "Nats-Msg-Id:1"],
+        Kind::Pair => &["a=b", "_nats.x=y"],
+        Kind::Token => &["hub", "a.b"],
+        Kind::Text | Kind::Command | Kind::Origin => {
+            &["hello", "all", "17", "1h", "'a b'", "''", r#"'{"name":"ORDERS"}'"#, "NEW"]
+        }
+        Kind::Bucket => &["config", "nope", "a.b"],
+        Kind::Key => &["db.host", "nope", "'>'", "a..b"],
+        Kind::Store => &["FILES", "NOPE", "a.b"],
+        Kind::Object | Kind::File => &["hello.txt", "nope", "''"],
+        Kind::Stream => &["ORDERS", "TASKS", "NOPE", "a.b"],
+        Kind::Consumer => &["worker", "pusher", "nope", "a.b"],
+        Kind::Subject => &["orders.new", "tasks.x", "elsewhere"],
+        Kind::Pattern | Kind::Subjects => &["orders.*", "tasks.x", "'>'", "elsewhere"],
+        Kind::Server => &["n1", "n9"],
+        Kind::Client => &["checkout", "nobody"],
+        Kind::Side => &["us-east/n1", "us-east/n2,us-east/n3", "checkout,nobody", "us-east", ","],
+        Kind::Member(_) | Kind::Machine => &["us-east/n1", "checkout", "leader", "nobody"],
+        Kind::End(_) => &["us-east/n1", "us-east/n2", "checkout", "us-east", "all", "ls"],
+        Kind::Cluster => &["us-east", "mars"],
+        Kind::Led => &["ORDERS", "us-east/ORDERS", "NOPE"],
+        Kind::Percent => &["10%", "0", "100%"],
+        Kind::Condition => &["event", "stored", "not", "=="],
+        Kind::Switch | Kind::Toggle => &[""],
+    };
+    pick(rng, words)
+}
+
+fn line(rng: &mut Rng, path: &str, command: &Command, flags: &[&'static Flag]) -> String {
+    let mut line = format!("nats{path}");
+    for arg in command.args {
+        if !arg.required && rng.below(5) == 0 {
+            break;
+        }
+        line.push_str(&format!(" {}", value(rng, arg.kind)));
+    }
+    for flag in flags {
+        // --force is more frequent: without it, most commands would do nothing.
+        let chance = if flag.name == "force" { 2 } else { 8 };
+        if flag.name == "help" || rng.below(chance) != 0 {
+            continue;
+        }
+        line.push_str(&match flag.kind {
+            Kind::Switch | Kind::Toggle => format!(" --{}", flag.name),
+            kind => format!(" --{}={}", flag.name, value(rng, kind)),
+        });
+    }
+    line
+}
+
+#[test]
+fn whatever_is_typed_comes_to_an_end() {
+    let mut rng = Rng::new(7);
+    let commands = leaves(&NATS, "", &[]);
+    let mut understood = 0;
+    for round in 0..4 {
+        let mut console = TestConsole::new();
+        for setup in [
+            "nats stream add TASKS --subjects 'tasks.*' --retention work --defaults",
+            "nats pub -J orders.new '{{Count}}' --count 3",
+            "nats consumer add ORDERS worker --pull --defaults",
+            "nats consumer add ORDERS pusher --target deliver.here --defaults",
+        ] {
+            let (printed, state) = console.types(setup);
+            assert_eq!(state, State::Done, "{setup}: {printed}");
+        }
+        for (path, command, flags) in &commands {
+            let line = line(&mut rng, path, command, flags);
+            understood += usize::from(parse(&line).is_ok());
+            let (printed, state) = console.types(&line);
+            assert_ne!(state, State::Running, "round {round}: {line}: {printed}");
+            assert_ne!(state, State::NotYet, "round {round}: {line}: {printed}");
+            let entry = console.session.entries().last().expect("an entry");
+            let output = console.session.render(entry, &console.world);
+            let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
+            assert_eq!(error.is_some(), state == State::Failed, "{line}: {printed}");
+            assert!(error.is_none_or(|line| line.text.starts_with("nats: error: ")), "{line}");
+            for input in console.session.interrupt(&console.world) {
+                console.world.try_apply_input(&input).expect("an interruption");
+            }
+        }
+    }
+    assert!(understood > commands.len(), "of {} lines {understood} make sense", commands.len() * 4);
+}
+
+/// Returns the largest and smallest valid values.
+const fn extremes(kind: Kind) -> &'static [&'static str] {
+    match kind {
+        Kind::Number => &["9223372036854775807", "-9223372036854775808", "9007199254740992"],
+        Kind::Duration => &["2562047h47m16.854775807s", "1ns"],
+        Kind::Bytes => &["9223372036854775807", "-9223372036854775808", "8388607T"],
+        Kind::Text => &["9223372036854775807", "18446744073709551615", "4294967296,1", "2562047h"],
+        _ => &[],
+    }
+}
+
+#[test]
+fn any_number_can_be_typed() {
+    let mut rng = Rng::new(11);
+    let mut console = TestConsole::new();
+    console.types("nats pub -J orders.new '{{Count}}' --count 3");
+    console.types("nats consumer add ORDERS worker --pull --defaults");
+    let mut seen: Vec<(&str, &str)> = Vec::new();
+    let mut lines = vec!["nats bench js pub sync a --create --msgs 9007199254740992".to_owned()];
+    for (path, command, flags) in leaves(&NATS, "", &[]) {
+        let required = command.args.iter().enumerate().filter(|(_, arg)| arg.required);
+        let usual: Vec<&str> = required.map(|(_, arg)| value(&mut rng, arg.kind)).collect();
+        for (at, arg) in command.args.iter().enumerate() {
+            for number in extremes(arg.kind) {
+                let mut words = usual.clone();
+                words.truncate(at);
+                words.push(number);
+                let force = flags.iter().any(|flag| flag.name == "force");
+                let force = if force { " --force" } else { "" };
+                lines.push(format!("nats{path} {}{force}", words.join(" ")));
+            }
+        }
+        for flag in flags {
+            // Many commands take the same flags.
+            if seen.contains(&(flag.name, flag.help)) {
+                continue;
+            }
+            seen.push((flag.name, flag.help));
+            for number in extremes(flag.kind) {
+                let usual = usual.join(" ");
+                lines.push(format!("nats{path} {usual} --{}={number}", flag.name));
+            }
+        }
+    }
+    let mut wrong = Vec::new();
+    for line in lines {
+        let mut console =
+            TestConsole { world: console.world.clone(), session: console.session.clone() };
+        let typed = std::panic::AssertUnwindSafe(|| {
+            let TestConsole { world, session } = &mut console;
+            for input in session.enter(&line, world) {
+                world.try_apply_input(&input).expect("what the console gives");
+            }
+            session.run(world, Span::millis(200));
+            let entry = session.entries().last().expect("an entry");
+            let _ = session.render(entry, world);
+            for input in session.interrupt(world) {
+                world.try_apply_input(&input).expect("an interruption");
+            }
+        });
+        if std::panic::catch_unwind(typed).is_err() {
+            wrong.push(line);
+        }
+    }
+    assert_eq!(wrong, [""; 0]);
+}
+
+#[test]
+fn a_cluster_has_as_many_servers_as_can_be_shown() {
+    let mut console = TestConsole::new();
+    for servers in ["9223372036854775807", "6", "0", "4294967296"] {
+        let (printed, state) = console.types(&format!("region add eu --servers {servers}"));
+        assert_eq!(state, State::Failed);
+        assert!(printed.contains("servers; it can have 1 to 5"), "{printed}");
+    }
+}

@@ -1,0 +1,90 @@
+//! Mirrors and sources, created and shown with the commands of the real CLI.
+
+use super::*;
+use crate::samples::{self, Language};
+use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
+
+/// Returns two regions with their own domains, joined by a leaf link; the console is in the first.
+pub(super) fn two_regions() -> TestConsole {
+    let region = |name: &str, server: &str| {
+        let topology = Topology::single(name, &[server]);
+        Cluster { domain: Some(name.to_owned()), ..topology.clusters[0].clone() }
+    };
+    let mut topology = Topology::single("us", &["n1"]);
+    topology.clusters = vec![region("us", "n1"), region("eu", "n2")];
+    topology.links = vec![ClusterLink::leaf("eu", "us")];
+    topology.clients = vec![ClientSpec::new("cli", "us", Role::Console)];
+    let mut world = World::new(topology).expect("a world");
+    world.run_until(world.now() + Span::secs(2));
+    TestConsole { world, session: Session::new("cli") }
+}
+
+impl TestConsole {
+    fn prints(&mut self, line: &str, parts: &[&str]) {
+        let (out, _) = self.types(line);
+        for part in parts {
+            assert!(out.contains(part), "{line}: {part:?} is not in\n{out}");
+        }
+    }
+}
+
+#[test]
+fn a_mirror_of_another_domain_is_made_and_looked_at() {
+    let mut console = two_regions();
+    console.types("nats stream add ORDERS --subjects 'orders.>'");
+    console.types("nats pub orders.us.new hello --count 3 -J");
+    let line = r#"nats stream add COPY --domain eu --mirror '{"name":"ORDERS","domain":"us"}'"#;
+    console.prints(line, &["Stream COPY was created", "ORDERS, API Prefix: $JS.us.API"]);
+    console.types("nats rtt");
+    console.world.run_until(console.world.now() + Span::secs(1));
+    console.prints(
+        "nats stream info COPY --domain eu",
+        &["Mirror Information:", "Stream Name: ORDERS", "Lag: 0", "Messages: 3"],
+    );
+    console
+        .prints("nats stream report --domain eu", &["Replication Report", "│ Mirror │ $JS.us.API"]);
+    let line = concat!(
+        r#"nats stream add PART --source '{"name":"ORDERS","subject_transforms":["#,
+        r#"{"src":"orders.us.>","dest":"part.>"}],"opt_start_seq":2}'"#
+    );
+    console.prints(line, &["ORDERS, Start Seq: 2"]);
+    console.world.run_until(console.world.now() + Span::secs(1));
+    console.prints(
+        "nats stream info PART",
+        &["Source Information:", "orders.us.> to part.>", "Messages: 2", "Last Seen:"],
+    );
+    console.prints("nats stream get PART 1", &["part.new"]);
+    // A mirror has no subjects, so no stream captures a message published to its name.
+    console.prints("nats pub COPY x -J --domain eu", &["no responders"]);
+}
+
+#[test]
+fn a_mirror_is_promoted() {
+    let mut console = two_regions();
+    console.types("nats stream add ORDERS --subjects 'orders.>'");
+    console.types("nats stream add COPY --mirror ORDERS");
+    console.types("nats pub orders.us.new hello -J");
+    console.world.run_until(console.world.now() + Span::secs(1));
+    let (out, _) = console.types("nats stream edit COPY --no-mirror --subjects copies -f");
+    assert!(!out.contains("Mirror Information:") && out.contains("Messages: 1"), "{out}");
+    console.prints("nats pub copies x -J", &["Stored in Stream: COPY Sequence: 2"]);
+}
+
+#[test]
+fn code_names_the_region_that_it_is_for() {
+    let mut console = two_regions();
+    for (line, region) in [
+        ("nats stream add ORDERS --subjects 'orders.>' --domain eu", "eu"),
+        ("nats kv add config --domain eu", "eu"),
+        ("nats kv add config", "us"),
+    ] {
+        console.types(line);
+        let code = samples::latest(&console.world).expect(line);
+        let program = code.program(Language::Python);
+        assert!(program.contains(&format!("    # A server in {region}.\n")), "{program}");
+        let command = code.text_within(Language::Cli, usize::MAX);
+        assert_eq!(command.contains("--js-domain eu"), region == "eu", "{command}");
+        // What is shown can be typed.
+        assert_eq!(console.types(command.trim()).1, State::Done, "{command}");
+    }
+}

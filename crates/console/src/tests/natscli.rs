@@ -1,0 +1,97 @@
+//! The table of commands, compared with the names of the real CLI.
+
+use crate::commands::{Command, NATS, real};
+use crate::{UsageError, parse};
+
+/// Returns every command of the real CLI with its path.
+fn real_commands() -> Vec<(Vec<&'static str>, real::RealCommand)> {
+    let mut path = Vec::new();
+    let with_path = |command: real::RealCommand| {
+        path.truncate(command.depth);
+        path.extend(command.names().next());
+        (path[1..].to_vec(), command)
+    };
+    real::all().map(with_path).collect()
+}
+
+fn ours(path: &[&str]) -> Option<&'static Command> {
+    path.iter().try_fold(&NATS, |group, word| group.sub(word))
+}
+
+/// Returns the error of a line, unless it is understood or says that it is not simulated. A line may lack
+/// arguments, and its values may be of the wrong kind.
+fn misunderstanding(line: &str) -> Option<String> {
+    match parse(line).err()? {
+        UsageError::Absent { .. }
+        | UsageError::MissingArgument { .. }
+        | UsageError::NoSubcommand { .. }
+        | UsageError::BadValue { .. } => None,
+        other => Some(format!("{line}: {other}")),
+    }
+}
+
+#[test]
+fn no_command_or_flag_of_the_real_cli_is_called_unknown() {
+    let mut lines = Vec::new();
+    for (path, command) in real_commands() {
+        let group = path[..path.len().saturating_sub(1)].join(" ");
+        if !path.is_empty() {
+            lines.extend(command.names().map(|name| format!("nats {group} {name}")));
+        }
+        let line = format!("nats {}", path.join(" "));
+        for flag in command.flags() {
+            let name = flag.name;
+            let words: Vec<&str> = flag.words().collect();
+            lines.extend(words.iter().map(|word| format!("{line} --{name} {word}")));
+            let value = match (flag.value, words.first(), name) {
+                (None, ..) => "",
+                (_, Some(word), _) => word,
+                // The list lacks the words of these.
+                (_, _, "acks") => "all",
+                _ => "1",
+            };
+            lines.push(format!("{line} --{name} {value}"));
+            lines.extend(flag.short.map(|short| format!("{line} -{short} {value}")));
+            lines.extend(flag.is_toggle.then(|| format!("{line} --no-{name}")));
+        }
+    }
+    assert!(lines.len() > 1_500, "{}", lines.len());
+    let wrong: Vec<String> = lines.iter().filter_map(|line| misunderstanding(line)).collect();
+    assert_eq!(wrong, [""; 0]);
+}
+
+#[test]
+fn what_works_here_has_the_real_aliases_and_short_flags() {
+    let mut wrong = Vec::new();
+    for (path, command) in real_commands().into_iter().skip(1) {
+        let Some(group) = ours(&path[..path.len() - 1]) else { continue };
+        let Some(own) = command.names().find_map(|name| group.sub(name)) else { continue };
+        let is_other = |name: &&str| group.sub(name).is_none_or(|sub| sub.name != own.name);
+        wrong.extend(command.names().filter(is_other).map(|name| format!("{path:?}: {name}")));
+        for flag in own.flags() {
+            let real = real::flags(&path).find(|real| real.name == flag.name);
+            let differs = |real: real::RealFlag| {
+                real.short.is_some_and(|short| flag.short != Some(short))
+                    || real.value.is_none() != flag.is_switch()
+            };
+            wrong.extend(real.is_some_and(differs).then(|| format!("{path:?}: --{}", flag.name)));
+        }
+    }
+    assert_eq!(wrong, [""; 0]);
+}
+
+#[test]
+fn what_is_not_simulated_is_told_apart_from_what_does_not_exist() {
+    for (line, said) in [
+        ("nats ctr ls", "'ctr' is not part of this simulation\nPublish with the header"),
+        ("nats srv stream-check", "'server stream-check' is not part of this simulation"),
+        ("nats s edit A -i", "--interactive is not part of this simulation\nGive the changes"),
+        ("nats c add A b --ack flow_control", "--ack flow_control is not part of this simulation"),
+        ("nats sub a b", "a second subject is not part of this simulation"),
+        ("nats kv get a b --translate jq", "unknown long flag '--translate'"),
+        ("nats stream ping", "expected command but got \"ping\""),
+    ] {
+        let error = parse(line).expect_err(line).lines().join("\n");
+        assert!(error.contains(said), "{line}: {error}");
+    }
+}

@@ -1,0 +1,307 @@
+//! The console as a person uses it: pasted blocks, questions, pipes and files.
+
+use crate::session::new_file;
+use crate::{Session, Terminal};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::{World, scenes};
+
+/// A person at the console.
+pub(super) struct User {
+    world: World,
+    session: Session,
+    terminal: Terminal,
+}
+
+impl User {
+    pub(super) fn new(world: World) -> Self {
+        Self { world, session: Session::new("cli"), terminal: Terminal::default() }
+    }
+
+    /// Types commands or an answer, and waits until all have ended or one asks. Returns their output, and
+    /// then the open question.
+    pub(super) fn types(&mut self, text: &str) -> String {
+        let known = self.session.entries().len();
+        self.terminal.type_text(text, &mut self.session, &self.world);
+        self.waits(known)
+    }
+
+    /// Runs the commands, and returns what [`Self::types`] does, from the entry with this index on.
+    fn waits(&mut self, first: usize) -> String {
+        let Self { world, session, terminal } = self;
+        while terminal.is_ready() {
+            for input in terminal.start_next(session, world) {
+                world.try_apply_input(&input).unwrap();
+            }
+            if !terminal.starts_at_once() {
+                session.run(world, Span::secs(30));
+                world.run_until(world.now() + Span::millis(20));
+            }
+            terminal.poll(session, world);
+        }
+        let lines =
+            session.entries()[first..].iter().flat_map(|it| session.render(it, world).lines);
+        let question = terminal.question().map(|it| format!("? {} {:?}", it.text, it.choices));
+        lines.map(|line| line.text).chain(question).collect::<Vec<_>>().join("\n")
+    }
+
+    /// Types each text, and checks that its output contains the text beside it.
+    pub(super) fn follows(&mut self, steps: &[(&str, &str)]) {
+        for (text, expected) in steps {
+            let output = self.types(text);
+            assert!(output.contains(expected), "{text}: no {expected:?} in\n{output}");
+        }
+    }
+}
+
+fn user() -> User {
+    User::new(World::new(scenes::one_order()).unwrap())
+}
+
+#[test]
+fn missing_names_are_chosen_from_a_list() {
+    user().follows(&[
+        ("nats consumer info", r#"? Select a Stream ["ORDERS"]"#),
+        ("nope", "Answer with one of these: ORDERS."),
+        ("ord", "no Consumers are defined"),
+        ("nats kv info", "no buckets found"),
+        (
+            "kv add prefs; object add pics; c add ORDERS w --pull; pub -J orders.new hi",
+            "Sequence: 1",
+        ),
+        ("nats consumer info ORDERS", r#"? Select a Consumer ["w"]"#),
+        ("1", "Information for Consumer ORDERS > w"),
+        ("nats kv info", r#"? Select a Bucket ["prefs"]"#),
+        ("prefs", "Bucket prefs"),
+        ("nats object info", r#"? Select a Bucket ["pics"]"#),
+        // A command is no answer.
+        ("nats stream get", "Cancelled.\n? Select a Stream"),
+        ("ORDERS", "? Message Sequence"),
+        ("first", "takes a whole number"),
+        ("1", "orders.new"),
+    ]);
+}
+
+#[test]
+fn an_answer_does_not_repeat_the_requests_before_it() {
+    for (line, answer) in [
+        ("s purge ORDERS", "y"),
+        ("s edit ORDERS --description x", "y"),
+        ("s get ORDERS", "1"),
+        ("c rm ORDERS w", "y"),
+        ("c info ORDERS", "w"),
+        ("kv del B k", "y"),
+        ("object del O", "y"),
+    ] {
+        let mut user = user();
+        user.types(
+            "c add ORDERS w --pull; kv add B; kv put B k 1; object add O; pub -J orders.new 1",
+        );
+        let last_ops = |user: &User| user.session.entries().last().unwrap().ops().to_vec();
+        user.types(&format!("{line} --user ada"));
+        let before = last_ops(&user);
+        let output = user.types(answer);
+        assert!(!output.contains("error") && !output.contains("--user"), "{line}: {output}");
+        let after = last_ops(&user);
+        let new = after.iter().find(|it| before.iter().all(|old| old.op != it.op)).expect(line);
+        assert!(before.iter().all(|old| old.call != new.call), "{line}: {new:?}");
+    }
+}
+
+#[test]
+fn whatever_takes_force_asks_without_it() {
+    let mut user = user();
+    user.types(
+        "kv add B --history 5; kv put B k 1; kv put B k 2; object add O; object put O f --text 1
+        c add ORDERS w --pull; pub -J orders.new 1 --count 3",
+    );
+    for line in [
+        "kv revert B k 1",
+        "kv del B k",
+        "kv purge B k",
+        "kv compact B",
+        "kv del B",
+        "object put O ./f --text 2",
+        "object del O f",
+        "object seal O",
+        "object del O",
+        "c edit ORDERS w --description x",
+        "c pause ORDERS w 1h",
+        "c resume ORDERS w",
+        "c rm ORDERS w",
+        "s edit ORDERS --description x",
+        "s rmm ORDERS 2",
+        "s gaps ORDERS",
+        "s purge ORDERS",
+        "s seal ORDERS",
+        "s rm ORDERS",
+    ] {
+        let asked = r#"["Yes", "No"]"#;
+        user.follows(&[(line, asked), ("", "Nothing was done.")]);
+        let before = user.types(line);
+        assert!(before.ends_with(asked), "{line}: {before}");
+        let output = user.types("y");
+        assert!(!output.contains("error") && !output.contains(asked), "{line}: {output}");
+        // The text above the question is not printed again.
+        let shown = before.rsplit_once("\n? ").map(|(shown, _)| shown);
+        assert!(shown.is_none_or(|shown| !output.contains(shown)), "{line}: {output}");
+    }
+    assert!(user.world.streams().is_empty());
+}
+
+#[test]
+fn an_edit_shows_its_differences_once_whatever_it_asks() {
+    let mut user = user();
+    for (n, texts) in [&["", "y"][..], &["-f"], &["--trace", "y"]].into_iter().enumerate() {
+        let first = user.session.entries().len();
+        user.types(&format!("s edit --description v{n} {}", texts[0]));
+        user.types("ORDERS");
+        texts[1..].iter().for_each(|answer| _ = user.types(answer));
+        let output = user.waits(first);
+        assert!(output.contains("ORDERS was updated"), "{output}");
+        assert_eq!(output.matches("Differences").count(), 1, "{output}");
+    }
+}
+
+#[test]
+fn add_asks_for_the_essential_settings_and_offers_the_rest() {
+    let mut user = user();
+    user.follows(&[
+        ("nats stream add", "? Stream Name"),
+        ("A", "? Subjects"),
+        ("", "An answer is required"),
+        ("a.> it's", "? Use the defaults"),
+        ("", "Subjects: a.>, it's"),
+        ("nats stream add B --defaults", "? Subjects"),
+        ("b", "Stream B was created"),
+        ("nats stream add C --subjects c", "Stream C was created"),
+        ("nats stream add D --replicas 3", "? Subjects"),
+        ("d", "? Use the defaults"),
+        ("n", "? Storage"),
+        ("m", "? Retention"),
+    ]);
+    let outputs: Vec<String> = (0..8).map(|_| user.types("")).collect();
+    assert!(outputs[7].contains("Storage: Memory") && outputs[7].contains("Replicas: 3"));
+    user.follows(&[
+        ("nats consumer add", "? Select a Stream"),
+        ("A", "? Consumer name"),
+        ("w", "? Delivery target"),
+        ("", "? Use the defaults"),
+        ("no", "? Start policy"),
+        ("new", "? Ack"),
+    ]);
+    let outputs: Vec<String> = (0..5).map(|_| user.types("")).collect();
+    assert!(outputs[4].contains("Pull Mode: true") && outputs[4].contains("Deliver Policy: New"));
+    user.follows(&[("nats consumer add A v --defaults", "Consumer A > v")]);
+}
+
+#[test]
+fn a_block_runs_in_order_and_waits_at_a_question() {
+    let mut user = user();
+    let block = "$ nats sub news\n12:00 Subscribing on news\n$ nats stream purge ORDERS\n? Really\n\
+        $ nats pub news \\\n  hello";
+    let output = user.types(block);
+    assert!(output.contains("It keeps listening") && output.contains("? Really purge"), "{output}");
+    user.follows(&[("y", "Published 5 bytes")]);
+    assert!(user.waits(0).contains("[#1] Received on \"news\""));
+    user.follows(&[
+        ("s info NOPE && pub a 1 || pub a 22", "Not run, because the command before failed."),
+        ("s info NOPE && pub a 1 || pub a 22", "Published 2 bytes"),
+        ("c add ORDERS w --pull; c next ORDERS w & pub orders.new late", "\nlate"),
+        ("s rm ORDERS; pub a 1", "? Really delete Stream ORDERS"),
+    ]);
+    assert!(user.terminal.cancel(&mut user.session, &user.world));
+    assert!(user.waits(0).ends_with("Cancelled. One more command was not run."));
+}
+
+#[test]
+fn text_comes_from_pipes_and_goes_to_files() {
+    user().follows(&[
+        ("echo hi | nats pub a", "Published 3 bytes"),
+        (
+            "kv add B; echo -n \"-it's\" | kv put B k; kv get B k --raw > v; cat ./v",
+            "commands.\n-it's",
+        ),
+        ("echo 2 >> v && nats pub a < v", "Published 8 bytes"),
+        ("object add O; cat v | object put O --name w; object get O w -O x; cat x", "-it's\n2"),
+        ("nats stream info ORDERS --json > s.json", "Saved as s.json"),
+        ("nats stream add COPY --config s.json --subjects copy", "Replicas: 3"),
+        (
+            "cat > c.json <<EOF\n{\"durable_name\": \"w\",\n\"ack_policy\": \"all\"}\nEOF",
+            "Saved as c.json",
+        ),
+        ("nats consumer add COPY --config c.json", "Ack Policy: All"),
+        ("nats stream add X --config v", "invalid configuration in v"),
+        ("nats stream add X --config v", "give --config a new name"),
+        ("ls", "s.json\nc.json"),
+    ]);
+}
+
+#[test]
+fn a_missing_file_is_asked_for() {
+    let mut user = user();
+    user.follows(&[
+        ("nats stream add --config conf/s.json", "? Drop or choose a file for conf/s.json"),
+        ("{\n\"name\": \"S\", \"subjects\": [\"s\"]\n}", "Stream S was created"),
+        ("object add O; object put O ~/film.mov", "? Drop or choose"),
+        ("", "1.0 MiB"),
+        ("object put O ./notes.txt", "? Drop or choose"),
+    ]);
+    let known = user.session.entries().len();
+    user.terminal.give_file(&new_file("mine.txt", "12345"), &mut user.session, &user.world);
+    let output = user.waits(known);
+    assert!(output.contains("O > notes.txt") && output.contains("5 B"), "{output}");
+}
+
+#[test]
+fn a_command_runs_without_what_only_its_tutorial_has() {
+    user().follows(&[
+        (
+            "docker compose exec box nats stream ls --names",
+            "ORDERS\nThat ran here, without `docker",
+        ),
+        (
+            "nats -s \"$URL\" --nsc x s ls --names | grep O | wc",
+            "ORDERS\nThe output is not filtered",
+        ),
+        ("echo a | grep b", "a\nThe output is not filtered: `grep b` cannot"),
+        (
+            "watch nats stream info | head",
+            "not filtered: `head` cannot run here.\n? Select a Stream",
+        ),
+        ("1", "Information for Stream ORDERS"),
+        ("nats bench --msgs=7 a --pub 2 --sub 2 --csv x", "as `nats bench pub a --msgs 7`"),
+        ("nats bench b --js --syncpub --pub 1 --msgs 7", "msgs/sec"),
+        ("nats bench b --js --sub 1 --msgs 7", "msgs/sec"),
+        ("nats bench --request b --pub 1", "take a command first"),
+        ("nats s add A --subjects c --cluster far", "no cluster far here. Leave out --cluster, or"),
+        ("nats kv add A --tags ssd", "No server here has the tag ssd."),
+        ("nats kv get A b --js-domain far", "There is no JetStream domain far here."),
+    ]);
+}
+
+#[test]
+fn what_needs_a_shell_is_explained_and_sends_nothing() {
+    let mut user = user();
+    let next_op = |world: &World| world.client(world.process("cli").unwrap()).unwrap().next_op();
+    let first = next_op(&user.world);
+    user.follows(&[
+        ("nats stream ls --json | jq . > a", "Run it without the pipe: `nats stream ls --json`"),
+        ("nats pub a \"at $(date)\"", "shell variables"),
+        ("nats pub $SUBJECT a", "shell variables"),
+        ("export NATS_URL=x", "shell variables"),
+        ("for i in 1 2; do\n nats pub a b\ndone", "loops and conditions"),
+        ("nats stream info <stream>", "<stream> is a placeholder"),
+        ("nats server cluster peer-remove <peer ID>", "<peer ID> is a placeholder"),
+        ("nats sub [<flags>]", "[<flags>] is a placeholder"),
+        ("until nc -z a 1; do\n nats pub a b\ndone", "loops and conditions"),
+        ("greet() {\n nats pub a b\n}", "its functions"),
+        ("nats pub a b -s $(cat url)", "shell variables"),
+        ("PID=$! && kill $PID && nats server run || true; echo on", "lists them.\nNot run"),
+        ("./setup.sh", "setup.sh cannot run here"),
+        ("echo y | nats stream rm ORDERS", "reads no input"),
+        ("./nats-server -js && docker run nats && echo up", "lists them.\nup"),
+        ("curl localhost:8222", "curl cannot run here"),
+        ("strem ls", "Did you mean 'nats stream'?"),
+    ]);
+    assert_eq!(next_op(&user.world), first);
+}

@@ -1,0 +1,351 @@
+//! Usage errors and help texts, both made from the table of commands.
+
+use super::commands::{Command, Flag, Kind, NATS};
+use super::format::capitalized;
+
+/// The reason why a line was rejected. It had no effect.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum UsageError {
+    /// A missing closing quote.
+    #[error("a quote is missing")]
+    OpenQuote,
+    /// An unknown command.
+    #[error("expected command but got {}", super::format::quoted(.word))]
+    UnknownCommand {
+        /// The word that was typed.
+        word: String,
+        /// The nearest known word, if any.
+        near: Option<&'static str>,
+        /// The group that was searched.
+        path: Vec<&'static str>,
+    },
+    /// A group without a subcommand.
+    #[error("{}", select(.path))]
+    NoSubcommand {
+        /// The group.
+        path: Vec<&'static str>,
+    },
+    /// An unknown flag.
+    #[error("unknown {} flag '{flag}'", if *.long { "long" } else { "short" })]
+    UnknownFlag {
+        /// The flag with its dashes.
+        flag: String,
+        /// True if it was written in its long form.
+        long: bool,
+        /// The nearest known flag, if any.
+        near: Option<&'static str>,
+        /// The command.
+        path: Vec<&'static str>,
+    },
+    /// A flag without its value.
+    #[error("expected argument for flag '{flag}'")]
+    MissingValue {
+        /// The flag with its dashes.
+        flag: String,
+    },
+    /// A value for a flag that takes none.
+    #[error("flag '{flag}' takes no value")]
+    SwitchValue {
+        /// The flag with its dashes.
+        flag: String,
+    },
+    /// A repeated flag.
+    #[error("flag '{flag}' cannot be repeated")]
+    Repeated {
+        /// The flag.
+        flag: &'static str,
+    },
+    /// An invalid value.
+    #[error("{name} takes {wanted}, not {}", super::format::quoted(.value))]
+    BadValue {
+        /// The name of the flag or argument.
+        name: String,
+        /// The value.
+        value: String,
+        /// A description of valid values.
+        wanted: &'static str,
+    },
+    /// A value that is not one of the allowed words.
+    #[error("enum value must be one of {}, got '{value}'", .words.join(","))]
+    NotOneOf {
+        /// The value.
+        value: String,
+        /// The allowed words.
+        words: &'static [&'static str],
+        /// The nearest allowed word, if any.
+        near: Option<&'static str>,
+    },
+    /// An unexpected argument.
+    #[error("unexpected argument '{word}'")]
+    Unexpected {
+        /// The word.
+        word: String,
+        /// The command.
+        path: Vec<&'static str>,
+    },
+    /// A missing argument.
+    #[error("required argument '{name}' not provided")]
+    MissingArgument {
+        /// Its name.
+        name: &'static str,
+        /// The command.
+        path: Vec<&'static str>,
+    },
+    /// A command or flag that only the real CLI has.
+    #[error("{what} is not part of this simulation")]
+    Absent {
+        /// The command or flag.
+        what: String,
+        /// An alternative, if there is one.
+        instead: &'static str,
+    },
+    /// A line of Python.
+    #[error("this console takes commands of the nats CLI, not Python")]
+    Python {
+        /// The command that does the same, if it is known.
+        command: Option<String>,
+    },
+    /// An unknown client.
+    #[error("there is no client {}", super::format::quoted(.name))]
+    NoClient {
+        /// Its name.
+        name: String,
+        /// The existing clients.
+        clients: Vec<String>,
+    },
+    /// A user's program in place of a client.
+    #[error("{name} is a program, and does only what its code says")]
+    Program {
+        /// Its name.
+        name: String,
+        /// The clients that can run commands.
+        clients: Vec<String>,
+    },
+}
+
+fn select(path: &[&str]) -> String {
+    if path.is_empty() {
+        return "command not specified".to_owned();
+    }
+    format!("must select a subcommand of '{}'", path.join(" "))
+}
+
+impl UsageError {
+    /// Returns the output: the error as the CLI prints it, then a hint.
+    pub fn lines(&self) -> Vec<String> {
+        let mut lines = vec![format!("nats: error: {self}")];
+        lines.extend(self.hint());
+        lines
+    }
+
+    /// Returns a hint: what may have been meant, or where to read more.
+    pub fn hint(&self) -> Option<String> {
+        let see = |path: &[&str]| match path {
+            [] => "See 'nats help'.".to_owned(),
+            path => format!("See 'nats help {}'.", path.join(" ")),
+        };
+        match self {
+            // Many tutorials have the syntax of natscli 0.1: `nats bench SUBJECT --pub 1`.
+            Self::UnknownCommand { near: None, path, .. } | Self::UnknownFlag { path, .. }
+                if path[..] == ["bench"] =>
+            {
+                let hint =
+                    "Newer versions of the CLI take a command first: `nats bench pub SUBJECT`";
+                Some(hint.to_owned())
+            }
+            Self::UnknownCommand { near: Some(near), path, .. } => {
+                let path: Vec<&str> = path.iter().copied().chain([*near]).collect();
+                let nats = path.first().map_or("", |word| before(word));
+                Some(format!("Did you mean '{nats}{}'?", path.join(" ")))
+            }
+            Self::UnknownFlag { near: Some(near), .. } => Some(format!("Did you mean '--{near}'?")),
+            Self::NotOneOf { near: Some(near), .. } => Some(format!("Did you mean '{near}'?")),
+            Self::UnknownCommand { path, .. }
+            | Self::NoSubcommand { path }
+            | Self::UnknownFlag { path, .. }
+            | Self::MissingArgument { path, .. } => Some(see(path)),
+            Self::Unexpected { path, .. } => {
+                Some(format!("Put text with spaces in quotes. {}", see(path)))
+            }
+            Self::Absent { instead, .. } if !instead.is_empty() => {
+                Some(format!("{}.", capitalized(instead)))
+            }
+            Self::Python { command } => {
+                let command = command.as_ref().map(|command| format!("Type `{command}`. "));
+                let place = "(Your calls in Python are under Code.)";
+                Some(command.unwrap_or_default() + place)
+            }
+            Self::NoClient { clients, .. } => {
+                Some(format!("The clients are {}.", clients.join(", ")))
+            }
+            Self::Program { clients, .. } => Some(format!(
+                "Change its code in the tab Program, or use one of these clients: {}.",
+                clients.join(", ")
+            )),
+            _ => None,
+        }
+    }
+}
+
+/// Returns the help of a command, given by its path without `nats`.
+pub fn help(path: &[&str]) -> Vec<String> {
+    let mut command: &Command = &NATS;
+    let mut name = path.first().map_or("nats ", |word| before(word)).to_owned();
+    for word in path {
+        if let Some(sub) = command.sub(word) {
+            name.push_str(sub.name);
+            name.push(' ');
+            command = sub;
+        }
+    }
+    let name = name.trim_end();
+    let mut usage = format!("usage: {name}");
+    if command.flags().next().is_some() {
+        usage.push_str(" [<flags>]");
+    }
+    if !command.subs.is_empty() {
+        usage.push_str(" <command> [<args> ...]");
+    }
+    for arg in command.args {
+        usage.push_str(&if arg.required {
+            format!(" <{}>", arg.name)
+        } else {
+            format!(" [<{}>]", arg.name)
+        });
+    }
+    let mut lines = vec![usage, String::new(), format!("{}.", command.help)];
+    if !command.more.is_empty() {
+        lines.push(String::new());
+        lines.extend(command.more.iter().map(|&line| line.to_owned()));
+    }
+    if !command.aliases.is_empty() {
+        lines.push(String::new());
+        lines.push(format!("Aliases: {}", command.aliases.join(", ")));
+    }
+    let subs = |own: bool| {
+        let subs = command.subs.iter().filter(|sub| sub.own == own);
+        subs.map(|sub| (sub.name.to_owned(), sub.help.to_owned())).collect()
+    };
+    section(&mut lines, "Commands", subs(false));
+    section(&mut lines, "Windtunnel's own commands, typed without 'nats'", subs(true));
+    let args = command.args.iter().map(|arg| {
+        let name =
+            if arg.required { format!("<{}>", arg.name) } else { format!("[<{}>]", arg.name) };
+        (name, arg.help.to_owned())
+    });
+    section(&mut lines, "Args", args.collect());
+    section(&mut lines, "Flags", command.flags().map(flag_help).collect());
+    if !path.is_empty() && !command.flags.is_empty() {
+        lines.push(String::new());
+        lines.push("'nats help' lists the flags that all commands have.".to_owned());
+    }
+    lines
+}
+
+/// Returns the prefix of a command whose path begins with this word.
+fn before(word: &str) -> &'static str {
+    if NATS.sub(word).is_some_and(|command| command.own) { "" } else { "nats " }
+}
+
+fn section(lines: &mut Vec<String>, title: &str, rows: Vec<(String, String)>) {
+    let Some(widest) = rows.iter().map(|(name, _)| name.chars().count()).max() else {
+        return;
+    };
+    lines.push(String::new());
+    lines.push(format!("{title}:"));
+    for (name, help) in rows {
+        lines.push(format!("  {name:widest$}  {help}"));
+    }
+}
+
+fn flag_help(flag: &Flag) -> (String, String) {
+    let short = flag.short.map_or_else(|| "    ".to_owned(), |c| format!("-{c}, "));
+    let value = match flag.kind {
+        Kind::Switch | Kind::Toggle => "",
+        Kind::Number => "=NUMBER",
+        Kind::Duration => "=DURATION",
+        Kind::Bytes => "=BYTES",
+        Kind::Header => "=K:V",
+        Kind::Pair => "=K=V",
+        Kind::Stream => "=STREAM",
+        Kind::Consumer => "=CONSUMER",
+        Kind::Bucket => "=BUCKET",
+        Kind::Key => "=KEY",
+        Kind::Store => "=BUCKET",
+        Kind::Object | Kind::File => "=FILE",
+        Kind::Subject | Kind::Pattern | Kind::Subjects => "=SUBJECT",
+        Kind::Server => "=SERVER",
+        Kind::Client => "=CLIENT",
+        Kind::Token => "=NAME",
+        Kind::Percent => "=PERCENT",
+        Kind::Member(_) | Kind::End(_) | Kind::Machine | Kind::Side | Kind::Cluster | Kind::Led => {
+            "=NAME"
+        }
+        Kind::OneOf(_) | Kind::Text | Kind::Command | Kind::Origin | Kind::Condition => "=VALUE",
+    };
+    let no = if flag.kind == Kind::Toggle { "[no-]" } else { "" };
+    let many = if flag.many { " ..." } else { "" };
+    let mut help = flag.help.to_owned();
+    if let Kind::OneOf(words) = flag.kind {
+        help.push_str(&format!(" ({})", words.join(", ")));
+    }
+    if !flag.default.is_empty() {
+        help.push_str(&format!(" (default {})", flag.default));
+    }
+    (format!("{short}--{no}{}{value}{many}", flag.name), help)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn help_is_laid_out() {
+        let expected = "\
+usage: nats reply [<flags>] <subject> [<body>]
+
+Answer requests.
+
+It listens until it is interrupted (Ctrl+C) or has answered --count requests.
+
+Args:
+  <subject>  Which requests, wildcards allowed
+  [<body>]   What to answer; {{Request}} or no text is the request
+
+Flags:
+      --echo           Answer with the request itself
+      --command=VALUE  Answer with the output of 'echo …'; {{1}} is the second token
+  -q, --queue=VALUE    The queue group (default NATS-RPLY-22)
+      --count=NUMBER   End after this many requests
+
+'nats help' lists the flags that all commands have.";
+        assert_eq!(help(&["reply"]).join("\n"), expected);
+    }
+
+    #[test]
+    fn every_command_has_a_help_without_overlong_lines() {
+        fn each(command: &Command, path: &mut Vec<&'static str>) {
+            for line in help(path) {
+                assert!(line.chars().count() <= 130, "{path:?}: {line}");
+            }
+            for sub in command.subs {
+                path.push(sub.name);
+                each(sub, path);
+                path.pop();
+            }
+        }
+        each(&NATS, &mut Vec::new());
+        assert!(help(&[]).iter().any(|line| line.starts_with("  stream ")));
+    }
+
+    #[test]
+    fn windtunnels_own_lines_stand_apart_and_without_nats() {
+        let all = help(&[]);
+        let place = |start: &str| all.iter().position(|line| line.starts_with(start));
+        let (commands, own) = (place("Commands:"), place("Windtunnel's own"));
+        assert!(commands < own && own < place("  fault ") && place("  pub ") < own, "{all:?}");
+        assert_eq!(help(&["fault", "dark"])[0], "usage: fault dark [<flags>] <cluster>");
+        let wrong = crate::parse("fault crsh x").expect_err("no such fault");
+        assert_eq!(wrong.hint().as_deref(), Some("Did you mean 'fault crash'?"));
+    }
+}

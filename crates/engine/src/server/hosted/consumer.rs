@@ -1,0 +1,366 @@
+//! A consumer as a server hosts it: led or followed, subscribed to what its leader needs, with one timer.
+
+use std::sync::Arc;
+
+use crate::jetstream::api::{ConsumerCall, Endpoint};
+use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
+use crate::jetstream::cow::CowMap;
+use crate::jetstream::stream::Stream;
+use crate::kernel::{EventId, Rng, Time};
+use crate::nats::api::response::{Response, SuccessResponse};
+use crate::nats::api::{
+    ConsumerAdvisory, ConsumerConfig, ConsumerInfo, ConsumerInfoResponse, ConsumerResetResponse,
+    ResetRequest, Storage,
+};
+use crate::nats::{Message, Subject};
+use crate::server::answer::{Answer, answer, refusal};
+use crate::server::cluster::{Cluster, without_status};
+use crate::server::meta::Requester;
+use crate::server::note::Redelivery;
+use crate::server::raft_member::Member;
+use crate::server::router::{Change, Target, domain_free, resubscribe};
+use crate::server::timer::{DeadlineTimer, arm};
+use crate::server::{Account, ConsumerNote, Context, Note, Timer};
+
+use super::{ConsumerId, Effect, Effects, HostedStream};
+
+/// A consumer that has a replica on this server.
+#[derive(Debug, Clone)]
+pub struct HostedConsumer {
+    /// The consumer.
+    pub consumer: Consumer,
+    /// Its Raft group and this server's member, if it is replicated.
+    pub group: Option<(Arc<str>, Member)>,
+    /// True if this server leads the consumer.
+    pub leading: bool,
+    /// The request that created the consumer, until the consumer has its first leader.
+    pub(crate) created_for: Option<Requester>,
+    timer: DeadlineTimer,
+    /// The subjects that this server subscribes to for the consumer.
+    subscribed: Vec<Subject>,
+    /// The last event of every message that awaits acknowledgement, for the trace.
+    pub(super) last_events: CowMap<u64, LastEvent>,
+    /// Subjects that get their messages after all other events of this moment, each with the event that
+    /// caused it.
+    pub(super) postponed: Vec<(Subject, EventId)>,
+}
+
+/// The last event of a message that awaits acknowledgement.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct LastEvent {
+    pub(super) event: EventId,
+    /// The reason if it were redelivered now.
+    pub(super) again: Redelivery,
+}
+
+/// A consumer that has a replica here, with its stream.
+pub(crate) struct LocalConsumer<'a> {
+    pub(crate) stream: &'a Stream,
+    pub(crate) hosted: &'a mut HostedConsumer,
+}
+
+/// Returns whether somebody subscribes to exactly the deliver subject, in the consumer's deliver group if it
+/// has one, otherwise in no group.
+pub(crate) fn has_subscribers(cluster: &Cluster, config: &ConsumerConfig) -> bool {
+    let group = Some(config.deliver_group.as_str()).filter(|group| !group.is_empty());
+    config.is_push() && cluster.interest().has_exactly(&config.deliver_subject, group)
+}
+
+impl HostedConsumer {
+    pub(crate) fn new(consumer: Consumer, group: Option<(Arc<str>, Member)>) -> Self {
+        Self {
+            consumer,
+            group,
+            leading: false,
+            created_for: None,
+            timer: None,
+            subscribed: Vec::new(),
+            last_events: CowMap::default(),
+            postponed: Vec::new(),
+        }
+    }
+
+    /// Returns its stream and its name.
+    pub(crate) fn id(&self) -> ConsumerId {
+        (Arc::clone(self.consumer.stream()), Arc::clone(self.consumer.name()))
+    }
+
+    /// Returns the record of an event of the consumer.
+    pub(crate) fn note(&self, what: ConsumerNote) -> Note {
+        let (stream, consumer) = self.id();
+        Note::Consumer { stream, consumer, what }
+    }
+
+    /// Returns whether it serves a mirror or source from this server's memory, hidden from the API.
+    pub(crate) fn is_hidden(&self) -> bool {
+        self.consumer.config().direct
+    }
+
+    /// Returns whether its state survives a crash of the process.
+    pub(crate) fn is_on_disk(&self, stream: Storage) -> bool {
+        stream == Storage::File && !self.consumer.config().mem_storage
+    }
+
+    /// Resets the state that is lost when the process crashes.
+    pub(super) fn crash(&mut self, stream: Storage) {
+        self.consumer.unlead();
+        if !self.is_on_disk(stream) {
+            let old = &self.consumer;
+            let (stream, name) = self.id();
+            self.consumer = Consumer::new(stream, name, Arc::clone(old.config()), old.created());
+        }
+        let group = self.group.take().map(|(name, member)| (name, Member::new(member.raft)));
+        *self = Self::new(self.consumer.clone(), group);
+    }
+
+    fn advise(&self, advisory: ConsumerAdvisory, effects: &mut Effects) {
+        if !self.is_hidden() {
+            effects.push(Effect::AdviseConsumer(self.id(), advisory));
+        }
+    }
+
+    /// Subscribes to the subjects that the consumer's leader needs, and unsubscribes from those it no longer
+    /// needs.
+    pub(crate) fn subscribe(&mut self, cluster: &Cluster) -> Vec<Change> {
+        self.resubscribe(self.consumer.subscriptions(Account::Global.name(), cluster.domain()))
+    }
+
+    fn resubscribe(&mut self, wanted: Vec<Subject>) -> Vec<Change> {
+        let had = std::mem::replace(&mut self.subscribed, wanted);
+        let (stream, consumer) = self.id();
+        let target = Target::Consumer(stream, consumer);
+        resubscribe(&had, &self.subscribed, None, &target)
+    }
+
+    /// Publishes that this server is the new leader of a replicated consumer.
+    pub(crate) fn elected(&self, now: Time, cluster: &Cluster, effects: &mut Effects) {
+        let leader = Arc::clone(&cluster.config.name);
+        let replicas = cluster.all_replicas(now, self.group.as_ref());
+        self.advise(ConsumerAdvisory::LeaderElected { leader, replicas }, effects);
+    }
+
+    /// Publishes that the group has not heard from a quorum for too long.
+    pub(crate) fn quorum_lost(&self, now: Time, cluster: &Cluster, effects: &mut Effects) {
+        let replicas = cluster.all_replicas(now, self.group.as_ref());
+        self.advise(ConsumerAdvisory::QuorumLost { replicas }, effects);
+    }
+
+    /// Forgets the causes of postponed deliveries, as all events of this moment are handled.
+    pub(crate) fn end_tick(&mut self) {
+        self.postponed.clear();
+    }
+
+    /// Ends this server's leadership. Returns the subscriptions to end.
+    pub(crate) fn unlead(&mut self, cx: &mut Context<'_>) -> Vec<Change> {
+        self.leading = false;
+        self.consumer.unlead();
+        self.last_events = CowMap::default();
+        if let Some((_, id)) = self.timer.take() {
+            cx.cancel_timer(id);
+        }
+        self.resubscribe(Vec::new())
+    }
+
+    /// Sets the timer for the next deadline, if that is earlier than the one set.
+    pub(crate) fn arm(&mut self, cx: &mut Context<'_>) {
+        let Some(due) = self.consumer.next_deadline() else { return };
+        let (times, consumer) = ((cx.now(), due), &self.consumer);
+        arm(cx, &mut self.timer, times, || {
+            Timer::Consumer(Arc::clone(consumer.stream()), Arc::clone(consumer.name()))
+        });
+    }
+
+    /// Returns whether it delivers to this subject.
+    pub fn delivers_to(&self, subject: &str) -> bool {
+        let config = self.consumer.config();
+        config.is_push() && *config.deliver_subject == *subject
+    }
+
+    /// Answers a request to create or change the consumer with its state before it delivered anything more.
+    pub(crate) fn answer_created(
+        &self,
+        now: Time,
+        cluster: &Cluster,
+        info: ConsumerInfo,
+        requester: &Requester,
+    ) -> Effect {
+        let (stream, name) = self.id();
+        let mut info = self.complete(now, cluster, info);
+        info.cluster = info.cluster.map(without_status);
+        let call = ConsumerCall::Create { name: Some(&name), filter: None };
+        let endpoint = Endpoint::Consumer { stream: &stream, call };
+        let headers = cluster.identity_of(&stream, &info.config);
+        let answer =
+            Answer { headers, ..answer(endpoint, ConsumerInfoResponse { info: Some(info) }) };
+        Effect::Respond(requester.clone(), answer)
+    }
+}
+
+impl HostedStream {
+    /// Returns the API's information about a consumer, as the replica here knows it.
+    pub(crate) fn consumer_info(
+        &self,
+        now: Time,
+        cluster: &Cluster,
+        name: &str,
+    ) -> Option<ConsumerInfo> {
+        let hosted = self.consumers.get(name)?;
+        let info = hosted.consumer.clone().info(&mut ConsumerContext {
+            now,
+            store: self.stream.store(),
+            stream: self.stream.config(),
+            // Reading needs no randomness.
+            rng: &mut Rng::new(0),
+            interest: &|subject| cluster.interest().has_interest(subject),
+            linked: false,
+            more: false,
+            out: &mut Vec::new(),
+        });
+        Some(hosted.complete(now, cluster, info))
+    }
+}
+
+/// Returns what a consumer of this stream may use.
+fn consumer_context<'a>(
+    cx: &'a mut Context<'_>,
+    stream: &'a Stream,
+    interest: &'a dyn Fn(&str) -> bool,
+    out: &'a mut Vec<Output>,
+) -> ConsumerContext<'a> {
+    ConsumerContext {
+        now: cx.now(),
+        more: cx.has_more_now(),
+        store: stream.store(),
+        stream: stream.config(),
+        rng: cx.rng(),
+        interest,
+        linked: false,
+        out,
+    }
+}
+
+impl LocalConsumer<'_> {
+    /// Calls the consumer. Returns the result of the call and the consumer's outputs.
+    pub(crate) fn call<R>(
+        &mut self,
+        cx: &mut Context<'_>,
+        cluster: &Cluster,
+        call: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>) -> R,
+    ) -> (R, Vec<Output>) {
+        let interest = |subject: &str| cluster.interest().has_interest(subject);
+        let mut out = Vec::new();
+        let mut with = consumer_context(cx, self.stream, &interest, &mut out);
+        let result = call(&mut self.hosted.consumer, &mut with);
+        (result, out)
+    }
+
+    /// Unpins the client of a priority group, and answers the request for that.
+    pub(crate) fn unpin(
+        &mut self,
+        cx: &mut Context<'_>,
+        cluster: &Cluster,
+        group: &str,
+        requester: Requester,
+        effects: &mut Effects,
+    ) {
+        let (unpinned, out) = self.call(cx, cluster, |consumer, cx| consumer.unpin(cx, group));
+        let id = self.hosted.id();
+        let endpoint = Endpoint::Consumer { stream: &id.0, call: ConsumerCall::Unpin(&id.1) };
+        let answer = match unpinned {
+            Ok(()) => answer(endpoint, SuccessResponse::default()),
+            Err(error) => refusal(endpoint, error),
+        };
+        effects.push(Effect::Outputs(id, out));
+        effects.push(Effect::Respond(requester, answer));
+    }
+
+    /// Answers a request with the consumer's state. As on the real server, this drops waiting pull requests
+    /// whose reply subject has no more subscribers. `created`: whether the request was to create it.
+    pub(crate) fn answer_info(
+        &mut self,
+        cx: &mut Context<'_>,
+        cluster: &Cluster,
+        created: bool,
+        requester: Requester,
+        effects: &mut Effects,
+    ) {
+        let (info, out) = self.call(cx, cluster, |consumer, cx| consumer.info(cx));
+        let (id, info) = (self.hosted.id(), self.hosted.complete(cx.now(), cluster, info));
+        let call = match created {
+            true => ConsumerCall::Create { name: Some(&id.1), filter: None },
+            false => ConsumerCall::Info(&id.1),
+        };
+        let endpoint = Endpoint::Consumer { stream: &id.0, call };
+        let answer = answer(endpoint, ConsumerInfoResponse { info: Some(info) });
+        effects.push(Effect::Outputs(id, out));
+        effects.push(Effect::Respond(requester, answer));
+    }
+
+    /// Begins to lead, once the server is subscribed for it.
+    pub(crate) fn lead(&mut self, cx: &mut Context<'_>, cluster: &Cluster, effects: &mut Effects) {
+        let replicated = self.hosted.group.is_some();
+        let (info, out) =
+            self.call(cx, cluster, |consumer, cx| consumer.lead(cx, replicated, false));
+        // Nothing is delivered before the answer to the request that created the consumer.
+        if let Some(requester) = self.hosted.created_for.take() {
+            self.hosted.advise(ConsumerAdvisory::Created, effects);
+            // The consumer becomes leader before it learns of its subscribers.
+            let push_bound = has_subscribers(cluster, self.hosted.consumer.config());
+            let info = ConsumerInfo { push_bound, ..info };
+            effects.push(self.hosted.answer_created(cx.now(), cluster, info, &requester));
+        }
+        effects.push(Effect::Outputs(self.hosted.id(), out));
+    }
+
+    /// Handles the timer for the consumer's deadlines. Returns its outputs and their cause, if one is due.
+    pub(crate) fn tick(
+        &mut self,
+        cx: &mut Context<'_>,
+        cluster: &Cluster,
+    ) -> Option<(EventId, Vec<Output>)> {
+        self.hosted.timer = None;
+        let now = cx.now();
+        let due = self.hosted.consumer.next_deadline().is_some_and(|due| due <= now);
+        if !due {
+            self.hosted.arm(cx);
+            return None;
+        }
+        // The cause is the request for messages, not that it had to wait.
+        let cause = self.hosted.postponed.last().map_or(cx.cause(), |(_, reason)| *reason);
+        let ((), out) = self.call(cx, cluster, |consumer, cx| consumer.tick(cx));
+        Some((cause, out))
+    }
+
+    /// Handles a message for the consumer: a pull request, an acknowledgement, a response to flow control, or
+    /// a request to reset it.
+    pub(crate) fn message(
+        &mut self,
+        cx: &mut Context<'_>,
+        cluster: &Cluster,
+        message: &Message,
+        effects: &mut Effects,
+    ) {
+        let subject = domain_free(&message.subject, cluster.domain());
+        let Message { reply, headers, payload, .. } = message;
+        let headers = headers.as_ref();
+        let (done, out) = self.call(cx, cluster, |consumer, cx| {
+            if subject.starts_with("$JS.ACK.") {
+                consumer.ack(cx, &subject, reply.as_ref(), payload);
+            } else if subject.starts_with("$JS.FC.") {
+                consumer.flow_response(cx, &subject, headers);
+            } else if subject.starts_with("$JS.API.CONSUMER.RESET.") {
+                let request = ResetRequest::decode(payload)?;
+                return consumer.reset(cx, request.seq, reply.as_ref());
+            } else if let Some(reply) = reply {
+                consumer.pull(cx, reply, headers, payload);
+            }
+            Ok(())
+        });
+        effects.push(Effect::Outputs(self.hosted.id(), out));
+        if let (Err(error), Some(reply)) = (done, reply) {
+            let answer =
+                Response::<ConsumerResetResponse>::error("consumer_reset", error).to_json();
+            effects.push(Effect::Publish(Message::new(Arc::clone(reply), answer)));
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! A link is blocked in both directions: nothing passes, and neither end notices.
+
+use super::{BLOCK, FaultKind, MenuEntry, MenuTarget, PARTITION, Target, link, partition};
+
+/// A link is blocked in both directions. In share links it is a partition.
+pub static BLACK_HOLE: FaultKind = FaultKind {
+    notes: &[
+        "Connections stay open, unlike with 'cut'. The data arrives when the link is healed.",
+        link::ENDS,
+    ],
+    icon: BLOCK.icon,
+    sentence: "the link {} – {} is blocked both ways",
+    menu_entries: &[MenuEntry { on: MenuTarget::Link, label: "Block traffic both ways", value: 0 }],
+    limit: |world, fault| world.across(&fault.sides()).map(|_| ()),
+    active: |kind, world| {
+        link::active(kind, world, |link, ends| {
+            (!link.cut && link.blocked == [true; 2]).then_some(ends)
+        })
+    },
+    heal: link::heal,
+    examples: &[[
+        "black-hole us-east/n1 us-east/n2",
+        r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2"]],"silent":true}"#,
+        "the link us-east/n1 – us-east/n2 is blocked both ways",
+    ]],
+    ..FaultKind::new(
+        ("black-hole", PARTITION.tag),
+        Target::Link,
+        "Silently drop everything between two ends",
+        |world, fault| partition::separate(world, fault, true),
+    )
+};

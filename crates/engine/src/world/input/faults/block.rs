@@ -1,0 +1,40 @@
+//! A link is blocked in one direction: nothing passes, and neither end notices.
+
+use crate::world::input::apply::between;
+
+use super::{FaultKind, MenuEntry, MenuTarget, Target, link};
+
+/// A link is blocked in one direction.
+pub static BLOCK: FaultKind = FaultKind {
+    notes: &[link::ENDS],
+    icon: "M8 2.5a5.5 5.5 0 1 0 0 11 5.5 5.5 0 0 0 0-11M4 12l8-8",
+    sentence: "the link from {} to {} is blocked",
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::Direction,
+        label: "Block traffic to {}",
+        value: 0,
+    }],
+    active: |kind, world| {
+        link::active(kind, world, |link, [a, b]| match (link.cut, link.blocked) {
+            (false, [true, false]) => Some([a, b]),
+            (false, [false, true]) => Some([b, a]),
+            _ => None,
+        })
+    },
+    heal: link::heal,
+    examples: &[[
+        "block us-east/n2 us-east/n1",
+        r#"{"input":"block","from":"us-east/n2","to":"us-east/n1"}"#,
+        "the link from us-east/n2 to us-east/n1 is blocked",
+    ]],
+    ..FaultKind::new(
+        ("block", "block"),
+        Target::Direction,
+        "Silently drop everything in one direction",
+        |world, fault| {
+            between(world, fault.target_name(), fault.end(), |world, from, to| {
+                world.sim.block(from, to)
+            })
+        },
+    )
+};

@@ -1,0 +1,74 @@
+//! The clock of a server is wrong.
+
+use crate::kernel::Span;
+use crate::server::Condition;
+use crate::world::{InputError, World, limits};
+
+use super::{Fault, FaultKind, Levels, MachineCondition, Switch, Target, ValueKind, machine};
+
+const SECOND: i64 = 1_000_000_000;
+/// The most that a clock can be ahead: ten years.
+const FURTHEST: Span = Span::secs(10 * 365 * 86_400);
+
+/// The clock of a server is wrong.
+pub static CLOCK: FaultKind = FaultKind {
+    value_kind: ValueKind::Offset(
+        Levels {
+            name: "offset",
+            field: "ahead",
+            help: "How far it is ahead; 0s: correct",
+            label: "Clock is",
+            // A difference that is small enough to pass unnoticed, and a wrong time zone.
+            steps: &[-3_600 * SECOND, -60 * SECOND, 0, 60 * SECOND, 3_600 * SECOND],
+            neutral: "correct",
+        },
+        Switch { name: "behind", field: "", help: "Put the clock back instead", adds: "" },
+    ),
+    notes: &[
+        "Streams use the clock for the time of a message and for max_age. Elections are not",
+        "affected: they use another clock.",
+    ],
+    icon: "M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2M8 5v3.2l2.2 1.6",
+    sentence: "the clock of {} is {value}",
+    healed: "the clock of {} is correct again",
+    badge: "clock {value}",
+    machine: Some(MachineCondition {
+        change: Condition::Clock,
+        value: |change| match change {
+            Condition::Clock(ahead) => Some(*ahead),
+            _ => None,
+        },
+        read: |server| server.clock_ahead(),
+    }),
+    limit,
+    active: machine::active,
+    heal: machine::heal,
+    examples: &[
+        [
+            "clock us-east/n2 1h0m0s",
+            r#"{"input":"clock","process":"us-east/n2","ahead":3600000000000}"#,
+            "the clock of us-east/n2 is 1h0m0s ahead",
+        ],
+        [
+            "clock us-east/n3 500ms --behind",
+            r#"{"input":"clock","process":"us-east/n3","ahead":-500000000}"#,
+            "the clock of us-east/n3 is 500ms behind",
+        ],
+    ],
+    ..FaultKind::new(
+        ("clock", "clock"),
+        Target::Machine,
+        "Put a server's clock forward or back",
+        machine::apply,
+    )
+};
+
+fn limit(world: &World, fault: &Fault) -> Result<(), InputError> {
+    let most = Span(world.now().0);
+    if fault.value < 0 && fault.value.unsigned_abs() > most.0 {
+        return Err(InputError::TooEarly { name: fault.target_name().to_owned(), most });
+    }
+    let ahead = Span(u64::try_from(fault.value).unwrap_or(0));
+    let what = "the time by which a clock is ahead";
+    limits::at_most(what, ahead, FURTHEST).map_err(InputError::Number)
+}

@@ -1,0 +1,173 @@
+//! A bit flips on the disk of a server: in a stored message, or in a Raft log.
+//!
+//! It is the record in the middle, so that the same inputs damage the same record, and something follows it.
+
+use std::sync::Arc;
+
+use crate::kernel::EventId;
+use crate::nats::api::Storage;
+use crate::server::{Condition, Damage, HostedStream, Record, Server};
+use crate::world::input::apply::last;
+use crate::world::{InputError, NodeInput, World};
+
+use super::{Fault, FaultKind, MachineCondition, MenuEntry, MenuTarget, Target, ValueKind};
+
+/// A stored message is damaged.
+pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
+    notes: &[
+        "It is the message in the middle. Nobody can read it from this server any more. After a crash,",
+        "the server drops it with all later messages, and gets them from the other servers, if there",
+        "are any. 'fault heal all' repairs the disk.",
+    ],
+    icon: "M2.5 4.5a5.5 2.2 0 1 0 11 0 5.5 2.2 0 0 0-11 0M2.5 4.5v7a5.5 2.2 0 0 0 11 0v-7M8.5 6.7L7 9.5h2.5L8 13.5",
+    sentence: "a stored message {of} is damaged on {}",
+    badge: "damaged message",
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::Server,
+        label: "Damage a stored message",
+        value: 0,
+    }],
+    limit: |world, fault| limit(world, fault, "message", message),
+    active: |kind, world| active(kind, world, |hosted| !hosted.stream.store().damaged().is_empty()),
+    examples: &[[
+        "corrupt-message us-east/n2 ORDERS",
+        r#"{"input":"corrupt_message","process":"us-east/n2","stream":"ORDERS"}"#,
+        "a stored message of ORDERS is damaged on us-east/n2",
+    ]],
+    ..corrupt(
+        ("corrupt-message", "corrupt_message"),
+        "Flip a bit of a stored message on a server's disk",
+        |world, fault| apply(world, fault, message),
+    )
+};
+
+/// An entry of a Raft log is damaged.
+pub static CORRUPT_LOG: FaultKind = FaultKind {
+    notes: &[
+        "It is the entry in the middle. After a crash, the server drops it with all later entries, and",
+        "gets them from the leader.",
+    ],
+    icon: CORRUPT_MESSAGE.icon,
+    sentence: "the log {of} is damaged on {}",
+    badge: "damaged log",
+    menu_entries: &[MenuEntry { on: MenuTarget::Member, label: "Damage its Raft logs", value: 0 }],
+    limit: |world, fault| limit(world, fault, "Raft log", entry),
+    active: |kind, world| {
+        active(kind, world, |hosted| {
+            hosted.group.as_ref().is_some_and(|(_, member)| member.raft.damaged().is_some())
+        })
+    },
+    examples: &[[
+        "corrupt-log us-east/n2",
+        r#"{"input":"corrupt_log","process":"us-east/n2","stream":null}"#,
+        "the log of ORDERS is damaged on us-east/n2",
+    ]],
+    ..corrupt(
+        ("corrupt-log", "corrupt_log"),
+        "Flip a bit of a stream's Raft log on a server's disk",
+        |world, fault| apply(world, fault, entry),
+    )
+};
+
+/// Returns a fault of this kind, without what differs.
+const fn corrupt(
+    names: (&'static str, &'static str),
+    help: &'static str,
+    apply: fn(&mut World, &Fault) -> Result<EventId, InputError>,
+) -> FaultKind {
+    FaultKind {
+        value_kind: ValueKind::Stream,
+        machine: Some(MachineCondition {
+            change: |_| Condition::Damage(None),
+            // The caption names the damaged record instead.
+            value: |_| None,
+            read: |server| i64::from(is_damaged(server)),
+        }),
+        ..FaultKind::new(names, Target::Member, help, apply)
+    }
+}
+
+fn is_damaged(server: &Server) -> bool {
+    let mut streams = server.streams().map(|(_, hosted)| hosted);
+    streams.any(|hosted| {
+        let raft = hosted.group.as_ref().map(|(_, member)| &member.raft);
+        !hosted.stream.store().damaged().is_empty()
+            || raft.is_some_and(|raft| raft.damaged().is_some())
+    })
+}
+
+/// Returns the undamaged message in the middle.
+fn message(hosted: &HostedStream) -> Option<Record> {
+    let store = hosted.stream.store();
+    let all = || store.iter_from(0).filter(|message| !store.is_damaged(message.seq));
+    let middle = all().count().checked_sub(1)? / 2;
+    all().nth(middle).map(|message| Record::Message(message.seq))
+}
+
+/// Returns the entry in the middle of the Raft log.
+fn entry(hosted: &HostedStream) -> Option<Record> {
+    let (_, member) = hosted.group.as_ref()?;
+    let (first, last) = (member.raft.first_index(), member.raft.last_index());
+    (first <= last).then(|| Record::Entry(first + (last - first) / 2))
+}
+
+/// Returns the records that a fault damages, one for each affected stream.
+fn records(
+    world: &World,
+    fault: &Fault,
+    record: fn(&HostedStream) -> Option<Record>,
+) -> Vec<Damage> {
+    let server = world.process(fault.target_name()).and_then(|id| world.server(id));
+    let streams = server.into_iter().flat_map(|server| server.streams());
+    let affected = streams.filter(|(name, hosted)| {
+        let is_file = hosted.stream.config().storage == Storage::File;
+        is_file && fault.stream.as_ref().is_none_or(|stream| **stream == ***name)
+    });
+    let damage = |(name, hosted): (&Arc<str>, _)| {
+        Some(Damage { stream: Arc::clone(name), record: record(hosted)? })
+    };
+    affected.filter_map(damage).collect()
+}
+
+fn limit(
+    world: &World,
+    fault: &Fault,
+    what: &'static str,
+    record: fn(&HostedStream) -> Option<Record>,
+) -> Result<(), InputError> {
+    match records(world, fault, record).is_empty() {
+        true => Err(InputError::NotOnDisk { what, name: fault.target_name().to_owned() }),
+        false => Ok(()),
+    }
+}
+
+fn apply(
+    world: &mut World,
+    fault: &Fault,
+    record: fn(&HostedStream) -> Option<Record>,
+) -> Result<EventId, InputError> {
+    let server = world.find("server", fault.target_name())?;
+    let mut event = last(world);
+    for damage in records(world, fault, record) {
+        let change = Condition::Damage(Some(damage));
+        event = world.sim.input(server, NodeInput::Condition(change));
+    }
+    Ok(event)
+}
+
+/// Returns a fault for each stream on each server that is damaged.
+fn active(
+    kind: &'static FaultKind,
+    world: &World,
+    is_damaged: fn(&HostedStream) -> bool,
+) -> Vec<Fault> {
+    let mut all = Vec::new();
+    for (process, _, server) in world.servers() {
+        let damaged = server.streams().filter(|(_, hosted)| is_damaged(hosted));
+        all.extend(damaged.map(|(name, _)| Fault {
+            stream: Some(name.to_string()),
+            ..kind.fault(vec![world.name(process).to_owned()], 0)
+        }));
+    }
+    all
+}

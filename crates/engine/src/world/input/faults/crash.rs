@@ -1,0 +1,64 @@
+//! A process dies without warning. Its disk can be lost with it.
+
+use crate::kernel::{EventId, Loss, ProcState};
+use crate::world::input::apply::{each, is_gone, last};
+use crate::world::{Input, InputError, World};
+
+use super::target::{LEADER, LEADER_2};
+use super::{Fault, FaultKind, MenuEntry, MenuTarget, Switch, Target, ValueKind};
+
+/// A process dies without warning.
+pub static CRASH: FaultKind = FaultKind {
+    value_kind: ValueKind::Switch(Switch {
+        name: "lose-disk",
+        field: "lose_disk",
+        help: "Wipe its disk as well",
+        adds: " and its disk is wiped",
+    }),
+    icon: "M8 2v6M4.5 4.5a5 5 0 1 0 7 0",
+    sentence: "{} is killed",
+    state: "{} is down",
+    badge: "down",
+    menu_entries: &[
+        MenuEntry { on: MenuTarget::Server, label: "Kill and wipe the disk", value: LOSE_DISK },
+        MenuEntry { on: MenuTarget::Cluster, label: "Kill all servers", value: 0 },
+    ],
+    notes: &[LEADER, LEADER_2],
+    active: down,
+    heal: |fault| Some(Input::Restart { process: fault.target_name().to_owned() }),
+    examples: &[
+        [
+            "crash us-east/n1",
+            r#"{"input":"crash","process":"us-east/n1","lose_disk":false}"#,
+            "us-east/n1 is down",
+        ],
+        [
+            "crash us-east/n1 --lose-disk",
+            r#"{"input":"crash","process":"us-east/n1","lose_disk":true}"#,
+            "us-east/n1 is down",
+        ],
+    ],
+    ..FaultKind::new(("crash", "crash"), Target::Process, "Kill a server or an app", apply)
+};
+
+/// The value of a crash with which the disk is lost.
+pub const LOSE_DISK: i64 = 1;
+
+fn apply(world: &mut World, fault: &Fault) -> Result<EventId, InputError> {
+    let loss = if fault.value == LOSE_DISK { Loss::Disk } else { Loss::Memory };
+    // Crashing a cluster skips servers that are already down.
+    let whole = world.process(fault.target_name()).is_none() && loss == Loss::Memory;
+    each(world, fault.target_name(), |world, id| {
+        match whole && world.sim.state(id) == Some(ProcState::Down) {
+            true => last(world),
+            false => world.sim.crash(id, loss),
+        }
+    })
+}
+
+/// Returns a fault for each process that is down and does not start again by itself.
+fn down(kind: &'static FaultKind, world: &World) -> Vec<Fault> {
+    let is_over = |process| is_gone(world, process) || world.sim.will_start(process);
+    let down = world.processes().filter(|(id, state)| *state == ProcState::Down && !is_over(*id));
+    down.map(|(id, _)| kind.fault(vec![world.name(id).to_owned()], 0)).collect()
+}

@@ -1,0 +1,42 @@
+//! A leader dies in the middle of a publish: it has appended the message and sent it to any followers, but
+//! has not replied yet. It can be set in advance, because no user can click at that moment.
+
+use crate::kernel::OneShotFault;
+use crate::world::input::apply::each;
+
+use super::target::{LEADER, LEADER_2};
+use super::{CRASH, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
+
+/// A leader dies after it appends its next message, before it replies.
+pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
+    notes: &[
+        "The message is stored or copied, but the app gets no ack. This happens once, with the next",
+        "message of a stream that the server leads.",
+        LEADER,
+        LEADER_2,
+    ],
+    icon: CRASH.icon,
+    sentence: "{} will be killed after it appends the next message, before it replies",
+    badge: "dies after append",
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::Leader,
+        label: "Kill after it appends, before it replies",
+        value: 0,
+    }],
+    active: |kind, world| one_shot::active(kind, world, OneShotFault::Crash),
+    examples: &[[
+        "crash-after-append us-east/n1",
+        r#"{"input":"crash_after_append","process":"us-east/n1"}"#,
+        "us-east/n1 will be killed after it appends the next message, before it replies",
+    ]],
+    ..FaultKind::new(
+        ("crash-after-append", "crash_after_append"),
+        Target::Server,
+        "Kill a leader after it appends the next message, before it replies",
+        |world, fault| {
+            each(world, fault.target_name(), |world, process| {
+                world.sim.set_one_shot(process, OneShotFault::Crash)
+            })
+        },
+    )
+};

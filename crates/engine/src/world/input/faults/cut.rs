@@ -1,0 +1,27 @@
+//! A link is cut: its connections close, and both ends notice.
+
+use crate::world::input::apply::between;
+
+use super::{FaultKind, Target, link};
+
+/// A link is cut.
+pub static CUT: FaultKind = FaultKind {
+    notes: &[link::ENDS],
+    icon: "M4 3l8 8M12 3l-8 8M4.5 14a1.5 1.5 0 1 0 0-3 1.5 1.5 0 0 0 0 3M11.5 14a1.5 1.5 0 1 0 0-3 1.5 1.5 0 0 0 0 3",
+    sentence: "the link {} – {} is cut",
+    active: |kind, world| link::active(kind, world, |link, ends| link.cut.then_some(ends)),
+    heal: link::heal,
+    examples: &[[
+        "cut us-east/n1 us-east/n2",
+        r#"{"input":"cut","a":"us-east/n1","b":"us-east/n2"}"#,
+        "the link us-east/n1 – us-east/n2 is cut",
+    ]],
+    ..FaultKind::new(
+        ("cut", "cut"),
+        Target::Link,
+        "Cut a link: its connections are closed",
+        |world, fault| {
+            between(world, fault.target_name(), fault.end(), |world, a, b| world.sim.cut(a, b))
+        },
+    )
+};

@@ -1,0 +1,30 @@
+//! An app sends the next message that it publishes twice, as if it tried again.
+
+use crate::kernel::OneShotFault;
+
+use super::{FaultKind, LOSE_ACK, MenuEntry, MenuTarget, Target, one_shot};
+
+/// An app sends its next message twice.
+pub static DUPLICATE: FaultKind = FaultKind {
+    notes: &["TCP never duplicates data, but apps do when they retry."],
+    icon: LOSE_ACK.icon,
+    sentence: "{} will send its next message twice",
+    badge: "sends twice",
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::App,
+        label: "Send its next message twice",
+        value: 0,
+    }],
+    active: |kind, world| one_shot::active(kind, world, OneShotFault::Twice),
+    examples: &[[
+        "duplicate checkout",
+        r#"{"input":"duplicate","client":"checkout"}"#,
+        "checkout will send its next message twice",
+    ]],
+    ..FaultKind::new(
+        ("duplicate", "duplicate"),
+        Target::App,
+        "Make an app send its next message twice",
+        |world, fault| one_shot::apply(world, fault, OneShotFault::Twice),
+    )
+};

@@ -1,0 +1,42 @@
+//! A server enters lame duck mode, as nats-server does on SIGUSR2.
+
+use crate::world::input::apply::each;
+use crate::world::{Input, NodeInput};
+
+use super::target::{LEADER, LEADER_2};
+use super::{FaultKind, MenuEntry, MenuTarget, Target};
+
+/// A server enters lame duck mode.
+pub static LAME_DUCK: FaultKind = FaultKind {
+    notes: &[
+        "It takes no new clients, hands over leadership and stops JetStream. After 10 s it",
+        "closes its clients one by one, and exits. 'fault restart' does not wait for that.",
+        LEADER,
+        LEADER_2,
+    ],
+    icon: "M7 3H3v10h4M7 8h7M11 5l3 3-3 3",
+    sentence: "{} enters lame duck mode",
+    state: "{} is in lame duck mode",
+    badge: "lame duck",
+    menu_entries: &[MenuEntry { on: MenuTarget::Server, label: "Enter lame duck mode", value: 0 }],
+    active: |kind, world| {
+        let lame = world.servers().filter(|(_, _, server)| server.is_lame_duck());
+        lame.map(|(id, ..)| kind.fault(vec![world.name(id).to_owned()], 0)).collect()
+    },
+    heal: |fault| Some(Input::Restart { process: fault.target_name().to_owned() }),
+    examples: &[[
+        "lame-duck us-east/n1",
+        r#"{"input":"lame_duck","process":"us-east/n1"}"#,
+        "us-east/n1 is in lame duck mode",
+    ]],
+    ..FaultKind::new(
+        ("lame-duck", "lame_duck"),
+        Target::Server,
+        "Shut a server down slowly, as SIGUSR2 does: its clients are warned first",
+        |world, fault| {
+            each(world, fault.target_name(), |world, process| {
+                world.sim.input(process, NodeInput::LameDuck)
+            })
+        },
+    )
+};

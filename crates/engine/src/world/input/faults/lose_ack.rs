@@ -1,0 +1,29 @@
+//! The next acknowledgement to or from an app gets lost.
+
+use crate::kernel::OneShotFault;
+
+use super::{FaultKind, MenuEntry, MenuTarget, Target, one_shot};
+
+/// The next acknowledgement to or from an app gets lost.
+pub static LOSE_ACK: FaultKind = FaultKind {
+    notes: &[
+        "This is the ack for a publish, or the ack of a worker. On a real network, the connection",
+        "would break as well. Here, only the ack is lost.",
+    ],
+    icon: "M2 4h12v8H2zM5.5 5.5l5 5M10.5 5.5l-5 5",
+    sentence: "the next ack of {} will get lost",
+    badge: "loses an ack",
+    menu_entries: &[MenuEntry { on: MenuTarget::App, label: "Lose its next ack", value: 0 }],
+    active: |kind, world| one_shot::active(kind, world, OneShotFault::Lose),
+    examples: &[[
+        "lose-ack checkout",
+        r#"{"input":"lose_ack","client":"checkout"}"#,
+        "the next ack of checkout will get lost",
+    ]],
+    ..FaultKind::new(
+        ("lose-ack", "lose_ack"),
+        Target::App,
+        "Lose the next ack to an app, or from it",
+        |world, fault| one_shot::apply(world, fault, OneShotFault::Lose),
+    )
+};

@@ -1,0 +1,69 @@
+//! Processes on different sides cannot reach each other. Either they notice, or everything is silently
+//! dropped. An active partition is shown as the faults of its links.
+
+use crate::kernel::EventId;
+use crate::world::input::apply::last;
+use crate::world::{InputError, World};
+
+use super::{BLACK_HOLE, CUT, Fault, FaultKind, Switch, Target, ValueKind, link};
+
+/// The links between two or more sides are cut or blocked.
+pub static PARTITION: FaultKind = FaultKind {
+    value_kind: ValueKind::Switch(Switch {
+        name: "silent",
+        field: "silent",
+        help: "Drop silently (no TCP reset)",
+        adds: "",
+    }),
+    notes: &["Servers and apps that you do not name keep all their links.", link::ENDS],
+    icon: CUT.icon,
+    sentence: "{sides} are isolated from each other",
+    examples: &[
+        [
+            "partition us-east/n1 us-east/n2,us-east/n3",
+            r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2","us-east/n3"]],"silent":false}"#,
+            "the link us-east/n1 – us-east/n3 is cut",
+        ],
+        [
+            "partition us-east/n1 us-east/n2 us-east/n3",
+            r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2"],["us-east/n3"]],"silent":false}"#,
+            "the link us-east/n2 – us-east/n3 is cut",
+        ],
+        [
+            "partition us-east/n1,checkout us-east/n2,us-east/n3 --silent",
+            r#"{"input":"partition","sides":[["us-east/n1","checkout"],["us-east/n2","us-east/n3"]],"silent":true}"#,
+            "the link us-east/n1 – us-east/n3 is blocked both ways",
+        ],
+    ],
+    ..FaultKind::new(
+        ("partition", "partition"),
+        Target::Sides,
+        "Cut all links between two sides, such as n1 and n2,n3",
+        |world, fault| separate(world, fault, fault.value != 0),
+    )
+};
+
+/// Returns the fault that separates sides. For two single ends that are silently separated, it is a black
+/// hole.
+pub fn partition(sides: &[Vec<String>], silent: bool) -> Fault {
+    let alone = silent && sides.len() == 2 && sides.iter().all(|side| side.len() == 1);
+    let kind = if alone { &BLACK_HOLE } else { &PARTITION };
+    kind.fault(sides.iter().map(|side| side.join(",")).collect(), i64::from(silent && !alone))
+}
+
+/// Cuts or blocks all links between the sides.
+pub(super) fn separate(
+    world: &mut World,
+    fault: &Fault,
+    silent: bool,
+) -> Result<EventId, InputError> {
+    for (a, b) in world.across(&fault.sides())? {
+        if silent {
+            world.sim.block(a, b);
+            world.sim.block(b, a);
+        } else {
+            world.sim.cut(a, b);
+        }
+    }
+    Ok(last(world))
+}

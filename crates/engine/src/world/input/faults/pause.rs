@@ -1,0 +1,33 @@
+//! A process freezes: its connections stay open, but it does nothing.
+
+use crate::kernel::ProcState;
+use crate::world::Input;
+use crate::world::input::apply::each;
+
+use super::target::{LEADER, LEADER_2};
+use super::{FaultKind, MenuEntry, MenuTarget, Target};
+
+/// A process freezes.
+pub static PAUSE: FaultKind = FaultKind {
+    icon: "M5.5 3v10M10.5 3v10",
+    sentence: "{} is paused",
+    badge: "paused",
+    menu_entries: &[MenuEntry { on: MenuTarget::Cluster, label: "Pause all servers", value: 0 }],
+    notes: &[LEADER, LEADER_2],
+    active: |kind, world| {
+        let paused = world.processes().filter(|(_, state)| *state == ProcState::Paused);
+        paused.map(|(id, _)| kind.fault(vec![world.name(id).to_owned()], 0)).collect()
+    },
+    heal: |fault| Some(Input::Resume { process: fault.target_name().to_owned() }),
+    examples: &[[
+        "pause checkout",
+        r#"{"input":"pause","process":"checkout"}"#,
+        "checkout is paused",
+    ]],
+    ..FaultKind::new(
+        ("pause", "pause"),
+        Target::Process,
+        "Pause a server or an app",
+        |world, fault| each(world, fault.target_name(), |world, process| world.sim.pause(process)),
+    )
+};

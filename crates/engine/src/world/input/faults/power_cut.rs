@@ -1,0 +1,38 @@
+//! The power of a server fails: writes that were not flushed to its disk are lost.
+
+use crate::kernel::Loss;
+use crate::world::input::apply::each;
+
+use super::target::{LEADER, LEADER_2};
+use super::{FaultKind, MenuEntry, MenuTarget, Target};
+
+/// The power of a server fails.
+pub static POWER_CUT: FaultKind = FaultKind {
+    notes: &[
+        "A server writes before it acknowledges, but flushes its disk only every two minutes. After",
+        "'fault crash', nothing is lost. The list of streams is never lost.",
+        LEADER,
+        LEADER_2,
+    ],
+    icon: "M9 1.5L3.5 9H8l-1 5.5L12.5 7H8z",
+    sentence: "{} loses power",
+    menu_entries: &[
+        MenuEntry { on: MenuTarget::Server, label: "Cut the power", value: 0 },
+        MenuEntry { on: MenuTarget::Cluster, label: "Cut the power to all servers", value: 0 },
+    ],
+    examples: &[[
+        "power-cut us-east/n1",
+        r#"{"input":"power_cut","process":"us-east/n1"}"#,
+        "us-east/n1 is down",
+    ]],
+    ..FaultKind::new(
+        ("power-cut", "power_cut"),
+        Target::Server,
+        "Cut the power: a server dies and loses what was not flushed to its disk",
+        |world, fault| {
+            each(world, fault.target_name(), |world, process| {
+                world.sim.crash(process, Loss::Unsynced)
+            })
+        },
+    )
+};

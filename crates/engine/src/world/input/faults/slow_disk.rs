@@ -1,0 +1,52 @@
+//! The disk of a server takes long for every write.
+
+use crate::kernel::Span;
+use crate::server::Condition;
+use crate::world::{InputError, limits};
+
+use super::{FaultKind, Levels, MachineCondition, Target, ValueKind, machine};
+
+const MILLI: i64 = 1_000_000;
+
+/// The disk of a server is slow.
+pub static SLOW_DISK: FaultKind = FaultKind {
+    value_kind: ValueKind::Duration(Levels {
+        name: "latency",
+        field: "latency",
+        help: "How long a write takes; 0s: normal",
+        label: "Disk write takes",
+        // A good hard disk, a bad one, one that is failing.
+        steps: &[0, 5 * MILLI, 50 * MILLI, 500 * MILLI],
+        neutral: "no time",
+    }),
+    notes: &["Every write to a stream with file storage takes longer, and so do the acks."],
+    icon: "M2.5 4.5a5.5 2.2 0 1 0 11 0 5.5 2.2 0 0 0-11 0M2.5 4.5v7a5.5 2.2 0 0 0 11 0v-7M2.5 8a5.5 2.2 0 0 0 11 0",
+    sentence: "each disk write on {} takes {value}",
+    healed: "the disk of {} is fast again",
+    badge: "disk {value}",
+    machine: Some(MachineCondition {
+        change: |nanos| Condition::Disk(Span(nanos.unsigned_abs())),
+        value: |change| match change {
+            Condition::Disk(latency) => latency.0.try_into().ok(),
+            _ => None,
+        },
+        read: |server| server.disk_latency().0.try_into().unwrap_or(i64::MAX),
+    }),
+    limit: |_, fault| {
+        let latency = Span(fault.value.unsigned_abs());
+        limits::at_most("a write", latency, limits::MAX_DELAY).map_err(InputError::Number)
+    },
+    active: machine::active,
+    heal: machine::heal,
+    examples: &[[
+        "slow-disk us-east/n2 50ms",
+        r#"{"input":"slow_disk","process":"us-east/n2","latency":50000000}"#,
+        "each disk write on us-east/n2 takes 50 ms",
+    ]],
+    ..FaultKind::new(
+        ("slow-disk", "slow_disk"),
+        Target::Machine,
+        "Make a server's disk slow",
+        machine::apply,
+    )
+};

@@ -1,0 +1,42 @@
+//! At the next election all members campaign at once, so that nobody wins at first.
+
+use crate::jetstream::raft::ElectionBias;
+
+use super::{FaultKind, MenuEntry, MenuTarget, Target, ValueKind, WIN, election};
+
+/// The next vote is split.
+pub static SPLIT_VOTE: FaultKind = FaultKind {
+    value_kind: ValueKind::Stream,
+    notes: &[
+        "All servers ask for votes at once. This does not start an election; crash the leader for that.",
+    ],
+    icon: WIN.icon,
+    sentence: "the next vote {of} will be split",
+    menu_entries: &[
+        MenuEntry { on: MenuTarget::Stream, label: "Split its next vote", value: 0 },
+        MenuEntry { on: MenuTarget::Voters, label: "Split the next vote", value: 0 },
+    ],
+    active: |kind, world| {
+        election::active(kind, world, ElectionBias::Together, |server| world.cluster_name(server))
+    },
+    examples: &[
+        [
+            "split-vote us-east",
+            r#"{"input":"split_vote","cluster":"us-east","stream":null}"#,
+            "the next vote in us-east will be split",
+        ],
+        [
+            "split-vote us-east ORDERS",
+            r#"{"input":"split_vote","cluster":"us-east","stream":"ORDERS"}"#,
+            "the next vote of ORDERS will be split",
+        ],
+    ],
+    ..FaultKind::new(
+        ("split-vote", "split_vote"),
+        Target::Cluster,
+        "Make the next election end without a winner at first",
+        |world, fault| {
+            election::apply(world, fault.target_name(), fault, |_| ElectionBias::Together)
+        },
+    )
+};

@@ -1,0 +1,26 @@
+//! A server is shut down in an orderly way: it transfers its leaderships, then ends.
+
+use crate::world::NodeInput;
+use crate::world::input::apply::each;
+
+use super::target::{LEADER, LEADER_2};
+use super::{FaultKind, MenuEntry, MenuTarget, Target};
+
+/// A server is shut down in an orderly way.
+pub static STOP: FaultKind = FaultKind {
+    notes: &[LEADER, LEADER_2],
+    icon: "M4 4h8v8H4z",
+    sentence: "{} is shut down",
+    menu_entries: &[MenuEntry { on: MenuTarget::Server, label: "Shut down gracefully", value: 0 }],
+    examples: &[["stop us-east/n1", r#"{"input":"stop","process":"us-east/n1"}"#, ""]],
+    ..FaultKind::new(
+        ("stop", "stop"),
+        Target::Server,
+        "Shut a server down gracefully: it first hands over leadership",
+        |world, fault| {
+            each(world, fault.target_name(), |world, process| {
+                world.sim.input(process, NodeInput::Stop)
+            })
+        },
+    )
+};

@@ -1,0 +1,49 @@
+//! A leader steps down in favour of a server: the leader of the meta group, or that of a stream.
+
+use crate::server::Condition;
+use crate::world::NodeInput;
+
+use super::{FaultKind, Target, ValueKind};
+
+/// A server takes over from a leader.
+pub static TAKE_OVER: FaultKind = FaultKind {
+    value_kind: ValueKind::Stream,
+    notes: &[
+        "Without a stream, it is the meta leader that steps down. If the server lags behind, another one",
+        "takes over. Nothing happens if the server leads already, or if there is no leader.",
+    ],
+    icon: "M2 8h11M9 4l4 4-4 4",
+    sentence: "{} is asked to take over as the leader {of}",
+    limit: |world, fault| {
+        let cluster = world.cluster_name(world.find("server", fault.target_name())?);
+        world.electors(&cluster, fault.stream.as_deref()).map(|_| ())
+    },
+    examples: &[
+        [
+            "take-over us-east/n1",
+            r#"{"input":"take_over","process":"us-east/n1","stream":null}"#,
+            "",
+        ],
+        [
+            "take-over us-east/n3 ORDERS",
+            r#"{"input":"take_over","process":"us-east/n3","stream":"ORDERS"}"#,
+            "",
+        ],
+    ],
+    ..FaultKind::new(
+        ("take-over", "take_over"),
+        Target::Member,
+        "Make a leader step down in favour of a server",
+        |world, fault| {
+            let to = world.find("server", fault.target_name())?;
+            let cluster = world.cluster_of(to).unwrap_or_default();
+            let stream = fault.stream.as_deref();
+            let leader = match stream {
+                Some(stream) => world.stream(cluster, stream).and_then(|view| view.leader()),
+                None => world.meta_group(cluster).and_then(|group| group.leader),
+            };
+            let request = Condition::HandOver { stream: stream.map(Into::into), to };
+            Ok(world.sim.input(leader.unwrap_or(to), NodeInput::Condition(request)))
+        },
+    )
+};

@@ -1,0 +1,53 @@
+//! A server wins the next election, if its log allows that.
+
+use crate::jetstream::raft::ElectionBias;
+
+use super::{FaultKind, MenuEntry, MenuTarget, Target, ValueKind, election};
+
+/// A server wins the next election.
+pub static WIN: FaultKind = FaultKind {
+    value_kind: ValueKind::Stream,
+    notes: &[
+        "It waits 4 s for a leader, and the others 9 s. Both can also happen by chance. This does",
+        "not start an election; crash the leader for that.",
+    ],
+    icon: "M3 13h10M3 10.5L2 4l3.5 3L8 3l2.5 4L14 4l-1 6.5z",
+    sentence: "{} will win the next election {of}",
+    badge: "will win",
+    menu_entries: &[MenuEntry {
+        on: MenuTarget::Member,
+        label: "Make it win the next election",
+        value: 0,
+    }],
+    limit: |world, fault| {
+        let cluster = world.cluster_name(world.find("server", fault.target_name())?);
+        world.electors(&cluster, fault.stream.as_deref()).map(|_| ())
+    },
+    active: |kind, world| {
+        election::active(kind, world, ElectionBias::First, |server| world.name(server).to_owned())
+    },
+    examples: &[
+        [
+            "win us-east/n1",
+            r#"{"input":"favour","process":"us-east/n1","stream":null}"#,
+            "us-east/n1 will win the next election in us-east",
+        ],
+        [
+            "win us-east/n3 ORDERS",
+            r#"{"input":"favour","process":"us-east/n3","stream":"ORDERS"}"#,
+            "us-east/n3 will win the next election of ORDERS",
+        ],
+    ],
+    ..FaultKind::new(
+        ("win", "favour"),
+        Target::Member,
+        "Make a server win the next election, if it can",
+        |world, fault| {
+            let winner = world.find("process", fault.target_name())?;
+            let cluster = world.cluster_name(winner);
+            let bias =
+                |server| if server == winner { ElectionBias::First } else { ElectionBias::Last };
+            election::apply(world, &cluster, fault, bias)
+        },
+    )
+};

@@ -1,0 +1,134 @@
+//! Inputs: everything that enters a world from outside, as data. A topology, which includes the seed, and
+//! the log of inputs are a whole session.
+
+mod apply;
+pub mod faults;
+mod growth;
+#[cfg(test)]
+mod json_tests;
+mod move_client;
+mod validate;
+
+use serde::{Deserialize, Serialize};
+
+use crate::client::program::ProgramInput;
+use crate::client::{Behaviour, Call, base64_bytes};
+use crate::kernel::LinkSpec;
+
+use super::topology::{ClientSpec, Growth};
+
+pub(super) use apply::apply;
+pub use faults::{FAULTS, Fault, FaultKind};
+pub use growth::Consequence;
+pub use validate::InputError;
+
+/// An input from outside. Servers are named `cluster/server`, clients by their name.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "input", rename_all = "snake_case")]
+pub enum Input {
+    /// A client executes a call.
+    Call {
+        /// The client.
+        client: String,
+        /// The call.
+        call: Call,
+    },
+    /// A client is added and connects.
+    AddClient(ClientSpec),
+    /// A client disconnects and is removed for good. Its events stay in the trace.
+    RemoveClient {
+        /// The client.
+        client: String,
+    },
+    /// A client moves to the region of a cluster, and connects there. If it is there already, only its
+    /// fallbacks change.
+    MoveClient {
+        /// The client.
+        client: String,
+        /// The cluster.
+        cluster: String,
+        /// The clusters whose servers it tries after those of that cluster, in order.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        fallbacks: Vec<String>,
+    },
+    /// A client gets a new behaviour: its settings change, or it is switched on or off.
+    SetBehaviour {
+        /// The client.
+        client: String,
+        /// The new behaviour.
+        behaviour: Behaviour,
+    },
+    /// A single setting of a client's behaviour changes: see [`Behaviour::set`].
+    SetKnob {
+        /// The client.
+        client: String,
+        /// The name of the setting.
+        knob: String,
+        /// The new value, as text.
+        value: String,
+    },
+    /// Bytes arrive from a connection outside the simulation, for its [`super::Role::Wire`] client.
+    Bytes {
+        /// The client.
+        client: String,
+        /// The bytes.
+        #[serde(with = "base64_bytes")]
+        bytes: Vec<u8>,
+    },
+    /// An outside application has read the server's output to a [`super::Role::Wire`] client.
+    Read {
+        /// The client.
+        client: String,
+        /// The number of operations it has read, from the first.
+        operations: u64,
+    },
+    /// A [`super::Role::Program`] client gets code, is stopped, or gets the reply of its worker.
+    Program {
+        /// The client.
+        client: String,
+        /// The input.
+        does: ProgramInput,
+    },
+    /// A crashed process starts again.
+    Restart {
+        /// The server or client.
+        process: String,
+    },
+    /// A paused process resumes.
+    Resume {
+        /// The server or client.
+        process: String,
+    },
+    /// The link between two processes works again.
+    Heal {
+        /// One end.
+        a: String,
+        /// The other.
+        b: String,
+    },
+    /// All links work again, all crashed processes start, all paused ones resume, disks are fast and clocks
+    /// right; no fault waits to happen any more. Within 90 s everything is served again, see
+    /// `has_recovered` in the crate `windtunnel-testing`.
+    HealAll,
+    /// The link between two processes gets new properties.
+    Link {
+        /// One end.
+        a: String,
+        /// The other.
+        b: String,
+        /// The properties.
+        spec: LinkSpec,
+    },
+    /// The topology changes.
+    Grow(Growth),
+    /// A fault is injected, or one of a machine becomes neutral.
+    #[serde(untagged)]
+    Fault(Fault),
+}
+
+impl Input {
+    /// Returns whether it is the reply of a program's worker, and so no action of the user.
+    pub const fn is_reply(&self) -> bool {
+        matches!(self, Self::Program { does: ProgramInput::Reply(_), .. })
+    }
+}

@@ -1,0 +1,313 @@
+//! The world: servers, clients and the network between them, as one value.
+//!
+//! A world is built from a [`Topology`], and changes with [`Input`]s and time. It is cheap to clone;
+//! [`crate::kernel::History`] uses that to step back, seek and fork. Its state is visible in read-only
+//! views; nothing outside can change a process directly.
+
+pub mod bucket;
+mod build;
+mod consumer_view;
+mod input;
+mod limits;
+mod meta_view;
+mod node;
+mod ready;
+pub mod results;
+pub mod scenes;
+mod server_config;
+mod short_names;
+mod sourcing_view;
+mod topology;
+mod view;
+pub mod what_if;
+mod workers;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::client::program::UserProgram;
+use crate::client::{Client, Wire};
+use crate::kernel::{EventId, Machine, ProcId, ProcState, Sim, Span, Time};
+use crate::server::Server;
+
+pub use consumer_view::{ConsumerReplica, ConsumerView};
+pub use input::{Consequence, FAULTS, Fault, FaultKind, Input, InputError, faults};
+pub use meta_view::MetaView;
+pub use node::{Configure, Node, NodeInput, NodeTimer, Note};
+pub use short_names::AmbiguousName;
+pub use sourcing_view::SourcingView;
+pub use topology::{
+    ClientSpec, Cluster, ClusterLink, Growth, LinkKind, Role, Setup, Topology, TopologyError,
+};
+pub use view::{Replica, StreamView};
+pub use workers::{Awaited, Gate, WorkerCommand, WorkerId, Workers};
+
+/// An event of a world's trace.
+pub type Event = crate::kernel::Event<Node>;
+/// The kind of an event.
+pub type EventKind = crate::kernel::EventKind<Node>;
+/// A world with its whole history.
+pub type History = crate::kernel::History<World>;
+
+/// The number of steps between keyframes: a seek replays at most this many, which takes about a
+/// millisecond.
+pub const KEYFRAME_INTERVAL: u64 = 1_000;
+
+/// A whole simulated deployment.
+#[derive(Debug, Clone)]
+pub struct World {
+    sim: Sim<Node>,
+    topology: Arc<Topology>,
+    names: Arc<BTreeMap<Arc<str>, ProcId>>,
+    /// For each cluster of the topology, the processes of its servers.
+    members: Arc<Vec<Vec<ProcId>>>,
+    /// For each process, the cluster in whose region it runs.
+    clusters: Arc<Vec<usize>>,
+    /// For each process, its name without the cluster.
+    short_names: Arc<Vec<Arc<str>>>,
+    /// The clients that were removed, with their specifications.
+    removed: Arc<Vec<(ProcId, ClientSpec)>>,
+    /// The servers that were retired.
+    retired: Arc<Vec<ProcId>>,
+    /// For each JetStream whose servers had to restart, the earliest time at which the next one may.
+    next_restarts: Arc<BTreeMap<usize, Time>>,
+    /// What its results are computed from; `None` if they are not wanted.
+    record: Option<Box<results::Record>>,
+}
+
+impl World {
+    /// Returns the topology as it is now: with all that was added since, and without what was removed.
+    pub fn topology(&self) -> &Topology {
+        &self.topology
+    }
+    /// Returns the simulation: time, trace, links, frames in transit.
+    pub fn sim(&self) -> &Sim<Node> {
+        &self.sim
+    }
+    /// Returns the virtual time.
+    pub fn now(&self) -> Time {
+        self.sim.now()
+    }
+    /// Returns the number of steps taken and inputs executed.
+    pub fn position(&self) -> u64 {
+        self.sim.position()
+    }
+    /// Returns the digest of everything that happened: equal worlds have equal digests.
+    pub fn digest(&self) -> u64 {
+        self.sim.trace().digest()
+    }
+
+    /// Returns the process of this name: `cluster/server`, or a client's name.
+    pub fn process(&self, name: &str) -> Option<ProcId> {
+        self.names.get(name).copied()
+    }
+    /// Returns the name of a process: `cluster/server`, or a client's name.
+    pub fn name(&self, process: ProcId) -> &str {
+        self.sim.slots().get(process.0 as usize).map_or("", |slot| &slot.name)
+    }
+    /// Returns the name of a process, without the cluster.
+    pub fn short_name(&self, process: ProcId) -> &str {
+        self.short_names.get(process.0 as usize).map_or("", |name| name)
+    }
+    /// Returns the index in the topology of a server's cluster, or of the one a client is connected to. A
+    /// client without a connection is where it had its last one, unless it was moved since.
+    pub fn cluster_of(&self, process: ProcId) -> Option<usize> {
+        self.home_of(self.last_server(process).unwrap_or(process))
+    }
+    /// Returns the JetStream of a server, or of the cluster that a client connects to, as the index of its
+    /// first cluster: all clusters of a super-cluster share one. See [`Topology::jetstream_of`].
+    pub fn jetstream_of(&self, process: ProcId) -> usize {
+        self.topology.jetstream_of(self.cluster_of(process).unwrap_or(0))
+    }
+    /// Returns the name of the cluster of a process.
+    pub fn cluster_name(&self, process: ProcId) -> String {
+        let clusters = &self.topology.clusters;
+        let at = self.cluster_of(process).and_then(|at| clusters.get(at));
+        at.map_or_else(String::new, |cluster| cluster.name.clone())
+    }
+    /// Returns the index in the topology of the cluster with this name.
+    pub fn cluster_index(&self, name: &str) -> Option<usize> {
+        self.topology.clusters.iter().position(|cluster| cluster.name == name)
+    }
+    /// Returns the index in the topology of the first cluster with this JetStream domain.
+    pub fn cluster_with_domain(&self, domain: &str) -> Option<usize> {
+        let is_it = |cluster: &Cluster| cluster.domain.as_deref() == Some(domain);
+        self.topology.clusters.iter().position(is_it)
+    }
+    /// Returns the link between the clusters of two servers, if these clusters are connected.
+    pub fn cluster_link(&self, a: ProcId, b: ProcId) -> Option<&ClusterLink> {
+        let cluster = |process| Some(&*self.topology.clusters.get(self.cluster_of(process)?)?.name);
+        let (a, b) = (cluster(a)?, cluster(b)?);
+        let joins = |link: &&ClusterLink| {
+            [(&*link.from, &*link.to), (&*link.to, &*link.from)].contains(&(a, b))
+        };
+        self.topology.links.iter().find(joins)
+    }
+    /// Returns a server.
+    pub fn server(&self, process: ProcId) -> Option<&Server> {
+        match self.sim.process(process)? {
+            Node::Server(server) => Some(server),
+            Node::Client(_) | Node::Wire(_) | Node::Program(_) => None,
+        }
+    }
+    /// Returns a client.
+    pub fn client(&self, process: ProcId) -> Option<&Client> {
+        match self.sim.process(process)? {
+            Node::Client(client) => Some(client),
+            Node::Server(_) | Node::Wire(_) | Node::Program(_) => None,
+        }
+    }
+    /// Returns a connection from outside.
+    pub fn wire(&self, process: ProcId) -> Option<&Wire> {
+        match self.sim.process(process)? {
+            Node::Wire(wire) => Some(wire),
+            Node::Server(_) | Node::Client(_) | Node::Program(_) => None,
+        }
+    }
+    /// Returns a user's program.
+    pub fn program(&self, process: ProcId) -> Option<&UserProgram> {
+        match self.sim.process(process)? {
+            Node::Program(program) => Some(program),
+            Node::Server(_) | Node::Client(_) | Node::Wire(_) => None,
+        }
+    }
+    /// Returns the user's programs that were not removed.
+    pub fn programs(&self) -> impl Iterator<Item = (ProcId, ProcState, &UserProgram)> {
+        let all = self.processes().filter_map(|(id, state)| Some((id, state, self.program(id)?)));
+        all.filter(|(id, ..)| !self.is_removed(*id))
+    }
+    /// Returns all servers that were not retired.
+    pub fn servers(&self) -> impl Iterator<Item = (ProcId, ProcState, &Server)> {
+        let all = self.processes().filter(|(id, _)| !self.retired.contains(id));
+        all.filter_map(|(id, state)| Some((id, state, self.server(id)?)))
+    }
+    /// Returns all applications that were not removed: clients, programs, and connections from outside.
+    pub fn apps(&self) -> impl Iterator<Item = ProcId> {
+        let all = self.processes().map(|(id, _)| id);
+        all.filter(|id| self.server(*id).is_none() && !self.is_removed(*id))
+    }
+    /// Returns the server that an application is connected to; for a program, that of its first connection.
+    pub fn connected_to(&self, app: ProcId) -> Option<ProcId> {
+        match self.client(app) {
+            Some(client) => client.connection().connected_to(),
+            None => self.program(app)?.servers().next(),
+        }
+    }
+    /// Returns the same, or else the server of its last connection.
+    pub fn last_server(&self, app: ProcId) -> Option<ProcId> {
+        match self.client(app) {
+            Some(client) => client.connection().last_server(),
+            None => self.program(app)?.last_server(),
+        }
+    }
+    /// Returns the built-in applications that were not removed, for their calls and behaviours. A user's
+    /// program has neither: see [`Self::apps`].
+    pub fn clients(&self) -> impl Iterator<Item = (ProcId, ProcState, &Client)> {
+        let all = self.processes().filter(|(id, _)| !self.is_removed(*id));
+        all.filter_map(|(id, state)| Some((id, state, self.client(id)?)))
+    }
+    /// Returns whether a client was removed, or a server retired.
+    pub fn is_removed(&self, process: ProcId) -> bool {
+        self.retired.contains(&process)
+            || self.removed.iter().any(|(removed, _)| *removed == process)
+    }
+    fn processes(&self) -> impl Iterator<Item = (ProcId, ProcState)> {
+        self.sim.slots().iter().enumerate().map(|(n, slot)| (ProcId(n as u32), slot.state))
+    }
+    /// Returns the client's specification in the topology, or its last one if it was removed.
+    pub fn client_spec(&self, process: ProcId) -> Option<&ClientSpec> {
+        if let Some((_, spec)) = self.removed.iter().find(|(removed, _)| *removed == process) {
+            return Some(spec);
+        }
+        let name = self.name(process);
+        self.topology.clients.iter().find(|spec| spec.name == name)
+    }
+    /// Returns the number of unfinished client operations; ongoing subscriptions do not count.
+    pub fn open_ops(&self) -> usize {
+        self.clients().map(|(_, _, client)| client.open_ops()).sum()
+    }
+
+    /// Returns the time of the next step, if there is one.
+    pub fn next_at(&mut self) -> Option<Time> {
+        self.sim.next_at()
+    }
+    /// Executes one step. Returns false if there is nothing to do.
+    pub fn step(&mut self) -> bool {
+        if self.record.is_none() {
+            return self.sim.step();
+        }
+        let Some(at) = self.sim.next_at() else { return false };
+        self.with_record(|record, world| record.pass_time(world, at));
+        let stepped = self.sim.step();
+        self.with_record(results::Record::read);
+        stepped
+    }
+    /// Executes all steps up to and including `at`, and sets the time to it.
+    pub fn run_until(&mut self, at: Time) {
+        while self.next_at().is_some_and(|next| next <= at) && self.step() {}
+        self.sim.idle_until(at);
+    }
+    /// Runs until all client operations are finished, for at most `limit`. Returns whether they are.
+    pub fn run_idle(&mut self, limit: Span) -> bool {
+        let end = self.now() + limit;
+        while self.open_ops() > 0 {
+            if self.next_at().is_none_or(|next| next > end) || !self.step() {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Executes an input now.
+    ///
+    /// # Errors
+    /// The reason why the input is invalid; then nothing has happened.
+    pub fn try_apply_input(&mut self, input: &Input) -> Result<EventId, InputError> {
+        self.with_record(|record, world| record.pass_time(world, world.now()));
+        let event = input::apply(self, input)?;
+        self.with_record(|record, world| record.read_input(world, input));
+        Ok(event)
+    }
+
+    fn with_record(&mut self, update: impl FnOnce(&mut results::Record, &Self)) {
+        if let Some(mut record) = self.record.take() {
+            update(&mut record, self);
+            self.record = Some(record);
+        }
+    }
+}
+
+impl Machine for World {
+    type Input = Input;
+
+    fn position(&self) -> u64 {
+        self.sim.position()
+    }
+    fn now(&self) -> Time {
+        self.sim.now()
+    }
+    fn next_at(&mut self) -> Option<Time> {
+        self.sim.next_at()
+    }
+    fn step(&mut self) -> bool {
+        Self::step(self)
+    }
+    fn idle_until(&mut self, at: Time) {
+        self.sim.idle_until(at);
+    }
+    fn apply_input(&mut self, input: &Input) {
+        let before = self.position();
+        // Inputs are checked before they get into a history; an invalid one does nothing.
+        let _ = self.try_apply_input(input);
+        if self.position() == before {
+            // Healing a link that works, for instance. History would execute the input again and again.
+            self.sim.nothing();
+        }
+    }
+    fn forget(&mut self) {
+        self.sim.forget();
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,117 @@
+//! Lessons without the page: checks them, and writes the code that they show as programs.
+#![allow(clippy::print_stdout, reason = "this is a command-line program")]
+
+mod programs;
+
+use std::fs;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use anyhow::{Context, Result, anyhow, ensure};
+use clap::Parser;
+use windtunnel_lesson::attempt::{self, Attempt};
+use windtunnel_lesson::{Lesson, Playthrough, advice, check, prose, wrong_ways};
+use windtunnel_view::{LONGEST_WAIT_MS, pacing};
+
+/// Works with Windtunnel's lessons without the page.
+#[derive(Parser)]
+#[command(name = "lesson")]
+enum Cli {
+    /// Play lessons to their end, and print the conditions that fail
+    Check {
+        /// The lessons' Markdown files
+        #[arg(required = true)]
+        files: Vec<String>,
+        /// Also try destructive and lazy answers to every task
+        #[arg(long)]
+        wrong_ways: bool,
+    },
+    /// Write the code that lessons show as programs in every language, for the tests in tests/clients
+    Programs {
+        /// The folder for the programs
+        folder: PathBuf,
+        /// The lessons' Markdown files; of the last one, the calls that it makes count too
+        #[arg(required = true)]
+        files: Vec<String>,
+    },
+}
+
+fn main() -> Result<()> {
+    match Cli::parse() {
+        Cli::Check { files, wrong_ways } => {
+            let results = files.iter().filter_map(|file| check_file(file, wrong_ways).err());
+            let failed = results.inspect(|error| println!("{error:#}")).count();
+            println!("{} passed, {failed} failed", files.len() - failed);
+            ensure!(failed == 0, "not all lessons pass");
+            Ok(())
+        }
+        Cli::Programs { folder, files } => programs::write(&folder, &files),
+    }
+}
+
+fn read_lesson(file: &str) -> Result<Arc<Lesson>> {
+    let text = fs::read_to_string(file).with_context(|| format!("cannot read {file}"))?;
+    Ok(Arc::new(Lesson::parse(file, &text)?))
+}
+
+/// Plays a lesson and prints a report.
+fn check_file(file: &str, wrong_ways: bool) -> Result<()> {
+    let lesson = read_lesson(file)?;
+    let mut played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
+    let misses = attempt::tasks(&played.play).into_iter().flat_map(|task| task.check_misses());
+    played.report.outcomes.extend(misses);
+    played.report.outcomes.sort();
+    let report = &played.report;
+    println!("{}. {} ({} min)", lesson.order, lesson.title, lesson.minutes);
+    for (n, (step, (title, time))) in lesson.steps.iter().zip(&report.steps).enumerate() {
+        println!("  {file}:{}: step {}, {title}: {time}", step.line, n + 1);
+    }
+    for outcome in &report.outcomes {
+        let mark = if outcome.fine { "ok    " } else { "WRONG " };
+        println!("  {file}:{}: {mark}{}", outcome.line, outcome.what);
+    }
+    let advice =
+        [advice::for_text(&lesson), advice::for_misses(&lesson), advice::for_samples(&played.play)];
+    for (line, what) in advice.concat() {
+        println!("  {file}:{line}: advice {what}");
+    }
+    println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);
+    let is_well_paced = print_waits(&lesson)?;
+    let is_strict = !wrong_ways || print_wrong_ways(file, &played.play);
+    ensure!(report.is_ok() && is_well_paced && is_strict, "{file} does not pass");
+    Ok(())
+}
+
+/// Prints what each wrong way of each task leads to. Returns whether none gets a tick and then a false text.
+fn print_wrong_ways(file: &str, author: &Playthrough) -> bool {
+    let mut is_strict = true;
+    for task in attempt::tasks(author) {
+        for (way, attempt) in wrong_ways::play(&task) {
+            is_strict &= !matches!(attempt, Attempt::DoneButFalse(_));
+            let result = match attempt {
+                Attempt::Done => format!("counts {way}"),
+                Attempt::DoneButFalse(what) => format!("WRONG  {way} counts, but then {what}"),
+                Attempt::Missed(Some(why)) => format!("misses {way}: {}", prose::plain(&why.text)),
+                Attempt::Missed(None) => format!("misses {way}"),
+            };
+            println!("  {file}:{}: {result}", task.line);
+        }
+    }
+    is_strict
+}
+
+/// Prints how long a reader waits, and the captions shown meanwhile. Returns whether the lesson ends and no
+/// wait is too long.
+fn print_waits(lesson: &Arc<Lesson>) -> Result<bool> {
+    let pacing = pacing(lesson).map_err(|error| anyhow!("{error}"))?;
+    for wait in pacing.waits.iter().filter(|wait| wait.ms > 0.0) {
+        let mark = if wait.ms > LONGEST_WAIT_MS { "TOO LONG " } else { "" };
+        println!("  {mark}{:.1} s after {} in {}:", wait.ms / 1_000.0, wait.after, wait.step);
+        wait.told.iter().for_each(|caption| println!("      {caption}"));
+    }
+    println!("  a reader needs {:.1} min; the lesson says {}", pacing.minutes, lesson.minutes);
+    if !pacing.ended {
+        println!("  WRONG played on the page, it does not come to its end");
+    }
+    Ok(pacing.ended && pacing.waits.iter().all(|wait| wait.ms <= LONGEST_WAIT_MS))
+}

@@ -1,0 +1,335 @@
+//! Warnings for authors: common mistakes in lessons that can be played, but not by everybody.
+
+use unicode_width::UnicodeWidthStr;
+
+use windtunnel_console::samples::Language;
+
+use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
+use super::guessing;
+use super::model::{Goal, Lesson, LessonAction, Part};
+use super::play::Playthrough;
+use super::prose::{self, Block, StyledText};
+
+/// The number of characters of code that fit on a line beside a lesson.
+pub const WIDTH: usize = 60;
+
+/// A warning for the author: the line of the file, with what is wrong there and what would be right.
+pub type Advice = (u32, String);
+
+/// Returns the warnings about a lesson's text.
+pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
+    let mut found = guessing::advice(lesson);
+    if lesson.takeaway.is_empty() {
+        let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
+        found.push((1, why.to_owned()));
+    }
+    let mut known = SeenText::of(lesson);
+    let mut had_task = false;
+    for step in &lesson.steps {
+        let mut in_this_step = false;
+        known.read(&step.title);
+        for item in &step.items {
+            for words in texts(&item.part) {
+                found.extend(long_words(words).map(|word| (item.line, too_wide(word))));
+            }
+            known.part(&item.part);
+            if let Part::Goal(goal) = &item.part {
+                found.extend(goal.when.iter().filter_map(counts_in_goal));
+                found.extend(secrets(goal, &known));
+                (had_task, in_this_step) = (true, true);
+            } else if had_task {
+                let conditions = item.part.conditions().iter();
+                found.extend(
+                    conditions.filter_map(|condition| counts_after(condition, in_this_step)),
+                );
+            }
+        }
+    }
+    found
+}
+
+/// Returns the warnings about tasks that explain no miss.
+pub fn for_misses(lesson: &Lesson) -> Vec<Advice> {
+    let items = lesson.steps.iter().flat_map(|step| &step.items);
+    let tasks = items.filter(|item| item.part.exercise().is_none());
+    let bare =
+        tasks.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty()));
+    let what = "this task explains no mistake; add miss: with the reason for the likeliest one";
+    bare.map(|item| (item.line, what.to_owned())).collect()
+}
+
+/// Returns the warnings about the code that a lesson showed while it was played.
+pub fn for_samples(play: &Playthrough) -> Vec<Advice> {
+    let mut found = Vec::new();
+    for (line, codes) in play.samples() {
+        let texts = codes.iter().flat_map(|code| Language::ALL.map(|language| code.text(language)));
+        let texts: Vec<String> = texts.collect();
+        // One warning about the widest line is enough.
+        let lines = texts.iter().flat_map(|text| text.lines());
+        let widest = lines.filter(|text| is_wide(text)).max_by_key(|text| text.width());
+        found.extend(widest.map(|text| (line, too_wide(text))));
+    }
+    found
+}
+
+fn is_wide(text: &str) -> bool {
+    text.width() > WIDTH
+}
+
+fn too_wide(text: &str) -> String {
+    let width = text.width();
+    format!("{width} characters do not fit in a panel of {WIDTH}; use shorter names: {text}")
+}
+
+/// Returns whether a test compares a number that grows with every action to a fixed number.
+fn is_fixed(test: &Test, is_fine: impl Fn(Operator, u64) -> bool) -> bool {
+    let counts = match &test.left {
+        Query::Of(_, property) => property.attribute.counts,
+        Query::Event { .. } => true,
+        Query::Elapsed | Query::Looked(_) => false,
+    };
+    match &test.right {
+        Some((operator, Term::Literal(Value::Number(number)))) => {
+            counts && !is_fine(*operator, *number)
+        }
+        _ => false,
+    }
+}
+
+/// Warns about a goal that compares with a fixed number: a learner who did more before, or does two things at
+/// once, misses it.
+fn counts_in_goal(condition: &Condition) -> Option<Advice> {
+    let is_fine = |operator, number| number == 0 || (operator, number) == (Operator::AtLeast, 1);
+    let is_event = |test: &Test| matches!(test.left, Query::Event { .. });
+    let is_more = |operator| matches!(operator, Operator::More | Operator::AtLeast);
+    let test = condition.tests.iter().find(|test| {
+        is_fixed(test, |operator, number| {
+            is_fine(operator, number) || (is_event(test) && is_more(operator))
+        })
+    })?;
+    let right = if is_event(test) { "write >= for ==" } else { "write >= before + 1" };
+    let what = "this goal counts from the beginning, and misses a learner who does more";
+    Some((condition.line, format!("{what}; {right}: {}", condition.text)))
+}
+
+/// Warns about a condition after a task that holds only if the learner did no more than the task says.
+fn counts_after(condition: &Condition, in_this_step: bool) -> Option<Advice> {
+    let is_fine =
+        |operator, number| number == 0 || matches!(operator, Operator::More | Operator::AtLeast);
+    condition.tests.iter().find(|test| {
+        let is_over = matches!(test.left, Query::Event { .. }) && !in_this_step;
+        !is_over && is_fixed(test, is_fine)
+    })?;
+    let what = "this fails if the learner did more than the task says";
+    Some((condition.line, format!("{what}; write >= or before + 1: {}", condition.text)))
+}
+
+/// Warns about names and values that a goal requires but only its hint mentions.
+fn secrets(goal: &Goal, known: &SeenText) -> Vec<Advice> {
+    let told = SeenText::new(&[
+        prose::plain(goal.hint.as_deref().unwrap_or_default()),
+        typed(&goal.actions),
+    ]);
+    let mut found = Vec::new();
+    for condition in &goal.when {
+        let mut names: Vec<&str> = Vec::new();
+        for test in &condition.tests {
+            match &test.left {
+                Query::Of(thing, _) | Query::Looked(thing) => names.extend(named(thing)),
+                Query::Event { words, .. } => names.extend(words.iter().map(String::as_str)),
+                Query::Elapsed => {}
+            }
+            if let Some((_, Term::Literal(Value::Text(text)))) = &test.right {
+                names.push(text);
+            }
+        }
+        for name in names.into_iter().filter(|name| told.has(name) && !known.has(name)) {
+            let what = format!("the task does not tell the learner about {name}");
+            let right =
+                "say it there, or accept every right answer: * for a name, != before for a value";
+            let advice = (condition.line, format!("{what}; {right}"));
+            if !found.contains(&advice) {
+                found.push(advice);
+            }
+        }
+    }
+    found
+}
+
+/// Returns the names that identify a thing, without its cluster and wildcards.
+fn named(thing: &Selector) -> Vec<&str> {
+    let names: Vec<&str> = match thing {
+        Selector::Stream(_, name) | Selector::Server(_, name) | Selector::Store(_, name) => {
+            vec![name]
+        }
+        Selector::Message(_, stream, _) => vec![stream],
+        Selector::Consumer(_, stream, name) => vec![stream, name],
+        Selector::App(name) => vec![name],
+        Selector::Key(_, bucket, name) | Selector::Object(_, bucket, name) => vec![bucket, name],
+    };
+    let own = names.into_iter().filter(|name| !name.contains(['*', '>']));
+    // The text names buckets and stores without the prefix of their streams.
+    own.map(|name| name.trim_start_matches("KV_").trim_start_matches("OBJ_")).collect()
+}
+
+/// Everything that the reader has seen so far.
+#[derive(Debug, Default)]
+struct SeenText {
+    text: String,
+}
+
+impl SeenText {
+    fn new(texts: &[String]) -> Self {
+        let mut known = Self::default();
+        texts.iter().for_each(|text| known.read(text));
+        known
+    }
+
+    /// Returns what exists at the beginning of a lesson.
+    fn of(lesson: &Lesson) -> Self {
+        Self::new(&[format!("{:?}", lesson.topology), typed(&lesson.setup)])
+    }
+
+    fn read(&mut self, text: &str) {
+        self.text.push('\n');
+        self.text.push_str(&text.to_lowercase());
+    }
+
+    fn part(&mut self, part: &Part) {
+        texts(part).into_iter().for_each(|words| self.read(&prose::plain(words)));
+        if let Part::Do(actions) = part {
+            self.read(&typed(actions));
+        }
+    }
+
+    /// Returns whether it contains this name as a separate word.
+    fn has(&self, name: &str) -> bool {
+        let name = name.to_lowercase();
+        let ends = |letter: Option<char>| letter.is_none_or(|letter| !letter.is_alphanumeric());
+        self.text.match_indices(&name).any(|(at, _)| {
+            ends(self.text[..at].chars().next_back())
+                && ends(self.text[at + name.len()..].chars().next())
+        })
+    }
+}
+
+fn typed(actions: &[LessonAction]) -> String {
+    actions.iter().map(|action| format!("{:?}\n", action.kind)).collect()
+}
+
+/// Returns the text that a part shows at first; a hint is shown only on request.
+pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
+    match part {
+        Part::Prose(Block::Paragraph(words)) => vec![words],
+        Part::Prose(Block::List(points)) => points.iter().map(Vec::as_slice).collect(),
+        Part::Ask(ask) => {
+            let choices = ask.choices.iter().map(|choice| choice.label.as_slice());
+            std::iter::once(ask.question.as_slice()).chain(choices).collect()
+        }
+        Part::Goal(goal) => vec![&goal.task],
+        Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => Vec::new(),
+    }
+}
+
+/// Returns the words that do not fit on a line and cannot be broken.
+fn long_words(words: &[StyledText]) -> impl Iterator<Item = &str> {
+    words.iter().flat_map(|words| words.text.split_whitespace()).filter(|word| is_wide(word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample::LESSON;
+
+    /// Returns the warnings about a lesson with this task and the text after it.
+    fn said(task: &str) -> Vec<String> {
+        let (start, _) = LESSON.split_once("```goal").unwrap_or_else(|| panic!("it has a goal"));
+        let start = start.replace("summary:", "takeaway: Things are.\nsummary:");
+        let lesson = Lesson::parse("a.md", &format!("{start}```goal\n{task}\n"));
+        let lesson = lesson.unwrap_or_else(|why| panic!("{task}: {why}"));
+        for_text(&lesson).into_iter().map(|(_, what)| what).collect()
+    }
+
+    #[track_caller]
+    fn warns(task: &str, of: &str) {
+        let said = said(task);
+        assert!(said.len() == 1 && said[0].contains(of), "{task}: {said:#?}");
+    }
+
+    #[track_caller]
+    fn is_fine(task: &str) {
+        assert_eq!(said(task), [""; 0], "{task}");
+    }
+
+    #[test]
+    fn a_goal_that_counts_from_the_beginning_is_warned_of() {
+        let one =
+            |when: &str| format!("One more.\nwhen: {when}\ndo: run nats pub orders.new c\n```");
+        warns(&one("stream us-east/ORDERS messages == 3"), "write >= before + 1");
+        warns(&one("stream us-east/ORDERS last >= 3"), "write >= before + 1");
+        warns(&one("event stored ORDERS == 3"), "write >= for ==");
+        is_fine(&one("stream us-east/ORDERS messages > before"));
+        is_fine(&one("stream us-east/ORDERS messages == 0"));
+        is_fine(&one("stream us-east/ORDERS replicas == 3"));
+        is_fine(&one("event stored ORDERS >= 3"));
+    }
+
+    #[test]
+    fn a_check_after_a_task_allows_for_what_else_was_done() {
+        let then = |check: &str| {
+            let task = "One more.\nwhen: event stored\ndo: run nats pub orders.new c\n```";
+            format!("{task}\n\n```check\n{check}\n```")
+        };
+        warns(&then("stream us-east/ORDERS messages == 3"), "did more than the task says");
+        warns(&then("event stored ORDERS == 3"), "did more than the task says");
+        is_fine(&then("stream us-east/ORDERS messages >= 3"));
+        is_fine(&then("stream us-east/ORDERS messages == before + 1"));
+        is_fine(&then("stream us-east/ORDERS complete == 3"));
+    }
+
+    #[test]
+    fn a_name_that_only_the_hint_tells_is_warned_of() {
+        let add = |task: &str, when: &str| {
+            let line = "nats consumer add ORDERS anna --pull --defaults";
+            format!("{task}\nwhen: {when}\nhint: `{line}`\ndo: run {line}\n```")
+        };
+        let anna = "consumer us-east/ORDERS/anna exists";
+        warns(&add("Make a consumer.", anna), "learner about anna");
+        is_fine(&add("Make a consumer called `anna`.", anna));
+        is_fine(&add("Make a consumer.", "consumer us-east/ORDERS/* exists"));
+        let put = |task: &str, when: &str| {
+            let line = "nats kv put config motd hello";
+            format!("{task}\nwhen: {when}\nhint: `{line}`\ndo: run {line}\n```")
+        };
+        let hello = "key us-east/config motd value == hello";
+        warns(&put("Put another `motd` into `config`.", hello), "learner about hello");
+        is_fine(&put("Put hello into `motd` of `config`.", hello));
+        is_fine(&put(
+            "Put another `motd` into `config`.",
+            "key us-east/config motd value != before",
+        ));
+    }
+
+    #[test]
+    fn what_no_panel_holds_is_warned_of() {
+        let word = "x".repeat(WIDTH + 1);
+        let task = |word: &str| {
+            format!("Say {word}.\nwhen: event stored\ndo: run nats pub orders.new c\n```")
+        };
+        warns(&task(&word), "shorter");
+        is_fine(&task(&word[..WIDTH - 1]));
+        let subject = format!("orders.{word}");
+        let text = LESSON.replace("nats pub -J orders.new b", &format!("nats pub -J {subject} b"));
+        let text = text.replace("publish orders.new", "publish orders.*");
+        let lesson = Lesson::parse("a.md", &text).unwrap_or_else(|why| panic!("{why}"));
+        let played = crate::check::play(&std::sync::Arc::new(lesson));
+        let said = for_samples(&played.unwrap_or_else(|why| panic!("{why}")).play);
+        assert!(said.len() == 1 && said[0].1.contains(&subject), "{said:?}");
+    }
+
+    #[test]
+    fn a_lesson_without_a_takeaway_is_warned_of() {
+        let said = for_text(&crate::sample::small_lesson());
+        assert!(said.iter().any(|(_, what)| what.contains("takeaway")), "{said:?}");
+    }
+}

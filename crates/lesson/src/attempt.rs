@@ -1,0 +1,242 @@
+//! A learner's try at a task, played without a page: does it get a tick, is the text after the tick true, and
+//! what reason does a miss get?
+
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::World;
+
+use super::autoplay::Autoplay;
+use super::budget::Budget;
+use super::check::Outcome;
+use super::compare::first_difference;
+use super::model::{ActionKind, Goal, LessonAction, Miss, PATIENCE, Part};
+use super::play::{LessonEvent, MissReason, Playthrough, PollResult, WaitReason};
+use super::prose::plain;
+
+/// The time for the effects of a command.
+const AFTER_COMMAND: Span = Span::secs(2);
+/// The time for the effects of anything else: enough for an election, or for a key of a lesson to expire.
+const AFTER_FAULT: Span = Span::secs(10);
+
+/// A task of a lesson, at the moment it appears in the author's world.
+#[derive(Debug, Clone)]
+pub struct OpenTask<'a> {
+    /// The line of its block.
+    pub line: u32,
+    /// The task.
+    pub goal: &'a Goal,
+    /// The world at that moment.
+    pub world: &'a World,
+    /// The lesson at that moment.
+    pub(super) play: Playthrough,
+    /// The lesson as its author played it to the end.
+    author: &'a Playthrough,
+}
+
+/// The result of a try.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Attempt {
+    /// The task is ticked off, and the lesson goes on as it says, up to the next task or step.
+    Done,
+    /// The task is ticked off, but the lesson then says something false: this.
+    DoneButFalse(String),
+    /// The task is still open, for this reason if one is known.
+    Missed(Option<MissReason>),
+}
+
+/// Returns the tasks of a lesson that was played to its end, in order, without its exercises.
+pub fn tasks(author: &Playthrough) -> Vec<OpenTask<'_>> {
+    let mut all = Vec::new();
+    for (n, (step, entry)) in author.log_by_step().enumerate() {
+        let LessonEvent::Passed(item) = entry.event else { continue };
+        let Some(item) = author.lesson().item((step, item)) else { continue };
+        if let Part::Goal(goal) = &item.part
+            && goal.exercise.is_none()
+            && let Some(before) = author.log()[..n].last()
+        {
+            let mut play = author.clone();
+            play.truncate_log(n);
+            all.push(OpenTask { line: item.line, goal, world: &before.world, play, author });
+        }
+    }
+    all
+}
+
+/// A try that is being played, one step of the engine at a time.
+#[derive(Debug)]
+pub(super) struct Try {
+    /// The learner has a console of their own, and the lesson looks at the world after every step.
+    learner: Playthrough,
+    lesson: Autoplay,
+    /// The step and item of the task.
+    place: (usize, usize),
+    began: Time,
+    /// The time for the effects of the actions …
+    patience: Span,
+    /// … and its end, once they are done.
+    end: Option<Time>,
+    /// The limit that it has exceeded, if any.
+    overrun: Option<String>,
+}
+
+impl Try {
+    /// Does the next thing. Returns false at the end.
+    pub(super) fn advance(&mut self, budget: &mut Budget) -> bool {
+        let goes_on = self.advance_within(budget);
+        self.overrun = goes_on.clone().err();
+        goes_on.unwrap_or(false)
+    }
+
+    fn advance_within(&mut self, budget: &mut Budget) -> Result<bool, String> {
+        budget.admit_poll(self.lesson.play(), self.lesson.history().cursor())?;
+        budget.admit_commands(self.learner.session(), self.lesson.history().cursor())?;
+        let wanted = self.lesson.poll();
+        let world = self.lesson.history().cursor();
+        let is_open = self.lesson.play().place() == self.place;
+        let goes_on = matches!(wanted, PollResult::Wait(WaitReason::Engine));
+        let next = match wanted {
+            PollResult::Apply(_) => wanted,
+            PollResult::Wait(_) => match self.learner.poll_actions(world) {
+                Some(inputs) if !inputs.is_empty() => PollResult::Apply(inputs),
+                busy => {
+                    let now = world.now();
+                    let rests = busy.is_none() || now > self.began + PATIENCE;
+                    let over =
+                        rests && (!is_open || now > *self.end.get_or_insert(now + self.patience));
+                    if over && !goes_on {
+                        return Ok(false);
+                    }
+                    PollResult::Wait(WaitReason::Engine)
+                }
+            },
+        };
+        budget.answer(&mut self.lesson, next)
+    }
+}
+
+impl OpenTask<'_> {
+    /// Plays these actions as the learner's, and lets their effects happen.
+    pub fn attempt(&self, actions: &[LessonAction]) -> Attempt {
+        self.result(&self.play_out(actions))
+    }
+
+    fn play_out(&self, actions: &[LessonAction]) -> Try {
+        let (mut tried, mut budget) = (self.begin(actions), Budget::generous());
+        while tried.advance(&mut budget) {}
+        tried
+    }
+
+    /// Starts to play these actions as the learner's.
+    pub(super) fn begin(&self, actions: &[LessonAction]) -> Try {
+        let is_typed = |action: &LessonAction| matches!(action.kind, ActionKind::Type(_));
+        let only_commands = !actions.is_empty() && actions.iter().all(is_typed);
+        let (mut learner, mut play) = (self.play.clone(), self.play.clone());
+        learner.start_actions(actions);
+        play.record_attempt(self.world);
+        Try {
+            learner,
+            lesson: Autoplay::from(play, self.world.clone()),
+            place: self.play.place(),
+            began: self.world.now(),
+            patience: if only_commands { AFTER_COMMAND } else { AFTER_FAULT },
+            end: None,
+            overrun: None,
+        }
+    }
+
+    fn result(&self, tried: &Try) -> Attempt {
+        let (play, world) = (tried.lesson.play(), tried.lesson.history().cursor());
+        if play.place() == self.play.place() {
+            return Attempt::Missed(play.miss(world));
+        }
+        if let Some((line, what)) = play.failures().next() {
+            return Attempt::DoneButFalse(format!("line {line}: {what}"));
+        }
+        match first_difference(self.author, play, self.play.log().len() + 1) {
+            Some(_) => {
+                Attempt::DoneButFalse("an answer or a number is not the author's".to_owned())
+            }
+            None => Attempt::Done,
+        }
+    }
+
+    /// Plays the example of each miss that the task states: it must get that reason, and no tick.
+    pub fn check_misses(&self) -> Vec<Outcome> {
+        let misses = self.goal.misses.iter();
+        misses.map(|miss| self.judge_miss(miss, &self.play_out(&miss.example))).collect()
+    }
+
+    /// Returns whether the example of a miss, played to its end, has got that reason and no tick.
+    pub(super) fn judge_miss(&self, miss: &Miss, tried: &Try) -> Outcome {
+        let at_first = self.play.miss(self.world).and_then(|reason| reason.line);
+        let wrong = match self.result(tried) {
+            _ if tried.overrun.is_some() => tried.overrun.clone(),
+            _ if at_first == Some(miss.line) => {
+                Some("this reason is given before the learner does anything".to_owned())
+            }
+            Attempt::Missed(Some(given)) if given.line == Some(miss.line) => None,
+            Attempt::Missed(Some(given)) => {
+                Some(format!("its example gets another reason: {}", plain(&given.text)))
+            }
+            Attempt::Missed(None) => Some("its example gets no reason".to_owned()),
+            _ => Some("its example reaches the goal".to_owned()),
+        };
+        let fine = wrong.is_none();
+        let what = wrong.unwrap_or_else(|| format!("miss: {}", plain(&miss.reason)));
+        Outcome { line: miss.line, fine, what }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::parse::action;
+    use crate::sample::LESSON;
+    use crate::{Lesson, check};
+
+    /// Plays the sample with more lines at the end of its goal, and a check after it.
+    fn played(misses: &str) -> Playthrough {
+        let check = "```\n\n```check\nmessage ORDERS last subject == orders.new\n```\n\nDone.";
+        let text = LESSON.replace("```\n\nDone.", &format!("{misses}{check}"));
+        check::play(&Arc::new(Lesson::parse("a.md", &text).unwrap())).unwrap().play
+    }
+
+    #[test]
+    fn a_try_is_done_or_missed_for_a_reason() {
+        let author = played("");
+        let task = tasks(&author).remove(0);
+        let attempt = |line: &str| task.attempt(&[action::any(1, line).unwrap()]);
+        assert_eq!(attempt("run nats pub orders.new x"), Attempt::Done);
+        assert!(matches!(attempt("run nats pub orders.old x"), Attempt::DoneButFalse(_)));
+        assert_eq!(attempt("run nats stream ls"), Attempt::Missed(None));
+        for (line, said, is_dead_end) in [
+            ("run nats pub order.new x", "No stream listens to order.new", false),
+            ("run nats stream rm ORDERS -f", "The stream ORDERS is deleted", true),
+            ("fault remove shop", "The app shop is removed", true),
+            ("fault crash n3", "us-east/n3 is down", false),
+            ("fault pause shop", "shop is paused", false),
+        ] {
+            let Attempt::Missed(Some(reason)) = attempt(line) else { panic!("{line}") };
+            assert!(plain(&reason.text).starts_with(said), "{line}: {reason:?}");
+            assert_eq!(reason.is_dead_end, is_dead_end, "{line}");
+        }
+    }
+
+    #[test]
+    fn a_stated_miss_must_get_its_reason() {
+        for (condition, example, said) in [
+            ("stream ORDERS messages == 0", "stream purge ORDERS -f", "miss: Empty."),
+            ("stream ORDERS messages == 0", "stream ls", "gets no reason"),
+            ("stream ORDERS messages == 0", "stream rm ORDERS -f", "gets another reason"),
+            ("stream ORDERS messages == 0", "pub orders.new x", "reaches the goal"),
+            ("stream ORDERS exists", "stream ls", "before the learner does anything"),
+        ] {
+            let author =
+                played(&format!("miss: Empty.\nif: {condition}\ntry: run nats {example}\n"));
+            let outcome = tasks(&author)[0].check_misses().remove(0);
+            assert!(outcome.what.contains(said), "{example}: {outcome:?}");
+            assert_eq!(outcome.fine, said.starts_with("miss"));
+        }
+    }
+}

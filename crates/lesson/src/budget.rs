@@ -1,0 +1,276 @@
+//! The work that playing a lesson may cause. A lesson that never ends, or that would fill the memory of the
+//! page, is stopped with a reason.
+//!
+//! The page plays a whole lesson at once when the learner jumps to its last step, or returns to it. So all
+//! that a third-party lesson may do has to fit into about a second. The work is counted, not timed: a lesson
+//! that passes on the author's computer passes everywhere.
+
+use std::collections::BTreeMap;
+
+use windtunnel_console::{Output, Session};
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::{EventId, EventKind};
+use windtunnel_engine::world::{Input, Topology, TopologyError, World};
+
+use super::autoplay::Autoplay;
+use super::condition::Extent;
+use super::model::{Item, Part};
+use super::play::{Playthrough, PollResult};
+
+/// The most messages that one command of a third-party lesson may publish.
+const MAX_MESSAGES: u64 = 500;
+/// The most bytes that it may publish.
+const MAX_COMMAND_BYTES: u64 = 8 << 20;
+/// The most servers and apps in the world of such a lesson.
+const MAX_PROCESSES: usize = 60;
+/// The most streams in it.
+const MAX_STREAMS: usize = 30;
+/// The most consumers in it.
+const MAX_CONSUMERS: usize = 60;
+/// The most that its console may print, in the unit of [`Limits::reads`]: 3,000 short lines.
+const MAX_OUTPUT: u64 = 3_000 * LINE;
+
+/// The cost of running the script of a command, of each call that it has made, and of each line that it has
+/// printed, in that unit.
+const COMMAND: u64 = 1_000;
+const CALL: u64 = 200;
+const LINE: u64 = 200;
+/// The factor for the conditions of a whole step. The page evaluates some of them for every picture.
+const PICTURES: u64 = 10;
+
+/// The limits for a part of a third-party lesson.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Limits {
+    /// The name of that part, for errors.
+    part: &'static str,
+    /// The events of the simulator.
+    events: u64,
+    /// The bytes sent over all links. Those of objects are hashed: 10 to 60 ms per MiB in a browser.
+    sent: u64,
+    /// The work of conditions and commands, in the unit of [`Extent`].
+    reads: u64,
+}
+
+impl Limits {
+    /// Those for building its world, or for typing its setup.
+    pub(super) const START: Self =
+        Self { part: "the setup", events: 20_000, sent: 8 << 20, reads: 10_000_000 };
+    /// Those for all its steps.
+    pub(super) const LESSON: Self =
+        Self { part: "the lesson", events: 60_000, sent: 24 << 20, reads: 30_000_000 };
+    /// Those for the examples of all its misses.
+    pub(super) const MISSES: Self =
+        Self { part: "trying the misses", events: 200_000, sent: 64 << 20, ..Self::LESSON };
+    /// Those for the seconds that a learner lets pass at the end of a step.
+    pub(super) const PAUSE: Self =
+        Self { part: "a pause after this step", sent: 16 << 20, ..Self::START };
+}
+
+/// The most events in a lesson of this repository: far more than any of them needs.
+const GENEROUS: Limits = Limits { events: 5_000_000, sent: u64::MAX, ..Limits::LESSON };
+
+/// The work that was done, and its limits. Each error says which limit is exceeded.
+#[derive(Debug, Clone)]
+pub(super) struct Budget {
+    limits: Limits,
+    /// False for a lesson of this repository, in which only events are limited.
+    is_strict: bool,
+    events: u64,
+    sent: u64,
+    /// The bytes that commands have published. An app that is cut off keeps them, but sends nothing.
+    published: u64,
+    reads: u64,
+    /// For each step, the most that all its conditions have cost together. One poll may evaluate them all.
+    reserved: BTreeMap<usize, u64>,
+}
+
+impl Budget {
+    /// Returns the budget for a lesson of this repository.
+    pub(super) fn generous() -> Self {
+        Self { is_strict: false, ..Self::strict(GENEROUS) }
+    }
+
+    /// Returns the budget for a part of a third-party lesson.
+    pub(super) const fn strict(limits: Limits) -> Self {
+        Self {
+            limits,
+            is_strict: true,
+            events: 0,
+            sent: 0,
+            published: 0,
+            reads: 0,
+            reserved: BTreeMap::new(),
+        }
+    }
+
+    /// Does what [`World::new`] does, and counts the work.
+    pub(super) fn build(&mut self, topology: Topology) -> Result<World, TopologyError> {
+        let mut before = 0;
+        World::guarded(topology, &mut |world| {
+            self.spend(world, std::mem::replace(&mut before, world.sim().trace().len()))
+        })
+    }
+
+    /// Does what [`Autoplay::answer`] does, and counts the work.
+    pub(super) fn answer(
+        &mut self,
+        autoplay: &mut Autoplay,
+        wanted: PollResult,
+    ) -> Result<bool, String> {
+        if let PollResult::Apply(inputs) = &wanted {
+            inputs.iter().try_for_each(|input| self.admit(input))?;
+        }
+        let before = autoplay.history().cursor().sim().trace().len();
+        let goes_on = autoplay.answer(wanted);
+        self.spend(autoplay.history().cursor(), before)?;
+        Ok(goes_on)
+    }
+
+    /// Does what [`World::step`] does, and counts the work.
+    pub(super) fn step(&mut self, world: &mut World) -> Result<bool, String> {
+        let before = world.sim().trace().len();
+        let has_stepped = world.step();
+        self.spend(world, before)?;
+        Ok(has_stepped)
+    }
+
+    /// Gives an input to a world, and counts the work. An input that is rejected does nothing.
+    pub(super) fn apply(&mut self, world: &mut World, input: &Input) -> Result<(), String> {
+        self.admit(input)?;
+        let before = world.sim().trace().len();
+        let _ = world.try_apply_input(input);
+        self.spend(world, before)
+    }
+
+    /// Checks an input before it is applied: all its messages may be made in a single step.
+    fn admit(&mut self, input: &Input) -> Result<(), String> {
+        let (Input::Call { call, .. }, true) = (input, self.is_strict) else { return Ok(()) };
+        let (messages, bytes) = match call {
+            Call::Publish { message, count }
+            | Call::JsPublish { message, count, .. }
+            | Call::JsPublishAll { message, count, .. } => {
+                (u64::from(*count), u64::from(*count) * message.text.len() as u64)
+            }
+            Call::Upload(upload) => {
+                let size = upload.content.size();
+                (size / u64::from(upload.piece.max(1)), size)
+            }
+            Call::Object(op) => {
+                let size = op.content.as_ref().map_or(0, |content| content.size());
+                (size / u64::from(op.chunk_size().max(1)), size)
+            }
+            _ => return Ok(()),
+        };
+        if bytes > MAX_COMMAND_BYTES {
+            return Err(format!("a command can publish at most {} MiB", MAX_COMMAND_BYTES >> 20));
+        }
+        if messages > MAX_MESSAGES {
+            return Err(format!("a command can publish {MAX_MESSAGES} messages, not {messages}"));
+        }
+        self.published += bytes;
+        Ok(())
+    }
+
+    /// Counts the work of the next poll of a lesson, before it is done.
+    pub(super) fn admit_poll(&mut self, play: &Playthrough, world: &World) -> Result<(), String> {
+        if !self.is_strict || play.still_waits(world).is_some() {
+            return Ok(());
+        }
+        let (step, item) = play.place();
+        let items = play.lesson().steps.get(step).map_or(&[][..], |step| &step.items);
+        let extent = Extent::of(world, play.world_at_step_start().unwrap_or(world));
+        let whole = |item: &Item| match &item.part {
+            Part::Ask(ask) => ask.answer.cost(extent),
+            part => part.all_conditions().map(|condition| condition.cost(extent)).sum(),
+        };
+        let reserved = self.reserved.entry(step).or_default();
+        *reserved = (*reserved).max(PICTURES * items.iter().map(whole).sum::<u64>());
+        let awaited = items.get(item).into_iter().flat_map(|item| item.part.awaited());
+        self.reads += awaited.map(|condition| condition.cost(extent)).sum::<u64>();
+        if self.is_read_out() {
+            return Err("the conditions of this step take too long to check; use fewer of them, \
+                        fewer *, or fewer messages"
+                .to_owned());
+        }
+        self.admit_commands(play.session(), world)
+    }
+
+    /// Counts the work of the next poll of a console.
+    pub(super) fn admit_commands(
+        &mut self,
+        session: &Session,
+        world: &World,
+    ) -> Result<(), String> {
+        for (entry, calls) in session.unfinished().filter(|_| self.is_strict) {
+            self.reads += COMMAND + CALL * calls as u64 + weight(&session.render(entry, world));
+        }
+        if self.is_read_out() {
+            return Err("the commands take too long; let fewer of them run at once, and let them \
+                        send or print less"
+                .to_owned());
+        }
+        Ok(())
+    }
+
+    fn is_read_out(&self) -> bool {
+        self.reads + self.reserved.values().sum::<u64>() > self.limits.reads
+    }
+
+    /// Counts a step, before which the trace had this many events.
+    fn spend(&mut self, world: &World, events_before: u64) -> Result<(), String> {
+        let (Limits { part, events, sent, .. }, trace) = (self.limits, world.sim().trace());
+        // A step without an event counts too, so that every loop ends.
+        self.events += (trace.len() - events_before).max(1);
+        if self.events > events {
+            return Err(format!(
+                "{part} does not end within {events} events of the simulator; wait for less, or use \
+                 fewer or slower apps"
+            ));
+        }
+        if !self.is_strict {
+            return Ok(());
+        }
+        for event in trace.since(EventId(events_before)) {
+            if let EventKind::Sent { frame, .. } = &event.kind {
+                self.sent += frame.wire_len();
+            }
+        }
+        if self.sent.max(self.published) > sent {
+            return Err(format!("{part} sends more than {} MiB; use smaller messages", sent >> 20));
+        }
+        check_processes(world.sim().slots().len())
+    }
+}
+
+/// Returns the cost of printing an output.
+fn weight(output: &Output) -> u64 {
+    output.lines.iter().map(|line| LINE.max(line.text.len() as u64)).sum()
+}
+
+/// Checks the number of servers and apps in the world of a third-party lesson.
+pub(super) fn check_processes(count: usize) -> Result<(), String> {
+    at_most(MAX_PROCESSES, "servers and apps", count)
+}
+
+/// Checks the numbers of streams and consumers in it.
+pub(super) fn check_assets(world: &World) -> Result<(), String> {
+    at_most(MAX_STREAMS, "streams", world.streams().len())?;
+    at_most(MAX_CONSUMERS, "consumers", world.consumers().len())
+}
+
+/// Checks the output of its commands, all of which the page shows.
+pub(super) fn check_output(session: &Session, world: &World) -> Result<(), String> {
+    let outputs = session.entries().iter().map(|entry| weight(&session.render(entry, world)));
+    if outputs.sum::<u64>() > MAX_OUTPUT {
+        let (lines, kilobytes) = (MAX_OUTPUT / LINE, MAX_OUTPUT / 1_000);
+        return Err(format!("the commands of a lesson can print {lines} lines, or {kilobytes} kB"));
+    }
+    Ok(())
+}
+
+fn at_most(most: usize, what: &str, count: usize) -> Result<(), String> {
+    if count > most {
+        return Err(format!("a lesson can have {most} {what}, not {count}"));
+    }
+    Ok(())
+}

@@ -1,0 +1,390 @@
+//! Plays a lesson without a page, as a learner who predicts correctly and lets every goal be done for them.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{Machine, Span, Time};
+use windtunnel_engine::world::{History, Input, TopologyError, World};
+
+use super::autoplay::Autoplay;
+use super::budget::Budget;
+use super::model::{Lesson, Part};
+use super::play::{ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
+use super::prose::{self, Block, StyledText, Target};
+
+/// The time for which an idle learner is simulated; no goal may be reached in it.
+const IDLE: Span = Span::secs(10);
+
+/// The result of playing a lesson.
+#[derive(Debug, Clone)]
+pub struct Report {
+    /// The heading of each step that was entered, and the virtual time it took.
+    pub steps: Vec<(String, Span)>,
+    /// The result of every check, answer, goal and wait that was reached, and all other errors, by line.
+    pub outcomes: Vec<Outcome>,
+    /// The number of steps the engine took.
+    pub engine_steps: u64,
+    /// The digest of the world at the end.
+    pub digest: u64,
+}
+
+/// The result of one statement of a lesson.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Outcome {
+    /// The line of the file.
+    pub line: u32,
+    /// True if it is correct.
+    pub fine: bool,
+    /// The statement, or what is wrong with it.
+    pub what: String,
+}
+
+impl Report {
+    /// Returns whether everything happened as the lesson says.
+    pub fn is_ok(&self) -> bool {
+        self.outcomes.iter().all(|outcome| outcome.fine)
+    }
+
+    /// Returns the failures, each with its line.
+    pub fn failures(&self) -> impl Iterator<Item = (u32, &str)> {
+        let wrong = self.outcomes.iter().filter(|outcome| !outcome.fine);
+        wrong.map(|outcome| (outcome.line, outcome.what.as_str()))
+    }
+}
+
+/// A lesson that was played, with its history.
+#[derive(Debug, Clone)]
+pub struct CheckedLesson {
+    /// The result.
+    pub report: Report,
+    /// The lesson at its end.
+    pub play: Playthrough,
+    /// Its history.
+    pub history: History,
+    /// The digest of the world at each entry of the log.
+    pub digests: Vec<u64>,
+}
+
+/// Plays a lesson to its end.
+///
+/// # Errors
+/// Why its world is invalid.
+pub fn play(lesson: &Arc<Lesson>) -> Result<CheckedLesson, TopologyError> {
+    play_with(lesson, |_, _| {})
+}
+
+/// Plays a lesson to its end and calls `at` for each new entry of its log.
+///
+/// # Errors
+/// Why its world is invalid.
+pub fn play_with(
+    lesson: &Arc<Lesson>,
+    mut at: impl FnMut(&World, &LogEntry),
+) -> Result<CheckedLesson, TopologyError> {
+    let world = World::new(lesson.initial_topology()?)?;
+    let mut checker = Checker::new(lesson, world, Budget::generous());
+    loop {
+        match checker.advance(&mut at) {
+            Ok(true) => {}
+            Ok(false) => break,
+            Err(why) => {
+                checker.failures.push((checker.line(), why));
+                break;
+            }
+        }
+    }
+    Ok(checker.result())
+}
+
+/// A lesson that is being checked, one step of the engine at a time.
+#[derive(Debug)]
+pub(super) struct Checker {
+    autoplay: Autoplay,
+    budget: Budget,
+    /// The position at which it began.
+    begin: u64,
+    digests: Vec<u64>,
+    failures: Vec<(u32, String)>,
+    /// The goals that the lesson has waited for, by step and item.
+    waited: BTreeSet<(usize, usize)>,
+    /// The learner who does nothing in the latest goal, while that is being played.
+    idle: Option<IdleLearner>,
+    /// The same for an exercise.
+    idle_program: Option<IdleProgram>,
+}
+
+impl Checker {
+    /// Starts to check a lesson in the world in which it begins.
+    pub(super) fn new(lesson: &Arc<Lesson>, world: World, budget: Budget) -> Self {
+        Self {
+            begin: world.position(),
+            autoplay: Autoplay::from(Playthrough::new(Arc::clone(lesson), &world), world),
+            budget,
+            digests: Vec::new(),
+            failures: Vec::new(),
+            waited: BTreeSet::new(),
+            idle: None,
+            idle_program: None,
+        }
+    }
+
+    pub(super) const fn play(&self) -> &Playthrough {
+        self.autoplay.play()
+    }
+
+    pub(super) fn world(&self) -> &World {
+        self.autoplay.history().cursor()
+    }
+
+    /// Returns the line of the item that is being played.
+    pub(super) fn line(&self) -> u32 {
+        line(self.play())
+    }
+
+    /// Does the next thing, and calls `at` for each new entry of the log. Returns false at the end, and fails
+    /// if the budget is exceeded.
+    pub(super) fn advance(
+        &mut self,
+        mut at: impl FnMut(&World, &LogEntry),
+    ) -> Result<bool, String> {
+        if let Some(idle) = &mut self.idle {
+            if let Some(is_reached) = idle.advance(&mut self.budget)? {
+                let what = "this goal is reached by doing nothing".to_owned();
+                self.failures.extend(is_reached.then_some((idle.line, what)));
+                self.idle = None;
+            }
+            return Ok(true);
+        }
+        if let Some(idle) = &mut self.idle_program {
+            if !idle.advance(&mut self.budget)? {
+                self.failures.extend(idle.failure());
+                self.idle_program = None;
+            }
+            return Ok(true);
+        }
+        if self.autoplay.is_over() {
+            return Ok(false);
+        }
+        self.budget.admit_poll(self.autoplay.play(), self.autoplay.history().cursor())?;
+        let next = self.autoplay.poll();
+        let (play, world) = (self.autoplay.play(), self.autoplay.history().cursor());
+        for entry in &play.log()[self.digests.len()..] {
+            at(world, entry);
+        }
+        self.digests.resize(play.log().len(), world.digest());
+        if let PollResult::Wait(WaitReason::Goal(item)) = next {
+            self.waited.insert((play.step(), item));
+            match IdleProgram::new(play, world) {
+                None => {
+                    self.idle = (!play.is_solving_goal()).then(|| IdleLearner::new(play, world))
+                }
+                Some(Ok(idle)) => self.idle_program = Some(idle),
+                Some(Err(why)) => self.failures.push((line(play), why)),
+            }
+        }
+        let ends = matches!(next, PollResult::Wait(WaitReason::End | WaitReason::Stuck));
+        if !self.budget.answer(&mut self.autoplay, next)? && !ends {
+            self.failures.push((self.line(), "nothing happens any more".to_owned()));
+        }
+        Ok(true)
+    }
+
+    /// Returns the result of what was played.
+    pub(super) fn result(&self) -> CheckedLesson {
+        let (play, history) = (self.play().clone(), self.autoplay.history().clone());
+        let mut failures = self.failures.clone();
+        failures.extend(play.failures().map(|(line, what)| (line, what.to_owned())));
+        failures.extend(unexpected(&play));
+        failures.extend(ambiguous(&play));
+        failures.extend(won_for_nothing(&play, &self.waited));
+        if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
+            failures.push((line(&play), "the lesson does not come to its end".to_owned()));
+        }
+        let mut outcomes: Vec<Outcome> =
+            failures.into_iter().map(|(line, what)| Outcome { line, fine: false, what }).collect();
+        let wrong: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
+        outcomes.extend(statements(&play).into_iter().filter(|said| !wrong.contains(&said.line)));
+        outcomes.sort();
+        outcomes.dedup();
+        let report = Report {
+            steps: times(&play, &history),
+            outcomes,
+            engine_steps: history.cursor().position() - self.begin,
+            digest: history.cursor().digest(),
+        };
+        CheckedLesson { report, play, history, digests: self.digests.clone() }
+    }
+}
+
+/// Returns the line of the item that the lesson waits for.
+fn line(play: &Playthrough) -> u32 {
+    let step = play.lesson().steps.get(play.step());
+    let item = play.items().last().map_or(0, |(item, _)| *item);
+    step.map_or(1, |step| step.items.get(item).map_or(step.line, |item| item.line))
+}
+
+/// A learner who does nothing in an open goal.
+#[derive(Debug)]
+struct IdleLearner {
+    play: Playthrough,
+    world: World,
+    /// The line of the goal.
+    line: u32,
+    /// The length of the log when it appeared.
+    entries: usize,
+    end: Time,
+}
+
+impl IdleLearner {
+    fn new(play: &Playthrough, world: &World) -> Self {
+        let (line, entries, end) = (line(play), play.log().len(), world.now() + IDLE);
+        Self { play: play.clone(), world: world.clone(), line, entries, end }
+    }
+
+    /// Lets one step happen. Returns whether the goal is reached, once that is known.
+    fn advance(&mut self, budget: &mut Budget) -> Result<Option<bool>, String> {
+        budget.admit_poll(&self.play, &self.world)?;
+        let is_open = matches!(self.play.poll(&self.world), PollResult::Wait(WaitReason::Goal(_)));
+        if !is_open || self.play.log().len() > self.entries {
+            return Ok(Some(true));
+        }
+        let is_over = self.world.next_at().is_none_or(|next| next > self.end)
+            || !budget.step(&mut self.world)?;
+        Ok(is_over.then_some(false))
+    }
+}
+
+/// The test of a program without code. It needs no runtime, and must fail.
+#[derive(Debug)]
+struct IdleProgram {
+    run: ExerciseRun,
+    world: World,
+    /// The line of the exercise.
+    line: u32,
+}
+
+impl IdleProgram {
+    /// Begins the test of the open exercise, if there is one. Fails if its app cannot be added.
+    fn new(play: &Playthrough, world: &World) -> Option<Result<Self, String>> {
+        let add = Input::AddClient(play.exercise()?.client(world));
+        if let Err(why) = world.check(&add) {
+            return Some(Err(why.to_string()));
+        }
+        let run = ExerciseRun::new(play, world)?;
+        let mut world = world.clone();
+        world.try_apply_input(&add).ok()?;
+        Some(Ok(Self { run, world, line: line(play) }))
+    }
+
+    /// Lets one step happen. Returns false once the test is over.
+    fn advance(&mut self, budget: &mut Budget) -> Result<bool, String> {
+        budget.admit_poll(self.run.play(), &self.world)?;
+        let inputs = self.run.poll(&self.world);
+        let Some(wake) = self.run.wakes_at() else { return Ok(false) };
+        for input in &inputs {
+            budget.apply(&mut self.world, input)?;
+        }
+        if inputs.is_empty() {
+            match self.world.next_at() {
+                Some(next) if next <= wake => _ = budget.step(&mut self.world)?,
+                _ => self.world.idle_until(wake),
+            }
+        }
+        Ok(true)
+    }
+
+    /// Returns what is wrong with the test.
+    fn failure(&self) -> Option<(u32, String)> {
+        let passes = self.run.judgement().is_some_and(|judgement| judgement.has_passed);
+        let lazy = passes.then_some((self.line, "a program that does nothing passes this test"));
+        self.run.refusal().or(lazy).map(|(line, what)| (line, what.to_owned()))
+    }
+}
+
+/// Returns the goals that were reached before the lesson waited for them.
+fn won_for_nothing(play: &Playthrough, waited: &BTreeSet<(usize, usize)>) -> Vec<(u32, String)> {
+    let goals = play.passed_items().filter(|(_, item, _)| matches!(item.part, Part::Goal(_)));
+    let early = goals.filter(|(place, ..)| !waited.contains(place));
+    early
+        .map(|(_, item, _)| (item.line, "this goal is reached before it is set".to_owned()))
+        .collect()
+}
+
+/// Returns the predictions that the engine answered differently than the author expects.
+fn unexpected(play: &Playthrough) -> Vec<(u32, String)> {
+    let mut found = Vec::new();
+    for (step, entry) in play.log_by_step() {
+        let LessonEvent::Answered(item, value) = &entry.event else { continue };
+        let item = play.lesson().item((step, *item));
+        let Some((line, Part::Ask(ask))) = item.map(|item| (item.line, &item.part)) else {
+            continue;
+        };
+        let expected = ask.choices.get(ask.expected).map(|choice| &choice.value);
+        if let Some(expected) = expected.filter(|expected| *expected != value) {
+            let query = &ask.answer;
+            let what = format!("{query} is {value}, not {expected} as the lesson says");
+            found.push((line, what));
+        }
+    }
+    found
+}
+
+/// Returns the short names in links and code that fit several things at the moment they are shown.
+fn ambiguous(play: &Playthrough) -> Vec<(u32, String)> {
+    let mut found = Vec::new();
+    for (_, item, LogEntry { world, .. }) in play.passed_items() {
+        let link = |words: &StyledText| match &words.target {
+            Some(Target::Entity(kind, name)) => kind.full_name(name, world).err(),
+            _ => None,
+        };
+        let error = match &item.part {
+            Part::Prose(Block::Paragraph(text)) => text.iter().find_map(link),
+            Part::Prose(Block::List(points)) => points.iter().flatten().find_map(link),
+            Part::Code(all) => all.iter().find_map(|snippet| snippet.located(world).err()),
+            _ => None,
+        };
+        found.extend(error.map(|why| (item.line, why.to_string())));
+    }
+    found
+}
+
+fn times(play: &Playthrough, history: &History) -> Vec<(String, Span)> {
+    let entered: Vec<(usize, Time)> = play
+        .log()
+        .iter()
+        .filter_map(|entry| match entry.event {
+            LessonEvent::Entered(step) => Some((step, entry.at)),
+            _ => None,
+        })
+        .collect();
+    let ends = entered.iter().skip(1).map(|(_, at)| *at).chain([history.cursor().now()]);
+    let titled = entered.iter().zip(ends).map(|((step, at), end)| {
+        let title = play.lesson().steps.get(*step).map_or("", |step| &step.title);
+        (title.to_owned(), end.since(*at))
+    });
+    titled.collect()
+}
+
+/// Returns the lesson's statements that were reached.
+fn statements(play: &Playthrough) -> Vec<Outcome> {
+    let mut found = Vec::new();
+    let mut say = |line, what: String| found.push(Outcome { line, fine: true, what });
+    for (_, item, _) in play.passed_items() {
+        match &item.part {
+            Part::Check(all) => {
+                all.iter().for_each(|condition| say(condition.line, condition.text.clone()));
+            }
+            Part::Until(until) => {
+                let all = until.conditions.iter();
+                all.for_each(|condition| say(condition.line, format!("until {}", condition.text)));
+            }
+            Part::Goal(goal) => say(item.line, prose::plain(&goal.task)),
+            Part::Ask(ask) => {
+                let expected = ask.choices.get(ask.expected).map(|choice| choice.value.to_string());
+                say(item.line, format!("{} is {}", ask.answer, expected.unwrap_or_default()));
+            }
+            _ => {}
+        }
+    }
+    found
+}

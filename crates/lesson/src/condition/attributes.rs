@@ -1,0 +1,296 @@
+//! The kinds of things that conditions can ask about, and the attributes of each.
+
+use crate::error::unknown;
+
+use super::Kind;
+
+/// A kind of thing that has attributes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SelectorKind {
+    /// `stream CLUSTER/STREAM`
+    Stream,
+    /// `message CLUSTER/STREAM SEQUENCE`; for the sequence also `first` and `last`.
+    Message,
+    /// `consumer CLUSTER/STREAM/CONSUMER`
+    Consumer,
+    /// `server CLUSTER/SERVER`
+    Server,
+    /// `app NAME`
+    App,
+    /// `key CLUSTER/BUCKET KEY`
+    Key,
+    /// `store CLUSTER/STORE`
+    Store,
+    /// `object CLUSTER/STORE NAME`
+    Object,
+}
+
+/// An attribute of a kind of thing.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Attribute {
+    /// The kind of thing that has it.
+    pub noun: SelectorKind,
+    /// Its name.
+    pub name: &'static str,
+    /// The kind of its value.
+    pub kind: Kind,
+    /// The argument required after its name; empty if there is none.
+    pub argument: &'static str,
+    /// True if it counts actions, so that anything else a learner does changes it.
+    pub counts: bool,
+    /// Its meaning.
+    pub help: &'static str,
+}
+
+const fn attribute(
+    noun: SelectorKind,
+    name: &'static str,
+    kind: Kind,
+    help: &'static str,
+) -> Attribute {
+    Attribute { noun, name, kind, argument: "", counts: false, help }
+}
+
+const fn flag(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
+    attribute(noun, name, Kind::Flag, help)
+}
+
+const fn text(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
+    attribute(noun, name, Kind::Text, help)
+}
+
+const fn span(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
+    attribute(noun, name, Kind::Span, help)
+}
+
+/// Creates a number that only the configuration or the servers change.
+const fn number(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
+    attribute(noun, name, Kind::Number, help)
+}
+
+/// Creates a number that changes with every action.
+const fn count(noun: SelectorKind, name: &'static str, help: &'static str) -> Attribute {
+    Attribute { counts: true, ..attribute(noun, name, Kind::Number, help) }
+}
+
+/// Creates a yes-or-no attribute with an argument: a subject or another stream.
+const fn relation(
+    noun: SelectorKind,
+    name: &'static str,
+    argument: &'static str,
+    help: &'static str,
+) -> Attribute {
+    Attribute { argument, ..attribute(noun, name, Kind::Flag, help) }
+}
+
+/// All attributes. `docs/lessons.md` explains each; a test checks this.
+pub const ATTRIBUTES: &[Attribute] = &[
+    flag(SelectorKind::Stream, "exists", "whether the stream exists"),
+    count(SelectorKind::Stream, "messages", "how many messages it holds"),
+    count(SelectorKind::Stream, "bytes", "how many bytes its messages take"),
+    count(SelectorKind::Stream, "first", "the sequence of its first message"),
+    count(
+        SelectorKind::Stream,
+        "last",
+        "the last sequence it assigned, even if that message is gone",
+    ),
+    count(SelectorKind::Stream, "subjects", "how many different subjects its messages have"),
+    count(
+        SelectorKind::Stream,
+        "deleted",
+        "how many messages are missing between its first and its last",
+    ),
+    count(SelectorKind::Stream, "consumers", "how many consumers it has"),
+    text(SelectorKind::Stream, "leader", "the server that leads it, as CLUSTER/SERVER"),
+    text(SelectorKind::Stream, "cluster", "the cluster in which it is placed"),
+    number(SelectorKind::Stream, "replicas", "how many servers have a copy"),
+    number(SelectorKind::Stream, "complete", "how many running servers have a complete copy"),
+    number(SelectorKind::Stream, "follows", "how many of its mirror and sources are connected"),
+    number(
+        SelectorKind::Stream,
+        "lag",
+        "how many messages its mirror or sources still had to send, as `nats stream info` reports it",
+    ),
+    number(
+        SelectorKind::Stream,
+        "behind",
+        "how many messages of its mirror or sources it really lacks, even if they cannot be reached",
+    ),
+    span(
+        SelectorKind::Stream,
+        "silent",
+        "how long it has heard nothing from its mirror or a source",
+    ),
+    span(
+        SelectorKind::Stream,
+        "outage",
+        "the longest time that an app has published to it in vain",
+    ),
+    relation(SelectorKind::Stream, "takes", "SUBJECT", "whether it listens on this subject"),
+    relation(
+        SelectorKind::Stream,
+        "copies",
+        "SUBJECT",
+        "whether its mirror or a source copies messages on this subject",
+    ),
+    relation(
+        SelectorKind::Stream,
+        "mirrors",
+        "CLUSTER/STREAM",
+        "whether it is a mirror of this stream",
+    ),
+    relation(
+        SelectorKind::Stream,
+        "sources",
+        "CLUSTER/STREAM",
+        "whether this stream is one of its sources",
+    ),
+    text(
+        SelectorKind::Stream,
+        "retention",
+        "its retention policy: `limits`, `interest` or `workqueue`",
+    ),
+    number(
+        SelectorKind::Stream,
+        "max-messages",
+        "how many messages it can hold, or none if there is no limit",
+    ),
+    number(SelectorKind::Stream, "max-bytes", "how many bytes it can hold, or none"),
+    number(
+        SelectorKind::Stream,
+        "max-per-subject",
+        "how many messages it can hold per subject, or none; for a bucket, its history",
+    ),
+    span(SelectorKind::Stream, "max-age", "how long it keeps a message, or none"),
+    flag(SelectorKind::Message, "exists", "whether the stream still holds it"),
+    text(SelectorKind::Message, "subject", "its subject"),
+    text(SelectorKind::Message, "text", "its payload"),
+    count(SelectorKind::Message, "sequence", "its sequence, for `first` and `last`"),
+    flag(SelectorKind::Consumer, "exists", "whether the consumer exists"),
+    count(SelectorKind::Consumer, "pending", "how many messages it has not delivered yet"),
+    count(
+        SelectorKind::Consumer,
+        "ack-pending",
+        "how many messages it has delivered and waits to see acknowledged",
+    ),
+    count(
+        SelectorKind::Consumer,
+        "redelivered",
+        "how many of those it has delivered more than once",
+    ),
+    number(SelectorKind::Consumer, "waiting", "how many pull requests are waiting for messages"),
+    count(SelectorKind::Consumer, "delivered", "the last stream sequence it delivered"),
+    count(
+        SelectorKind::Consumer,
+        "deliveries",
+        "how many deliveries it has made, repeats included",
+    ),
+    count(
+        SelectorKind::Consumer,
+        "floor",
+        "the sequence up to which every message is acknowledged",
+    ),
+    text(SelectorKind::Consumer, "leader", "the server that leads it, as CLUSTER/SERVER"),
+    relation(SelectorKind::Consumer, "takes", "SUBJECT", "whether its filter matches this subject"),
+    text(SelectorKind::Consumer, "ack", "its ack policy: `none`, `all` or `explicit`"),
+    span(
+        SelectorKind::Consumer,
+        "ack-wait",
+        "how long it waits for an ack before it delivers again",
+    ),
+    number(
+        SelectorKind::Consumer,
+        "max-deliver",
+        "how often it delivers a message at most, or none if there is no limit",
+    ),
+    number(
+        SelectorKind::Consumer,
+        "max-ack-pending",
+        "how many messages may wait for an ack at the same time, or none",
+    ),
+    text(SelectorKind::Server, "state", "`up`, `down` or `paused`"),
+    text(SelectorKind::Server, "meta-leader", "the meta leader that its cluster follows, or none"),
+    flag(SelectorKind::App, "exists", "whether the app exists"),
+    text(SelectorKind::App, "state", "`up`, `down` or `paused`"),
+    text(SelectorKind::App, "server", "the server it is connected to"),
+    text(SelectorKind::App, "cluster", "the cluster of that server"),
+    count(SelectorKind::App, "open", "how many of its requests are still waiting for an answer"),
+    count(SelectorKind::App, "received", "how many messages it has received"),
+    count(SelectorKind::App, "published", "how many messages its publisher has published"),
+    count(
+        SelectorKind::App,
+        "in-hand",
+        "how many messages a worker has fetched and not yet acknowledged",
+    ),
+    count(
+        SelectorKind::App,
+        "working-on",
+        "the sequence of the message a worker is working on, or none",
+    ),
+    count(SelectorKind::App, "finished", "how many messages a worker has acknowledged"),
+    count(SelectorKind::App, "given-back", "how many messages a worker has answered with a NAK"),
+    count(SelectorKind::App, "terminated", "how many messages a worker has terminated"),
+    text(SelectorKind::App, "says", "the status it shows in the picture, such as `db.host = db5`"),
+    text(SelectorKind::App, "got", "the value it got when it last read a key, or none"),
+    text(SelectorKind::App, "error", "the error of its last bucket or object store call, or none"),
+    flag(SelectorKind::Key, "exists", "whether the key has a value"),
+    text(SelectorKind::Key, "value", "its value, or none"),
+    count(SelectorKind::Key, "revision", "the revision of its last change, deletes included"),
+    text(
+        SelectorKind::Key,
+        "operation",
+        "what its last change was: `put`, `del`, `purge` or `expired`",
+    ),
+    flag(
+        SelectorKind::Key,
+        "updated",
+        "whether its last change was an update or a create: it named the revision that it replaces",
+    ),
+    count(SelectorKind::Key, "history", "how many of its changes the bucket keeps"),
+    count(SelectorKind::Key, "puts", "how many of those changes did not name a revision"),
+    count(SelectorKind::Store, "objects", "how many objects it lists"),
+    count(SelectorKind::Store, "orphans", "how many chunks it holds that belong to no object"),
+    flag(SelectorKind::Object, "exists", "whether the object exists and is not deleted"),
+    flag(SelectorKind::Object, "deleted", "whether it is marked as deleted"),
+    number(SelectorKind::Object, "size", "its size in bytes, as its meta message says"),
+    number(
+        SelectorKind::Object,
+        "chunks",
+        "how many chunks it should have, as its meta message says",
+    ),
+    number(SelectorKind::Object, "held", "how many of its chunks are really there"),
+    text(SelectorKind::Object, "digest", "its digest, as its meta message says"),
+    text(SelectorKind::Object, "description", "its description, or none"),
+];
+
+impl SelectorKind {
+    /// All kinds: the keyword, the kind, and the form of the names after the keyword.
+    pub(super) const ALL: [(&'static str, Self, &'static str); 8] = [
+        ("stream", Self::Stream, "CLUSTER/STREAM"),
+        ("message", Self::Message, "CLUSTER/STREAM SEQUENCE"),
+        ("consumer", Self::Consumer, "CLUSTER/STREAM/CONSUMER"),
+        ("server", Self::Server, "CLUSTER/SERVER"),
+        ("app", Self::App, "NAME"),
+        ("key", Self::Key, "CLUSTER/BUCKET KEY"),
+        ("store", Self::Store, "CLUSTER/STORE"),
+        ("object", Self::Object, "CLUSTER/STORE NAME"),
+    ];
+
+    /// Returns its keyword.
+    pub fn name(self) -> &'static str {
+        Self::ALL.iter().find(|(_, noun, _)| *noun == self).map_or("", |(name, ..)| name)
+    }
+
+    /// Returns the form of the names after its keyword.
+    pub(super) fn usage(self) -> &'static str {
+        Self::ALL.iter().find(|(_, noun, _)| *noun == self).map_or("", |(.., usage)| usage)
+    }
+
+    /// Returns its attribute of this name.
+    pub(super) fn attribute(self, name: &str) -> Result<&'static Attribute, String> {
+        let own = ATTRIBUTES.iter().filter(|attribute| attribute.noun == self);
+        own.clone().find(|attribute| attribute.name == name).ok_or_else(|| {
+            unknown(&format!("{} attribute", self.name()), name, own.map(|found| found.name))
+        })
+    }
+}

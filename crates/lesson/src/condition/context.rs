@@ -1,0 +1,84 @@
+//! What a condition needs besides the current world: the moment from which it counts, the world at that
+//! moment, and what the learner has looked at since.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{EventId, ProcId, Time};
+use windtunnel_engine::world::World;
+
+/// Something a learner can look at: in the picture, in the inspector, at a console.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ViewedItem {
+    /// A server.
+    Server(ProcId),
+    /// An app.
+    App(ProcId),
+    /// A stream.
+    Stream {
+        /// The cluster's index in the topology.
+        cluster: usize,
+        /// The stream's name.
+        name: Arc<str>,
+    },
+    /// A message in a stream.
+    Message {
+        /// The cluster's index in the topology.
+        cluster: usize,
+        /// The stream's name.
+        stream: Arc<str>,
+        /// The message's sequence.
+        seq: u64,
+    },
+    /// A consumer of a stream.
+    Consumer {
+        /// The cluster's index in the topology.
+        cluster: usize,
+        /// The stream's name.
+        stream: Arc<str>,
+        /// The consumer's name.
+        name: Arc<str>,
+    },
+    /// A key of a bucket.
+    Key {
+        /// The cluster's index in the topology.
+        cluster: usize,
+        /// The bucket's name.
+        bucket: Arc<str>,
+        /// The key.
+        key: Arc<str>,
+    },
+    /// An object of a store.
+    Object {
+        /// The cluster's index in the topology.
+        cluster: usize,
+        /// The store's name.
+        store: Arc<str>,
+        /// The object's name.
+        name: Arc<str>,
+    },
+}
+
+/// The moment from which a condition counts: when its step began, or for a goal, when its task appeared.
+#[derive(Debug, Clone)]
+pub struct Context {
+    /// The first event that counts.
+    pub event: EventId,
+    /// The virtual time at that moment.
+    pub at: Time,
+    /// The world at that moment.
+    pub before: World,
+    /// The things the learner has looked at since.
+    pub looked: Vec<ViewedItem>,
+}
+
+impl Context {
+    /// Creates a context that counts from this moment of a world.
+    pub fn now(world: &World) -> Self {
+        Self {
+            event: EventId(world.sim().trace().len()),
+            at: world.now(),
+            before: world.clone(),
+            looked: Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,37 @@
+//! The facts about a world that the text of a lesson may mention, as names and values.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::world::World;
+
+use super::attributes::ATTRIBUTES;
+use super::selector::{Property, Selector};
+use super::value::{Kind, Value};
+
+/// Returns all numbers and texts among the attributes of a world's streams, consumers, keys and objects, each
+/// under the name of its thing and attribute.
+pub fn facts(world: &World) -> BTreeMap<String, String> {
+    let any = || "*".to_owned();
+    let kinds = [
+        Selector::Stream(any(), any()),
+        Selector::Consumer(any(), any(), any()),
+        Selector::Key(any(), any(), ">".to_owned()),
+        Selector::Object(any(), any(), any()),
+    ];
+    let mut all = BTreeMap::new();
+    for thing in kinds.iter().flat_map(|kind| kind.found(world)) {
+        let own = ATTRIBUTES.iter().filter(|attribute| {
+            attribute.noun == thing.noun()
+                && attribute.argument.is_empty()
+                && matches!(attribute.kind, Kind::Number | Kind::Text)
+        });
+        for attribute in own {
+            let property = Property { attribute, argument: String::new() };
+            let value = thing.answer(world, &property);
+            if value != Value::None {
+                all.insert(format!("{thing} {}", attribute.name), value.to_string());
+            }
+        }
+    }
+    all
+}

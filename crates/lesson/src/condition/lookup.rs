@@ -1,0 +1,237 @@
+//! Reads attributes from the world: the only place where conditions use its views.
+
+use windtunnel_console::describe_failure;
+use windtunnel_engine::client::behaviour::Activity;
+use windtunnel_engine::client::{Call, Client, Outcome, kv};
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::world::{SourcingView, StreamView, World};
+
+use super::selector::{MessagePosition, Property, is_name};
+use super::{Value, settings};
+
+/// Returns the name of a cluster of the topology.
+pub(super) fn cluster(world: &World, index: usize) -> String {
+    world.topology().clusters.get(index).map_or_else(String::new, |cluster| cluster.name.clone())
+}
+
+/// Returns the streams that match these names, each with its cluster's name.
+pub(super) fn streams<'a>(
+    world: &'a World,
+    in_cluster: &'a str,
+    name: &'a str,
+) -> impl Iterator<Item = (String, StreamView<'a>)> {
+    let all = world.streams().into_iter().filter(move |view| is_name(name, view.name));
+    let named = all.map(|view| (cluster(world, view.cluster), view));
+    named.filter(move |(cluster, _)| is_name(in_cluster, cluster))
+}
+
+/// Returns a stream by its cluster's name and its own.
+pub(super) fn find<'a>(world: &'a World, cluster: &str, name: &str) -> Option<StreamView<'a>> {
+    world.stream(world.cluster_index(cluster)?, name)
+}
+
+pub(super) fn stream(world: &World, cluster: &str, name: &str, property: &Property) -> Value {
+    let view = find(world, cluster, name);
+    if property.attribute.name == "exists" {
+        return Value::Flag(view.is_some());
+    }
+    view.and_then(|view| stream_attribute(world, &view, property)).unwrap_or(Value::None)
+}
+
+fn stream_attribute(world: &World, view: &StreamView<'_>, property: &Property) -> Option<Value> {
+    let attribute = property.attribute.name;
+    let best = view.best()?;
+    let state = best.stream.store().state();
+    Some(Value::Number(match attribute {
+        "messages" => state.messages,
+        "bytes" => state.bytes,
+        "first" => state.first_seq,
+        "last" => state.last_seq,
+        "subjects" => state.num_subjects,
+        "deleted" => state.num_deleted,
+        "consumers" => {
+            let all = world.consumers_of(view.cluster, view.name);
+            all.iter().filter(|consumer| !consumer.is_hidden()).count() as u64
+        }
+        "follows" | "lag" | "behind" | "silent" => return origins(world, view, attribute),
+        "outage" => return Some(Value::Span(world.longest_outage(view.name))),
+        "cluster" => return Some(Value::Text(cluster(world, view.cluster))),
+        "replicas" => view.replicas.len() as u64,
+        "complete" => {
+            let running = view.replicas.iter().filter(|copy| copy.state != ProcState::Down);
+            running.filter(|copy| copy.stream.store().last_seq() == state.last_seq).count() as u64
+        }
+        "leader" => return Some(Value::Text(world.name(view.leader()?).to_owned())),
+        _ => return settings::stream(world, view, property),
+    }))
+}
+
+/// Returns an attribute of a stream's mirror and sources together; nothing if it has none.
+fn origins(world: &World, view: &StreamView<'_>, attribute: &str) -> Option<Value> {
+    let of = |sourcing: &SourcingView<'_>| {
+        (sourcing.cluster, sourcing.stream) == (view.cluster, view.name)
+            && Some(sourcing.server) == view.leader()
+    };
+    let all: Vec<SourcingView<'_>> = world.sourcings().into_iter().filter(of).collect();
+    let sum = |part: fn(&SourcingView<'_>) -> u64| all.iter().map(part).sum::<u64>();
+    Some(match attribute {
+        _ if all.is_empty() => return None,
+        "follows" => Value::Number(sum(|sourcing| u64::from(sourcing.consumer().is_some()))),
+        "lag" => Value::Number(sum(|sourcing| sourcing.sourcing.lag())),
+        "behind" => Value::Number(sum(|sourcing| sourcing.behind)),
+        _ => Value::Span(all.iter().filter_map(|sourcing| sourcing.silent_for(world)).max()?),
+    })
+}
+
+pub(super) fn message(
+    world: &World,
+    cluster: &str,
+    stream: &str,
+    place: MessagePosition,
+    attribute: &str,
+) -> Value {
+    let view = find(world, cluster, stream);
+    let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
+    let found = store.and_then(|store| match place {
+        MessagePosition::First => store.get(store.first_seq()),
+        MessagePosition::Last => store.get(store.last_seq()),
+        MessagePosition::Sequence(sequence) => store.get(sequence),
+        MessagePosition::Any => None,
+    });
+    match (attribute, found) {
+        ("exists", found) => Value::Flag(found.is_some()),
+        ("subject", Some(found)) => Value::Text(found.subject.to_string()),
+        ("text", Some(found)) => Value::Text(String::from_utf8_lossy(&found.payload).into_owned()),
+        ("sequence", Some(found)) => Value::Number(found.seq),
+        _ => Value::None,
+    }
+}
+
+pub(super) fn consumer(world: &World, at: (&str, &str, &str), property: &Property) -> Value {
+    let attribute = property.attribute.name;
+    let (cluster, stream, name) = at;
+    let index = world.cluster_index(cluster);
+    let view = index.and_then(|index| world.consumer(index, stream, name));
+    if attribute == "exists" {
+        return Value::Flag(view.is_some());
+    }
+    let Some((view, index)) = view.zip(index) else { return Value::None };
+    if attribute == "leader" {
+        let leader = view.leader().map(|leader| Value::Text(world.name(leader).to_owned()));
+        return leader.unwrap_or(Value::None);
+    }
+    let Some(info) = world.consumer_info(index, stream, name) else { return Value::None };
+    Value::Number(match attribute {
+        "pending" => info.num_pending,
+        "ack-pending" => info.num_ack_pending,
+        "redelivered" => info.num_redelivered,
+        "waiting" => info.num_waiting,
+        "delivered" => info.delivered.stream_seq,
+        "deliveries" => info.delivered.consumer_seq,
+        "floor" => info.ack_floor.stream_seq,
+        _ => {
+            return view
+                .config()
+                .map_or(Value::None, |config| settings::consumer(config, property));
+        }
+    })
+}
+
+pub(super) fn server(world: &World, name: &str, attribute: &str) -> Value {
+    let process = world.process(name).filter(|process| world.server(*process).is_some());
+    match (attribute, process) {
+        ("state", Some(process)) => state(world, process),
+        ("meta-leader", Some(process)) => {
+            let leader = world.cluster_of(process).and_then(|at| world.meta_group(at)?.leader);
+            leader.map_or(Value::None, |leader| Value::Text(world.name(leader).to_owned()))
+        }
+        _ => Value::None,
+    }
+}
+
+pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
+    let Some(process) = world.apps().find(|app| world.name(*app) == name) else {
+        return if attribute == "exists" { Value::Flag(false) } else { Value::None };
+    };
+    let server = world.connected_to(process);
+    match attribute {
+        "exists" => Value::Flag(true),
+        "state" => state(world, process),
+        "server" => server.map_or(Value::None, |server| Value::Text(world.name(server).to_owned())),
+        "cluster" => server.map_or(Value::None, |server| Value::Text(world.cluster_name(server))),
+        _ => world.client(process).map_or(Value::None, |client| of_client(client, attribute)),
+    }
+}
+
+/// Returns an attribute that only a built-in application has.
+fn of_client(client: &Client, attribute: &str) -> Value {
+    let tally = client.program().map(|program| *program.counters()).unwrap_or_default();
+    match attribute {
+        "open" => Value::Number(client.open_ops() as u64),
+        "received" => {
+            // The operations that are steps of a larger one add what they receive to that one.
+            let whole = client.ops().filter(|(_, op)| op.part_of.is_none());
+            let lasting = whole.filter(|(_, op)| op.runs_until_cancelled() && !op.own);
+            let others: u64 = lasting.map(|(_, op)| op.received_total).sum();
+            Value::Number(others + tally.received)
+        }
+        "published" => Value::Number(tally.published),
+        "says" => match client.activity() {
+            Some(Activity::Says { what }) => Value::Text(what.to_string()),
+            _ => Value::None,
+        },
+        "got" => match last_of_bucket(client, true) {
+            Some((_, Outcome::Kv(Ok(kv::KvResult::Entry(entry))))) => {
+                Value::Text(String::from_utf8_lossy(&entry.value).into_owned())
+            }
+            _ => Value::None,
+        },
+        "error" => last_of_bucket(client, false)
+            .and_then(|(call, outcome)| error(call, outcome))
+            .map_or(Value::None, Value::Text),
+        "in-hand" => {
+            Value::Number(client.program().map_or(0, |program| program.held_tasks().len()) as u64)
+        }
+        "working-on" => match client.activity() {
+            Some(Activity::Working { task, .. }) => Value::Number(task.seq),
+            _ => Value::None,
+        },
+        "finished" => Value::Number(tally.finished),
+        "given-back" => Value::Number(tally.naks),
+        "terminated" => Value::Number(tally.terminated),
+        _ => Value::None,
+    }
+}
+
+/// Returns the app's last finished call on a bucket or store, with its outcome; if `get`, its last get of a
+/// key.
+fn last_of_bucket(client: &Client, get: bool) -> Option<(&Call, &Outcome)> {
+    let mut ended =
+        client.ops().rev().filter_map(|(_, op)| Some((&*op.call, op.outcome.as_deref()?)));
+    ended.find(|(call, _)| match call {
+        Call::Kv(call) => !get || call.act == kv::OpKind::Get,
+        Call::Object(_) => !get,
+        _ => false,
+    })
+}
+
+/// Returns the error of a call on a bucket or store, if it failed.
+fn error(call: &Call, outcome: &Outcome) -> Option<String> {
+    match (call, outcome) {
+        (_, Outcome::Kv(Ok(_)) | Outcome::Object(Ok(_)) | Outcome::Ended { .. }) => None,
+        // The error of clients for a write that no stream captured.
+        (Call::Kv(op), Outcome::NoResponders) if op.act.writes() => {
+            Some("nats: no response from stream".to_owned())
+        }
+        (_, outcome) => Some(describe_failure(outcome)),
+    }
+}
+
+fn state(world: &World, process: ProcId) -> Value {
+    match world.sim().state(process) {
+        Some(ProcState::Up) => Value::Text("up".to_owned()),
+        Some(ProcState::Down) => Value::Text("down".to_owned()),
+        Some(ProcState::Paused) => Value::Text("paused".to_owned()),
+        None => Value::None,
+    }
+}

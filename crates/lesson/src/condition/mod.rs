@@ -1,0 +1,220 @@
+//! The language of conditions, with which a lesson waits, checks and asks.
+//!
+//! A condition is one line: `stream us-east/TASKS messages == 0`, `event redelivered worker-2`, `not consumer
+//! us-east/TASKS/* takes tasks.mail`. It can depend on the world, its events, its earlier state, and what the
+//! learner has looked at. It always has an answer: the value of a missing thing is `none`, which equals only
+//! `none` and is neither less nor more than anything.
+
+mod attributes;
+mod bucket;
+mod context;
+mod cost;
+mod events;
+mod facts;
+mod lookup;
+mod parse;
+mod query;
+mod selector;
+mod settings;
+mod value;
+mod viewed;
+
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::{AmbiguousName, World};
+
+pub use attributes::{ATTRIBUTES, Attribute, SelectorKind};
+pub use context::{Context, ViewedItem};
+pub(super) use cost::Extent;
+pub use events::EVENTS;
+pub use facts::facts;
+pub use query::Query;
+pub use selector::{MessagePosition, Property, Selector};
+pub use value::{Kind, Operator, Value};
+
+/// The most values that an explanation names: a wildcard may match thousands of things.
+const MAX_VALUES: usize = 10;
+
+/// The right side of a comparison.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Term {
+    /// A literal value.
+    Literal(Value),
+    /// Another query of the world.
+    Query(Query),
+    /// The value that the left side had before, plus this number.
+    Before(i64),
+}
+
+/// A condition.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Condition {
+    /// The line of the file.
+    pub line: u32,
+    /// Its text in the file.
+    pub text: String,
+    /// True if the whole condition is negated.
+    pub negated: bool,
+    /// The tests of one thing, at least one; all must hold.
+    pub tests: Vec<Test>,
+}
+
+/// One test in a condition.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Test {
+    /// True if the test is negated.
+    pub negated: bool,
+    /// The query on the left side.
+    pub left: Query,
+    /// The comparison, if any. Without it, the left side must be something: a number above zero, a `yes`, a
+    /// text.
+    pub right: Option<(Operator, Term)>,
+}
+
+impl Condition {
+    /// Reads a condition.
+    ///
+    /// # Errors
+    /// What is wrong with it, and what would be right.
+    pub fn parse(text: &str, line: u32) -> Result<Self, String> {
+        parse::condition(text, line)
+    }
+
+    /// Checks that each name without a cluster fits at most one thing of this world.
+    ///
+    /// # Errors
+    /// The first name that fits several.
+    pub fn check_names(&self, world: &World) -> Result<(), AmbiguousName> {
+        self.queries().try_for_each(|query| match query {
+            Query::Of(thing, _) | Query::Looked(thing) => thing.located(world).map(drop),
+            Query::Event { .. } | Query::Elapsed => Ok(()),
+        })
+    }
+
+    /// Returns whether it holds in this world; never if a name in it is ambiguous.
+    pub fn holds(&self, world: &World, context: &Context) -> bool {
+        if self.check_names(world).is_err() {
+            return false;
+        }
+        let found = self.tests.first().and_then(|test| test.left.found(world));
+        let holds = match found {
+            None => self.tests.iter().all(|test| test.holds(world, context)),
+            Some(things) => things
+                .iter()
+                .any(|thing| self.tests.iter().all(|test| test.of(thing).holds(world, context))),
+        };
+        holds != self.negated
+    }
+
+    /// Returns the current values, for a message that explains why it does not hold: `messages is 2`.
+    pub fn describe_values(&self, world: &World, context: &Context) -> String {
+        if let Err(why) = self.check_names(world) {
+            return why.to_string();
+        }
+        let found = self.tests.first().and_then(|test| test.left.found(world));
+        let tests: Vec<Test> = match found {
+            None => self.tests.clone(),
+            Some(things) => {
+                let all =
+                    things.iter().flat_map(|thing| self.tests.iter().map(|test| test.of(thing)));
+                all.collect()
+            }
+        };
+        if tests.is_empty() {
+            return "there is none".to_owned();
+        }
+        let named = tests.iter().take(MAX_VALUES);
+        let mut seen: Vec<String> =
+            named.map(|test| test.describe_values(world, context)).collect();
+        if tests.len() > MAX_VALUES {
+            seen.push(format!("and {} more", tests.len() - MAX_VALUES));
+        }
+        seen.join(", ")
+    }
+
+    /// Returns the time at which its result changes even if nothing happens, if it depends on the time.
+    pub fn changes_at(&self, context: &Context) -> Option<Time> {
+        self.tests.iter().find_map(|test| match (&test.left, &test.right) {
+            (Query::Elapsed, Some((_, Term::Literal(Value::Span(span))))) => {
+                Some(context.at + *span)
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns all its queries.
+    pub fn queries(&self) -> impl Iterator<Item = &Query> {
+        self.tests.iter().flat_map(|test| {
+            let right = match &test.right {
+                Some((_, Term::Query(query))) => Some(query),
+                _ => None,
+            };
+            std::iter::once(&test.left).chain(right)
+        })
+    }
+
+    /// Returns its query, if it only asks for a value of one thing.
+    pub fn into_query(mut self) -> Option<Query> {
+        let test = self.tests.pop()?;
+        let asks = !self.negated && self.tests.is_empty() && test.right.is_none();
+        Some(test.left).filter(|query| asks && query.is_single())
+    }
+}
+
+impl Test {
+    /// Returns the same test for one thing, if it is about any of several.
+    fn of(&self, thing: &Selector) -> Self {
+        Self { left: self.left.of(thing), ..self.clone() }
+    }
+
+    fn holds(&self, world: &World, context: &Context) -> bool {
+        let left = self.left.answer(world, context);
+        let holds = match &self.right {
+            None => left.is_truthy(),
+            Some((operator, term)) => {
+                let right = match term {
+                    // The servers that one thing can have differ by their short names.
+                    Term::Literal(Value::Text(short)) if self.is_short_name_of(short, &left) => {
+                        left.clone()
+                    }
+                    Term::Literal(value) => value.clone(),
+                    Term::Query(query) => query.answer(world, context),
+                    Term::Before(by) => self.before(context, operator.is_ordered(), *by),
+                };
+                operator.compare(&left, &right)
+            }
+        };
+        holds != self.negated
+    }
+
+    /// Returns whether it asks for a server, and a text is the short name of the one that it has found.
+    fn is_short_name_of(&self, short: &str, found: &Value) -> bool {
+        let (Query::Of(_, property), Value::Text(full)) = (&self.left, found) else { return false };
+        matches!(property.attribute.name, "leader" | "server")
+            && full.split_once('/').is_some_and(|(_, name)| name == short)
+    }
+
+    /// Returns the value before, plus `by`. A number that did not exist counts as 0 in `<`, `>` and sums, so
+    /// that the first message of a new stream is more than before.
+    fn before(&self, context: &Context, ordered: bool, by: i64) -> Value {
+        match self.left.answer(&context.before, context) {
+            Value::Number(number) => Value::Number(number.saturating_add_signed(by)),
+            Value::None if self.left.kind() == Kind::Number && (ordered || by != 0) => {
+                Value::Number(0_u64.saturating_add_signed(by))
+            }
+            other => other,
+        }
+    }
+
+    fn describe_values(&self, world: &World, context: &Context) -> String {
+        let now = format!("{} is {}", self.left, self.left.answer(world, context));
+        match &self.right {
+            Some((_, Term::Before(_))) => {
+                format!("{now} and was {}", self.left.answer(&context.before, context))
+            }
+            _ => now,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,301 @@
+//! The things a condition is about, by their names. The name `*` matches any.
+
+use std::borrow::Cow;
+use std::fmt;
+
+use crate::error::unknown;
+use windtunnel_engine::nats::subject;
+use windtunnel_engine::world::{AmbiguousName, World};
+
+use super::attributes::{Attribute, SelectorKind};
+use super::{Value, bucket, lookup};
+
+/// The wildcard for any name.
+const ANY: &str = "*";
+
+/// The place of a message in its stream.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MessagePosition {
+    /// The first message.
+    First,
+    /// The last message.
+    Last,
+    /// The message with this sequence.
+    Sequence(u64),
+    /// Any message.
+    Any,
+}
+
+/// A thing of the world, by its name and those of the things it belongs to. The cluster is empty if it was
+/// left out.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Selector {
+    /// A stream: its cluster, its name.
+    Stream(String, String),
+    /// A message: its cluster, its stream, its place.
+    Message(String, String, MessagePosition),
+    /// A consumer: its cluster, its stream, its name.
+    Consumer(String, String, String),
+    /// A server: its cluster, its name.
+    Server(String, String),
+    /// An app: its name.
+    App(String),
+    /// A key: its cluster, its bucket, the key.
+    Key(String, String, String),
+    /// An object store: its cluster, its name.
+    Store(String, String),
+    /// An object: its cluster, its store, its name.
+    Object(String, String, String),
+}
+
+/// An attribute with its argument.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Property {
+    /// The attribute.
+    pub attribute: &'static Attribute,
+    /// Its argument, if it needs one: the subject that a consumer `takes`.
+    pub argument: String,
+}
+
+/// Returns whether a name matches the wanted one.
+pub(super) fn is_name(wanted: &str, name: &str) -> bool {
+    wanted == ANY || wanted == name
+}
+
+/// Returns whether a key matches the wanted one, in which `*` stands for any token.
+pub(super) fn is_key(wanted: &str, key: &str) -> bool {
+    wanted == key || subject::matches(wanted, key)
+}
+
+impl Selector {
+    /// Parses the names of a thing of this kind.
+    pub(super) fn parse(noun: SelectorKind, words: &[&str]) -> Result<Self, String> {
+        let usage = noun.usage();
+        let (path, rest) = words
+            .split_first()
+            .map_or(("", ""), |(path, rest)| (*path, rest.first().copied().unwrap_or_default()));
+        let wanted = usage.split(' ').next().unwrap_or_default();
+        let mut parts: Vec<&str> = path.split('/').collect();
+        let has_gap = parts.contains(&"");
+        if parts.len() + 1 == wanted.split('/').count() {
+            parts.insert(0, "");
+        }
+        if has_gap || parts.len() != wanted.split('/').count() {
+            return Err(format!("{path:?} is no {wanted}"));
+        }
+        let part = |n: usize| parts.get(n).map_or_else(String::new, |part| (*part).to_owned());
+        Ok(match noun {
+            SelectorKind::Stream => Self::Stream(part(0), part(1)),
+            SelectorKind::Message => Self::Message(part(0), part(1), MessagePosition::parse(rest)?),
+            SelectorKind::Consumer => Self::Consumer(part(0), part(1), part(2)),
+            SelectorKind::Server => Self::Server(part(0), part(1)),
+            SelectorKind::App => Self::App(part(0)),
+            SelectorKind::Key => Self::Key(part(0), part(1), rest.to_owned()),
+            SelectorKind::Store => Self::Store(part(0), part(1)),
+            SelectorKind::Object => Self::Object(part(0), part(1), rest.to_owned()),
+        })
+    }
+
+    pub(super) fn noun(&self) -> SelectorKind {
+        match self {
+            Self::Stream(..) => SelectorKind::Stream,
+            Self::Message(..) => SelectorKind::Message,
+            Self::Consumer(..) => SelectorKind::Consumer,
+            Self::Server(..) => SelectorKind::Server,
+            Self::App(_) => SelectorKind::App,
+            Self::Key(..) => SelectorKind::Key,
+            Self::Store(..) => SelectorKind::Store,
+            Self::Object(..) => SelectorKind::Object,
+        }
+    }
+
+    /// Returns it with its cluster, if that was left out and one cluster has such a thing.
+    pub(super) fn located(&self, world: &World) -> Result<Cow<'_, Self>, AmbiguousName> {
+        let (prefix, name) = match self {
+            Self::Stream(c, name) | Self::Message(c, name, _) | Self::Consumer(c, name, _)
+                if c.is_empty() =>
+            {
+                (Some(""), name)
+            }
+            Self::Key(c, name, _) if c.is_empty() => (Some("KV_"), name),
+            Self::Store(c, name) | Self::Object(c, name, _) if c.is_empty() => (Some("OBJ_"), name),
+            Self::Server(c, name) if c.is_empty() => (None, name),
+            _ => return Ok(Cow::Borrowed(self)),
+        };
+        let found = match prefix {
+            _ if name == ANY => Some(ANY),
+            Some(prefix) => world.cluster_with_stream(prefix, name)?,
+            None => world.topology().cluster_with_server(name)?,
+        };
+        let mut located = self.clone();
+        if let Self::Stream(cluster, _)
+        | Self::Message(cluster, ..)
+        | Self::Consumer(cluster, ..)
+        | Self::Server(cluster, _)
+        | Self::Key(cluster, ..)
+        | Self::Store(cluster, _)
+        | Self::Object(cluster, ..) = &mut located
+        {
+            cluster.push_str(found.unwrap_or_default());
+        }
+        Ok(Cow::Owned(located))
+    }
+
+    /// Returns whether it has a wildcard.
+    pub(super) fn is_any(&self) -> bool {
+        match self {
+            Self::Stream(a, b) | Self::Server(a, b) | Self::Store(a, b) => a == ANY || b == ANY,
+            Self::Message(a, b, place) => a == ANY || b == ANY || *place == MessagePosition::Any,
+            Self::Consumer(a, b, c) | Self::Object(a, b, c) => [a, b, c].iter().any(|n| *n == ANY),
+            Self::App(name) => name == ANY,
+            Self::Key(a, b, key) => a == ANY || b == ANY || !subject::is_literal(key),
+        }
+    }
+
+    /// Returns the things in this world that it matches.
+    pub(crate) fn found(&self, world: &World) -> Vec<Self> {
+        match self {
+            Self::Stream(cluster, name) => lookup::streams(world, cluster, name)
+                .map(|(c, view)| Self::Stream(c, view.name.to_string()))
+                .collect(),
+            Self::Message(cluster, name, MessagePosition::Any) => {
+                let mut all = Vec::new();
+                for (cluster, view) in lookup::streams(world, cluster, name) {
+                    let store = view.best().map(|best| best.stream.store());
+                    let messages = store.into_iter().flat_map(|store| store.iter_from(0));
+                    all.extend(messages.map(|message| {
+                        let place = MessagePosition::Sequence(message.seq);
+                        Self::Message(cluster.clone(), view.name.to_string(), place)
+                    }));
+                }
+                all
+            }
+            Self::Message(cluster, name, place) => {
+                let all = lookup::streams(world, cluster, name);
+                all.map(|(c, view)| Self::Message(c, view.name.to_string(), *place)).collect()
+            }
+            Self::Consumer(cluster, stream, name) => {
+                let all = world.consumers().into_iter().filter(|view| !view.is_hidden());
+                let own =
+                    all.filter(|view| is_name(stream, view.stream) && is_name(name, view.name));
+                let named = own.map(|view| {
+                    let cluster = lookup::cluster(world, view.cluster);
+                    Self::Consumer(cluster, view.stream.to_string(), view.name.to_string())
+                });
+                named
+                    .filter(|found| matches!(found, Self::Consumer(c, ..) if is_name(cluster, c)))
+                    .collect()
+            }
+            Self::Server(cluster, name) => {
+                let all =
+                    world.servers().map(|(id, ..)| (world.cluster_name(id), world.short_name(id)));
+                let own = all.filter(|(c, n)| is_name(cluster, c) && is_name(name, n));
+                own.map(|(c, n)| Self::Server(c, n.to_owned())).collect()
+            }
+            Self::App(name) => {
+                let all = world.apps().map(|app| world.name(app));
+                all.filter(|n| is_name(name, n)).map(|n| Self::App(n.to_owned())).collect()
+            }
+            Self::Key(cluster, name, key) => bucket::keys(world, cluster, name, key),
+            Self::Store(cluster, name) => bucket::stores(world, cluster, name),
+            Self::Object(cluster, store, name) => bucket::objects(world, cluster, store, name),
+        }
+    }
+
+    pub(super) fn answer(&self, world: &World, property: &Property) -> Value {
+        let attribute = property.attribute.name;
+        match self {
+            Self::Stream(cluster, name) => lookup::stream(world, cluster, name, property),
+            Self::Message(cluster, stream, place) => {
+                lookup::message(world, cluster, stream, *place, attribute)
+            }
+            Self::Consumer(cluster, stream, name) => {
+                lookup::consumer(world, (cluster, stream, name), property)
+            }
+            Self::Server(cluster, name) => {
+                lookup::server(world, &format!("{cluster}/{name}"), attribute)
+            }
+            Self::App(name) => lookup::app(world, name, attribute),
+            Self::Key(cluster, name, key) => bucket::key(world, (cluster, name, key), attribute),
+            Self::Store(cluster, name) => bucket::store(world, cluster, name, attribute),
+            Self::Object(cluster, store, name) => {
+                bucket::object(world, (cluster, store, name), attribute)
+            }
+        }
+    }
+}
+
+impl MessagePosition {
+    fn parse(text: &str) -> Result<Self, String> {
+        match (text, text.parse()) {
+            ("first", _) => Ok(Self::First),
+            ("last", _) => Ok(Self::Last),
+            (ANY, _) => Ok(Self::Any),
+            (_, Ok(sequence)) => Ok(Self::Sequence(sequence)),
+            _ => Err(format!("{text:?} is no message: write a sequence, first, last or *")),
+        }
+    }
+}
+
+impl Property {
+    /// Parses an attribute of this kind of thing, with its argument.
+    pub(super) fn parse(noun: SelectorKind, words: &[&str]) -> Result<Self, String> {
+        let (name, rest) = words.split_first().unwrap_or((&"", &[]));
+        let attribute = noun.attribute(name)?;
+        match (attribute.argument, rest) {
+            ("", []) => Ok(Self { attribute, argument: String::new() }),
+            ("", [more, ..]) => Err(format!("{more:?} says nothing after {name}")),
+            (_, [argument]) => Ok(Self { attribute, argument: (*argument).to_owned() }),
+            (wanted, _) => Err(format!("write: {name} {wanted}")),
+        }
+    }
+}
+
+impl SelectorKind {
+    /// Returns the kind of thing with this keyword.
+    pub(super) fn named(name: &str) -> Result<Self, String> {
+        let found = Self::ALL.iter().find(|(noun, ..)| *noun == name);
+        found.map(|(_, noun, _)| *noun).ok_or_else(|| {
+            let known = Self::ALL.iter().map(|(name, ..)| *name);
+            unknown("condition", name, known.chain(["event", "elapsed", "looked"]))
+        })
+    }
+}
+
+impl fmt::Display for MessagePosition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::First => f.write_str("first"),
+            Self::Last => f.write_str("last"),
+            Self::Sequence(sequence) => write!(f, "{sequence}"),
+            Self::Any => f.write_str(ANY),
+        }
+    }
+}
+
+impl fmt::Display for Selector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} ", self.noun().name())?;
+        let path = match self {
+            Self::Stream(cluster, name)
+            | Self::Server(cluster, name)
+            | Self::Store(cluster, name) => format!("{cluster}/{name}"),
+            Self::Message(cluster, stream, place) => format!("{cluster}/{stream} {place}"),
+            Self::Consumer(cluster, stream, name) => format!("{cluster}/{stream}/{name}"),
+            Self::App(name) => name.clone(),
+            Self::Key(cluster, bucket, key) => format!("{cluster}/{bucket} {key}"),
+            Self::Object(cluster, store, name) => {
+                let name = shlex::try_quote(name).unwrap_or(name.into());
+                format!("{cluster}/{store} {name}")
+            }
+        };
+        f.write_str(path.trim_start_matches('/'))
+    }
+}
+
+impl fmt::Display for Property {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.attribute.name)?;
+        if self.argument.is_empty() { Ok(()) } else { write!(f, " {}", self.argument) }
+    }
+}

@@ -1,0 +1,73 @@
+//! Attributes from the configurations of streams and consumers: their subjects, origins and limits.
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::api::{self, ConsumerConfig, StreamSource};
+use windtunnel_engine::nats::subject;
+use windtunnel_engine::world::{StreamView, World};
+
+use super::Value;
+use super::lookup;
+use super::selector::Property;
+
+/// Returns an attribute from a stream's configuration.
+pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) -> Option<Value> {
+    let config = view.config()?;
+    let wanted = &*property.argument;
+    let is = |origin: &StreamSource| {
+        let cluster = world.origin_cluster(view.cluster, origin);
+        let name =
+            cluster.map(|cluster| format!("{}/{}", lookup::cluster(world, cluster), origin.name));
+        name.is_some_and(|name| name == wanted)
+    };
+    Some(match property.attribute.name {
+        "takes" => Value::Flag(config.subjects.iter().any(|own| subject::is_subset(wanted, own))),
+        "copies" => {
+            let mut origins = config.mirror.iter().chain(&config.sources);
+            Value::Flag(origins.any(|origin| brings(origin, wanted)))
+        }
+        "mirrors" => Value::Flag(config.mirror.iter().any(is)),
+        "sources" => Value::Flag(config.sources.iter().any(is)),
+        "retention" => Value::Text(config.retention.to_string()),
+        "max-messages" => limit(config.max_msgs),
+        "max-bytes" => limit(config.max_bytes),
+        "max-per-subject" => limit(config.max_msgs_per_subject),
+        "max-age" => span(config.max_age),
+        _ => return None,
+    })
+}
+
+/// Returns whether a mirror or source copies messages with this subject in the origin.
+fn brings(origin: &StreamSource, wanted: &str) -> bool {
+    let rewritten = origin.subject_transforms.iter().map(|transform| &transform.src);
+    let filters: Vec<&String> = rewritten.chain([&origin.filter_subject]).collect();
+    let mut own = filters.iter().filter(|filter| !filter.is_empty()).peekable();
+    let everything =
+        own.peek().is_none() || origin.subject_transforms.iter().any(|t| t.src.is_empty());
+    everything || own.any(|filter| subject::is_subset(wanted, filter))
+}
+
+/// Returns an attribute from a consumer's configuration.
+pub(super) fn consumer(config: &ConsumerConfig, property: &Property) -> Value {
+    match property.attribute.name {
+        "takes" => {
+            let several = config.filter_subjects.iter().chain([&config.filter_subject]);
+            let mut filters = several.filter(|filter| !filter.is_empty()).peekable();
+            let everything = filters.peek().is_none();
+            let fits = |filter: &String| subject::is_subset(&property.argument, filter);
+            Value::Flag(everything || filters.any(fits))
+        }
+        "ack" => Value::Text(config.ack_policy.to_string()),
+        "ack-wait" => span(config.ack_wait),
+        "max-deliver" => limit(config.max_deliver),
+        "max-ack-pending" => limit(config.max_ack_pending),
+        _ => Value::None,
+    }
+}
+
+fn limit(limit: i64) -> Value {
+    api::limit(limit).map_or(Value::None, Value::Number)
+}
+
+fn span(nanos: i64) -> Value {
+    api::limit(nanos).map_or(Value::None, |nanos| Value::Span(Span(nanos)))
+}

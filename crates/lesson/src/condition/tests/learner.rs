@@ -1,0 +1,194 @@
+//! Conditions for learners who do things in their own way: with any name, more often than needed, or by
+//! looking.
+
+use super::*;
+use windtunnel_console::{Session, State};
+
+/// A world to type in, and the moment from which its conditions count.
+struct Table {
+    world: World,
+    context: Context,
+}
+
+impl Table {
+    fn new() -> Self {
+        let world = world();
+        let context = Context::now(&world);
+        Self { world, context }
+    }
+
+    /// Types a line as this client and waits for its end; one that listens gets only a few seconds.
+    fn run(&mut self, client: &str, line: &str) {
+        let late = self.world.now() + Span::secs(10);
+        let mut session = Session::new(client);
+        let typed = session.submit(line, &self.world).unwrap_or_else(|why| panic!("{line}: {why}"));
+        let mut inputs = typed.inputs;
+        for _ in 0..100_000 {
+            for input in inputs {
+                self.world.try_apply_input(&input).unwrap_or_else(|why| panic!("{line}: {why}"));
+            }
+            inputs = session.poll(&self.world);
+            let entry = typed.entry.and_then(|entry| session.entries().get(entry));
+            let state = entry.map(|entry| session.render(entry, &self.world).state);
+            let goes_on = state.is_some_and(|state| !matches!(state, State::Done | State::Failed));
+            if !goes_on || self.world.now() > late {
+                return;
+            }
+            assert!(self.world.step(), "{line}: nothing happens");
+        }
+        panic!("{line}: no end");
+    }
+
+    #[track_caller]
+    fn is(&self, text: &str, holds: bool) {
+        let condition = Condition::parse(text, 1).unwrap_or_else(|why| panic!("{text}: {why}"));
+        let seen = condition.describe_values(&self.world, &self.context);
+        assert_eq!(condition.holds(&self.world, &self.context), holds, "{text}: {seen}");
+    }
+}
+
+#[test]
+fn any_thing_will_do_if_all_is_true_of_the_same() {
+    let mut table = Table::new();
+    table.is("consumer us-east/ORDERS/* exists", false);
+    table.is("not consumer us-east/ORDERS/* takes orders.eu", true);
+    table.run("cli", "nats consumer add ORDERS anna --pull --filter orders.eu --defaults");
+    table
+        .run("cli", "nats consumer add ORDERS bert --pull --filter orders.us --wait 5s --defaults");
+    for (text, holds) in [
+        ("consumer us-east/ORDERS/* takes orders.eu", true),
+        ("consumer us-east/ORDERS/* takes orders.uk", false),
+        ("consumer */*/* takes orders.eu and not takes orders.us", true),
+        ("consumer us-east/ORDERS/* takes orders.eu and takes orders.us", false),
+        ("consumer us-east/ORDERS/* takes orders.us and ack-wait == 5s", true),
+        ("consumer us-east/ORDERS/* takes orders.eu and ack-wait == 5s", false),
+        ("not consumer us-east/ORDERS/* takes orders.eu and ack-wait == 5s", true),
+        ("consumer us-east/ORDERS/bert ack == explicit and max-deliver == none", true),
+        ("stream */* takes orders.eu and retention == limits", true),
+        ("message us-east/ORDERS * text == 'hello world'", true),
+        ("message us-east/ORDERS * text == hello", false),
+        ("server us-east/* state == down", false),
+        ("app * exists and received == 2", true),
+    ] {
+        table.is(text, holds);
+    }
+}
+
+#[test]
+fn relations_tell_how_streams_are_joined() {
+    let mut table = Table::new();
+    table.run("cli", "nats stream add COPY --mirror ORDERS --defaults");
+    table.run("cli", "nats stream add ALL --source ORDERS --max-msgs 10 --max-age 1h --defaults");
+    for (text, holds) in [
+        ("stream us-east/COPY mirrors us-east/ORDERS", true),
+        ("stream us-east/COPY sources us-east/ORDERS", false),
+        ("stream us-east/* sources us-east/ORDERS and copies orders.new", true),
+        ("stream us-east/ALL takes orders.new", false),
+        ("stream us-east/ALL max-messages == 10 and max-age == 1h", true),
+        ("stream us-east/ORDERS max-messages == none", true),
+        ("stream us-east/ORDERS copies orders.new", false),
+    ] {
+        table.is(text, holds);
+    }
+}
+
+#[test]
+fn a_value_is_compared_with_what_it_was_before() {
+    let mut table = Table::new();
+    table.is("stream us-east/ORDERS messages == before", true);
+    table.is("stream us-east/ORDERS messages >= before + 1", false);
+    table.is("key us-east/config motd value != before", false);
+    table.run("checkout", "nats pub -J orders.new one");
+    table.run("checkout", "nats pub -J orders.new two");
+    table.run("cli", "nats kv add config");
+    table.run("cli", "nats kv put config motd hello");
+    for (text, holds) in [
+        ("stream us-east/ORDERS messages == before + 2", true),
+        ("stream us-east/ORDERS messages == before+2", true),
+        ("stream us-east/ORDERS messages > before", true),
+        ("stream us-east/ORDERS first == before", true),
+        ("stream us-east/* messages >= before + 2", true),
+        // A thing that did not exist counts from 0.
+        ("stream us-east/KV_config messages == before + 1", true),
+        ("key us-east/config motd value != before", true),
+        ("key us-east/config motd value == before", false),
+        ("key us-east/config * exists and value != before", true),
+    ] {
+        table.is(text, holds);
+    }
+}
+
+#[test]
+fn whatever_was_read_at_a_console_was_looked_at() {
+    let mut table = Table::new();
+    table.run("cli", "nats kv add config");
+    table.run("cli", "nats kv put config db.host db1");
+    table.run("cli", "nats consumer add ORDERS all --pull --defaults");
+    table.run("cli", "nats object add assets");
+    table.run("cli", "nats object put assets logo.png --size 1KiB -f");
+    table.context = Context::now(&table.world);
+    for (line, text) in [
+        ("nats stream info ORDERS", "looked stream us-east/ORDERS"),
+        ("nats stream get ORDERS 1", "looked message us-east/ORDERS 1"),
+        ("nats consumer info ORDERS all", "looked consumer us-east/ORDERS/*"),
+        ("nats kv get config db.host", "looked key us-east/config db.host"),
+        ("nats kv history config db.host", "looked key us-east/config db.*"),
+        ("nats kv watch config", "looked key us-east/* db.host"),
+        ("nats sub --stream ORDERS --all", "looked message us-east/ORDERS 2"),
+        ("nats stream get KV_config 1", "looked key us-east/config db.host"),
+        ("nats object info assets logo.png", "looked object us-east/assets logo.png"),
+        ("nats object ls assets", "looked object us-east/assets *"),
+        ("nats object info assets", "looked store us-east/assets"),
+    ] {
+        table.is(text, false);
+        table.run("cli", line);
+        table.is(text, true);
+        table.context = Context::now(&table.world);
+        table.is(text, false);
+    }
+    table.run("cli", "nats stream view ORDERS");
+    table.is("looked message us-east/ORDERS 2", true);
+    table.is("looked message us-east/ORDERS 3", false);
+    table.context = Context::now(&table.world);
+    table.run("cli", "nats consumer next ORDERS all --count 1");
+    table.is("looked message us-east/ORDERS *", true);
+}
+
+#[test]
+fn whatever_was_selected_on_the_page_was_looked_at() {
+    let mut table = Table::new();
+    table.run("cli", "nats kv add config");
+    table.run("cli", "nats kv put config db.host db1");
+    table.context = Context::now(&table.world);
+    table.is("looked message us-east/ORDERS 2", false);
+    table.context.looked.push(ViewedItem::Message { cluster: 0, stream: "ORDERS".into(), seq: 2 });
+    table.is("looked message us-east/ORDERS 2", true);
+    table.is("looked message us-east/ORDERS last", true);
+    table.is("looked message us-east/ORDERS 1", false);
+    // A message of a bucket is a change of its key.
+    table.context.looked =
+        vec![ViewedItem::Message { cluster: 0, stream: "KV_config".into(), seq: 1 }];
+    table.is("looked key us-east/config db.host", true);
+    table.is("looked key us-east/config db.*", true);
+    table.is("looked key us-east/config db.port", false);
+    table.context.looked = vec![ViewedItem::Stream { cluster: 0, name: "ORDERS".into() }];
+    table.is("looked stream us-east/ORDERS", true);
+    table.is("looked stream us-east/TASKS", false);
+}
+
+#[test]
+fn what_has_no_single_answer_is_refused() {
+    for (text, says) in [
+        ("stream us-east/X messages == stream us-east/* messages", "only before the comparison"),
+        ("event stored == before", "counts from the beginning"),
+        ("stream us-east/X messages == before + x", "write before, before + 1"),
+        ("stream us-east/X leader == before + 1", "write before alone"),
+        ("event stored and crashed", "write two lines"),
+        ("consumer us-east/X/y takes", "takes SUBJECT"),
+        ("looked stream", "looked stream CLUSTER/STREAM"),
+        ("looked", "what was looked at"),
+    ] {
+        let wrong = Condition::parse(text, 1).err().unwrap_or_default();
+        assert!(wrong.contains(says), "{text}: {wrong}");
+    }
+}

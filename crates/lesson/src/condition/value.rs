@@ -1,0 +1,158 @@
+//! The values that conditions compare, and their operators.
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::time::{go_duration, parse_duration};
+
+/// A value in a condition.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Value {
+    /// No value.
+    None,
+    /// A number.
+    Number(u64),
+    /// A duration in virtual time.
+    Span(Span),
+    /// A text.
+    Text(String),
+    /// Yes or no.
+    Flag(bool),
+}
+
+/// The kind of a value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    /// A number.
+    Number,
+    /// A duration in virtual time.
+    Span,
+    /// A text.
+    Text,
+    /// Yes or no.
+    Flag,
+}
+
+/// A comparison operator.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Operator {
+    /// `==`
+    Equal,
+    /// `!=`
+    NotEqual,
+    /// `<`
+    Less,
+    /// `<=`
+    AtMost,
+    /// `>`
+    More,
+    /// `>=`
+    AtLeast,
+}
+
+impl Value {
+    /// Returns whether it is more than nothing, which is the test of a condition without a comparison.
+    pub fn is_truthy(&self) -> bool {
+        match self {
+            Self::None => false,
+            Self::Number(number) => *number > 0,
+            Self::Span(span) => *span > Span::ZERO,
+            Self::Text(text) => !text.is_empty(),
+            Self::Flag(flag) => *flag,
+        }
+    }
+
+    /// Parses a value as a lesson writes it: `3`, `2s`, `yes`, `none`, a word, a `"quoted text"`.
+    pub fn parse(word: &str) -> Self {
+        match word {
+            "none" => return Self::None,
+            "yes" => return Self::Flag(true),
+            "no" => return Self::Flag(false),
+            _ => {}
+        }
+        if let Ok(number) = word.parse() {
+            return Self::Number(number);
+        }
+        match parse_duration(word) {
+            Some(nanos) if word.starts_with(|c: char| c.is_ascii_digit()) => {
+                Self::Span(Span(nanos))
+            }
+            _ => Self::Text(word.to_owned()),
+        }
+    }
+
+    /// Parses a value where this kind is expected: a text may look like a number.
+    pub fn of_kind(word: &str, kind: Kind) -> Self {
+        match kind {
+            Kind::Text if word != "none" => Self::Text(word.to_owned()),
+            _ => Self::parse(word),
+        }
+    }
+
+    /// Returns its kind; nothing for `none`.
+    pub fn kind(&self) -> Option<Kind> {
+        match self {
+            Self::None => None,
+            Self::Number(_) => Some(Kind::Number),
+            Self::Span(_) => Some(Kind::Span),
+            Self::Text(_) => Some(Kind::Text),
+            Self::Flag(_) => Some(Kind::Flag),
+        }
+    }
+}
+
+impl std::fmt::Display for Value {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::None => f.write_str("none"),
+            Self::Number(number) => write!(f, "{number}"),
+            Self::Span(span) => f.write_str(&go_duration(span.0)),
+            Self::Text(text) => f.write_str(text),
+            Self::Flag(true) => f.write_str("yes"),
+            Self::Flag(false) => f.write_str("no"),
+        }
+    }
+}
+
+impl Operator {
+    /// All operators, as they are written.
+    pub const ALL: [(&'static str, Self); 6] = [
+        ("==", Self::Equal),
+        ("!=", Self::NotEqual),
+        ("<", Self::Less),
+        ("<=", Self::AtMost),
+        (">", Self::More),
+        (">=", Self::AtLeast),
+    ];
+
+    /// Returns whether it compares the order: less or more.
+    pub(super) const fn is_ordered(self) -> bool {
+        !matches!(self, Self::Equal | Self::NotEqual)
+    }
+
+    pub(super) fn compare(self, left: &Value, right: &Value) -> bool {
+        let order = match (left, right) {
+            (Value::Number(a), Value::Number(b)) => Some(a.cmp(b)),
+            (Value::Span(a), Value::Span(b)) => Some(a.cmp(b)),
+            _ => None,
+        };
+        match self {
+            Self::Equal => left == right,
+            Self::NotEqual => left != right,
+            Self::Less => order.is_some_and(|order| order.is_lt()),
+            Self::AtMost => order.is_some_and(|order| order.is_le()),
+            Self::More => order.is_some_and(|order| order.is_gt()),
+            Self::AtLeast => order.is_some_and(|order| order.is_ge()),
+        }
+    }
+}
+
+impl Kind {
+    /// Returns its name for messages.
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Number => "a number",
+            Self::Span => "a duration",
+            Self::Text => "a text",
+            Self::Flag => "yes or no",
+        }
+    }
+}

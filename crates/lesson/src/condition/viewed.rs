@@ -1,0 +1,224 @@
+//! The things a learner has looked at: on the page, or by reading them from the servers at a console.
+
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use windtunnel_engine::client::object::{ObjectResult, name};
+use windtunnel_engine::client::{Call, Delivery, OpRecord, Outcome, kv};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::world::World;
+
+use super::context::{Context, ViewedItem};
+use super::lookup;
+use super::selector::{MessagePosition, Selector, is_key, is_name};
+
+/// Returns whether the learner has looked at a thing, on the page or at a console.
+pub(super) fn at(world: &World, context: &Context, thing: &Selector) -> bool {
+    let is = |looked: &ViewedItem| is_of(world, looked, thing);
+    context.looked.iter().any(is) || read(world, context).iter().any(is)
+}
+
+/// Returns whether the names of streams mean the same in the wanted cluster as in the one of this index.
+fn is_in(world: &World, wanted: &str, cluster: usize) -> bool {
+    let topology = world.topology();
+    let mut all = 0..topology.clusters.len();
+    all.any(|n| {
+        topology.jetstream_of(n) == topology.jetstream_of(cluster)
+            && is_name(wanted, &lookup::cluster(world, n))
+    })
+}
+
+fn is_of(world: &World, looked: &ViewedItem, thing: &Selector) -> bool {
+    let here = |wanted: &str, cluster: usize| is_in(world, wanted, cluster);
+    match (thing, looked) {
+        (Selector::Server(cluster, server), ViewedItem::Server(id)) => {
+            is_name(cluster, &world.cluster_name(*id)) && is_name(server, world.short_name(*id))
+        }
+        (Selector::App(app), ViewedItem::App(id)) => is_name(app, world.name(*id)),
+        (Selector::Stream(c, stream), ViewedItem::Stream { cluster, name }) => {
+            here(c, *cluster) && is_name(stream, name)
+        }
+        (Selector::Store(c, store), ViewedItem::Stream { cluster, name: stream }) => {
+            here(c, *cluster)
+                && name::bucket_of(stream).is_some_and(|bucket| is_name(store, bucket))
+        }
+        (Selector::Consumer(c, of, consumer), ViewedItem::Consumer { cluster, stream, name }) => {
+            here(c, *cluster) && is_name(of, stream) && is_name(consumer, name)
+        }
+        (Selector::Key(c, of, wanted), ViewedItem::Key { cluster, bucket, key }) => {
+            here(c, *cluster) && is_name(of, bucket) && is_key(wanted, key)
+        }
+        (Selector::Object(c, of, object), ViewedItem::Object { cluster, store, name }) => {
+            here(c, *cluster) && is_name(of, store) && is_name(object, name)
+        }
+        (thing, ViewedItem::Message { cluster, stream, seq }) => {
+            is_message(world, (*cluster, stream, *seq), thing)
+        }
+        _ => false,
+    }
+}
+
+/// Returns whether a message is the given one, or belongs to the given key or object.
+fn is_message(world: &World, (cluster, stream, seq): (usize, &str, u64), thing: &Selector) -> bool {
+    let view = world.stream(cluster, stream);
+    let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
+    let subject = || store.and_then(|store| store.get(seq)).map(|message| message.subject.clone());
+    let here = |wanted: &str| is_in(world, wanted, cluster);
+    match thing {
+        Selector::Message(c, of, place) => {
+            here(c)
+                && is_name(of, stream)
+                && match place {
+                    MessagePosition::Any => true,
+                    MessagePosition::Sequence(wanted) => *wanted == seq,
+                    MessagePosition::First => store.is_some_and(|store| store.first_seq() == seq),
+                    MessagePosition::Last => store.is_some_and(|store| store.last_seq() == seq),
+                }
+        }
+        Selector::Key(c, of, wanted) => {
+            let bucket = stream.strip_prefix("KV_").filter(|bucket| is_name(of, bucket));
+            here(c)
+                && bucket.zip(subject()).is_some_and(|(bucket, subject)| {
+                    let key = subject.strip_prefix(&*format!("$KV.{bucket}."));
+                    key.is_some_and(|key| is_key(wanted, key))
+                })
+        }
+        Selector::Object(c, of, object) => {
+            let bucket = name::bucket_of(stream).filter(|bucket| is_name(of, bucket));
+            let meta = |bucket| (object != "*").then(|| name::meta(bucket, object));
+            here(c)
+                && bucket.zip(subject()).is_some_and(|(bucket, subject)| {
+                    meta(bucket).is_none_or(|meta| *subject == *meta)
+                })
+        }
+        _ => false,
+    }
+}
+
+/// Returns the things that people have read through clients since the condition's beginning.
+fn read(world: &World, context: &Context) -> Vec<ViewedItem> {
+    let mut found = Vec::new();
+    for (process, _, client) in world.clients() {
+        let home = world.cluster_of(process).unwrap_or(0);
+        let asked = client.ops().filter(|(_, op)| !op.own && op.part_of.is_none());
+        for (_, op) in asked.filter(|(_, op)| op.started >= context.at) {
+            ReadCollector { world, home, found: &mut found }.operation(op);
+        }
+    }
+    found
+}
+
+/// Collects the things that an operation has read.
+struct ReadCollector<'a> {
+    world: &'a World,
+    /// The cluster of the client.
+    home: usize,
+    found: &'a mut Vec<ViewedItem>,
+}
+
+impl ReadCollector<'_> {
+    fn cluster(&self, domain: Option<&str>) -> usize {
+        domain.and_then(|domain| self.world.cluster_with_domain(domain)).unwrap_or(self.home)
+    }
+
+    fn operation(&mut self, op: &OpRecord) {
+        for (_, message) in &op.received {
+            self.delivered(message);
+        }
+        let cluster = self.cluster(op.call.domain());
+        match (&*op.call, op.outcome.as_deref()) {
+            (Call::Api { subject, .. }, Some(Outcome::Replies(all))) => {
+                all.iter().for_each(|reply| self.replied(subject, reply));
+            }
+            (Call::Request { message, .. }, Some(Outcome::Replies(all))) => {
+                all.iter().for_each(|reply| self.replied(&message.subject, reply));
+            }
+            (_, Some(Outcome::Fetched { messages, .. })) => {
+                messages.iter().for_each(|message| self.delivered(message));
+            }
+            (Call::Kv(op), Some(Outcome::Kv(Ok(got)))) => {
+                let bucket: Arc<str> = op.bucket.as_str().into();
+                let key = |entry: &kv::Entry| ViewedItem::Key {
+                    cluster,
+                    bucket: Arc::clone(&bucket),
+                    key: entry.key.as_str().into(),
+                };
+                match got {
+                    kv::KvResult::Entry(entry) => self.found.push(key(entry)),
+                    kv::KvResult::Entries(all) => self.found.extend(all.iter().map(key)),
+                    kv::KvResult::Bucket(info) => self.stream(cluster, &info.config.name),
+                    _ => {}
+                }
+            }
+            (Call::Object(op), Some(Outcome::Object(Ok(done)))) => {
+                let store: Arc<str> = op.bucket.as_str().into();
+                let object = |name: &str| ViewedItem::Object {
+                    cluster,
+                    store: Arc::clone(&store),
+                    name: name.into(),
+                };
+                match done {
+                    ObjectResult::Info(info, _) => self.found.push(object(&info.name)),
+                    ObjectResult::Downloaded(got) => self.found.push(object(&got.info.name)),
+                    ObjectResult::List(all) => {
+                        self.found.extend(all.iter().map(|(info, _)| object(&info.name)));
+                    }
+                    ObjectResult::Bucket(info) => self.stream(cluster, &info.config.name),
+                    _ => {}
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn stream(&mut self, cluster: usize, name: &str) {
+        self.found.push(ViewedItem::Stream { cluster, name: name.into() });
+    }
+
+    /// Adds a message that a consumer delivered.
+    fn delivered(&mut self, message: &Message) {
+        if let Some(delivery) = Delivery::of(message) {
+            let cluster = self.cluster(delivery.domain.as_deref());
+            let (stream, seq) = (delivery.stream, delivery.stream_seq);
+            self.found.push(ViewedItem::Message { cluster, stream, seq });
+        }
+    }
+
+    /// Adds the things in an answer of the JetStream API: `$JS.API.STREAM.INFO.ORDERS`, or with a domain
+    /// after `$JS`.
+    fn replied(&mut self, subject: &str, reply: &Message) {
+        let Some(rest) = subject.strip_prefix("$JS.") else { return };
+        let Some((domain, call)) = rest.split_once("API.") else { return };
+        let cluster = self.cluster(domain.strip_suffix('.'));
+        let body: Value = serde_json::from_slice(&reply.payload).unwrap_or_default();
+        let text = |value: &Value| value.as_str().map(Arc::<str>::from);
+        let all =
+            |list: &str| body.get(list).and_then(Value::as_array).cloned().unwrap_or_default();
+        let words: Vec<&str> = call.split('.').collect();
+        match words.as_slice() {
+            ["STREAM", "INFO", name] if body.get("config").is_some() => self.stream(cluster, name),
+            ["STREAM", "LIST"] => {
+                for name in all("streams").iter().filter_map(|info| text(&info["config"]["name"])) {
+                    self.stream(cluster, &name);
+                }
+            }
+            ["CONSUMER", "INFO" | "LIST", stream, ..] => {
+                let listed = all("consumers");
+                let names = listed.iter().chain([&body]).filter_map(|info| text(&info["name"]));
+                self.found.extend(names.map(|name| ViewedItem::Consumer {
+                    cluster,
+                    stream: (*stream).into(),
+                    name,
+                }));
+            }
+            ["STREAM", "MSG", "GET", stream] | ["DIRECT", "GET", stream, ..] => {
+                let told = reply.header("Nats-Sequence").and_then(|seq| seq.parse().ok());
+                if let Some(seq) = body["message"]["seq"].as_u64().or(told) {
+                    self.found.push(ViewedItem::Message { cluster, stream: (*stream).into(), seq });
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! The list of the lessons published with the page: `lessons/index.json`.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use windtunnel_engine::nats::api::{Retention, StreamConfig};
+use windtunnel_engine::world::{StreamView, TopologyError, World};
+
+use super::{Lesson, check};
+
+/// The highest place of a lesson. The places of demonstrations follow.
+pub const LAST_LESSON: u32 = 100;
+/// The maximum number of cells of a tape on a card.
+const CELLS: u64 = 9;
+/// The maximum number of tapes on a card.
+const TAPES: usize = 3;
+/// The subjects of the lessons, in their order, with the kind of tape that tells a lesson's subject.
+const SUBJECTS: [(&str, &str); 4] = [
+    ("", "Streams and work queues"),
+    ("kv", "Key-value buckets"),
+    ("object", "Object stores"),
+    ("mirror", "Mirrors and sources"),
+];
+
+/// The last subjects, which no kind of tape tells, each with the place of its first lesson.
+const LATER: [(u32, &str); 2] = [(21, "Running it in production"), (24, "Repair the code")];
+
+/// A lesson in the list, as described by the front matter of its file.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Entry {
+    /// Its file, in the same folder.
+    pub file: String,
+    /// Its title.
+    pub title: String,
+    /// Its summary.
+    pub summary: String,
+    /// Its place among the lessons.
+    pub order: u32,
+    /// The number of minutes it takes.
+    pub minutes: u32,
+    /// True for a lesson that is listed among the demonstrations as well.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub demonstration: bool,
+    /// Its streams when they hold the most messages, in the format of [`tapes`].
+    pub tapes: Vec<String>,
+}
+
+impl Entry {
+    /// Returns the kind of each tape, and for each of its cells whether it holds a message.
+    pub fn cells(&self) -> impl Iterator<Item = (&str, impl Iterator<Item = bool>)> {
+        self.tapes.iter().map(|tape| {
+            let (kind, cells) = tape.split_once(' ').unwrap_or(("", tape));
+            (kind, cells.chars().map(|cell| cell == '#'))
+        })
+    }
+}
+
+/// Groups the lessons by their subjects, and returns each subject's name with its lessons.
+pub fn by_subject(entries: &[Entry]) -> Vec<(&'static str, Vec<&Entry>)> {
+    let mut groups = SUBJECTS.map(|(_, name)| (name, Vec::new()));
+    let mut later = LATER.map(|(_, name)| (name, Vec::new()));
+    let mut reached = 0;
+    for entry in entries {
+        if let Some(subject) = LATER.iter().rposition(|(first, _)| entry.order >= *first) {
+            later[subject].1.push(entry);
+            continue;
+        }
+        let has = |kind: &str| entry.tapes.iter().any(|tape| tape.starts_with(kind));
+        // The order of the course counts: a lesson after one on mirrors is in the same group.
+        reached = reached.max(SUBJECTS.iter().rposition(|(kind, _)| has(kind)).unwrap_or(0));
+        groups[reached].1.push(entry);
+    }
+    let all = groups.into_iter().chain(later);
+    all.filter(|(_, entries)| !entries.is_empty()).collect()
+}
+
+/// Parses the list.
+///
+/// # Errors
+/// Why it cannot be read.
+pub fn read(text: &str) -> Result<Vec<Entry>, String> {
+    let mut list: Vec<Entry> = serde_json::from_str(text).map_err(|why| why.to_string())?;
+    list.sort_by_key(|entry| entry.order);
+    Ok(list)
+}
+
+/// Returns the tapes of a lesson at the moment when its streams hold the most messages. Each is the stream's
+/// kind, a space, and a character for each of its newest cells: `#` for one with a message and `.` for one
+/// without.
+///
+/// # Errors
+/// Why its world is invalid.
+pub fn tapes(lesson: &Arc<Lesson>) -> Result<Vec<String>, TopologyError> {
+    let (mut most, mut tapes) = (0, Vec::new());
+    check::play_with(lesson, |world, _| {
+        let now = all(world);
+        let held = now.iter().map(|tape| tape.matches('#').count()).sum();
+        if held >= most {
+            (most, tapes) = (held, now);
+        }
+    })?;
+    Ok(tapes)
+}
+
+fn all(world: &World) -> Vec<String> {
+    world.streams().iter().take(TAPES).filter_map(tape).collect()
+}
+
+fn tape(stream: &StreamView<'_>) -> Option<String> {
+    let store = stream.best()?.stream.store();
+    let last = store.last_seq();
+    let first = (last + 1).saturating_sub(CELLS).max(1);
+    let cells = (first..=last).map(|seq| if store.get(seq).is_some() { '#' } else { '.' });
+    Some(format!("{} {}", kind(stream.config()?), cells.collect::<String>()))
+}
+
+/// Returns the kind of a stream in a word.
+fn kind(config: &StreamConfig) -> &'static str {
+    if config.name.starts_with("KV_") {
+        "kv"
+    } else if config.name.starts_with("OBJ_") {
+        "object"
+    } else if config.mirror.is_some() || !config.sources.is_empty() {
+        "mirror"
+    } else if config.retention == Retention::WorkQueue {
+        "queue"
+    } else {
+        "stream"
+    }
+}
+
+/// The folder of the demonstrations. The names of their files begin with it.
+pub const DEMOS: &str = "demos/";
+
+/// Returns the path in the site of a lesson, a demonstration or a list of them.
+pub fn path(file: &str) -> String {
+    if file.starts_with(DEMOS) { file.to_owned() } else { format!("lessons/{file}") }
+}
+
+/// Returns whether a name can be a lesson's file, which must be in the lessons' folder, or a demonstration's.
+pub fn is_file_name(name: &str) -> bool {
+    let name = name.strip_prefix(DEMOS).unwrap_or(name);
+    let fine = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
+    name.strip_suffix(".md").is_some_and(|stem| !stem.is_empty() && stem.chars().all(fine))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_stay_in_their_folder() {
+        assert!(is_file_name("1-everything.md") && is_file_name("demos/split-brain.md"));
+        for name in ["demos/../x.md", "../x.md", "a/b.md", "https://x.md", ".md", "a.txt", ""] {
+            assert!(!is_file_name(name), "{name}");
+        }
+    }
+}

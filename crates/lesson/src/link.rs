@@ -1,0 +1,423 @@
+//! Share links: a whole session in the fragment of a URL.
+//!
+//! A session is its scene, the inputs so far and the position that is shown; the engine reproduces the rest.
+//! A link also has the digest of the world at that position, so that a page whose engine behaves differently
+//! notices. Its text is `<version>.<body>`; the body is deflated JSON in base64url, so that nothing in it
+//! needs escaping.
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use miniz_oxide::deflate::compress_to_vec;
+use miniz_oxide::inflate::decompress_to_vec_with_limit;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize, Serializer};
+
+use windtunnel_engine::client::program::ProgramInput;
+use windtunnel_engine::kernel::{LoggedInput, Time};
+use windtunnel_engine::nats::go_json::is_default;
+use windtunnel_engine::world::what_if::{Change, Run};
+use windtunnel_engine::world::{Input, Role, Topology, TopologyError, World, scenes};
+
+/// The version of links; this engine also reads the earlier ones, whose digests were computed in another way.
+pub const VERSION: u32 = 3;
+/// The maximum number of characters of a link.
+const MAX_CHARS: usize = 65_536;
+/// The maximum number of bytes of a link's decompressed body.
+const MAX_JSON_BYTES: usize = 1 << 20;
+/// The compression level, up to 10.
+const COMPRESSION_LEVEL: u8 = 9;
+/// The maximum number of steps to replay when a link is opened: about a second in a browser.
+const MAX_STEPS: u64 = 200_000;
+
+/// The maximum number of replies of programs in a link. More would hardly fit, and take long to compress.
+const MAX_REPLIES: usize = 2_000;
+
+/// The content of a link.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Link {
+    /// The scene it begins with.
+    #[serde(rename = "s")]
+    pub scene: SceneRef,
+    /// The inputs, in order.
+    #[serde(rename = "i", default, skip_serializing_if = "Vec::is_empty")]
+    inputs: Vec<InputDelta>,
+    /// The position that is shown.
+    #[serde(rename = "p")]
+    pub position: u64,
+    /// The digest of the world there, in hexadecimal; empty if an earlier version computed it.
+    #[serde(rename = "d")]
+    digest: String,
+    /// The place in the lesson in which it was made, if any.
+    #[serde(rename = "l", skip_serializing_if = "Option::is_none")]
+    pub lesson: Option<LessonPosition>,
+    /// The what-if that the session is compared with, if any. The session then ends at `position`.
+    #[serde(rename = "w", skip_serializing_if = "Option::is_none")]
+    pub what_if: Option<LinkedWhatIf>,
+    /// True if the run of its programs was left out: see [`Link::or_only_code`].
+    #[serde(rename = "c", default, skip_serializing_if = "is_default")]
+    pub has_only_code: bool,
+}
+
+/// A what-if in a link. The second run is not in it: the page repeats the first.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LinkedWhatIf {
+    /// The change.
+    #[serde(rename = "c")]
+    pub change: Change,
+    /// True if the changed run is on the stage.
+    #[serde(rename = "b")]
+    pub shows_changed: bool,
+    /// The position that is shown, in the run on the stage.
+    #[serde(rename = "p")]
+    pub position: u64,
+}
+
+/// A place in a lesson.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+pub struct LessonPosition {
+    /// The lesson's file.
+    pub file: String,
+    /// The number of marks of its log that the reader has passed (see [`super::Playthrough::log`]).
+    pub marks: usize,
+    /// The position at which the session left the lesson, if it did.
+    #[serde(default)]
+    pub left: Option<u64>,
+}
+
+impl Serialize for LessonPosition {
+    /// Serializes it as an array, which is shorter; the derived `Deserialize` reads that too.
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.left {
+            Some(left) => (&self.file, self.marks, left).serialize(serializer),
+            None => (&self.file, self.marks).serialize(serializer),
+        }
+    }
+}
+
+/// The world in which a session begins.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum SceneRef {
+    /// One of [`scenes`], by name.
+    Named(String),
+    /// A world that belongs to no scene.
+    Own(Box<Topology>),
+}
+
+impl Default for SceneRef {
+    fn default() -> Self {
+        Self::Named(String::new())
+    }
+}
+
+/// An input with its position and time in nanoseconds, both relative to the input before.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+struct InputDelta(u64, u64, Input);
+
+/// The reason why a link cannot be opened.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum LinkError {
+    /// It has an unknown version.
+    #[error(
+        "this link was made by a newer version ({found:?}; this page reads versions up to \
+         {VERSION}); open it on the page it came from"
+    )]
+    OtherVersion {
+        /// The text in place of the version.
+        found: String,
+    },
+    /// It is too long.
+    #[error("this link is too long: it has {0} characters, and the limit is {MAX_CHARS}")]
+    TooLong(usize),
+    /// It is truncated or altered.
+    #[error("this link is damaged; copy the whole link, from beginning to end")]
+    Damaged,
+    /// It names an unknown scene.
+    #[error("this link needs the scene {0:?}, which does not exist here")]
+    UnknownScene(String),
+    /// Its own world is invalid.
+    #[error("this link describes an impossible cluster: {0}")]
+    Topology(#[from] TopologyError),
+    /// It has too many steps.
+    #[error("this link goes {0} steps into its session, and the limit is {MAX_STEPS}")]
+    TooFar(u64),
+}
+
+impl Link {
+    /// Creates the link of a session at a moment: `world` is the world at that moment, `inputs` are all
+    /// inputs of its branch. Later ones are left out.
+    pub fn new(scene: SceneRef, inputs: &[LoggedInput<Input>], world: &World) -> Self {
+        Self { digest: digest_text(world), ..Self::up_to(scene, inputs, world.position()) }
+    }
+
+    /// Creates the same for a position whose world is not compared.
+    pub fn up_to(scene: SceneRef, inputs: &[LoggedInput<Input>], position: u64) -> Self {
+        let (mut before, mut then) = (0, 0);
+        let delta = |logged: &LoggedInput<Input>| {
+            let (steps, span) = (logged.position - before, logged.at.0.saturating_sub(then));
+            (before, then) = (logged.position, logged.at.0);
+            InputDelta(steps, span, logged.input.clone())
+        };
+        let behind = inputs.iter().take_while(|logged| logged.position < position);
+        let inputs = behind.map(delta).collect();
+        Self {
+            scene,
+            inputs,
+            position,
+            digest: String::new(),
+            lesson: None,
+            what_if: None,
+            has_only_code: false,
+        }
+    }
+
+    /// Returns the link to the beginning of the same session, with everything that follows.
+    #[must_use]
+    pub fn from_start(self, start: u64) -> Self {
+        Self { position: start, digest: String::new(), ..self }
+    }
+
+    /// Returns the same link if `decode` accepts it, or it has no program. Else it ends where the first
+    /// program is about to run, and has the code of all programs in place of what they did.
+    #[must_use]
+    pub fn or_only_code(self, decode: fn(&str) -> Result<Self, LinkError>) -> Self {
+        let is_reply = |delta: &InputDelta| delta.2.is_reply();
+        let Some(first) = self.inputs.iter().position(is_reply) else { return self };
+        let replies = self.inputs.iter().filter(|delta| is_reply(delta)).count();
+        if replies <= MAX_REPLIES && decode(&self.encode()).is_ok() {
+            return self;
+        }
+        let mut inputs = self.inputs;
+        let later = inputs.split_off(first);
+        let (mut steps, mut span) = later.first().map_or((0, 0), |reply| (reply.0, reply.1));
+        let mut position = inputs.iter().map(|delta| delta.0).sum::<u64>() + steps;
+        for InputDelta(_, _, mut input) in later {
+            match &mut input {
+                Input::Program { does: ProgramInput::Run { queued, .. }, .. } => *queued = true,
+                Input::AddClient(spec) if spec.role == Role::Program => {}
+                Input::RemoveClient { .. } => {}
+                _ => continue,
+            }
+            // Each of these takes one position.
+            inputs.push(InputDelta(steps, span, input));
+            (steps, span, position) = (1, 0, position + 1);
+        }
+        Self { inputs, position, digest: String::new(), what_if: None, has_only_code: true, ..self }
+    }
+
+    /// Returns the same link with a place in a lesson.
+    #[must_use]
+    pub fn in_lesson(mut self, place: Option<LessonPosition>) -> Self {
+        self.lesson = place;
+        self
+    }
+
+    /// Returns the text of the link, to be put after `#s=`.
+    pub fn encode(&self) -> String {
+        format!("{VERSION}.{}", pack(self))
+    }
+
+    /// Parses the text of a link.
+    ///
+    /// # Errors
+    /// Why it cannot be opened.
+    pub fn decode(text: &str) -> Result<Self, LinkError> {
+        let link = Self::decode_saved(text)?;
+        let last = link.inputs.iter().fold(0, |last: u64, delta| last.saturating_add(delta.0));
+        match link.position.max(last) {
+            furthest if furthest > MAX_STEPS => Err(LinkError::TooFar(furthest)),
+            _ => Ok(link),
+        }
+    }
+
+    /// Parses the text of a link that this browser kept itself: the session may have any number of steps.
+    ///
+    /// # Errors
+    /// Why it cannot be opened.
+    pub fn decode_saved(text: &str) -> Result<Self, LinkError> {
+        if text.len() > MAX_CHARS {
+            return Err(LinkError::TooLong(text.len()));
+        }
+        let (version, body) = text.split_once('.').ok_or(LinkError::Damaged)?;
+        if !(1..=VERSION).any(|known| version == known.to_string()) {
+            let found = version.chars().take(20).collect();
+            return Err(LinkError::OtherVersion { found });
+        }
+        let mut link: Self = unpack(body).ok_or(LinkError::Damaged)?;
+        if version != VERSION.to_string() {
+            link.digest.clear();
+        }
+        Ok(link)
+    }
+
+    /// Returns the world it begins with.
+    ///
+    /// # Errors
+    /// The scene is unknown, or its world is invalid.
+    pub fn world(&self) -> Result<World, LinkError> {
+        Ok(World::new(self.topology()?)?)
+    }
+
+    /// Returns the session up to the position that is shown, as a run.
+    ///
+    /// # Errors
+    /// The scene is unknown.
+    pub fn run(&self) -> Result<Run, LinkError> {
+        Ok(Run { topology: self.topology()?, inputs: self.inputs(), end: self.position })
+    }
+
+    fn topology(&self) -> Result<Topology, LinkError> {
+        match &self.scene {
+            SceneRef::Named(name) => {
+                scenes::named(name).ok_or_else(|| LinkError::UnknownScene(name.clone()))
+            }
+            SceneRef::Own(topology) => Ok((**topology).clone()),
+        }
+    }
+
+    /// Returns the inputs, in order.
+    pub fn inputs(&self) -> Vec<LoggedInput<Input>> {
+        let (mut position, mut at) = (0u64, Time::ZERO);
+        let logged = |InputDelta(steps, span, input): &InputDelta| {
+            position = position.saturating_add(*steps);
+            at = Time(at.0.saturating_add(*span));
+            LoggedInput { position, at, input: input.clone() }
+        };
+        self.inputs.iter().map(logged).collect()
+    }
+
+    /// Returns whether a world at the link's position is the one that was shared.
+    pub fn is_reproduced_by(&self, world: &World) -> bool {
+        let is_same = self.digest.is_empty() || self.digest == digest_text(world);
+        self.position == world.position() && is_same
+    }
+}
+
+/// Returns a value as deflated JSON in base64url.
+pub fn pack(value: &impl Serialize) -> String {
+    let json = serde_json::to_vec(value).unwrap_or_default();
+    URL_SAFE_NO_PAD.encode(compress_to_vec(&json, COMPRESSION_LEVEL))
+}
+
+/// Reads what [`pack`] has written; none if it is damaged or too large.
+pub fn unpack<T: DeserializeOwned>(text: &str) -> Option<T> {
+    let packed = URL_SAFE_NO_PAD.decode(text).ok()?;
+    serde_json::from_slice(&decompress_to_vec_with_limit(&packed, MAX_JSON_BYTES).ok()?).ok()
+}
+
+fn digest_text(world: &World) -> String {
+    format!("{:016x}", world.digest())
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use windtunnel_engine::world::faults::CRASH;
+
+    use super::*;
+    use crate::link_tests::open;
+    use windtunnel_engine::client::{Call, Draft};
+    use windtunnel_engine::kernel::Span;
+    use windtunnel_engine::world::History;
+
+    fn session() -> History {
+        let mut history = History::new(World::new(scenes::one_order()).unwrap(), 500);
+        for n in 0..20 {
+            let message = Draft {
+                subject: "orders.new".to_owned(),
+                text: serde_json::json!({ "id": n }).to_string(),
+                ..Draft::default()
+            };
+            let call = Call::JsPublish { message, count: 1, retries: 2 };
+            history.apply_input(Input::Call { client: "checkout".to_owned(), call });
+            for _ in 0..40 {
+                history.forward();
+            }
+            let process = "us-east/n2".to_owned();
+            history.apply_input(match n % 2 {
+                0 => CRASH.at(process),
+                _ => Input::Restart { process },
+            });
+            let until = history.cursor().now() + Span::millis(300);
+            while history.next_at().is_some_and(|next| next <= until) && history.forward() {}
+        }
+        history
+    }
+
+    fn link_of(history: &History) -> Link {
+        let inputs = &history.branches()[history.current().0].inputs;
+        Link::new(SceneRef::Named("one-order".to_owned()), inputs, history.cursor())
+    }
+
+    #[test]
+    fn a_session_opens_where_it_was_shared() {
+        let mut history = session();
+        history.seek(history.end_position() - 77);
+        let link = link_of(&history);
+        let text = link.encode();
+        assert!(text.len() <= 1_000, "40 inputs make {} characters", text.len());
+        assert!(text.chars().all(|c| c.is_ascii_graphic() && !"\"<>`#".contains(c)), "{text}");
+        let read = Link::decode(&text).unwrap();
+        assert_eq!(read, link);
+        assert!(read.is_reproduced_by(&open(&read)));
+    }
+
+    #[test]
+    fn a_session_that_goes_another_way_is_noticed() {
+        let history = session();
+        let mut link = link_of(&history);
+        link.inputs.remove(3);
+        assert!(!link.is_reproduced_by(&open(&link)));
+    }
+
+    #[test]
+    fn a_link_can_lead_into_a_lesson() {
+        let link = link_of(&session());
+        for left in [None, Some(1_234)] {
+            let place = LessonPosition { file: "2-work-queue.md".to_owned(), marks: 7, left };
+            let text = link.clone().in_lesson(Some(place.clone())).encode();
+            assert_eq!(Link::decode(&text).unwrap().lesson, Some(place));
+        }
+    }
+
+    #[test]
+    fn the_digest_of_an_earlier_version_is_not_compared() {
+        let link = link_of(&session());
+        let other = Link { digest: "0".repeat(16), ..link.clone() };
+        let world = open(&link);
+        assert!(!Link::decode(&other.encode()).unwrap().is_reproduced_by(&world));
+        let earlier = other.encode().replacen('3', "1", 1);
+        assert!(Link::decode(&earlier).unwrap().is_reproduced_by(&world));
+    }
+
+    #[test]
+    fn what_cannot_be_opened_says_why() {
+        let text = link_of(&session()).encode();
+        let body = text.split_once('.').unwrap().1;
+        let other = Link::decode(&format!("7.{body}")).unwrap_err();
+        assert_eq!(other, LinkError::OtherVersion { found: "7".to_owned() });
+        assert!(other.to_string().contains("this page reads versions up to 3"), "{other}");
+        let cut = &text[..text.len() / 2];
+        assert_eq!(Link::decode(cut).unwrap_err(), LinkError::Damaged);
+        assert_eq!(Link::decode("nonsense").unwrap_err(), LinkError::Damaged);
+        let long = "1.".to_owned() + &"A".repeat(MAX_CHARS);
+        assert_eq!(Link::decode(&long).unwrap_err(), LinkError::TooLong(MAX_CHARS + 2));
+        let mut link = link_of(&session());
+        link.scene = SceneRef::Named("nowhere".to_owned());
+        assert!(matches!(link.world(), Err(LinkError::UnknownScene(_))));
+        link.position = MAX_STEPS + 1;
+        assert_eq!(Link::decode(&link.encode()).unwrap_err(), LinkError::TooFar(MAX_STEPS + 1));
+        link.scene = SceneRef::Own(Box::new(Topology::single("a b", &["n1"])));
+        assert!(matches!(link.world(), Err(LinkError::Topology(_))));
+    }
+
+    proptest! {
+        #[test]
+        fn no_text_is_too_much(text in ".{0,300}", body in "[A-Za-z0-9_-]{0,300}") {
+            let _ = Link::decode(&text);
+            let _ = Link::decode(&format!("1.{body}"));
+        }
+    }
+}

@@ -1,0 +1,155 @@
+//! Links of earlier versions of this code, with every kind of input: each still shows the same.
+
+use std::sync::Arc;
+
+use super::link::{Link, SceneRef};
+use windtunnel_console::Session;
+use windtunnel_engine::client::behaviour::Source;
+use windtunnel_engine::client::object::Content;
+use windtunnel_engine::client::{Answer, Behaviour, Call, kv, object};
+use windtunnel_engine::world::faults::FAULTS;
+use windtunnel_engine::world::what_if::{Repeat, Study};
+use windtunnel_engine::world::{History, Input, World};
+
+/// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
+pub(super) fn open(link: &Link) -> World {
+    let mut history = History::new(link.world().unwrap(), 500);
+    for logged in link.inputs() {
+        while history.cursor().position() < logged.position && history.forward() {}
+        history.idle_until(logged.at);
+        history.apply_input(logged.input);
+    }
+    while history.cursor().position() < link.position && history.forward() {}
+    history.cursor().clone()
+}
+
+/// Returns the visible state: the faults, the processes' states, and the content and leader of each stream.
+fn shown(world: &World) -> String {
+    let mut session = Session::new("cli");
+    let submission = session.submit("fault ls", world).unwrap();
+    let entry = &session.entries()[submission.entry.unwrap()];
+    let lines =
+        session.render(entry, world).lines.into_iter().map(|line| format!("  {}\n", line.text));
+    let mut text: String = lines.collect();
+    let clients = world.clients().map(|(id, state, _)| (id, state));
+    let processes = world.servers().map(|(id, state, _)| (id, state)).chain(clients);
+    let states = processes.map(|(id, state)| format!("{} {state:?}", world.name(id)));
+    text.push_str(&format!("  {}\n", states.collect::<Vec<_>>().join(", ")));
+    for view in world.streams() {
+        let leader = view.leader().map_or("nobody", |id| world.name(id));
+        let copies = view.replicas.iter().map(|copy| copy.stream.store().last_seq().to_string());
+        let copies = copies.collect::<Vec<_>>().join(" ");
+        text.push_str(&format!("  {}: {copies}, led by {leader}\n", view.name));
+    }
+    text
+}
+
+/// Returns the text of each link in the corpus, with its visible state.
+fn corpus() -> impl Iterator<Item = (&'static str, String)> {
+    include_str!("link_corpus.txt").split("\n\n").flat_map(|entry| {
+        let state = entry.lines().filter(|line| line.starts_with(' '));
+        let state: String = state.map(|line| format!("{line}\n")).collect();
+        let links = entry.lines().filter(|line| line.starts_with(char::is_numeric));
+        links.map(move |text| (text, state.clone()))
+    })
+}
+
+#[test]
+fn an_old_link_shows_what_it_showed_when_it_was_made() {
+    for (text, state) in corpus() {
+        let link = Link::decode(text).expect(text);
+        let world = open(&link);
+        assert_eq!(shown(&world), state, "{text}");
+        assert!(link.is_reproduced_by(&world), "another digest: {text}");
+        assert_eq!(Link::decode(&link.encode()), Ok(link), "it is written as it is read");
+    }
+}
+
+#[test]
+fn a_what_if_without_a_change_repeats_an_old_link_exactly() {
+    for (text, _) in corpus() {
+        let link = Link::decode(text).unwrap();
+        let script = Arc::new(Study::new(link.run().unwrap()).unwrap().finish());
+        let repeated = Repeat::new(Arc::clone(&script), None).unwrap().finish();
+        // Not their times: a link of an earlier version can name one that has passed at its position.
+        let [is, was] = [&repeated.run, &script.run].map(|run| {
+            run.inputs.iter().map(|logged| (logged.position, &logged.input)).collect::<Vec<_>>()
+        });
+        assert_eq!(is, was, "{text}");
+        assert_eq!(repeated.world.digest(), open(&link).digest(), "{text}");
+        assert_eq!(repeated.remarks, [], "{text}");
+    }
+}
+
+/// Asserts that each pattern matches one of the values. Does not compile unless the patterns are exhaustive,
+/// so a new variant needs a new link in the corpus.
+macro_rules! assert_covered {
+    ($values:expr => $($pattern:pat_param)|+) => {
+        let values: Vec<_> = $values.collect();
+        for $($pattern)|+ in values.iter().copied() {}
+        $(assert!(
+            values.iter().any(|value| matches!(value, $pattern)),
+            "no link has {}", stringify!($pattern)
+        );)+
+    };
+}
+
+/// Returns an iterator over one part of those values that match a pattern.
+macro_rules! select {
+    ($values:expr, $pattern:pat => $part:expr) => {
+        $values.iter().filter_map(|value| if let $pattern = value { Some($part) } else { None })
+    };
+}
+
+#[test]
+fn the_old_links_have_every_kind_of_input() {
+    let links: Vec<Link> = corpus().map(|(text, _)| Link::decode(text).unwrap()).collect();
+    assert_covered!(links.iter().map(|link| &link.scene) => SceneRef::Named(_) | SceneRef::Own(_));
+    assert!(links.iter().any(|link| link.lesson.is_some()));
+
+    let inputs: Vec<_> = links.iter().flat_map(Link::inputs).map(|logged| logged.input).collect();
+    assert_covered!(inputs.iter() =>
+        Input::Call { .. } | Input::AddClient(_) | Input::RemoveClient { .. } | Input::Fault(_)
+        | Input::SetBehaviour { .. } | Input::SetKnob { .. } | Input::Bytes { .. } | Input::HealAll
+        | Input::Read { .. } | Input::Restart { .. } | Input::Resume { .. } | Input::Heal { .. }
+        | Input::MoveClient { .. } | Input::Link { .. } | Input::Grow(_) | Input::Program { .. });
+    for kind in FAULTS {
+        let mut faults = select!(inputs, Input::Fault(fault) => fault);
+        assert!(faults.any(|fault| fault.kind == kind), "no link has {kind:?}");
+    }
+
+    let calls: Vec<_> = select!(inputs, Input::Call { call, .. } => call).collect();
+    assert_covered!(calls.iter() =>
+        Call::Publish { .. } | Call::JsPublish { .. } | Call::JsPublishAll { .. } | Call::Flush
+        | Call::Request { .. } | Call::Api { .. } | Call::Subscribe { .. } | Call::Reply { .. }
+        | Call::Next { .. } | Call::Consume { .. } | Call::Ordered { .. } | Call::Backup { .. }
+        | Call::Restore { .. } | Call::Kv(_) | Call::Object(_) | Call::Upload(_)
+        | Call::Answer { .. } | Call::Cancel { .. });
+    assert_covered!(select!(calls, Call::Answer { answer, .. } => answer) =>
+        Answer::Ack | Answer::Nak { .. } | Answer::Term { .. } | Answer::InProgress);
+    {
+        use kv::OpKind::*;
+        assert_covered!(select!(calls, Call::Kv(op) => op.act) =>
+            Add | Edit | Remove | Status | Buckets | Put | Get | Create | Update | Delete | Purge
+            | PurgeDeletes | Keys | Entries | History | Watch);
+    }
+    {
+        use object::OpKind::*;
+        assert_covered!(select!(calls, Call::Object(op) => op.act) =>
+            Add | Remove | Status | Seal | Put | Get | Info | List | Watch | Delete | Update | Link);
+    }
+    assert_covered!(select!(calls, Call::Object(op) => &op.content).flatten() =>
+        Content::Text(_) | Content::Generated { .. } | Content::File(_));
+
+    let apps: Vec<_> =
+        select!(inputs, Input::SetBehaviour { behaviour, .. } => behaviour).collect();
+    assert_covered!(select!(apps, Behaviour::Subscriber(app) => &app.source) =>
+        Source::Core { .. } | Source::Ordered { .. } | Source::Ephemeral { .. });
+    for kind in Behaviour::KINDS {
+        let app = apps.iter().find(|app| app.kind() == kind).expect(kind);
+        for wanted in app.knobs() {
+            let mut knobs = select!(inputs, Input::SetKnob { knob, .. } => knob);
+            assert!(knobs.any(|knob| wanted.is_called(knob)), "no link sets {}", wanted.name);
+        }
+    }
+}

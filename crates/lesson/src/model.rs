@@ -1,0 +1,282 @@
+//! A lesson as data, parsed and checked.
+
+use std::sync::Arc;
+
+use windtunnel_console::Change;
+use windtunnel_console::samples::Snippet;
+use windtunnel_engine::client::program::Language;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::{Input, Topology};
+
+use super::condition::{Condition, Query, Value};
+use super::prose::{Block, StyledText};
+
+/// The default time for which a lesson waits for the engine.
+pub const PATIENCE: Span = Span::secs(60);
+
+/// A lesson.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Lesson {
+    /// The name of its file, for messages.
+    pub file: Arc<str>,
+    /// True if it is not one of the lessons that are published with the page.
+    pub is_third_party: bool,
+    /// Its title.
+    pub title: String,
+    /// Its summary, in one sentence.
+    pub summary: String,
+    /// The main points, for its last page; empty if the file has none.
+    pub takeaway: String,
+    /// Its place among the lessons, from 1.
+    pub order: u32,
+    /// The number of minutes it takes.
+    pub minutes: u32,
+    /// True for a lesson that is listed among the demonstrations as well.
+    pub is_demonstration: bool,
+    /// The world it begins in, before `setup`.
+    pub topology: Topology,
+    /// Console lines that run before the lesson is shown.
+    pub setup: Vec<LessonAction>,
+    /// Its steps, in order; at least one.
+    pub steps: Vec<Step>,
+}
+
+/// A step of a lesson, from one heading to the next.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Step {
+    /// Its heading.
+    pub title: String,
+    /// The line of its heading.
+    pub line: u32,
+    /// Its items, in order.
+    pub items: Vec<Item>,
+    /// Additions to what its items show.
+    pub show: Show,
+}
+
+/// A part of a step.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Item {
+    /// The line where it begins.
+    pub line: u32,
+    /// The item's content.
+    pub part: Part,
+}
+
+/// The content of an item.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Part {
+    /// Something to read. It appears once everything before it has happened.
+    Prose(Block),
+    /// Actions, one after the other.
+    Do(Vec<LessonAction>),
+    /// Conditions for which the lesson waits before it continues.
+    Until(Until),
+    /// Conditions that must hold here.
+    Check(Vec<Condition>),
+    /// A prediction.
+    Ask(Prediction),
+    /// A task for the learner.
+    Goal(Goal),
+    /// Calls to show as code.
+    Code(Vec<Snippet>),
+}
+
+impl Part {
+    /// Returns its exercise, if it is a `program` block.
+    pub fn exercise(&self) -> Option<&Exercise> {
+        if let Self::Goal(goal) = self { goal.exercise.as_deref() } else { None }
+    }
+}
+
+/// Conditions for which a lesson waits.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Until {
+    /// The conditions; all must hold at the same moment.
+    pub conditions: Vec<Condition>,
+    /// The maximum virtual time to wait.
+    pub within: Span,
+}
+
+/// A prediction: asked first, answered by the engine later.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Prediction {
+    /// The question.
+    pub question: Vec<StyledText>,
+    /// The choices, at least two.
+    pub choices: Vec<Choice>,
+    /// The index of the choice that the author expects to be right.
+    pub expected: usize,
+    /// The query that gives the answer, once the rest of the step has happened.
+    pub answer: Query,
+}
+
+impl Lesson {
+    /// Returns an item by its step and its place there.
+    pub fn item(&self, (step, item): (usize, usize)) -> Option<&Item> {
+        self.steps.get(step)?.items.get(item)
+    }
+
+    /// Returns its predictions in order, each with its step and its place there.
+    pub fn predictions(&self) -> impl Iterator<Item = ((usize, usize), &Prediction)> {
+        self.steps.iter().enumerate().flat_map(|(n, step)| {
+            step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
+                Part::Ask(ask) => Some(((n, place), ask)),
+                _ => None,
+            })
+        })
+    }
+}
+
+/// A choice.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Choice {
+    /// The engine's answer for which it is right.
+    pub value: Value,
+    /// Its text.
+    pub label: Vec<StyledText>,
+}
+
+/// A task for the learner; it is ticked off when its conditions hold.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Goal {
+    /// The task's text.
+    pub task: Vec<StyledText>,
+    /// The conditions of the task; all must hold.
+    pub when: Vec<Condition>,
+    /// A hint, shown on request.
+    pub hint: Option<Vec<StyledText>>,
+    /// The actions that do the task for the learner.
+    pub actions: Vec<LessonAction>,
+    /// The maximum time for these actions to succeed.
+    pub within: Span,
+    /// The likely ways to miss it, the most specific first.
+    pub misses: Vec<Miss>,
+    /// The code to repair, if that is the task. Then it has no conditions, actions or misses, ends its step,
+    /// and leaves the lesson's world as it is.
+    pub exercise: Option<Box<Exercise>>,
+}
+
+/// Code that the learner repairs, and its test.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Exercise {
+    /// The language of the code.
+    pub language: Language,
+    /// The name of the app as which it runs.
+    pub app: String,
+    /// The cluster of that app; none for the first.
+    pub cluster: Option<String>,
+    /// The code that the learner gets.
+    pub start: String,
+    /// Code that passes the test.
+    pub solution: String,
+    /// The actions that are carried out while the program runs.
+    pub script: Vec<LessonAction>,
+    /// The virtual time after which the world is judged.
+    pub lasts: Span,
+    /// The criteria, at least one; all must be met.
+    pub criteria: Vec<Criterion>,
+    /// The sentence for a program that passes.
+    pub pass: Vec<Phrase>,
+}
+
+/// A condition that must hold at the end of a test.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Criterion {
+    /// The condition; it counts from the beginning of the test.
+    pub when: Condition,
+    /// The sentence for a program that fails it; empty if the author gives none.
+    pub otherwise: Vec<Phrase>,
+}
+
+/// A piece of a sentence about the result of a test.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Phrase {
+    /// The author's words.
+    Words(StyledText),
+    /// The engine's answer to a query.
+    Value(Query),
+}
+
+/// A way to miss a goal, with the reason that the learner is given.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Miss {
+    /// The line of the file.
+    pub line: u32,
+    /// The reason.
+    pub reason: Vec<StyledText>,
+    /// True if it destroys what the task needs, so that the step has to be taken again.
+    pub is_dead_end: bool,
+    /// The conditions by which it is recognised; all must hold. They count from the learner's last action,
+    /// those of a dead end from the moment the task appeared.
+    pub when: Vec<Condition>,
+    /// Actions that miss the goal in this way, which the checker plays.
+    pub example: Vec<LessonAction>,
+}
+
+/// An action on the world.
+#[derive(Debug, Clone, PartialEq)]
+pub struct LessonAction {
+    /// The line of the file.
+    pub line: u32,
+    /// The action.
+    pub kind: ActionKind,
+}
+
+/// The kind of an action.
+#[derive(Debug, Clone, PartialEq)]
+pub enum ActionKind {
+    /// A line to type at the console.
+    Type(String),
+    /// An input for the world.
+    Input(Input),
+    /// New values for knobs of an app.
+    SetKnobs {
+        /// The app's name.
+        app: String,
+        /// The knobs, as names and values.
+        knobs: Vec<(String, String)>,
+    },
+    /// A condition to wait for.
+    Await(Condition),
+    /// A fault or link change that depends on the world at that moment, such as a crash of the server that
+    /// leads a stream.
+    Change(Change),
+}
+
+/// A panel beside the picture.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Panel {
+    /// The console.
+    Console,
+    /// The inspector.
+    Inspector,
+    /// The sequence diagram.
+    Diagram,
+    /// The bytes on the wire.
+    Wire,
+    /// The results of the run.
+    Results,
+}
+
+impl Panel {
+    /// All panels, as lessons write them.
+    pub const ALL: [(&'static str, Self); 5] = [
+        ("console", Self::Console),
+        ("inspector", Self::Inspector),
+        ("diagram", Self::Diagram),
+        ("wire", Self::Wire),
+        ("results", Self::Results),
+    ];
+}
+
+/// Additions to what the items of a step show.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Show {
+    /// The events it is about.
+    pub events: Vec<Query>,
+    /// The panels it needs.
+    pub panels: Vec<Panel>,
+    /// A text in the console's output to scroll to and highlight.
+    pub line: Option<String>,
+}

@@ -1,0 +1,108 @@
+//! Parses actions: lines typed at the console, new apps, faults.
+
+use crate::condition::Condition;
+use crate::error::{ParseResult, unknown};
+use crate::model::{ActionKind, LessonAction};
+use windtunnel_console::commands::NATS;
+use windtunnel_console::{self as console, Change};
+use windtunnel_engine::world::Input;
+
+use super::app;
+
+/// Parses a line of a goal's `do`: `run …`, `app …`, `set …`, `fault …` or `until …`.
+pub(crate) fn any(number: u32, line: &str) -> ParseResult<LessonAction> {
+    let (kind, rest) = line.split_once(' ').unwrap_or((line, ""));
+    of_kind(kind, number, rest.trim(), None)
+}
+
+/// Parses a line of a block of this kind.
+pub(super) fn of_kind(
+    kind: &str,
+    number: u32,
+    line: &str,
+    console_client: Option<&str>,
+) -> ParseResult<LessonAction> {
+    let give = |input| LessonAction { line: number, kind: ActionKind::Input(input) };
+    match kind {
+        "run" => typed(number, line, console_client),
+        "app" => Ok(give(Input::AddClient(app::app(number, line)?))),
+        "set" => {
+            let (app, knobs) = app::knob_changes(number, line)?;
+            Ok(LessonAction { line: number, kind: ActionKind::SetKnobs { app, knobs } })
+        }
+        "fault" => Ok(LessonAction { line: number, kind: fault(number, line)? }),
+        "until" => {
+            let condition = Condition::parse(line, number).map_err(|why| (number, why))?;
+            Ok(LessonAction { line: number, kind: ActionKind::Await(condition) })
+        }
+        other => {
+            Err((number, unknown("what is done", other, ["run", "app", "set", "fault", "until"])))
+        }
+    }
+}
+
+/// Parses a console line. The client is the one that the block names, unless the line names one.
+pub(super) fn typed(
+    number: u32,
+    line: &str,
+    console_client: Option<&str>,
+) -> ParseResult<LessonAction> {
+    // The lesson does not wait for a line that ends with &.
+    match console::parse(line.strip_suffix(" &").unwrap_or(line)) {
+        Err(why) => {
+            // The hint is written for someone who sits at a console.
+            let hint = why.hint().map(|hint| match hint.strip_prefix("See ") {
+                Some(help) => {
+                    format!(" (For help, open the Console of the preview and type {help})")
+                }
+                None => format!(" ({hint})"),
+            });
+            let hint = hint.unwrap_or_default();
+            return Err((number, format!("{why}{hint}")));
+        }
+        Ok(console::Parsed::Run(_)) => {}
+        Ok(_) => return Err((number, format!("{line:?} does nothing"))),
+    }
+    let names_itself = line.split_whitespace().next().is_some_and(|word| word.ends_with('>'))
+        || line.contains(" --as");
+    let line = match console_client {
+        Some(console_client) if !names_itself => format!("{console_client}> {line}"),
+        _ => line.to_owned(),
+    };
+    Ok(LessonAction { line: number, kind: ActionKind::Type(line) })
+}
+
+/// Parses `crash us-east/n1`, `crash leader us-east/ORDERS`, `cut A B`, `heal all`, `link A B latency=84ms`.
+/// These are the console's commands, and its parser reads them; flags may be written without dashes.
+fn fault(number: u32, line: &str) -> ParseResult<ActionKind> {
+    let mut words = line.split_whitespace();
+    let group = NATS.sub("fault");
+    let verb = words.next();
+    let command = group.zip(verb).and_then(|(group, verb)| group.sub(verb));
+    let mut typed = match verb {
+        None => return Err((number, "a fault is missing".to_owned())),
+        Some("link") => "link".to_owned(),
+        Some(verb) if command.is_some() => format!("fault {verb}"),
+        Some(verb) => {
+            let known = group.into_iter().flat_map(|group| group.subs).map(|sub| sub.name);
+            return Err((number, unknown("fault", verb, known.chain(["link"]))));
+        }
+    };
+    for word in words {
+        let flag = command.is_some_and(|command| command.flags().any(|flag| flag.name == word))
+            || word.contains('=') && !word.starts_with('-');
+        typed.push_str(if flag { " --" } else { " " });
+        typed.push_str(word);
+    }
+    let change = match console::parse(&typed) {
+        Ok(console::Parsed::Run(line)) => Change::read(&line),
+        Ok(_) => None,
+        Err(why) => return Err((number, format!("{line:?}: {why}"))),
+    };
+    match change {
+        Some(Ok(Change::Input(input))) => Ok(ActionKind::Input(input)),
+        Some(Ok(change)) => Ok(ActionKind::Change(change)),
+        Some(Err(why)) => Err((number, format!("{line:?}: {why}"))),
+        None => Err((number, format!("{line:?} does nothing"))),
+    }
+}

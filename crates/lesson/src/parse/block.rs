@@ -1,0 +1,261 @@
+//! The fenced blocks.
+
+use crate::condition::{Condition, Query, Value};
+use crate::error::{ParseResult, unknown};
+use crate::model::{Choice, Goal, Miss, PATIENCE, Part, Prediction, Until};
+use crate::model::{Panel, Show};
+use crate::prose;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::time::parse_duration;
+
+use super::{Line, action, exercise, snippet};
+
+const BLOCKS: &[&str] =
+    &["run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show"];
+
+/// Returns the lines without blank ones, comments and outer spaces.
+fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
+    let trimmed = lines.iter().map(|(number, line)| (*number, line.trim()));
+    trimmed.filter(|(_, line)| !line.is_empty() && !line.starts_with("# ")).collect()
+}
+
+/// Parses what a step shows besides what its items imply: `event NAME WORDS…` and `panel NAME`.
+pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseResult<()> {
+    let lines = significant_lines(lines);
+    if lines.is_empty() {
+        return Err((number, "nothing is in this show block".to_owned()));
+    }
+    for (line, text) in lines {
+        if let Some(words) = text.strip_prefix("panel ") {
+            let (name, printed) = words.trim().split_once(' ').unwrap_or((words.trim(), ""));
+            let panel = Panel::ALL.iter().find(|(known, _)| *known == name);
+            let known = Panel::ALL.iter().map(|(known, _)| *known);
+            let panel = panel.ok_or_else(|| (line, unknown("panel", name, known)))?.1;
+            if !printed.is_empty() && panel != Panel::Console {
+                return Err((line, "only the console has a line to be shown".to_owned()));
+            }
+            show.panels.push(panel);
+            show.line =
+                Some(printed.to_owned()).filter(|text| !text.is_empty()).or(show.line.take());
+            continue;
+        }
+        match Condition::parse(text, line).map_err(|why| (line, why))?.into_query() {
+            Some(query @ Query::Event { .. }) => show.events.push(query),
+            _ => return Err((line, format!("write event NAME WORDS or panel NAME, not {text:?}"))),
+        }
+    }
+    Ok(())
+}
+
+/// Parses a block: the words after its fence, the number of that line, and the lines inside.
+pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
+    let (kind, rest) = info.split_once(' ').unwrap_or((info, ""));
+    if kind == "program" {
+        return exercise::read(rest.trim(), number, lines);
+    }
+    let lines = significant_lines(lines);
+    if !BLOCKS.contains(&kind) {
+        return Err((number, unknown("block", kind, BLOCKS.iter().copied())));
+    }
+    if lines.is_empty() {
+        return Err((number, format!("nothing is in this {kind} block")));
+    }
+    match kind {
+        "run" => {
+            let console_client = match rest.trim().split_once('=') {
+                None if rest.trim().is_empty() => None,
+                Some(("as", app)) => Some(app),
+                _ => return Err((number, format!("write run, or run as=APP, not {info:?}"))),
+            };
+            actions(kind, &lines, console_client)
+        }
+        _ if !rest.trim().is_empty() => {
+            Err((number, format!("a {kind} block takes nothing after its name, not {rest:?}")))
+        }
+        "app" | "set" | "fault" => actions(kind, &lines, None),
+        "until" => until(number, &lines),
+        "check" => Ok(Part::Check(conditions(&lines)?)),
+        "ask" => ask(number, &lines),
+        "goal" => goal(number, &lines),
+        _ => Ok(Part::Code(
+            lines.iter().map(|line| snippet::read(*line)).collect::<ParseResult<_>>()?,
+        )),
+    }
+}
+
+fn actions(kind: &str, lines: &[Line<'_>], console_client: Option<&str>) -> ParseResult<Part> {
+    let mut actions = Vec::new();
+    for (number, line) in lines {
+        actions.push(action::of_kind(kind, *number, line, console_client)?);
+    }
+    Ok(Part::Do(actions))
+}
+
+fn conditions(lines: &[Line<'_>]) -> ParseResult<Vec<Condition>> {
+    let read =
+        |(number, line): &Line<'_>| Condition::parse(line, *number).map_err(|why| (*number, why));
+    lines.iter().map(read).collect()
+}
+
+/// Removes `within: 30s` from the lines and returns its value, or the default.
+fn within(lines: &mut Vec<Line<'_>>) -> ParseResult<Span> {
+    let Some(place) = lines.iter().position(|(_, line)| line.starts_with("within:")) else {
+        return Ok(PATIENCE);
+    };
+    let (number, line) = lines.remove(place);
+    let text = line["within:".len()..].trim();
+    let span = parse_duration(text).filter(|nanos| *nanos > 0);
+    span.map(Span).ok_or_else(|| (number, format!("within is written 30s, not {text:?}")))
+}
+
+fn until(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
+    let mut lines = lines.to_vec();
+    let within = within(&mut lines)?;
+    if lines.is_empty() {
+        return Err((number, "until needs a condition".to_owned()));
+    }
+    Ok(Part::Until(Until { conditions: conditions(&lines)?, within }))
+}
+
+/// Returns the value of a line that begins with `key:`.
+fn value<'a>(line: &'a str, key: &str) -> Option<&'a str> {
+    line.strip_prefix(key)?.strip_prefix(':').map(str::trim)
+}
+
+fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
+    let mut question = String::new();
+    let (mut choices, mut expected, mut answer) = (Vec::new(), None, None);
+    for &(line, text) in lines {
+        if let Some(choice) = text.strip_prefix("- ") {
+            let (mark, text) = match (choice.strip_prefix("[x] "), choice.strip_prefix("[ ] ")) {
+                (Some(text), _) => (true, text.trim()),
+                (_, Some(text)) => (false, text.trim()),
+                _ => {
+                    let right = "- [x] VALUE: WORDS if it is what the engine answers, else - [ ]";
+                    return Err((line, format!("a choice is written {right}")));
+                }
+            };
+            if mark && expected.replace(choices.len()).is_some() {
+                return Err((line, "only one choice can be what the engine answers".to_owned()));
+            }
+            let (value, label) = match text.strip_prefix('\'').and_then(|t| t.split_once("': ")) {
+                Some(quoted) => quoted,
+                None => text.split_once(": ").unwrap_or((text, text)),
+            };
+            let label = prose::parse_inline(label.trim(), line)?;
+            choices.push((value.trim(), label));
+        } else if let Some(query) = value(text, "answer") {
+            let condition = Condition::parse(query, line).map_err(|why| (line, why))?;
+            let asked = condition.into_query();
+            let wrong = "answer asks for a value of one thing: it has no not, no comparison, no *";
+            answer = Some(asked.ok_or_else(|| (line, wrong.to_owned()))?);
+        } else if choices.is_empty() && answer.is_none() {
+            question.push_str(if question.is_empty() { "" } else { " " });
+            question.push_str(text);
+        } else {
+            return Err((line, format!("{text:?} is neither a choice (- [ ] …) nor answer: …")));
+        }
+    }
+    let missing = |what: &str| (number, format!("this ask has no {what}"));
+    if question.is_empty() {
+        return Err(missing("question"));
+    }
+    if choices.len() < 2 {
+        return Err(missing("two choices: - [x] 2 and - [ ] 3"));
+    }
+    let expected = expected.ok_or_else(|| missing("choice marked - [x]"))?;
+    let answer = answer.ok_or_else(|| {
+        missing(
+            "answer line. The simulator checks the choice that you have marked, so add a line that says \
+             what to look up, such as \"answer: stream ORDERS messages\"",
+        )
+    })?;
+    let choice = |(value, label)| Choice { value: Value::of_kind(value, answer.kind()), label };
+    let choices: Vec<Choice> = choices.into_iter().map(choice).collect();
+    let same = |(n, choice): (usize, &Choice)| choices[..n].iter().any(|c| c.value == choice.value);
+    if choices.iter().enumerate().any(same) {
+        return Err((number, "two choices have the same value".to_owned()));
+    }
+    Ok(Part::Ask(Prediction {
+        question: prose::parse_inline(&question, number)?,
+        expected,
+        answer,
+        choices,
+    }))
+}
+
+fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
+    let mut lines = lines.to_vec();
+    let within = within(&mut lines)?;
+    let first_miss = lines.iter().position(|(_, text)| miss_reason(text).is_some());
+    let misses = lines.split_off(first_miss.unwrap_or(lines.len()));
+    let misses = misses.chunk_by(|_, (_, next)| miss_reason(next).is_none()).map(miss);
+    let misses = misses.collect::<ParseResult<_>>()?;
+    let mut task = String::new();
+    let (mut when, mut hint, mut actions) = (Vec::new(), None, Vec::new());
+    for (line, text) in lines {
+        if let Some(condition) = value(text, "when") {
+            when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);
+        } else if let Some(words) = value(text, "hint") {
+            hint = Some(prose::parse_inline(words, line)?);
+        } else if let Some(text) = value(text, "do") {
+            actions.push(action::any(line, text)?);
+        } else if when.is_empty() && hint.is_none() && actions.is_empty() {
+            task.push_str(if task.is_empty() { "" } else { " " });
+            task.push_str(text);
+        } else {
+            return Err((
+                line,
+                format!("{text:?} is none of when: hint: do: within: miss: dead-end:"),
+            ));
+        }
+    }
+    let missing = |what: &str| (number, format!("this goal has no {what}"));
+    if task.is_empty() {
+        return Err(missing("task to read"));
+    }
+    if when.is_empty() {
+        return Err(missing(
+            "when line. Add one that says when the task is done, such as \"when: server n2 state == down\"",
+        ));
+    }
+    if actions.is_empty() {
+        return Err(missing(
+            "do line. Add your solution, such as \"do: run nats pub orders.new hello\": the check plays \
+             it, and so can a learner who is stuck",
+        ));
+    }
+    let task = prose::parse_inline(&task, number)?;
+    Ok(Part::Goal(Goal { task, when, hint, actions, within, misses, exercise: None }))
+}
+
+/// Returns the reason on the first line of a miss, and whether it is a dead end.
+fn miss_reason(text: &str) -> Option<(&str, bool)> {
+    let dead_end = value(text, "dead-end").map(|reason| (reason, true));
+    dead_end.or_else(|| Some((value(text, "miss")?, false)))
+}
+
+/// Parses `miss: REASON` or `dead-end: REASON`, and its lines `if:` and `try:`.
+fn miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
+    let (number, first) = lines.first().copied().unwrap_or_default();
+    let (reason, is_dead_end) = miss_reason(first).unwrap_or_default();
+    let (mut when, mut example) = (Vec::new(), Vec::new());
+    for &(line, text) in lines.iter().skip(1) {
+        if let Some(condition) = value(text, "if") {
+            when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);
+        } else if let Some(text) = value(text, "try") {
+            example.push(action::any(line, text)?);
+        } else {
+            return Err((
+                line,
+                format!("{text:?} is none of if: try:; misses come last in a goal"),
+            ));
+        }
+    }
+    if reason.is_empty() || when.is_empty() || example.is_empty() {
+        let needs = "a miss needs its reason, if: CONDITION, and try: run … as an example";
+        return Err((number, needs.to_owned()));
+    }
+    let reason = prose::parse_inline(reason, number)?;
+    Ok(Miss { line: number, reason, is_dead_end, when, example })
+}

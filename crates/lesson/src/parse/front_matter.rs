@@ -1,0 +1,258 @@
+//! Parses the front matter: a lesson's title, and the world it begins in.
+
+use crate::error::{ParseResult, unknown};
+use crate::model::Lesson;
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::nats::time::parse_duration;
+use windtunnel_engine::world::{ClientSpec, ClusterLink, LinkKind, Role, Topology, scenes};
+
+use super::{Line, action, app};
+
+/// A key with the value on its line and the lines indented below it.
+struct Entry<'a> {
+    line: u32,
+    key: &'a str,
+    value: &'a str,
+    below: Vec<Line<'a>>,
+}
+
+const KEYS: &[&str] = &[
+    "title",
+    "summary",
+    "takeaway",
+    "order",
+    "minutes",
+    "demonstration",
+    "seed",
+    "scene",
+    "topology",
+    "links",
+    "latency",
+    "apps",
+    "setup",
+];
+
+/// Parses the lines between the two `---`. The lesson has no steps yet.
+pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
+    let entries = entries(lines)?;
+    let find = |key: &str| entries.iter().find(|entry| entry.key == key);
+    let need = |key: &str| {
+        find(key).ok_or_else(|| (1, format!("the front matter has no {key}; write {key}: …")))
+    };
+    let text = |key: &str| {
+        let entry = need(key)?;
+        if entry.value.is_empty() {
+            return Err((entry.line, format!("{key} needs a value on its line")));
+        }
+        Ok(entry.value.to_owned())
+    };
+    let number = |key: &str| {
+        let text = text(key)?;
+        let line = need(key)?.line;
+        text.parse::<u32>()
+            .ok()
+            .filter(|number| (1..1000).contains(number))
+            .ok_or_else(|| (line, format!("{key} is a number from 1 to 999, not {text:?}")))
+    };
+    let is_demonstration = match find("demonstration") {
+        None | Some(Entry { value: "no", .. }) => false,
+        Some(Entry { value: "yes", .. }) => true,
+        Some(Entry { line, value, .. }) => {
+            return Err((*line, format!("demonstration is yes or no, not {value:?}")));
+        }
+    };
+    let mut topology = match find("scene") {
+        Some(entry) => scene(entry, find("topology"))?,
+        None => clusters(need("topology")?)?,
+    };
+    if let Some(entry) = find("seed") {
+        topology.seed = entry
+            .value
+            .parse()
+            .map_err(|_| (entry.line, format!("seed is a number, not {:?}", entry.value)))?;
+    }
+    if let Some(entry) = find("links") {
+        links(entry, &mut topology)?;
+    }
+    if let Some(entry) = find("latency") {
+        latencies(entry, &mut topology)?;
+    }
+    if let Some(entry) = find("apps") {
+        apps(entry, &mut topology)?;
+    }
+    consoles(&mut topology);
+    topology.validate().map_err(|why| (need("topology").map_or(1, |e| e.line), why.to_string()))?;
+    let mut setup = Vec::new();
+    for line in find("setup").map_or(&[][..], |entry| &entry.below) {
+        setup.push(action::typed(line.0, line.1.trim(), None)?);
+    }
+    Ok(Lesson {
+        file: file.into(),
+        is_third_party: false,
+        title: text("title")?,
+        summary: text("summary")?,
+        takeaway: find("takeaway").map_or(Ok(String::new()), |_| text("takeaway"))?,
+        order: find("order").map_or(Ok(1), |_| number("order"))?,
+        minutes: find("minutes").map_or(Ok(1), |_| number("minutes"))?,
+        is_demonstration,
+        topology,
+        setup,
+        steps: Vec::new(),
+    })
+}
+
+fn entries<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Entry<'a>>> {
+    let mut entries: Vec<Entry<'a>> = Vec::new();
+    for &(number, line) in lines {
+        if line.trim().is_empty() {
+            continue;
+        }
+        if line.starts_with(' ') {
+            match entries.last_mut() {
+                Some(entry) => entry.below.push((number, line)),
+                None => return Err((number, "an indented line belongs below a key".to_owned())),
+            }
+            continue;
+        }
+        let (key, value) = pair(number, line)?;
+        if !KEYS.contains(&key) {
+            return Err((number, unknown("key", key, KEYS.iter().copied())));
+        }
+        if entries.iter().any(|entry| entry.key == key) {
+            return Err((number, format!("{key} is said twice")));
+        }
+        entries.push(Entry { line: number, key, value, below: Vec::new() });
+    }
+    Ok(entries)
+}
+
+/// Parses `key: value`.
+fn pair(number: u32, line: &str) -> ParseResult<(&str, &str)> {
+    match line.trim().split_once(':') {
+        Some((key, value)) => Ok((key.trim(), value.trim())),
+        None => Err((number, format!("write key: value, not {:?}", line.trim()))),
+    }
+}
+
+/// Parses `whole-picture`: the world of a scene, with everything in it.
+fn scene(entry: &Entry<'_>, topology: Option<&Entry<'_>>) -> ParseResult<Topology> {
+    if let Some(topology) = topology {
+        return Err((
+            topology.line,
+            "a scene has its topology; leave out one of the two".to_owned(),
+        ));
+    }
+    scenes::named(entry.value).ok_or_else(|| {
+        let known = scenes::ALL.iter().map(|scene| scene.name);
+        (entry.line, unknown("scene", entry.value, known))
+    })
+}
+
+/// Parses `us-east: n1 n2 n3`, a line for each cluster.
+fn clusters(entry: &Entry<'_>) -> ParseResult<Topology> {
+    let mut topology: Option<Topology> = None;
+    for &(number, line) in &entry.below {
+        let (name, servers) = pair(number, line)?;
+        let servers: Vec<&str> = servers.split_whitespace().collect();
+        let single = Topology::single(name, &servers);
+        single.validate().map_err(|why| (number, why.to_string()))?;
+        match &mut topology {
+            None => topology = Some(single),
+            Some(topology) => topology.clusters.extend(single.clusters),
+        }
+    }
+    topology.ok_or_else(|| {
+        (entry.line, "below topology stands a line for each cluster: us-east: n1 n2 n3".to_owned())
+    })
+}
+
+/// Parses a line for each link between clusters. Each JetStream with a leaf link gets a domain, which has the
+/// name of its first cluster.
+fn links(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
+    let mut leafs = Vec::new();
+    for &(number, line) in &entry.below {
+        let link = link(number, line)?;
+        match link.kind {
+            LinkKind::Gateway => topology.links.push(link),
+            LinkKind::Leaf => leafs.push((number, link)),
+        }
+    }
+    // Gateways are valid only all together.
+    topology.validate().map_err(|why| (entry.line, why.to_string()))?;
+    for (number, link) in leafs {
+        let ends = topology.clusters.iter().enumerate();
+        let ends = ends.filter(|(_, cluster)| link.other_end(&cluster.name).is_some());
+        let jetstreams: Vec<usize> = ends.map(|(n, _)| topology.jetstream_of(n)).collect();
+        for n in 0..topology.clusters.len() {
+            let first = topology.jetstream_of(n);
+            if jetstreams.contains(&first) {
+                topology.clusters[n].domain = Some(topology.clusters[first].name.clone());
+            }
+        }
+        topology.links.push(link);
+        topology.validate().map_err(|why| (number, why.to_string()))?;
+    }
+    Ok(())
+}
+
+/// Parses `eu-west us-east: 45ms deny-exports=orders.>`: a leaf, its hub, the latency, and the denied
+/// subjects. With the word `gateway`, it is a gateway between the two.
+fn link(number: u32, line: &str) -> ParseResult<ClusterLink> {
+    let (ends, rest) = pair(number, line)?;
+    let told =
+        || (number, format!("write LEAF HUB: 45ms, or A B: 45ms gateway, not {:?}", line.trim()));
+    let (from, to) = ends.split_once(' ').ok_or_else(told)?;
+    let mut link = ClusterLink::leaf(from, to.trim());
+    for word in rest.split_whitespace() {
+        let subjects = |list: &str| list.split(',').map(str::to_owned).collect();
+        match word.split_once('=') {
+            Some(("deny-imports", list)) => link.deny_imports = subjects(list),
+            Some(("deny-exports", list)) => link.deny_exports = subjects(list),
+            None if word == "gateway" => link.kind = LinkKind::Gateway,
+            _ => link.link = LinkSpec::latency(parse_duration(word).map(Span).ok_or_else(told)?),
+        }
+    }
+    Ok(link)
+}
+
+/// Parses `us-east: 2ms` for the links between servers, and `us-east apps: 5ms` for those between servers and
+/// apps.
+fn latencies(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
+    for &(number, line) in &entry.below {
+        let (who, value) = pair(number, line)?;
+        let span = parse_duration(value).map(Span).ok_or_else(|| {
+            (number, format!("a latency is written 500us or 84ms, not {value:?}"))
+        })?;
+        let (name, apps) = match who.strip_suffix(" apps") {
+            Some(name) => (name, true),
+            None => (who, false),
+        };
+        let names: Vec<String> = topology.clusters.iter().map(|c| c.name.clone()).collect();
+        let found = topology.clusters.iter_mut().find(|cluster| cluster.name == name);
+        let Some(cluster) = found else {
+            return Err((number, unknown("cluster", name, names.iter().map(String::as_str))));
+        };
+        *(if apps { &mut cluster.access } else { &mut cluster.route }) = LinkSpec::latency(span);
+    }
+    Ok(())
+}
+
+/// Parses `checkout: us-east/n1 publisher subject=orders.new`, a line for each app.
+fn apps(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
+    for &(number, line) in &entry.below {
+        let (name, rest) = pair(number, line)?;
+        let spec = topology.with_cluster(app::app(number, &format!("{name} {rest}"))?);
+        topology.clients.push(spec.map_err(|why| (number, why.to_string()))?);
+    }
+    Ok(())
+}
+
+/// Adds a console to every cluster: `cli` in the first, `cli-NAME` in the others.
+fn consoles(topology: &mut Topology) {
+    for (index, cluster) in topology.clusters.iter().enumerate() {
+        let name = if index == 0 { "cli".to_owned() } else { format!("cli-{}", cluster.name) };
+        if topology.clients.iter().all(|client| client.name != name) {
+            topology.clients.push(ClientSpec::new(&name, &cluster.name, Role::Console));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! Parses a lesson's text into a [`Lesson`]: front matter, steps, prose and fenced blocks.
+
+pub(super) mod action;
+pub(super) mod app;
+mod block;
+mod exercise;
+mod front_matter;
+mod snippet;
+mod steps;
+
+use crate::error::{LessonError, LineError};
+use crate::model::Lesson;
+
+/// A line and its number.
+pub(super) type Line<'a> = (u32, &'a str);
+
+/// The most errors that are listed. A text that is no lesson at all has one in every paragraph.
+const MAX_ERRORS: usize = 20;
+
+impl Lesson {
+    /// Parses a lesson. `file` is only for error messages.
+    ///
+    /// # Errors
+    /// The first error of the front matter, and of each paragraph and block.
+    pub fn parse(file: &str, text: &str) -> Result<Self, LessonError> {
+        read(file, text).map_err(|mut errors| {
+            errors.truncate(MAX_ERRORS);
+            LessonError { file: file.to_owned(), errors }
+        })
+    }
+}
+
+fn read(file: &str, text: &str) -> Result<Lesson, Vec<LineError>> {
+    let lines: Vec<Line<'_>> = (1..).zip(text.lines().map(str::trim_end)).collect();
+    let wrong = |what: &str| Err(vec![(1, what.to_owned())]);
+    let Some((&(_, "---"), rest)) = lines.split_first() else {
+        return wrong("a lesson begins with --- and its title, summary, topology …");
+    };
+    let Some(end) = rest.iter().position(|(_, line)| *line == "---") else {
+        return wrong("the front matter is not closed with ---");
+    };
+    match (front_matter::read(file, &rest[..end]), steps::read(&rest[end + 1..])) {
+        (Ok(front), Ok(steps)) => Ok(Lesson { steps, ..front }),
+        (front, steps) => {
+            Err(front.err().into_iter().chain(steps.err().unwrap_or_default()).collect())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,140 @@
+//! Parses the Markdown after the front matter: headings begin steps; paragraphs, lists and fenced blocks are
+//! their items.
+
+use std::ops::Range;
+
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
+
+use super::{Line, block};
+use crate::error::{LineError, ParseResult};
+use crate::model::{Item, Part, Show, Step};
+use crate::prose::{Block, UNSUPPORTED, read_inline};
+
+/// The lines of a lesson's body as one text, for the Markdown parser.
+struct Body<'a> {
+    lines: &'a [Line<'a>],
+    text: String,
+    /// The offsets of the line breaks in the text.
+    breaks: Vec<usize>,
+}
+
+impl<'a> Body<'a> {
+    fn new(lines: &'a [Line<'a>]) -> Self {
+        let text = lines.iter().map(|(_, line)| *line).collect::<Vec<_>>().join("\n");
+        let breaks = text.match_indices('\n').map(|(at, _)| at).collect();
+        Self { lines, text, breaks }
+    }
+
+    /// Returns the lines that a range of the text touches; at least one.
+    fn lines_in(&self, range: Range<usize>) -> &'a [Line<'a>] {
+        let first = self.breaks.partition_point(|at| *at < range.start);
+        let last = self.breaks.partition_point(|at| at + 1 < range.end);
+        &self.lines[first..=last.max(first)]
+    }
+}
+
+/// An event of the Markdown parser, and its place in the text.
+type Located<'a> = (Event<'a>, Range<usize>);
+
+/// Parses the steps of a lesson, or returns the first error of each paragraph and block.
+pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<LineError>> {
+    let body = Body::new(lines);
+    let mut events = Parser::new(&body.text).into_offset_iter();
+    let (mut steps, mut errors) = (Vec::<Step>::new(), Vec::new());
+    while let Some((event, range)) = events.next() {
+        let inside = take_inside(&event, &mut events);
+        let source = body.lines_in(range);
+        let (line, first) = source[0];
+        if matches!(event, Event::Start(Tag::Heading { .. })) {
+            let title = first.strip_prefix("## ");
+            if title.is_none() {
+                let what = "a step begins with ## and its heading; there are no others";
+                errors.push((line, what.to_owned()));
+            }
+            let title = title.unwrap_or_default().trim().to_owned();
+            steps.push(Step { title, line, items: Vec::new(), show: Show::default() });
+        } else if let Some(step) = steps.last_mut() {
+            match read_part(&body, event, inside, source, &mut step.show) {
+                Ok(Some(_))
+                    if step.items.last().is_some_and(|last| last.part.exercise().is_some()) =>
+                {
+                    errors.push((
+                        line,
+                        "a program block ends its step; begin another with ##".to_owned(),
+                    ));
+                }
+                Ok(part) => step.items.extend(part.map(|part| Item { line, part })),
+                Err(why) => errors.push(why),
+            }
+        } else if errors.is_empty() {
+            errors.push((line, "before the first step (## HEADING) there is nothing".to_owned()));
+        }
+    }
+    // A step may be empty only because its items are wrong.
+    if errors.is_empty() {
+        let empty = steps.iter().filter(|step| step.items.is_empty());
+        errors.extend(empty.map(|step| (step.line, "nothing is in this step".to_owned())));
+        if steps.is_empty() {
+            let last = lines.last().map_or(1, |(line, _)| *line);
+            errors.push((last, "a lesson needs a step: ## HEADING".to_owned()));
+        }
+    }
+    if errors.is_empty() { Ok(steps) } else { Err(errors) }
+}
+
+/// Takes the events of the element that an event begins, with its end: after an error in it, the next element
+/// can still be read.
+fn take_inside<'a>(
+    first: &Event<'_>,
+    events: &mut impl Iterator<Item = Located<'a>>,
+) -> Vec<Located<'a>> {
+    let (mut open, mut inside) = (usize::from(matches!(first, Event::Start(_))), Vec::new());
+    while open > 0
+        && let Some((event, range)) = events.next()
+    {
+        match event {
+            Event::Start(_) => open += 1,
+            Event::End(_) => open -= 1,
+            _ => {}
+        }
+        inside.push((event, range));
+    }
+    inside
+}
+
+/// Parses a paragraph, list or block from its events and its lines. A `show` block is no part, and adds to
+/// `show`.
+fn read_part(
+    body: &Body<'_>,
+    first: Event<'_>,
+    inside: Vec<Located<'_>>,
+    source: &[Line<'_>],
+    show: &mut Show,
+) -> ParseResult<Option<Part>> {
+    let (line, _) = source[0];
+    let mut events = inside.into_iter();
+    match first {
+        Event::Start(Tag::Paragraph | Tag::HtmlBlock) => {
+            let text = read_inline(&mut events.map(|(event, _)| event), line)?;
+            Ok(Some(Part::Prose(Block::Paragraph(text))))
+        }
+        Event::Start(Tag::List(None)) => {
+            let mut points = Vec::new();
+            while let Some((Event::Start(Tag::Item), range)) = events.next() {
+                let (line, _) = body.lines_in(range)[0];
+                points.push(read_inline(&mut events.by_ref().map(|(event, _)| event), line)?);
+            }
+            Ok(Some(Part::Prose(Block::List(points))))
+        }
+        Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) => {
+            let [_, lines @ .., (_, "```")] = source else {
+                return Err((line, "the block is not closed with ```".to_owned()));
+            };
+            match &*info {
+                "show" => block::show(line, lines, show).map(|()| None),
+                info => block::read(info, line, lines).map(Some),
+            }
+        }
+        _ => Err((line, UNSUPPORTED.to_owned())),
+    }
+}

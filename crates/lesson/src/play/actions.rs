@@ -1,0 +1,193 @@
+//! Carries out a lesson's actions one after the other: console lines, apps, faults.
+
+use windtunnel_console::{self as console, Parsed, State};
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::{Input, World};
+
+use crate::model::{ActionKind, Goal, LessonAction, PATIENCE, Part};
+
+use crate::parse::app::set_knobs;
+
+use super::{LessonEvent, Playthrough};
+
+/// Actions in progress.
+#[derive(Debug, Clone)]
+pub(super) struct ActionQueue {
+    /// The step and item they belong to.
+    at: (usize, usize),
+    actions: Vec<LessonAction>,
+    next: usize,
+    /// The console entry that must end before the next action.
+    entry: Option<usize>,
+    /// The time when the next action was first tried.
+    since: Option<Time>,
+}
+
+impl ActionQueue {
+    pub(super) fn new(at: (usize, usize), actions: Vec<LessonAction>) -> Self {
+        Self { at, actions, next: 0, entry: None, since: None }
+    }
+
+    /// Returns the line of the file of the current action.
+    fn line(&self) -> u32 {
+        let action = self.next.checked_sub(1).and_then(|last| self.actions.get(last));
+        action.map_or(0, |action| action.line)
+    }
+}
+
+impl Playthrough {
+    /// Continues the actions in progress: returns the inputs for now (none if it must wait for the engine),
+    /// or nothing if there is nothing to do.
+    pub(crate) fn poll_actions(&mut self, world: &World) -> Option<Vec<Input>> {
+        let mut inputs = self.session.poll(world);
+        let Some(work) = self.work.as_mut() else {
+            // A line that the lesson did not wait for may still be running.
+            return (!inputs.is_empty()).then_some(inputs);
+        };
+        if let Some(index) = work.entry {
+            let entry = self.session.entries().get(index);
+            let state = entry.map(|entry| self.session.render(entry, world).state);
+            if matches!(state, Some(State::Running | State::NotYet)) {
+                let Some(entry) = entry.filter(|entry| world.now() > entry.at + PATIENCE) else {
+                    return Some(inputs);
+                };
+                let what = format!("{:?} gets no answer within {PATIENCE}", entry.line);
+                let (item, line) = (work.at.1, work.line());
+                work.entry = None;
+                self.record(world, LessonEvent::Failed { item, line, what });
+                // In a quiet world, no event would make the lesson look again.
+                return if inputs.is_empty() { self.poll_actions(world) } else { Some(inputs) };
+            }
+            work.entry = None;
+        }
+        if !inputs.is_empty() {
+            return Some(inputs);
+        }
+        let Some(action) = work.actions.get(work.next).cloned() else {
+            // All actions are done; the item checks the result.
+            return None;
+        };
+        let (item, since) = (work.at.1, *work.since.get_or_insert(world.now()));
+        if let ActionKind::Await(condition) = &action.kind
+            && !condition.holds(world, &self.context(world))
+            && world.now().since(since) <= PATIENCE
+        {
+            return Some(inputs);
+        }
+        if let Some(work) = &mut self.work {
+            work.next += 1;
+            work.since = None;
+        }
+        let refused = match self.begin(&action, world) {
+            Ok(mut more) => {
+                inputs.append(&mut more);
+                return if inputs.is_empty() { self.poll_actions(world) } else { Some(inputs) };
+            }
+            Err(refused) => refused,
+        };
+        self.record(world, LessonEvent::Failed { item, line: action.line, what: refused });
+        self.poll_actions(world)
+    }
+
+    /// Starts an action: returns its inputs for the world, or why it is impossible.
+    fn begin(&mut self, action: &LessonAction, world: &World) -> Result<Vec<Input>, String> {
+        let input = match &action.kind {
+            ActionKind::Type(line) => {
+                // As in a shell: a line that ends with & is not waited for.
+                let (line, waits) =
+                    line.strip_suffix(" &").map_or((&**line, true), |line| (line, false));
+                let submission = self.session.submit(line, world).map_err(|why| why.to_string())?;
+                if let Some(work) = self.work.as_mut().filter(|_| waits) {
+                    work.entry = submission.entry;
+                }
+                return Ok(submission.inputs);
+            }
+            ActionKind::Input(input) => console::with_full_names(input, world)?,
+            ActionKind::SetKnobs { app, knobs } => {
+                let client = world.process(app).and_then(|process| world.client(process));
+                let Some(client) = client else { return Err(format!("there is no app {app}")) };
+                let Some(program) = client.program() else {
+                    return Err(format!("{app} has no settings: it does nothing by itself"));
+                };
+                let behaviour = set_knobs(program.behaviour(), knobs)?;
+                Input::SetBehaviour { client: app.clone(), behaviour }
+            }
+            ActionKind::Await(condition) => {
+                let context = self.context(world);
+                if condition.holds(world, &context) {
+                    return Ok(Vec::new());
+                }
+                return Err(format!(
+                    "{:?} does not come true: {}",
+                    condition.text,
+                    condition.describe_values(world, &context)
+                ));
+            }
+            ActionKind::Change(change) => return change.inputs(world),
+        };
+        // If a line has several inputs, a later one may need the earlier ones, so each is checked only when
+        // it is its turn.
+        world.check(&input).map_err(|why| why.to_string())?;
+        Ok(vec![input])
+    }
+
+    /// Returns the time at which a typed line or a condition has been waited for long enough.
+    pub(super) fn command_deadline(&self) -> Option<Time> {
+        let work = self.work.as_ref()?;
+        let typed = work.entry.and_then(|typed| self.session.entries().get(typed));
+        typed.map(|entry| entry.at).or(work.since).map(|since| since + PATIENCE + Span(1))
+    }
+
+    /// Returns whether all actions of this item are done.
+    pub(super) fn are_actions_done(&self, at: (usize, usize)) -> bool {
+        self.work.as_ref().is_some_and(|work| {
+            work.at == at && work.next >= work.actions.len() && work.entry.is_none()
+        })
+    }
+
+    /// Returns whether a goal is being reached for the learner.
+    pub fn is_solving_goal(&self) -> bool {
+        let at = self.place();
+        self.goal().is_some() && self.work.as_ref().is_some_and(|work| work.at == at)
+    }
+
+    /// Returns the goal that comes next, if any.
+    pub(super) fn goal(&self) -> Option<&Goal> {
+        match &self.lesson.item(self.place())?.part {
+            Part::Goal(goal) => Some(goal),
+            _ => None,
+        }
+    }
+
+    /// Returns the client at whose console a goal is reached, if its author reaches it by typing.
+    pub fn console_client_of_goal(&self) -> Option<String> {
+        if !self.looks.is_empty() {
+            return None;
+        }
+        let mut typed = self.goal()?.actions.iter().filter_map(|action| match &action.kind {
+            ActionKind::Type(line) => console::parse(line).ok(),
+            _ => None,
+        });
+        match typed.next()? {
+            Parsed::Run(line) => line.client.or_else(|| Some(self.session.client().to_owned())),
+            _ => None,
+        }
+    }
+
+    /// Starts other actions than the lesson's; [`Self::poll_actions`] returns their inputs.
+    pub(crate) fn start_actions(&mut self, actions: &[LessonAction]) {
+        self.work = Some(ActionQueue::new(self.place(), actions.to_vec()));
+    }
+
+    /// Reaches a goal for the learner. False if no goal is open.
+    pub fn solve_goal(&mut self) -> bool {
+        let at = self.place();
+        let Some(goal) = self.goal() else { return false };
+        if self.work.as_ref().is_some_and(|work| work.at == at) || self.seen < self.log.len() {
+            return false;
+        }
+        self.work = Some(ActionQueue::new(at, goal.actions.clone()));
+        self.looked = None;
+        true
+    }
+}

@@ -1,0 +1,138 @@
+//! Why a task is still open: the reason that its author gives, or one that fits any task.
+
+use crate::condition::Context;
+use crate::model::Miss;
+use crate::prose::StyledText;
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::nats::subject;
+use windtunnel_engine::world::{StreamView, World};
+
+use super::Playthrough;
+
+/// The reason why the learner's last action has not reached the goal.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MissReason {
+    /// The reason.
+    pub text: Vec<StyledText>,
+    /// True if something is gone that the lesson needs: taking the step again brings it back.
+    pub is_dead_end: bool,
+    /// The line of the miss in the lesson's file; none for a reason that fits any task.
+    pub line: Option<u32>,
+}
+
+impl Playthrough {
+    /// Records that the learner is about to act in the open task.
+    pub fn record_attempt(&mut self, world: &World) {
+        self.attempt = Some(Context::now(world));
+    }
+
+    /// Returns why the open task is not done in this world, if a reason is known.
+    pub fn miss(&self, world: &World) -> Option<MissReason> {
+        let goal = self.goal().filter(|_| self.is_at_end() && !self.is_solving_goal())?;
+        let task = self.context(world);
+        if goal.exercise.is_some() || world.position() < task.before.position() {
+            return None;
+        }
+        // The learner may have gone back to a moment before their last action.
+        let attempt = self.attempt.as_ref().filter(|at| at.before.position() <= world.position());
+        let looked = self.looks.last().cloned().into_iter().collect();
+        let last = Context { looked, ..attempt.unwrap_or(&task).clone() };
+        let stated = |is_dead_end: bool, context: &Context| {
+            let fits = |miss: &&Miss| {
+                miss.is_dead_end == is_dead_end
+                    && miss.when.iter().all(|condition| condition.holds(world, context))
+            };
+            let miss = goal.misses.iter().find(fits)?;
+            Some(MissReason { text: miss.reason.clone(), is_dead_end, line: Some(miss.line) })
+        };
+        stated(true, &task)
+            .or_else(|| gone(&task.before, world))
+            .or_else(|| stated(false, &last))
+            .or_else(|| not_stored(&last, world))
+            .or_else(|| halted(&task.before, world))
+    }
+}
+
+/// Returns a reason with one name in it, which is never read as Markdown.
+fn reason([before, name, after]: [&str; 3], is_dead_end: bool) -> MissReason {
+    let words = |(text, code): (&str, bool)| StyledText {
+        text: text.to_owned(),
+        code,
+        ..StyledText::default()
+    };
+    let parts = [(before, false), (name, true), (after, false)].into_iter();
+    let text = parts.filter(|(text, _)| !text.is_empty()).map(words).collect();
+    MissReason { text, is_dead_end, line: None }
+}
+
+/// Names a stream, consumer or app that was there when the task appeared, and is gone.
+fn gone(before: &World, world: &World) -> Option<MissReason> {
+    let mut streams = before.streams().into_iter();
+    if let Some(view) = streams.find(|view| world.stream(view.cluster, view.name).is_none()) {
+        return Some(reason(
+            ["The stream ", view.name, " is deleted, with all its messages."],
+            true,
+        ));
+    }
+    let mut durable = before.consumers().into_iter().filter(|view| {
+        !view.is_hidden() && view.config().is_some_and(|config| !config.durable_name.is_empty())
+    });
+    if let Some(view) =
+        durable.find(|view| world.consumer(view.cluster, view.stream, view.name).is_none())
+    {
+        return Some(reason(["The consumer ", view.name, " is deleted."], true));
+    }
+    let app = before.apps().find(|id| world.is_removed(*id))?;
+    Some(reason(["The app ", before.name(app), " is removed, and can't come back."], true))
+}
+
+/// Says why a message that the learner has just published is in no stream.
+fn not_stored(last: &Context, world: &World) -> Option<MissReason> {
+    let streams = world.streams();
+    world.clients().find_map(|(id, _, client)| {
+        let (_, op) = client.ops().rfind(|(_, op)| !op.own && op.part_of.is_none())?;
+        let (Call::Publish { message, .. }
+        | Call::JsPublish { message, .. }
+        | Call::JsPublishAll { message, .. }) = &*op.call
+        else {
+            return None;
+        };
+        if last.before.client(id).is_some_and(|then| then.next_op() == client.next_op()) {
+            return None;
+        }
+        let listens = |view: &&StreamView<'_>| {
+            let mut subjects = view.config().into_iter().flat_map(|config| &config.subjects);
+            subjects.any(|own| subject::matches(own, &message.subject))
+        };
+        let words = match streams.iter().find(listens) {
+            _ if client.connection().connected_to().is_none() => {
+                ["", world.name(id), " is not connected to any server, so its message can't leave."]
+            }
+            None => ["No stream listens to ", &*message.subject, ", so nothing was stored."],
+            Some(view) if view.leader().is_none() => [
+                "",
+                &**view.name,
+                " has no leader, so it stores nothing. Are most of its servers running?",
+            ],
+            Some(_) => return None,
+        };
+        Some(reason(words, false))
+    })
+}
+
+/// Names a server or app that was running when the task appeared, and is not now.
+fn halted(before: &World, world: &World) -> Option<MissReason> {
+    let was_up = |id: &ProcId| before.sim().state(*id) == Some(ProcState::Up);
+    let all = world.servers().map(|(id, ..)| id).chain(world.apps());
+    all.filter(was_up).find_map(|id| {
+        let state = match world.sim().state(id)? {
+            ProcState::Up => return None,
+            ProcState::Down => " is down now, but that is not the task. Select it to restart it.",
+            ProcState::Paused => {
+                " is paused now, but that is not the task. Select it to resume it."
+            }
+        };
+        Some(reason(["", world.name(id), state], false))
+    })
+}

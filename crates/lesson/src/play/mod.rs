@@ -1,0 +1,461 @@
+//! A lesson being played.
+//!
+//! It keeps a log of entries, which record what happened in the lesson, each with its position in history.
+//! The text to show at any moment follows from the log and the position, so it goes back when history does.
+//! Inputs are given only once: the lesson continues only at the end of its branch ([`Playthrough::poll`]).
+//!
+//! The log belongs to one branch of history. If the learner goes back and reaches a goal in another way, the
+//! new branch becomes the lesson's ([`Playthrough::forget_after`]); if they try something outside the lesson,
+//! the caller keeps that on a separate branch.
+
+mod actions;
+mod exercise;
+mod miss;
+mod reader;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use windtunnel_console::Session;
+use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
+use windtunnel_engine::world::{Input, StreamView, World};
+
+use super::condition::{Condition, Context, Value, ViewedItem};
+use super::model::{Lesson, Part, Prediction};
+
+use actions::ActionQueue;
+pub use exercise::{ExerciseRun, Judgement};
+pub use miss::MissReason;
+pub use reader::{ItemState, PredictionState};
+
+/// The longest time for which the effects of a reached task spread to the other servers, before the lesson
+/// stops the clock.
+const SPREAD: Span = Span::secs(1);
+
+/// An entry in a lesson's log.
+#[derive(Debug, Clone)]
+pub struct LogEntry {
+    /// The position of history.
+    pub position: u64,
+    /// The virtual time.
+    pub at: Time,
+    /// The world as it was.
+    pub world: World,
+    /// The event.
+    pub event: LessonEvent,
+}
+
+/// The kinds of events in a lesson.
+#[derive(Debug, Clone, PartialEq)]
+pub enum LessonEvent {
+    /// A step began.
+    Entered(usize),
+    /// An item of the step is over: it was read, carried out, fulfilled or reached.
+    Passed(usize),
+    /// The engine answered a prediction.
+    Answered(usize, Value),
+    /// Something differs from the lesson's text.
+    Failed {
+        /// The item.
+        item: usize,
+        /// The line of the file.
+        line: u32,
+        /// The difference.
+        what: String,
+    },
+}
+
+/// The next thing a lesson needs.
+#[derive(Debug, Clone, PartialEq)]
+pub enum PollResult {
+    /// The caller must give these inputs to the world now, in order, then poll again.
+    Apply(Vec<Input>),
+    /// It waits.
+    Wait(WaitReason),
+}
+
+/// The reason why a lesson waits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WaitReason {
+    /// The engine: time has to pass.
+    Engine,
+    /// The learner must choose a prediction: this item of the step.
+    Choice(usize),
+    /// The learner must do a task: this item of the step.
+    Goal(usize),
+    /// The learner must go on to the next step.
+    Next,
+    /// The lesson is over.
+    End,
+    /// A condition was not met in time; the lesson continues only from an earlier step.
+    Stuck,
+}
+
+/// A lesson being played.
+#[derive(Debug, Clone)]
+pub struct Playthrough {
+    lesson: Arc<Lesson>,
+    session: Session,
+    log: Vec<LogEntry>,
+    /// The number of entries that the reader has passed.
+    seen: usize,
+    /// The position of history that `seen` was last set for.
+    followed: u64,
+    /// The highest number of entries ever shown to the reader; text that was shown stays.
+    shown: usize,
+    /// The predictions, by step and item; an inner nothing if the reader declined to choose.
+    chosen: BTreeMap<(usize, usize), Option<usize>>,
+    /// The actions in progress.
+    work: Option<ActionQueue>,
+    /// The time when the lesson began to wait for the current item.
+    waits_since: Option<Time>,
+    /// The length of the trace at the last check, and the reason for waiting then.
+    looked: Option<(u64, WaitReason)>,
+    /// The time of the next check, even if nothing happens before.
+    wakes: Option<Time>,
+    /// The things the learner has looked at since the current item appeared.
+    looks: Vec<ViewedItem>,
+    /// The moment of the learner's last action in the open task.
+    attempt: Option<Context>,
+    /// The time until which the effects of a reached task may spread; none if they have.
+    spreads_until: Option<Time>,
+}
+
+impl Playthrough {
+    /// Starts a lesson in its initial world.
+    pub fn new(lesson: Arc<Lesson>, world: &World) -> Self {
+        let mut play = Self {
+            lesson,
+            session: Session::new("cli"),
+            log: Vec::new(),
+            seen: 0,
+            followed: world.position(),
+            shown: 0,
+            chosen: BTreeMap::new(),
+            work: None,
+            waits_since: None,
+            looked: None,
+            wakes: None,
+            looks: Vec::new(),
+            attempt: None,
+            spreads_until: None,
+        };
+        play.record(world, LessonEvent::Entered(0));
+        play
+    }
+
+    /// Returns the lesson.
+    pub fn lesson(&self) -> &Arc<Lesson> {
+        &self.lesson
+    }
+
+    /// Returns the console at which its lines are typed.
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// Returns the world as the current step found it.
+    pub fn world_at_step_start(&self) -> Option<&World> {
+        let entered = LessonEvent::Entered(self.step());
+        self.log.iter().rfind(|entry| entry.event == entered).map(|entry| &entry.world)
+    }
+
+    /// Returns all entries, in order.
+    pub fn log(&self) -> &[LogEntry] {
+        &self.log
+    }
+
+    /// Returns the differences from the lesson's text so far, each with its line.
+    pub fn failures(&self) -> impl Iterator<Item = (u32, &str)> {
+        self.log.iter().filter_map(|entry| match &entry.event {
+            LessonEvent::Failed { line, what, .. } => Some((*line, what.as_str())),
+            _ => None,
+        })
+    }
+
+    /// Records that the learner looked at something. Poll the lesson afterwards, as after any action.
+    pub fn record_view(&mut self, looked: ViewedItem) {
+        self.looks.retain(|earlier| *earlier != looked);
+        self.looks.push(looked);
+        self.looked = None;
+    }
+
+    /// Returns the next thing to do, at the end of the lesson's branch. Call it after every step of the world
+    /// and after everything the learner does; the returned inputs must be given to the world.
+    pub fn poll(&mut self, world: &World) -> PollResult {
+        if let Some(waiting) = self.still_waits(world) {
+            self.looked = Some((world.sim().trace().len(), waiting));
+            return PollResult::Wait(waiting);
+        }
+        let waiting = loop {
+            if let Some(inputs) = self.poll_actions(world) {
+                if !inputs.is_empty() {
+                    self.looked = None;
+                    return PollResult::Apply(inputs);
+                }
+                break WaitReason::Engine;
+            }
+            if self.spreads(world) {
+                break WaitReason::Engine;
+            }
+            let (step, item) = self.place();
+            let lesson = Arc::clone(&self.lesson);
+            let Some(current) = lesson.steps.get(step) else { break WaitReason::End };
+            let Some(current) = current.items.get(item) else {
+                let last = step + 1 == lesson.steps.len();
+                break if last { WaitReason::End } else { WaitReason::Next };
+            };
+            match self.take(world, (step, item), &current.part) {
+                None => {}
+                Some(waiting) => break waiting,
+            }
+        };
+        self.looked = Some((world.sim().trace().len(), waiting));
+        self.wakes = self.next_wake(world);
+        PollResult::Wait(waiting)
+    }
+
+    /// Returns whether the effects of a reached task have yet to reach some replicas. What the page shows
+    /// then would be true only for a moment, and time does not pass while the learner reads.
+    fn spreads(&mut self, world: &World) -> bool {
+        self.spreads_until = self.spreads_until.filter(|until| {
+            world.now() < *until && !world.streams().iter().all(StreamView::is_caught_up)
+        });
+        self.spreads_until.is_some()
+    }
+
+    /// Starts or continues an item; returns the reason if it must wait.
+    fn take(&mut self, world: &World, at: (usize, usize), part: &Part) -> Option<WaitReason> {
+        match part {
+            Part::Prose(_) | Part::Code(_) => self.pass(world, at),
+            Part::Do(actions) => {
+                if self.are_actions_done(at) {
+                    self.pass(world, at);
+                } else {
+                    self.work = Some(ActionQueue::new(at, actions.clone()));
+                }
+            }
+            Part::Until(until) => {
+                return self.wait_for(
+                    world,
+                    at,
+                    &until.conditions,
+                    until.within,
+                    WaitReason::Engine,
+                );
+            }
+            Part::Check(conditions) => {
+                for (line, what) in self.broken(world, conditions) {
+                    self.record(world, LessonEvent::Failed { item: at.1, line, what });
+                }
+                self.pass(world, at);
+            }
+            Part::Ask(_) => {
+                if !self.chosen.contains_key(&at) {
+                    return Some(WaitReason::Choice(at.1));
+                }
+                self.pass(world, at);
+            }
+            Part::Goal(goal) => {
+                let waiting = WaitReason::Goal(at.1);
+                if !self.are_actions_done(at) {
+                    if goal.exercise.is_some() || !self.all_hold(world, &goal.when) {
+                        return Some(waiting);
+                    }
+                    self.pass(world, at);
+                } else {
+                    return self.wait_for(world, at, &goal.when, goal.within, waiting);
+                }
+            }
+        }
+        None
+    }
+
+    /// Passes an item once all conditions hold; fails after some time.
+    fn wait_for(
+        &mut self,
+        world: &World,
+        at: (usize, usize),
+        conditions: &[Condition],
+        within: Span,
+        waiting: WaitReason,
+    ) -> Option<WaitReason> {
+        if self.all_hold(world, conditions) {
+            self.pass(world, at);
+            return None;
+        }
+        let last = self.log.last().map(|entry| &entry.event);
+        if matches!(last, Some(LessonEvent::Failed { item, .. }) if *item == at.1) {
+            return Some(WaitReason::Stuck);
+        }
+        let since = *self.waits_since.get_or_insert(world.now());
+        if world.now().since(since) <= within {
+            return Some(waiting);
+        }
+        for (line, what) in self.broken(world, conditions) {
+            let what = format!("{what}, after {within} of waiting");
+            self.record(world, LessonEvent::Failed { item: at.1, line, what });
+        }
+        Some(WaitReason::Stuck)
+    }
+
+    /// Returns the reason for waiting if nothing has happened that could change it. Otherwise, a poll
+    /// evaluates conditions and running commands.
+    pub(super) fn still_waits(&self, world: &World) -> Option<WaitReason> {
+        let (events, waiting) = self.looked?;
+        if self.spreads_until.is_some() || self.wakes.is_some_and(|at| at <= world.now()) {
+            return None;
+        }
+        let stirs = |kind: &EventKind<_>| {
+            !matches!(
+                kind,
+                EventKind::Sent { .. } | EventKind::Arrived { .. } | EventKind::Timer(_)
+            )
+        };
+        let mut since = world.sim().trace().since(EventId(events));
+        (!since.any(|event| stirs(&event.kind))).then_some(waiting)
+    }
+
+    /// Returns the time at which to poll the lesson even if nothing happens before.
+    pub fn wakes_at(&self) -> Option<Time> {
+        self.wakes
+    }
+
+    /// Returns the next time at which a wait may end without any event.
+    fn next_wake(&self, world: &World) -> Option<Time> {
+        let console = self.session.wakes_at(world).into_iter().chain(self.command_deadline());
+        let console = console.chain(self.spreads_until);
+        let console = console.filter(|at| *at > world.now()).min();
+        let next = self.lesson.item(self.place());
+        let (conditions, within) = match next.map(|item| &item.part) {
+            Some(Part::Until(until)) => (until.conditions.as_slice(), until.within),
+            Some(Part::Goal(goal)) => (goal.when.as_slice(), goal.within),
+            _ => return console,
+        };
+        let context = self.context(world);
+        let turns = conditions.iter().filter_map(|condition| condition.changes_at(&context));
+        let late = self.waits_since.map(|since| since + within + Span(1));
+        turns.chain(late).chain(console).filter(|at| *at > world.now()).min()
+    }
+
+    /// Returns the last step that was entered, and its next item.
+    pub fn place(&self) -> (usize, usize) {
+        place_after(&self.log)
+    }
+
+    /// Returns the context of the next item's conditions.
+    fn context(&self, world: &World) -> Context {
+        self.context_of(world, self.place())
+    }
+
+    /// Returns the context of an item of the current step, from which it counts events and time. Tasks and
+    /// questions count from the moment they appeared: earlier actions of the learner neither answer a
+    /// question nor reach a goal.
+    fn context_of(&self, world: &World, at: (usize, usize)) -> Context {
+        let asks = self
+            .lesson
+            .item(at)
+            .is_some_and(|item| matches!(item.part, Part::Ask(_) | Part::Goal(_)));
+        let opens = |event: &LessonEvent| match event {
+            LessonEvent::Entered(_) => true,
+            LessonEvent::Passed(passed) => asks && passed + 1 == at.1,
+            _ => false,
+        };
+        let from = self.log.iter().rev().find(|entry| opens(&entry.event));
+        let context = Context::now(from.map_or(world, |entry| &entry.world));
+        Context { looked: self.looks.clone(), ..context }
+    }
+
+    fn all_hold(&self, world: &World, conditions: &[Condition]) -> bool {
+        let context = self.context(world);
+        conditions.iter().all(|condition| condition.holds(world, &context))
+    }
+
+    /// Returns the conditions that do not hold, with the current values.
+    fn broken(&self, world: &World, conditions: &[Condition]) -> Vec<(u32, String)> {
+        let context = self.context(world);
+        let broken = conditions.iter().filter(|condition| !condition.holds(world, &context));
+        broken
+            .map(|condition| {
+                let seen = condition.describe_values(world, &context);
+                (condition.line, format!("{:?} does not hold: {seen}", condition.text))
+            })
+            .collect()
+    }
+
+    /// Marks an item as over, and answers the predictions that this settles.
+    fn pass(&mut self, world: &World, (step, item): (usize, usize)) {
+        self.waits_since = None;
+        self.work = None;
+        self.record(world, LessonEvent::Passed(item));
+        let lesson = Arc::clone(&self.lesson);
+        let Some(items) = lesson.steps.get(step).map(|step| &step.items) else { return };
+        let has_effects = |part: &Part| matches!(part, Part::Goal(goal) if goal.exercise.is_none());
+        let is_goal = items.get(item).is_some_and(|item| has_effects(&item.part));
+        self.spreads_until = is_goal.then(|| world.now() + SPREAD);
+        for (n, asked) in items.iter().enumerate().take(item + 1) {
+            if let Part::Ask(ask) = &asked.part
+                && settles_at(items.iter().map(|item| &item.part), n) == item
+            {
+                self.answer(world, (step, n), asked.line, ask);
+            }
+        }
+    }
+
+    fn answer(&mut self, world: &World, at: (usize, usize), line: u32, ask: &Prediction) {
+        let value = ask.answer.answer(world, &self.context_of(world, at));
+        let item = at.1;
+        if ask.choices.iter().all(|choice| choice.value != value) {
+            let what = format!("the engine answers {value}, which is none of the choices");
+            self.record(world, LessonEvent::Failed { item, line, what });
+        }
+        self.record(world, LessonEvent::Answered(item, value));
+    }
+
+    fn record(&mut self, world: &World, event: LessonEvent) {
+        if matches!(event, LessonEvent::Entered(_) | LessonEvent::Passed(_)) {
+            self.looks.clear();
+            self.attempt = None;
+        }
+        self.log.push(LogEntry {
+            position: world.position(),
+            at: world.now(),
+            world: world.clone(),
+            event,
+        });
+        self.seen = self.log.len();
+        self.followed = world.position();
+    }
+}
+
+/// Returns the place of the item that comes after these entries.
+fn place_after(log: &[LogEntry]) -> (usize, usize) {
+    let mut place = (0, 0);
+    for entry in log {
+        match entry.event {
+            LessonEvent::Entered(step) => place = (step, 0),
+            LessonEvent::Passed(item) => place.1 = item + 1,
+            LessonEvent::Answered(..) | LessonEvent::Failed { .. } => {}
+        }
+    }
+    place
+}
+
+/// Returns the item that settles a prediction: the last action, wait or task that follows it before the next
+/// text.
+fn settles_at<'a>(items: impl Iterator<Item = &'a Part>, ask: usize) -> usize {
+    let mut last = ask;
+    for (n, part) in items.enumerate().skip(ask + 1) {
+        match part {
+            _ if part.exercise().is_some() => break,
+            Part::Do(_) | Part::Until(_) | Part::Goal(_) => last = n,
+            Part::Ask(_) => break,
+            Part::Prose(_) | Part::Check(_) | Part::Code(_) if last > ask => break,
+            Part::Prose(_) | Part::Check(_) | Part::Code(_) => {}
+        }
+    }
+    last
+}
+
+#[cfg(test)]
+mod tests;

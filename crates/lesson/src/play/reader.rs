@@ -1,0 +1,383 @@
+//! The reader of a lesson: their place in it, going on and back, and predictions.
+
+use crate::condition::Value;
+use crate::model::{Item, Part, Prediction};
+use crate::prose::plain;
+use windtunnel_console::samples::{self, Code};
+
+use super::{LessonEvent, LogEntry, Playthrough, WaitReason, place_after};
+
+/// The state of an item, for the reader.
+#[derive(Debug, Clone, PartialEq)]
+pub enum ItemState {
+    /// It is over.
+    Over,
+    /// The lesson waits for it.
+    Current,
+    /// It is over, or still waits, but differed from the lesson's text.
+    Failed(String),
+}
+
+/// The state of a prediction, for the reader.
+#[derive(Debug, Clone, PartialEq)]
+pub struct PredictionState {
+    /// The choice; an inner nothing if the reader declined to choose.
+    pub chosen: Option<Option<usize>>,
+    /// The engine's answer, and the index of the matching choice.
+    pub answer: Option<(Value, Option<usize>)>,
+}
+
+impl Playthrough {
+    /// Returns the entries that the reader has passed.
+    fn behind(&self) -> &[LogEntry] {
+        &self.log[..self.seen]
+    }
+
+    /// Returns the reader's step.
+    pub fn step(&self) -> usize {
+        let entered = self.behind().iter().rev().find_map(|entry| match entry.event {
+            LessonEvent::Entered(step) => Some(step),
+            _ => None,
+        });
+        entered.unwrap_or(0)
+    }
+
+    /// Returns the reader's step, or the one that they have just entered if nothing of it was shown yet.
+    pub fn chosen_step(&self) -> usize {
+        let mut unseen = self.log.iter().skip(self.shown.max(self.seen));
+        match unseen.any(|entry| matches!(entry.event, LessonEvent::Entered(_))) {
+            true => self.furthest_step(),
+            false => self.step(),
+        }
+    }
+
+    /// Returns the last step that was entered.
+    pub fn furthest_step(&self) -> usize {
+        self.log
+            .iter()
+            .filter(|entry| matches!(entry.event, LessonEvent::Entered(_)))
+            .count()
+            .max(1)
+            - 1
+    }
+
+    /// Returns the number of entries that the reader has passed.
+    pub const fn entries_read(&self) -> usize {
+        self.seen
+    }
+
+    /// Puts the reader after this number of entries, at this position of history.
+    pub fn set_read_position(&mut self, entries: usize, position: u64) {
+        self.seen = entries.clamp(1, self.log.len().max(1));
+        self.followed = position;
+    }
+
+    /// Records that everything up to the reader's place has been shown.
+    pub fn reveal(&mut self) {
+        self.shown = self.shown.max(self.seen);
+    }
+
+    /// Returns whether the reader is at the end of the log.
+    pub fn is_at_end(&self) -> bool {
+        self.seen == self.log.len()
+    }
+
+    /// Returns the reason why the lesson waits, if the reader is at the end of the log.
+    pub fn waiting(&self) -> Option<WaitReason> {
+        self.looked.map(|(_, waiting)| waiting).filter(|_| self.is_at_end())
+    }
+
+    /// Returns the reason why the lesson waits, if the reader has seen everything up to there, even if they
+    /// have stepped back in history.
+    pub fn pending_wait(&self) -> Option<WaitReason> {
+        let has_seen_all = self.shown.max(self.seen) >= self.log.len();
+        self.looked.map(|(_, waiting)| waiting).filter(|_| has_seen_all)
+    }
+
+    /// Returns the entries of the reader's step that they have seen, even if they have stepped back in
+    /// history.
+    fn own(&self) -> &[LogEntry] {
+        let entered = |entry: &LogEntry| matches!(entry.event, LessonEvent::Entered(_));
+        let from = self.behind().iter().rposition(entered).unwrap_or(0);
+        let until = self.log.iter().skip(from + 1).position(entered);
+        let until = until.map_or(self.log.len(), |more| from + 1 + more);
+        let until = until.min(self.shown.max(self.seen));
+        self.log.get(from..until).unwrap_or_default()
+    }
+
+    /// Returns the items of the step that the reader has seen, with their states.
+    pub fn items(&self) -> Vec<(usize, ItemState)> {
+        self.items_of(self.own())
+    }
+
+    /// Returns whether an open task is already done, but the reader has not seen it yet.
+    pub fn is_done_unrevealed(&self, item: usize) -> bool {
+        let unseen = self.log.iter().skip(self.shown.max(self.seen));
+        let mut own = unseen.take_while(|entry| !matches!(entry.event, LessonEvent::Entered(_)));
+        own.any(|entry| entry.event == LessonEvent::Passed(item))
+    }
+
+    /// Returns the item that was passed last at the reader's place.
+    pub fn last_passed_item(&self) -> Option<usize> {
+        let passed = self.behind().iter().rev().map_while(|entry| match entry.event {
+            LessonEvent::Entered(_) => None,
+            LessonEvent::Passed(item) => Some(Some(item)),
+            _ => Some(None),
+        });
+        passed.flatten().next()
+    }
+
+    fn items_of(&self, own: &[LogEntry]) -> Vec<(usize, ItemState)> {
+        let mut items: Vec<(usize, ItemState)> = Vec::new();
+        let mut failed: Option<(usize, String)> = None;
+        for entry in own {
+            match &entry.event {
+                LessonEvent::Failed { item, what, .. } => failed = Some((*item, what.clone())),
+                LessonEvent::Passed(item) => {
+                    let own = failed.take_if(|(of, _)| of == item);
+                    items.push((
+                        *item,
+                        own.map_or(ItemState::Over, |(_, why)| ItemState::Failed(why)),
+                    ));
+                }
+                LessonEvent::Entered(_) | LessonEvent::Answered(..) => {}
+            }
+        }
+        let next = items.last().map_or(0, |(item, _)| item + 1);
+        let count = self.lesson.steps.get(self.step()).map_or(0, |step| step.items.len());
+        if next < count {
+            let own = failed.filter(|(of, _)| *of == next);
+            items.push((next, own.map_or(ItemState::Current, |(_, why)| ItemState::Failed(why))));
+        }
+        items
+    }
+
+    /// Returns the state of a prediction in the reader's step.
+    pub fn prediction_state(&self, item: usize) -> PredictionState {
+        let step = self.step();
+        let value = self.own().iter().find_map(|entry| match &entry.event {
+            LessonEvent::Answered(of, value) if *of == item => Some(value.clone()),
+            _ => None,
+        });
+        let choices = match self.lesson.item((step, item)).map(|item| &item.part) {
+            Some(Part::Ask(ask)) => ask.choices.as_slice(),
+            _ => &[],
+        };
+        PredictionState {
+            chosen: self.chosen.get(&(step, item)).copied(),
+            answer: value.map(|value| {
+                let which = choices.iter().position(|choice| choice.value == value);
+                (value, which)
+            }),
+        }
+    }
+
+    /// Returns its log, each entry with the step it belongs to.
+    pub fn log_by_step(&self) -> impl Iterator<Item = (usize, &LogEntry)> {
+        let mut step = 0;
+        self.log.iter().map(move |entry| {
+            if let LessonEvent::Entered(entered) = entry.event {
+                step = entered;
+            }
+            (step, entry)
+        })
+    }
+
+    /// Returns the items that were passed, each with its place and its entry.
+    pub fn passed_items(&self) -> impl Iterator<Item = ((usize, usize), &Item, &LogEntry)> {
+        self.log_by_step().filter_map(|(step, entry)| match entry.event {
+            LessonEvent::Passed(item) => {
+                Some(((step, item), self.lesson.item((step, item))?, entry))
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns the calls that the lesson has shown as code so far, each with the line of its block.
+    pub fn samples(&self) -> Vec<(u32, Vec<Code>)> {
+        let blocks = self.passed_items().filter_map(|((step, _), item, entry)| {
+            let Part::Code(all) = &item.part else { return None };
+            let began = self.log().iter().find(|entry| entry.event == LessonEvent::Entered(step));
+            let before = began.map(|began| &began.world);
+            let codes = all.iter().filter_map(|one| samples::code(one, &entry.world, before));
+            Some((item.line, codes.collect()))
+        });
+        blocks.collect()
+    }
+
+    /// Returns the reader's choices so far, in order; nothing where they declined to choose.
+    pub fn answers(&self) -> impl Iterator<Item = Option<usize>> {
+        self.chosen.values().copied()
+    }
+
+    /// Returns the step and item of each question that both the reader and the engine have answered, and
+    /// whether they agree. A reader who declined to choose does not.
+    pub fn verdicts(&self) -> impl Iterator<Item = ((usize, usize), bool)> {
+        self.log_by_step().filter_map(|(step, entry)| {
+            let LessonEvent::Answered(item, value) = &entry.event else { return None };
+            let at = (step, *item);
+            let Part::Ask(ask) = &self.lesson.item(at)?.part else { return None };
+            let choice = self.chosen.get(&at)?.and_then(|choice| ask.choices.get(choice));
+            Some((at, choice.is_some_and(|choice| choice.value == *value)))
+        })
+    }
+
+    /// Returns the text of the reader's choice for each question of the lesson; empty where they made none.
+    pub fn chosen_texts(&self) -> Vec<String> {
+        let text = |(at, ask): (_, &Prediction)| {
+            let choice = self.chosen.get(&at).and_then(|choice| ask.choices.get((*choice)?));
+            choice.map(|choice| plain(&choice.label)).unwrap_or_default()
+        };
+        self.lesson.predictions().map(text).collect()
+    }
+
+    /// Chooses a prediction, or declines to. False if there is no such question or choice, or it is already
+    /// answered.
+    pub fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {
+        let step = self.step();
+        let asked = self.lesson.item((step, item));
+        let Some(Part::Ask(ask)) = asked.map(|item| &item.part) else { return false };
+        let sensible = choice.is_none_or(|choice| choice < ask.choices.len());
+        if !sensible || self.prediction_state(item).answer.is_some() {
+            return false;
+        }
+        self.chosen.insert((step, item), choice);
+        self.looked = None;
+        true
+    }
+
+    /// Goes on to the next step. If it was entered before, returns the entry to go to; at the end of the log,
+    /// enters it at this moment of the world. Nothing if the step is not over yet.
+    pub fn next(&mut self, world: &windtunnel_engine::world::World) -> Option<LogEntry> {
+        let step = self.step();
+        if step < self.furthest_step()
+            && let Some(entry) = self.go_to(step + 1)
+        {
+            return Some(entry);
+        }
+        if self.waiting() != Some(WaitReason::Next) {
+            return None;
+        }
+        self.looked = None;
+        self.waits_since = None;
+        self.record(world, LessonEvent::Entered(step + 1));
+        self.log.last().cloned()
+    }
+
+    /// Goes to the last entry of a step that was entered before, and returns it.
+    pub fn go_to(&mut self, step: usize) -> Option<LogEntry> {
+        let last = self.end_of(step)?;
+        let entry = self.log.get(last)?.clone();
+        self.followed = entry.position;
+        self.seen = last + 1;
+        Some(entry)
+    }
+
+    /// Returns the index in the log of the last entry of a step that was entered before.
+    fn end_of(&self, step: usize) -> Option<usize> {
+        let place = self.place_of(&LessonEvent::Entered(step))?;
+        let next = self.place_of(&LessonEvent::Entered(step + 1)).filter(|next| *next > place);
+        Some(next.unwrap_or(self.log.len()).saturating_sub(1))
+    }
+
+    /// Returns whether the reader is at the end of their step, as far as it has been played.
+    pub fn has_read_step(&self) -> bool {
+        self.end_of(self.step()).is_none_or(|last| self.seen > last)
+    }
+
+    /// Returns the lesson without the reader's step, as it was at the end of the one before. Nothing if that
+    /// is the first one or an old one, or has questions or tasks.
+    pub fn before_step(&self) -> Option<Self> {
+        let step = self.step();
+        let items = &self.lesson.steps.get(step)?.items;
+        let asks = items.iter().any(|item| matches!(item.part, Part::Ask(_) | Part::Goal(_)));
+        let place = self.place_of(&LessonEvent::Entered(step)).filter(|place| *place > 0)?;
+        (step == self.furthest_step() && !asks).then(|| {
+            let mut before = self.clone();
+            before.truncate_log(place);
+            before
+        })
+    }
+
+    /// Returns the last index in the log of such an entry.
+    fn place_of(&self, event: &LessonEvent) -> Option<usize> {
+        self.log.iter().rposition(|entry| entry.event == *event)
+    }
+
+    /// Restarts the reader's step: its questions and tasks are open again, and everything later is removed.
+    /// Returns the entry to go to, on a new branch.
+    pub fn restart(&mut self) -> Option<LogEntry> {
+        let step = self.step();
+        let place = self.place_of(&LessonEvent::Entered(step))?;
+        let entry = self.log.get(place)?.clone();
+        self.chosen.retain(|(of, _), _| *of < step);
+        self.truncate_log(place + 1);
+        Some(entry)
+    }
+
+    /// Truncates the log to this many entries.
+    pub fn truncate_log(&mut self, entries: usize) {
+        self.log.truncate(entries.max(1));
+        let Some(last) = self.log.last() else { return };
+        self.session.forget_after(last.position);
+        self.followed = last.position;
+        self.seen = self.log.len();
+        self.shown = self.shown.min(self.seen);
+        self.work = None;
+        self.waits_since = None;
+        self.looked = None;
+        self.wakes = None;
+        self.spreads_until = None;
+        self.looks.clear();
+        self.attempt = None;
+    }
+
+    /// Copies the choices and the progress of the reader from another run of the same lesson.
+    pub fn copy_progress_from(&mut self, other: &Self) {
+        self.chosen.clone_from(&other.chosen);
+        self.shown = other.shown.min(self.log.len());
+    }
+
+    /// Follows history to a position of the lesson's branch.
+    pub fn follow_history(&mut self, position: u64) {
+        // Several entries may share a position; a reader who went back to one of them stays there.
+        if self.followed != position {
+            self.followed = position;
+            // A step is entered by going on, not because the one before is shown again up to its end.
+            let before = self.log.partition_point(|entry| entry.position < position);
+            let mut later = self.log.iter().skip(before);
+            let is_later = |entry: &LogEntry| {
+                entry.position > position || matches!(entry.event, LessonEvent::Entered(_))
+            };
+            self.seen = later.position(is_later).map_or(self.log.len(), |n| before + n).max(1);
+        }
+    }
+
+    /// Returns whether the learner may act at this position without leaving the lesson: a task is open there,
+    /// and the reader has not seen it done. `unseen`: what follows this position was not shown yet.
+    pub fn allows_input_at(&self, position: u64, unseen: bool) -> bool {
+        let known =
+            self.log.partition_point(|entry| entry.position <= position).max(self.seen.min(1));
+        let (behind, later) = self.log.split_at(known.min(self.log.len()));
+        let next = self.lesson.item(place_after(behind));
+        let is_goal = next
+            .is_some_and(|item| matches!(&item.part, Part::Goal(goal) if goal.exercise.is_none()));
+        is_goal
+            && (unseen || !later.iter().any(|entry| matches!(entry.event, LessonEvent::Passed(_))))
+    }
+
+    /// Removes everything in the lesson after this position, because history branches here.
+    pub fn forget_after(&mut self, position: u64) {
+        let kept = self.log.partition_point(|entry| entry.position <= position).max(1);
+        if kept < self.log.len() {
+            self.log.truncate(kept);
+            self.spreads_until = None;
+            self.work = None;
+            self.waits_since = None;
+        }
+        self.session.forget_after(position);
+        self.seen = self.seen.min(self.log.len());
+        self.shown = self.shown.min(self.log.len());
+        self.looked = None;
+    }
+}

@@ -1,0 +1,267 @@
+//! The text of lessons as plain data: paragraphs and lists of styled words. It contains no HTML, and none can
+//! get in.
+//!
+//! It supports this part of CommonMark: `**strong**`, `*emphasis*`, `` `code` ``, lists with `-`, and links. A link to
+//! `stream:us-east/ORDERS` and the like stands for that thing of the world, which is highlighted when the
+//! pointer is over the words; so does code that is the name of a thing.
+
+use pulldown_cmark::{Event, Parser, Tag, TagEnd};
+
+use windtunnel_engine::world::{AmbiguousName, World};
+
+use super::error::{ParseResult, unknown};
+
+/// A block of prose.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Block {
+    /// A paragraph.
+    Paragraph(Vec<StyledText>),
+    /// A list of points.
+    List(Vec<Vec<StyledText>>),
+}
+
+/// Words of one style.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct StyledText {
+    /// The words.
+    pub text: String,
+    /// True for strong text.
+    pub strong: bool,
+    /// True for emphasised text.
+    pub emphasis: bool,
+    /// True for code.
+    pub code: bool,
+    /// The thing they stand for, or the page they link to.
+    pub target: Option<Target>,
+}
+
+impl StyledText {
+    fn has_style_of(&self, other: &Self) -> bool {
+        (self.strong, self.emphasis, self.code, &self.target)
+            == (other.strong, other.emphasis, other.code, &other.target)
+    }
+}
+
+/// The target of a link.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Target {
+    /// A thing of the world: its kind and its name.
+    Entity(EntityKind, String),
+    /// Another web page.
+    Page(String),
+}
+
+/// A kind of thing that words can stand for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum EntityKind {
+    /// `cluster:NAME`
+    Cluster,
+    /// `server:CLUSTER/NAME`
+    Server,
+    /// `app:NAME`
+    App,
+    /// `stream:CLUSTER/NAME`
+    Stream,
+    /// `message:CLUSTER/STREAM/SEQUENCE`
+    Message,
+    /// `leader:CLUSTER/STREAM`: the server that leads the stream at that moment.
+    Leader,
+}
+
+impl EntityKind {
+    const ALL: [(&'static str, Self, usize); 6] = [
+        ("cluster", Self::Cluster, 0),
+        ("server", Self::Server, 1),
+        ("app", Self::App, 0),
+        ("stream", Self::Stream, 1),
+        ("message", Self::Message, 2),
+        ("leader", Self::Leader, 1),
+    ];
+
+    /// Returns the name of such a thing with its cluster, if that was left out.
+    ///
+    /// # Errors
+    /// If several clusters have such a thing.
+    pub fn full_name(self, name: &str, world: &World) -> Result<String, AmbiguousName> {
+        let stream = match (self, name.split('/').collect::<Vec<_>>().as_slice()) {
+            (Self::Server, _) => return world.full_name(name),
+            (Self::Stream | Self::Leader, [stream]) | (Self::Message, [stream, _]) => *stream,
+            _ => return Ok(name.to_owned()),
+        };
+        let cluster = world.cluster_with_stream("", stream)?;
+        Ok(format!("{}/{name}", cluster.unwrap_or_default()))
+    }
+}
+
+/// The error for Markdown that has no place in the model.
+pub(super) const UNSUPPORTED: &str = "a lesson can use paragraphs, flat lists with -, **strong**, *emphasis*, `code`, links and ``` blocks";
+
+/// Parses one line of inline Markdown, such as a question or a choice; `line` is for error messages.
+pub(super) fn parse_inline(text: &str, line: u32) -> ParseResult<Vec<StyledText>> {
+    // Only inline Markdown is read in a heading, so a text such as `1. place` or `> 3` begins no block.
+    let heading = format!("# {text} #");
+    read_inline(&mut Parser::new(&heading).skip(1), line)
+}
+
+/// Reads the text of a block that has just begun, up to and including its end.
+pub(super) fn read_inline<'a>(
+    events: &mut impl Iterator<Item = Event<'a>>,
+    line: u32,
+) -> ParseResult<Vec<StyledText>> {
+    let mut all = Vec::new();
+    // The styles of the spans that are open, the innermost last.
+    let mut open: Vec<StyledText> = Vec::new();
+    for event in events {
+        let style = open.last().cloned().unwrap_or_default();
+        match event {
+            Event::Start(Tag::Strong) => open.push(StyledText { strong: true, ..style }),
+            Event::Start(Tag::Emphasis) => open.push(StyledText { emphasis: true, ..style }),
+            Event::Start(Tag::Link { dest_url, .. }) => {
+                let target = read_target(&dest_url).map_err(|why| (line, why))?;
+                open.push(StyledText { target: Some(target), ..style });
+            }
+            Event::End(TagEnd::Strong | TagEnd::Emphasis | TagEnd::Link) => drop(open.pop()),
+            // A list item holds a paragraph if there are blank lines between the items.
+            Event::Start(Tag::Paragraph) if all.is_empty() => open.push(style),
+            Event::End(TagEnd::Paragraph) if !open.is_empty() => drop(open.pop()),
+            Event::End(_) => break,
+            Event::Code(code) => append(&mut all, &code, StyledText { code: true, ..style }),
+            // HTML is shown as it is written.
+            Event::Text(text) | Event::Html(text) | Event::InlineHtml(text) => {
+                append(&mut all, &text.replace('\n', " "), style);
+            }
+            Event::SoftBreak | Event::HardBreak => append(&mut all, " ", style),
+            _ => return Err((line, UNSUPPORTED.to_owned())),
+        }
+    }
+    Ok(all)
+}
+
+/// Returns the words without their styles.
+pub fn plain(words: &[StyledText]) -> String {
+    words.iter().map(|words| words.text.as_str()).collect()
+}
+
+/// Adds text in a style, to the last piece if that has the same.
+fn append(all: &mut Vec<StyledText>, text: &str, style: StyledText) {
+    match all.last_mut() {
+        _ if text.is_empty() => {}
+        Some(last) if last.has_style_of(&style) => last.text.push_str(text),
+        _ => all.push(StyledText { text: text.to_owned(), ..style }),
+    }
+}
+
+fn read_target(target: &str) -> Result<Target, String> {
+    let Some((kind, name)) = target.split_once(':') else {
+        return Err(format!(
+            "a link leads to a thing, such as stream:CLUSTER/NAME, or to https://…, not to {target:?}"
+        ));
+    };
+    if matches!(kind, "https" | "http") {
+        return Ok(Target::Page(target.to_owned()));
+    }
+    let known = EntityKind::ALL.iter().find(|(word, ..)| *word == kind);
+    let Some((_, thing, slashes)) = known else {
+        return Err(unknown("kind of link", kind, EntityKind::ALL.iter().map(|(word, ..)| *word)));
+    };
+    // The cluster may be left out.
+    if name.is_empty()
+        || !(slashes.saturating_sub(1)..=*slashes).contains(&name.matches('/').count())
+    {
+        let parts = ["NAME", "CLUSTER/NAME", "CLUSTER/STREAM/SEQUENCE"][*slashes];
+        return Err(format!("write {kind}:{parts}, not {target:?}"));
+    }
+    Ok(Target::Entity(*thing, name.to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn styles(text: &str) -> Vec<(String, bool, bool, bool)> {
+        let words = parse_inline(text, 1).unwrap_or_default();
+        words.into_iter().map(|w| (w.text, w.strong, w.emphasis, w.code)).collect()
+    }
+
+    #[test]
+    fn words_have_styles() {
+        assert_eq!(
+            styles("An **order** is *one* message on `orders.new`."),
+            [
+                ("An ".to_owned(), false, false, false),
+                ("order".to_owned(), true, false, false),
+                (" is ".to_owned(), false, false, false),
+                ("one".to_owned(), false, true, false),
+                (" message on ".to_owned(), false, false, false),
+                ("orders.new".to_owned(), false, false, true),
+                (".".to_owned(), false, false, false),
+            ]
+        );
+    }
+
+    #[test]
+    fn a_text_may_end_in_a_style() {
+        assert_eq!(styles("`x`"), [("x".to_owned(), false, false, true)]);
+    }
+
+    #[test]
+    fn markup_of_html_is_only_text() {
+        let text = "<b>bold</b> & <script>alert(1)</script>";
+        assert_eq!(plain(&parse_inline(text, 1).unwrap_or_default()), text);
+        assert!(
+            styles(text).iter().all(|(_, strong, emphasis, code)| !strong && !emphasis && !code)
+        );
+    }
+
+    #[test]
+    fn links_stand_for_things() {
+        let found = parse_inline("Watch [the queue](stream:us-east/TASKS), not `[x](y)`.", 7);
+        let found = found.unwrap_or_default();
+        assert_eq!(found[1].text, "the queue");
+        assert_eq!(
+            found[1].target,
+            Some(Target::Entity(EntityKind::Stream, "us-east/TASKS".to_owned()))
+        );
+        assert_eq!(found[3].text, "[x](y)");
+        assert!(found[3].code && found[3].target.is_none());
+        let page = parse_inline("See [the docs](https://docs.nats.io/x).", 1).unwrap_or_default();
+        assert_eq!(page[1].target, Some(Target::Page("https://docs.nats.io/x".to_owned())));
+    }
+
+    #[test]
+    fn a_url_may_contain_parentheses() {
+        let url = "https://en.wikipedia.org/wiki/Raft_(algorithm)";
+        let found = parse_inline(&format!("(see [Raft]({url}))"), 1).unwrap();
+        assert_eq!(found[1].target, Some(Target::Page(url.to_owned())));
+        assert_eq!(plain(&found), "(see Raft)");
+    }
+
+    #[test]
+    fn no_kind_of_link_runs_a_script_or_loads_an_image() {
+        for text in [
+            "[a](javascript:alert(1))",
+            "[a](java&#115;cript:x)",
+            "<javascript:alert(1)>",
+            "[a](data:text/html,x)",
+            "![a](https://example.com/a.png)",
+        ] {
+            assert!(parse_inline(text, 1).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_line_of_inline_text_begins_no_block() {
+        for text in ["1. place", "> 3", "- 1", "# 2 #", "---", ""] {
+            assert_eq!(plain(&parse_inline(text, 1).unwrap()), text);
+        }
+    }
+
+    #[test]
+    fn a_wrong_link_says_what_would_be_right() {
+        let wrong = |text: &str| parse_inline(text, 9).unwrap_err();
+        assert_eq!(wrong("[a](streams:x/y)").0, 9);
+        assert!(wrong("[a](streams:x/y)").1.contains("there are cluster, server, app, stream"));
+        assert!(wrong("[a](stream:x/y/z)").1.contains("write stream:CLUSTER/NAME"));
+        assert!(wrong("[a](there)").1.contains("https://"));
+    }
+}

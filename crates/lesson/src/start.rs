@@ -1,0 +1,94 @@
+//! The world a lesson begins in.
+
+use windtunnel_console::{Session, State};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::{Input, Setup, Topology, TopologyError, World};
+
+use super::budget::Budget;
+use super::error::LineError;
+use super::model::{ActionKind, Lesson};
+
+/// The maximum time for one line of the setup.
+const LIMIT: Span = Span::secs(20);
+
+/// The result of typing the lines of a lesson's setup.
+pub(super) struct SetupRun {
+    /// The topology, with the calls that they caused.
+    pub(super) topology: Topology,
+    /// The lines that failed.
+    pub(super) failures: Vec<LineError>,
+    /// The line that exceeded the budget. Those after it were not typed.
+    pub(super) overrun: Option<LineError>,
+}
+
+impl Lesson {
+    /// Returns the topology with the setup in it, which together determine the beginning of the lesson.
+    ///
+    /// # Errors
+    /// Why the topology is invalid.
+    pub fn initial_topology(&self) -> Result<Topology, TopologyError> {
+        if self.setup.is_empty() {
+            return Ok(self.topology.clone());
+        }
+        let world = World::new(self.topology.clone())?;
+        Ok(self.run_setup(world, &mut Budget::generous()).topology)
+    }
+
+    /// Types the lines of the setup once, in a temporary world; the calls that they cause are plain data.
+    pub(super) fn run_setup(&self, mut world: World, budget: &mut Budget) -> SetupRun {
+        let mut run =
+            SetupRun { topology: self.topology.clone(), failures: Vec::new(), overrun: None };
+        let mut session = Session::new("cli");
+        for action in &self.setup {
+            let ActionKind::Type(line) = &action.kind else { continue };
+            let submission = match session.submit(line, &world) {
+                Ok(submission) => submission,
+                Err(why) => {
+                    run.failures.push((action.line, why.to_string()));
+                    continue;
+                }
+            };
+            let calls = &mut run.topology.setup;
+            if let Err(why) = complete(&mut session, submission.inputs, &mut world, budget, calls) {
+                run.overrun = Some((action.line, why));
+                break;
+            }
+            let entry = submission.entry.and_then(|entry| session.entries().get(entry));
+            let output = entry.map(|entry| session.render(entry, &world));
+            if let Some(output) = output.filter(|output| output.state == State::Failed) {
+                let said: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
+                run.failures.push((action.line, format!("this command fails: {}", said.join(" "))));
+            }
+        }
+        run
+    }
+}
+
+/// Runs a typed line to its end, and appends its calls. Fails if that exceeds the budget.
+fn complete(
+    session: &mut Session,
+    mut inputs: Vec<Input>,
+    world: &mut World,
+    budget: &mut Budget,
+    calls: &mut Vec<Setup>,
+) -> Result<(), String> {
+    let end = world.now() + LIMIT;
+    loop {
+        for input in inputs {
+            if let Input::Call { client, call } = &input {
+                calls.push(Setup { client: client.clone(), call: call.clone() });
+            }
+            // An input that is rejected here is rejected again later, where the error is reported.
+            budget.apply(world, &input)?;
+        }
+        budget.admit_commands(session, world)?;
+        inputs = session.poll(world);
+        if inputs.is_empty()
+            && (!session.is_running(world)
+                || world.next_at().is_none_or(|next| next > end)
+                || !budget.step(world)?)
+        {
+            return Ok(());
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! The lessons and demonstrations that are published with the site.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::{Context, Result, anyhow};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::index::{self, DEMOS, Entry};
+
+/// The two lists, each in its order.
+pub(crate) struct Catalog {
+    folder: PathBuf,
+    pub(crate) lessons: Vec<Entry>,
+    pub(crate) demonstrations: Vec<Entry>,
+}
+
+impl Catalog {
+    /// Reads the lists of the site in a folder.
+    pub(crate) fn read(folder: &Path) -> Result<Self> {
+        let list = |file: &str| {
+            index::read(&text(folder, file)?).map_err(|why| anyhow!("{}: {why}", index::path(file)))
+        };
+        let (lessons, demonstrations) = (list("index.json")?, list(&format!("{DEMOS}index.json"))?);
+        Ok(Self { folder: folder.to_owned(), lessons, demonstrations })
+    }
+
+    /// Reads a lesson or a demonstration.
+    pub(crate) fn lesson(&self, entry: &Entry) -> Result<Arc<Lesson>> {
+        let lesson = Lesson::parse(&entry.file, &text(&self.folder, &entry.file)?);
+        Ok(Arc::new(lesson.map_err(|why| anyhow!("{why}"))?))
+    }
+}
+
+fn text(folder: &Path, file: &str) -> Result<String> {
+    let path = index::path(file);
+    fs::read_to_string(folder.join(&path)).with_context(|| format!("cannot read {path}"))
+}

@@ -1,0 +1,84 @@
+//! A page of the site: Trunk's `index.html` with a title, a description and a body of its own.
+
+use anyhow::{Context, Result};
+use maud::{Markup, html};
+use windtunnel_view::ViewModel;
+
+use crate::preview;
+
+/// The folder of the pictures.
+pub(crate) const STILLS: &str = "stills";
+/// The file of the start page.
+pub(crate) const START: &str = "index.html";
+
+/// A page.
+pub(crate) struct Page {
+    /// The name of its file.
+    pub(crate) file: String,
+    /// The scene or lesson that it opens, as a query option: `scene=NAME` or `lesson=NAME`.
+    pub(crate) opens: Option<String>,
+    /// Its title, for tabs and search results.
+    pub(crate) title: String,
+    /// Its content in a sentence or two.
+    pub(crate) description: String,
+    /// The moment that its picture shows, if it has one.
+    pub(crate) picture: Option<ViewModel>,
+    /// The static content, shown until the engine runs.
+    pub(crate) body: Markup,
+}
+
+impl Page {
+    /// Returns the path of its picture in a format.
+    pub(crate) fn still(&self, extension: &str) -> String {
+        format!("{STILLS}/{}.{extension}", self.file.trim_end_matches(".html"))
+    }
+
+    /// Returns the whole document. `url` is the site's address, with a slash at its end.
+    pub(crate) fn html(&self, template: &str, url: Option<&str>) -> Result<String> {
+        let mut html = template.to_owned();
+        if let Some(opens) = &self.opens {
+            let root = format!("<html data-opens=\"{}\"", html! { (opens) }.0);
+            replace(&mut html, "<html", "", &root)?;
+        }
+        replace(&mut html, "<title>", "</title>", &self.head(url).0)?;
+        replace(&mut html, "<!-- still", "-->", &self.body.0)?;
+        Ok(html)
+    }
+
+    /// Returns the tags for search engines and link previews.
+    fn head(&self, url: Option<&str>) -> Markup {
+        let path = if self.file == START { "" } else { &self.file };
+        html! {
+            title { (self.title) }
+            meta name="description" content=(self.description);
+            meta property="og:type" content="website";
+            meta property="og:site_name" content="Windtunnel";
+            meta property="og:title" content=(self.title);
+            meta property="og:description" content=(self.description);
+            @if let Some(model) = &self.picture {
+                // Without the site's address, only those services find it that accept a relative one.
+                meta property="og:image" content={ (url.unwrap_or_default()) (self.still("png")) };
+                meta property="og:image:width" content=(preview::WIDTH);
+                meta property="og:image:height" content=(preview::HEIGHT);
+                meta property="og:image:alt" content=(model.stage.summary);
+                meta name="twitter:card" content="summary_large_image";
+                // No `og:url`: some services would link to it, and lose the moment in a shared link.
+                @if let Some(url) = url {
+                    link rel="canonical" href={ (url) (path) };
+                }
+            } @else {
+                meta name="robots" content="noindex";
+            }
+        }
+    }
+}
+
+/// Replaces the first part of a document that begins and ends with these texts.
+fn replace(html: &mut String, begins: &str, ends: &str, new: &str) -> Result<()> {
+    let missing = || format!("index.html has no {begins} {ends}");
+    let start = html.find(begins).with_context(missing)?;
+    let rest = start + begins.len();
+    let end = rest + html[rest..].find(ends).with_context(missing)? + ends.len();
+    html.replace_range(start..end, new);
+    Ok(())
+}

@@ -1,0 +1,80 @@
+//! Writes the site's static pages and their pictures into the folder that Trunk has built, so that a reader
+//! sees text and picture before the engine has loaded. `cargo xtask` runs it after every build of the page.
+
+mod catalog;
+mod document;
+mod picture;
+mod preview;
+mod start;
+mod still;
+#[cfg(test)]
+mod tests;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+use clap::Parser;
+use windtunnel_engine::world::scenes;
+use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
+
+use catalog::Catalog;
+use document::Page;
+
+/// Writes the start page, and a page for each lesson, demonstration and scene.
+#[derive(Parser)]
+struct Options {
+    /// The built site, with index.html as Trunk wrote it, its CSS, lessons and demonstrations
+    folder: PathBuf,
+    /// The address at which the site is published; link previews need it to find their pictures
+    #[arg(long)]
+    url: Option<String>,
+    /// Also write the pictures as PNG, for link previews
+    #[arg(long)]
+    previews: bool,
+    /// Do not play the lessons, which is much quicker: each is shown at its beginning, and without its code
+    #[arg(long)]
+    draft: bool,
+}
+
+fn main() -> Result<()> {
+    let Options { folder, url, previews, draft } = Options::parse();
+    let url = url.map(|url| format!("{}/", url.trim_end_matches('/')));
+    let template = read(&folder.join("index.html"))?;
+    let css = ColorScheme::Light.resolve(&style_sheets(&folder, &template)?);
+    let painter = Painter::new(&css, ColorScheme::Light);
+    let fonts = previews.then(preview::fonts);
+    fs::create_dir_all(folder.join(document::STILLS))?;
+    for page in pages(&Catalog::read(&folder)?, url.as_deref(), draft)? {
+        fs::write(folder.join(&page.file), page.html(&template, url.as_deref())?)?;
+        let Some(model) = &page.picture else { continue };
+        let picture = svg::file(model, &painter);
+        if let Some(fonts) = &fonts {
+            fs::write(folder.join(page.still("png")), preview::png(&picture, fonts)?)?;
+        }
+        fs::write(folder.join(page.still("svg")), picture)?;
+    }
+    Ok(())
+}
+
+/// Returns all pages of the site.
+fn pages(catalog: &Catalog, url: Option<&str>, is_draft: bool) -> Result<Vec<Page>> {
+    let mut pages = vec![start::page(catalog, url)?, still::neutral()];
+    for entry in catalog.lessons.iter().chain(&catalog.demonstrations) {
+        pages.push(still::lesson(&catalog.lesson(entry)?, is_draft)?);
+    }
+    for scene in scenes::ALL {
+        pages.push(still::scene(scene)?);
+    }
+    Ok(pages)
+}
+
+/// Returns the text of the style sheets that a page names, in their order.
+fn style_sheets(folder: &Path, html: &str) -> Result<String> {
+    let names = html.split('"').filter(|value| value.ends_with(".css"));
+    names.map(|name| read(&folder.join(name))).collect()
+}
+
+fn read(path: &Path) -> Result<String> {
+    fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
+}

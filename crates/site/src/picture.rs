@@ -1,0 +1,76 @@
+//! Stills of the stage as parts of a page.
+//!
+//! Scaled down, their labels could not be read. So a page has its moment in several layouts, and the style
+//! sheets show one that is not wider than its room. One that is higher is cut off, as on the live stage.
+
+use maud::{Markup, PreEscaped};
+use windtunnel_view::shapes::{Shape, background, svg};
+use windtunnel_view::{LayoutHints, Player, PlayerCommand, ViewModel};
+
+/// A stage for which a picture is laid out.
+#[derive(Clone, Copy)]
+pub(crate) struct Room {
+    /// The class by which the style sheets show the picture.
+    pub(crate) class: &'static str,
+    /// Its width in pixels.
+    pub(crate) width: f64,
+    height: f64,
+}
+
+/// In a frame of 700 by 520.
+pub(crate) const MEDIUM: Room = Room { class: "still__medium", width: 700.0, height: 404.0 };
+/// In a frame of 358 by 640.
+pub(crate) const NARROW: Room = Room { class: "still__narrow", width: 358.0, height: 524.0 };
+/// Above a lesson's text on a phone, and wherever the others are too large.
+pub(crate) const SMALL: Room = Room { class: "still__small", width: 358.0, height: 234.0 };
+/// Beside a lesson's text in a window of 1280 by 720.
+pub(crate) const WIDE_LESSON: Room = Room { class: "still__first", width: 845.0, height: 522.0 };
+/// For a scene in that window.
+pub(crate) const WIDE_SCENE: Room = Room { width: 1280.0, ..WIDE_LESSON };
+/// On the start page in that window.
+pub(crate) const HERO: Room = Room { class: "hero__wide", width: 587.0, height: 320.0 };
+/// On the start page on a phone.
+pub(crate) const SMALL_HERO: Room = Room { class: "hero__small", width: 324.0, height: 360.0 };
+/// On paper and in a file, if there are more clusters than the medium size shows unfolded.
+pub(crate) const LARGE: Room = Room { class: "still__paper", width: 1200.0, height: 630.0 };
+
+impl Room {
+    /// Returns the player's moment, laid out for this room.
+    pub(crate) fn lay_out(self, player: &mut Player) -> ViewModel {
+        let Self { width, height, .. } = self;
+        player.dispatch(PlayerCommand::SetHints(LayoutHints {
+            width,
+            height,
+            ..Default::default()
+        }));
+        player.show_wire(false);
+        player.view_model()
+    }
+
+    /// Draws the player's moment for this room. Its width and height are the least at which all labels have
+    /// 11 px. The page needs [`patterns`] for it.
+    pub(crate) fn draw(self, player: &mut Player) -> Markup {
+        let model = self.lay_out(player);
+        let mut picture = svg::still(&model)
+            .attr("class", format!("still__stage {}", self.class))
+            .px_attr("width", model.stage.view.w)
+            .px_attr("height", model.stage.view.h);
+        picture.children.retain(|shape| !is_patterns(shape));
+        drawing(&picture)
+    }
+}
+
+/// Returns the patterns that all pictures of a page share: inside a hidden one, they would not be drawn.
+pub(crate) fn patterns() -> Markup {
+    let all = Shape::new("svg").children(background().into_iter().filter(is_patterns));
+    drawing(&all.attr("class", "unseen").attr("aria-hidden", "true"))
+}
+
+fn is_patterns(shape: &Shape) -> bool {
+    shape.tag == "defs"
+}
+
+/// Returns a shape as a part of a page. It escapes its texts itself.
+pub(crate) fn drawing(shape: &Shape) -> Markup {
+    PreEscaped(shape.to_string())
+}

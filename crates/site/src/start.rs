@@ -1,0 +1,200 @@
+//! The start page: a scene, the lessons, the scenes, the demonstrations, and how to embed one.
+//!
+//! It stays when the engine runs. `app/pages/start.rs` then brings the elements with an id to life.
+
+use anyhow::Result;
+use maud::{Markup, html};
+use windtunnel_engine::world::scenes::{self, Scene};
+use windtunnel_lesson::index::{self, Entry};
+use windtunnel_lesson::page;
+use windtunnel_view::ViewModel;
+use windtunnel_view::embed::{Embed, Subject};
+use windtunnel_view::shapes::{Icon, Shape};
+
+use crate::catalog::Catalog;
+use crate::document::{Page, START};
+use crate::picture::{HERO, SMALL_HERO, drawing, patterns};
+use crate::still::beginning;
+
+/// Returns the start page. `url` is the site's address, if it is known.
+pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
+    let mut player = beginning(&scenes::ALL[0])?;
+    let pictures = html! { (patterns()) (HERO.draw(&mut player)) (SMALL_HERO.draw(&mut player)) };
+    let model = HERO.lay_out(&mut player);
+    let both = catalog.lessons.iter().filter(|entry| entry.demonstration);
+    let talks = catalog.demonstrations.iter().chain(both);
+    let body = html! {
+        div #still .start {
+            a .skip href="#lessons" { "Skip to the lessons" }
+            (header())
+            main .start__main {
+                (hero(catalog, &model, &pictures))
+                (section("lessons", "Lessons", "a few minutes each, and something breaks in every one", &html! {
+                    @for (subject, entries) in index::by_subject(&catalog.lessons) {
+                        h3 .cards__about { (subject) }
+                        ol .cards { @for entry in entries { (lesson_card(entry)) } }
+                    }
+                    div #clear-progress {}
+                }))
+                (section("scenes", "Scenes", "break things, step back, and try again", &html! {
+                    ul .cards { @for scene in scenes::ALL { (scene_card(scene)) } }
+                }))
+                (section("talks", "Demonstrations", "for talks: press Page down, and watch", &html! {
+                    ul .cards { @for entry in talks { (demonstration_card(entry)) } }
+                }))
+                (section("embed", "On your own page", "one line, any static host, no cookies", &embed(url)))
+            }
+        }
+    };
+    Ok(Page {
+        file: START.to_owned(),
+        opens: None,
+        title: "Windtunnel: NATS JetStream made visible".to_owned(),
+        description: "See how NATS JetStream works: whole clusters, simulated in your browser, with every message visible.".to_owned(),
+        picture: Some(model),
+        body,
+    })
+}
+
+fn header() -> Markup {
+    html! {
+        header .header {
+            a .brand href="./" aria-label="Windtunnel" {
+                (drawing(&Shape::logo().attr("width", "24").attr("height", "24").attr("aria-hidden", "true")))
+                span { "Windtunnel" }
+            }
+            span .spacer {}
+            nav .start__nav aria-label="Main" {
+                a .btn.ghost href="#lessons" { "Lessons" }
+                a .btn.ghost href="#scenes" { "Scenes" }
+                a .btn.ghost href="#talks" { "Demonstrations" }
+                a .btn.ghost href="#embed" { "Embed" }
+                a .btn.ghost href="./?write" { "Write a lesson" }
+            }
+            button type="button" #simplified-button .btn.ghost aria-haspopup="dialog" { "What is simplified" }
+            span #theme-place {
+                button type="button" #theme .btn.ghost.theme aria-label="Change the theme" {
+                    (icon(Icon::Theme))
+                    span .wide-word { "Theme" }
+                }
+            }
+        }
+    }
+}
+
+fn hero(catalog: &Catalog, model: &ViewModel, pictures: &Markup) -> Markup {
+    html! {
+        section .hero aria-labelledby="hero-title" {
+            div {
+                h1 #hero-title { "See JetStream flow." }
+                p .hero__what {
+                    "A whole NATS JetStream cluster runs in this page. Watch every message hop by hop, step back, "
+                    "kill a leader, and see what is really lost."
+                }
+                p .hero__ways {
+                    @if let Some(first) = catalog.lessons.first() {
+                        a #next-lesson .btn.pri href=(page::of_lesson(&first.file)) {
+                            "Start: " (first.title.to_lowercase())
+                        }
+                    }
+                    a .btn href=(page::of_scene(scenes::ALL[0].name)) { "Open the sandbox" }
+                    a .btn href={ (page::of_scene("empty")) "?tab=program" } { "Run Python or JavaScript" }
+                    a #resume .btn.ghost href="?resume" hidden { "Continue your last session" }
+                }
+                p .hero__note { "Nothing to install. Nothing leaves your browser. Checked against nats-server 2.15.1." }
+            }
+            div #hero-scene .hero__scene role="group" aria-label="A live scene" {
+                div .stage.hero__still { (pictures) }
+                div .hero__play {
+                    button type="button" #hero-play .round.play aria-label="Publish an order, and watch it" {
+                        (icon(Icon::Play))
+                    }
+                    div .caption { div .caption__lines { p .caption__text { (model.caption.text()) } } }
+                }
+            }
+        }
+    }
+}
+
+fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
+    html! {
+        section id=(id) aria-labelledby={ (id) "-title" } {
+            h2 id={ (id) "-title" } { (title) small { (remark) } }
+            (content)
+        }
+    }
+}
+
+fn lesson_card(entry: &Entry) -> Markup {
+    html! {
+        li {
+            a .card href=(page::of_lesson(&entry.file)) data-order=(entry.order) {
+                (tapes(entry))
+                b { (entry.order) ". " (entry.title) }
+                span { (entry.summary) }
+                small { span .card__progress {} (entry.minutes) " min" }
+            }
+        }
+    }
+}
+
+fn demonstration_card(entry: &Entry) -> Markup {
+    html! {
+        li {
+            a .card href={ (page::of_lesson(&entry.file)) "?present=1" } {
+                (tapes(entry))
+                b { (entry.title) }
+                span { (entry.summary) }
+            }
+        }
+    }
+}
+
+/// Draws a lesson's streams with the most messages they have.
+fn tapes(entry: &Entry) -> Markup {
+    html! {
+        span .card__tapes aria-hidden="true" {
+            @for (kind, cells) in entry.cells() {
+                span .card__tape.(kind) { @for is_filled in cells { i .gap[!is_filled] {} } }
+            }
+        }
+    }
+}
+
+/// Draws a scene as a card: a hexagon for each of its servers.
+fn scene_card(scene: &Scene) -> Markup {
+    let servers: usize = (scene.topology)().clusters.iter().map(|it| it.servers.len()).sum();
+    // Many servers are smaller.
+    let view = format!("0 0 {} 24", (26 * servers).max(132));
+    html! {
+        li {
+            a .card.scene href=(page::of_scene(scene.name)) {
+                svg .card__art viewBox=(view) preserveAspectRatio="xMinYMid" width="132" height="24" aria-hidden="true" {
+                    @for n in 0..servers { path d={ "M" (12 + 26 * n) " 2l9 5v10l-9 5-9-5V7z" } {} }
+                }
+                b { (scene.title) }
+                span { (scene.about) }
+                small { (servers) @if servers == 1 { " server" } @else { " servers" } }
+            }
+        }
+    }
+}
+
+/// Returns the HTML with which another page shows the first scene.
+fn embed(url: Option<&str>) -> Markup {
+    let scene = &scenes::ALL[0];
+    let code = Embed::new(Subject::Scene(scene.name.to_owned()), scene.title).iframe("");
+    // Only the browser knows the address for sure.
+    let (before, after) = code.split_at(code.find(&page::of_scene(scene.name)).unwrap_or(0));
+    html! {
+        pre .start__embed { (before) span #site-url { (url.unwrap_or_default()) } (after) }
+        p .start__write {
+            a .btn href="./?write" { "Write a lesson" }
+            "Your own lesson is one Markdown file. Write it here, beside its preview."
+        }
+    }
+}
+
+fn icon(icon: Icon) -> Markup {
+    html! { svg .icon viewBox="0 0 16 16" width="16" height="16" aria-hidden="true" { path d=(icon.path()) {} } }
+}

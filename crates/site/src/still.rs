@@ -1,0 +1,210 @@
+//! The pages of lessons, demonstrations and scenes: a title, a still picture, a start button and the text.
+
+use std::sync::Arc;
+
+use anyhow::Result;
+use maud::{Markup, html};
+use windtunnel_console::samples::{Code, Language};
+use windtunnel_console::{self as console, commands_in};
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::scenes::Scene;
+use windtunnel_lesson::index::LAST_LESSON;
+use windtunnel_lesson::prose::{Block, StyledText, Target};
+use windtunnel_lesson::{Lesson, Part, check, page};
+use windtunnel_view::shapes::{Shape, svg};
+use windtunnel_view::{LessonCommand, Player, PlayerCommand, ViewModel};
+
+use crate::document::Page;
+use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, drawing, patterns};
+
+/// The screen time of one tick, in milliseconds.
+const TICK_MS: f64 = 100.0;
+
+/// Returns the page of a lesson or a demonstration. A draft does not play it for its code and picture.
+pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
+    let start =
+        if lesson.order > LAST_LESSON { "Start the demonstration" } else { "Start the lesson" };
+    let samples = if is_draft { Vec::new() } else { check::play(lesson)?.play.samples() };
+    let text = html! {
+        @for step in &lesson.steps {
+            h2 { (step.title) }
+            @for item in &step.items {
+                (part(&item.part))
+                @for (_, codes) in samples.iter().filter(|(line, _)| *line == item.line) {
+                    @for code in codes { (sample(code)) }
+                }
+            }
+        }
+        @if !lesson.takeaway.is_empty() {
+            h2 { "What you have learnt" }
+            p { (lesson.takeaway) }
+        }
+    };
+    let mut player = Player::for_lesson(Arc::clone(lesson))?;
+    let first = WIDE_LESSON.draw(&mut player);
+    if !is_draft {
+        go_to_fullest_step(&mut player, lesson);
+    }
+    let (pictures, model) = pictures(&mut player, &first);
+    Ok(Page {
+        file: page::of_lesson(&lesson.file),
+        opens: Some(format!("lesson={}", lesson.file.trim_end_matches(".md"))),
+        title: title(&lesson.title),
+        description: lesson.summary.clone(),
+        body: body(&lesson.title, &pictures, start, &text),
+        picture: Some(model),
+    })
+}
+
+/// Returns the page of a scene.
+pub(crate) fn scene(scene: &Scene) -> Result<Page> {
+    let text = html! {
+        p { (scene.about) }
+        h2 { "Things to try" }
+        ol { @for text in scene.tries { li { (with_code(text)) } } }
+    };
+    let mut player = beginning(scene)?;
+    let first = WIDE_SCENE.draw(&mut player);
+    let (pictures, model) = pictures(&mut player, &first);
+    Ok(Page {
+        file: page::of_scene(scene.name),
+        opens: Some(format!("scene={}", scene.name)),
+        title: title(scene.title),
+        description: scene.about.to_owned(),
+        body: body(scene.title, &pictures, "Start the scene", &text),
+        picture: Some(model),
+    })
+}
+
+/// Returns the page for embeds whose content is not known here.
+pub(crate) fn neutral() -> Page {
+    let about = "A NATS JetStream cluster, simulated in your browser, with every message visible.";
+    let logo = Shape::logo().attr("role", "img").attr("aria-label", "Windtunnel");
+    Page {
+        file: page::EMBED.to_owned(),
+        opens: None,
+        title: "Windtunnel".to_owned(),
+        description: about.to_owned(),
+        body: body(
+            "NATS JetStream made visible",
+            &drawing(&logo),
+            "Start",
+            &html! { p { (about) } },
+        ),
+        picture: None,
+    }
+}
+
+fn title(own: &str) -> String {
+    format!("{own} · NATS JetStream in Windtunnel")
+}
+
+fn body(title: &str, picture: &Markup, start: &str, text: &Markup) -> Markup {
+    html! {
+        main #still .still {
+            h1 .still__title { (title) }
+            div .still__picture { (picture) }
+            button type="button" #start .btn.pri.still__start { (start) }
+            div .still__text { (text) }
+        }
+    }
+}
+
+/// Returns the pictures of which the style sheets show one, and the model for the files. `first` is what the
+/// engine shows first in a wide window, where it takes over at once.
+fn pictures(player: &mut Player, first: &Markup) -> (Markup, ViewModel) {
+    let is_large = player.world().topology().clusters.len() > 2;
+    let all = html! {
+        (patterns())
+        @if is_large { (LARGE.draw(player)) }
+        @for room in [MEDIUM, NARROW, SMALL] { (room.draw(player)) }
+        (first)
+    };
+    (all, if is_large { LARGE } else { MEDIUM }.lay_out(player))
+}
+
+/// Returns a player at the beginning of a scene.
+pub(crate) fn beginning(scene: &Scene) -> Result<Player> {
+    Ok(Player::new(World::new((scene.topology)())?))
+}
+
+/// Goes to the step of a lesson in which the most is on the stage. Most lessons begin with empty streams.
+fn go_to_fullest_step(player: &mut Player, lesson: &Lesson) {
+    let fullest = (0..lesson.steps.len()).max_by_key(|step| {
+        go_to(player, *step);
+        count(&svg::still(&MEDIUM.lay_out(player)))
+    });
+    go_to(player, fullest.unwrap_or(0));
+}
+
+/// Goes to a step, and plays it until it waits for the learner.
+fn go_to(player: &mut Player, step: usize) {
+    player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(step)));
+    while player.tick(TICK_MS) {
+        player.dispatch(PlayerCommand::Skip);
+    }
+}
+
+/// Returns the number of elements in a drawing.
+fn count(shape: &Shape) -> usize {
+    1 + shape.children.iter().map(count).sum::<usize>()
+}
+
+/// Returns what there is to read in a part of a lesson.
+fn part(part: &Part) -> Markup {
+    html! {
+        @match part {
+            Part::Prose(Block::Paragraph(text)) => p { (words(text)) },
+            Part::Prose(Block::List(points)) => ul { @for text in points { li { (words(text)) } } },
+            Part::Ask(ask) => {
+                p { strong { "Question: " } (words(&ask.question)) }
+                ul { @for choice in &ask.choices { li { (words(&choice.label)) } } }
+            },
+            Part::Goal(goal) => {
+                p { strong { "Your turn: " } (words(&goal.task)) }
+                @if let Some(exercise) = &goal.exercise { figure { pre { (exercise.start) } } }
+            },
+            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => {},
+        }
+    }
+}
+
+/// Returns a call as code, in the language that the page shows at first.
+fn sample(code: &Code) -> Markup {
+    let language = Language::default();
+    html! {
+        figure {
+            figcaption { (code.title()) ", in " (language) ":" }
+            pre { (code.text(language)) }
+        }
+    }
+}
+
+fn words(text: &[StyledText]) -> Markup {
+    let styled = |words: &StyledText| {
+        html! {
+            @if words.strong { strong { (words.text) } }
+            @else if words.emphasis { em { (words.text) } }
+            @else if words.code { code { (words.text) } }
+            @else { (words.text) }
+        }
+    };
+    html! {
+        @for words in text {
+            @if let Some(Target::Page(url)) = &words.target { a href=(url) { (styled(words)) } }
+            @else { (styled(words)) }
+        }
+    }
+}
+
+/// Returns a text of a scene, in which commands are marked as code.
+fn with_code(text: &str) -> Markup {
+    html! {
+        @for part in commands_in(text) {
+            @match part {
+                console::Part::Text(text) => (text),
+                console::Part::Code(text) | console::Part::Command(text) => code { (text) },
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+//! Writes the site from the files of the repository.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use windtunnel_lesson::Lesson;
+
+use super::picture::{HERO, MEDIUM, NARROW, SMALL, SMALL_HERO};
+use super::*;
+
+const TEMPLATE: &str = include_str!("../../../index.html");
+const URL: &str = "https://example.org/nats/";
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_WORKSPACE_DIR"))
+}
+
+/// Asserts that no picture of a page must be scaled down to be as narrow as its room.
+fn assert_pictures_fit(page: &Page) {
+    let is_start = page.file == document::START;
+    for room in if is_start { &[HERO, SMALL_HERO][..] } else { &[MEDIUM, NARROW, SMALL] } {
+        let (_, rest) = page.body.0.split_once(&format!("{}\" width=\"", room.class)).unwrap();
+        let width: f64 = rest.split('"').next().unwrap().parse().unwrap();
+        assert!(width <= room.width, "{}: {} is {width} px wide", page.file, room.class);
+    }
+}
+
+#[test]
+fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
+    let pages = pages(&Catalog::read(root()).unwrap(), Some(URL), false).unwrap();
+    let sheets = fs::read_dir(root().join("style")).unwrap().map(|file| file.unwrap().path());
+    let sheets: BTreeSet<_> = sheets.collect();
+    let css: String = sheets.iter().map(|sheet| read(sheet).unwrap()).collect();
+    let css = ColorScheme::Light.resolve(&css);
+    let painter = Painter::new(&css, ColorScheme::Light);
+    for page in &pages {
+        let (Some(model), file) = (&page.picture, &page.file) else { continue };
+        let html = page.html(TEMPLATE, Some(URL)).unwrap();
+        assert!(html.contains(&format!("\"og:image\" content=\"{URL}stills/")), "{file}");
+        let is_linked = pages[0].body.0.contains(&format!("href=\"{file}"));
+        assert!(is_linked || file == document::START, "{file}");
+
+        assert_pictures_fit(page);
+
+        let picture = svg::file(model, &painter);
+        for modern in ["var(", "color-mix", "transparent", "class=", "paint-order"] {
+            assert!(!picture.contains(modern), "{file}: {modern}");
+        }
+        if file.starts_with("lesson-") {
+            // In a folded cluster, a stream is a line with marks.
+            let shows_messages = model.stage.tapes.iter().any(|tape| {
+                !tape.cells.is_empty() || tape.line.iter().any(|line| !line.marks.is_empty())
+            });
+            assert!(shows_messages, "{file}");
+        }
+    }
+}
+
+#[test]
+fn a_lesson_is_written_as_text_and_never_as_html() {
+    let text = read(&root().join("demos/worker-dies.md")).unwrap();
+    let text = text.replace("A worker dies", "A \"><script>").replace("The shop", "The <img> shop");
+    let lesson = Arc::new(Lesson::parse("demos/worker-dies.md", &text).unwrap());
+    let html = still::lesson(&lesson, true).unwrap().html(TEMPLATE, None).unwrap();
+    assert!(html.contains("data-opens=\"lesson=demos/worker-dies\""));
+    assert!(html.contains("The &lt;img&gt; shop publishes tasks. <code>worker-1</code> does them"));
+    assert!(html.contains("A &quot;&gt;&lt;script&gt;") && !html.contains("<script>"));
+}
+
+#[test]
+fn a_lesson_has_its_code_in_its_step() {
+    let file = "6-put-get-revision.md";
+    let text = read(&root().join("lessons").join(file)).unwrap();
+    let lesson = Arc::new(Lesson::parse(file, &text).unwrap());
+    let html = still::lesson(&lesson, false).unwrap().body.0;
+    let with_code = |text: &str, heading: &str, code: &str| -> Vec<bool> {
+        text.split(heading).take(1 + lesson.steps.len()).map(|step| step.contains(code)).collect()
+    };
+    assert_eq!(with_code(&html, "<h2>", "<pre>"), with_code(&text, "\n## ", "```code"));
+    assert!(html.contains("Put a value, in Python:") && html.contains("await kv.put("), "{html}");
+}
+
+#[test]
+fn a_preview_has_its_text_in_both_fonts() {
+    let fonts = preview::fonts();
+    let png = |font: &str, text: &str| {
+        let family = ColorScheme::Light.resolve(font);
+        let text = format!(r#"<text y="20" font-family="{family}">{text}</text>"#);
+        let svg =
+            format!(r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 80 40">{text}</svg>"#);
+        preview::png(&svg, &fonts).unwrap()
+    };
+    let all = [png("var(--sans)", ""), png("var(--sans)", "n1"), png("var(--mono)", "n1")];
+    assert_eq!(BTreeSet::from(all).len(), 3);
+}

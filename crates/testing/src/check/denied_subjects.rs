@@ -1,0 +1,123 @@
+//! Denied subjects stay in their cluster: if all links of a cluster deny a subject, a stream there only has
+//! messages that were published there.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::Violation;
+use windtunnel_engine::kernel::EventId;
+use windtunnel_engine::nats::protocol::ClientOp;
+use windtunnel_engine::nats::subject::matches;
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::{EventKind, Topology, World};
+
+/// A message published by a client: cluster, subject and text.
+type Published = (usize, Arc<str>, Vec<u8>);
+
+/// Watches the trace of one world and remembers the published messages that must stay in their cluster.
+#[derive(Debug, Clone, Default)]
+pub struct DeniedSubjects {
+    published: BTreeSet<Published>,
+    /// The subjects and texts of the other messages: a link may deny them only later.
+    free: BTreeSet<(Arc<str>, Vec<u8>)>,
+    next: u64,
+}
+
+impl DeniedSubjects {
+    /// Reads the events since the last call.
+    pub fn watch(&mut self, world: &World) {
+        let trace = world.sim().trace();
+        let from = std::mem::replace(&mut self.next, trace.len());
+        for event in trace.since(EventId(from)) {
+            let EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } = &event.kind
+            else {
+                continue;
+            };
+            let cluster = world.cluster_of(event.place).unwrap_or(0);
+            if is_denied(world.topology(), cluster, &message.subject) {
+                let subject = Arc::clone(&message.subject);
+                self.published.insert((cluster, subject, message.payload.to_vec()));
+            } else if !message.subject.starts_with("$JS.") {
+                self.free.insert((Arc::clone(&message.subject), message.payload.to_vec()));
+            }
+        }
+    }
+
+    /// Checks that no stream has such a message from another cluster. Mirrors and sources are left out:
+    /// they get their messages over the API, which is not denied.
+    ///
+    /// # Errors
+    /// [`Violation::DeniedSubjectCrossed`].
+    pub fn none_crossed_a_link(&self, world: &World) -> Result<(), Violation> {
+        for view in world.streams() {
+            let config = view.config();
+            if config.is_none_or(|config| config.mirror.is_some() || !config.sources.is_empty()) {
+                continue;
+            }
+            for replica in &view.replicas {
+                for message in replica.stream.store().iter_from(0) {
+                    if is_denied(world.topology(), view.cluster, &message.subject)
+                        && !self.is_of(view.cluster, &message.subject, &message.payload)
+                    {
+                        let (stream, server) = (Arc::clone(view.name), replica.server);
+                        return Err(Violation::DeniedSubjectCrossed {
+                            stream,
+                            server,
+                            seq: message.seq,
+                        });
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn is_of(&self, cluster: usize, subject: &Arc<str>, text: &[u8]) -> bool {
+        self.published.contains(&(cluster, Arc::clone(subject), text.to_vec()))
+            || self.free.contains(&(Arc::clone(subject), text.to_vec()))
+    }
+}
+
+/// Returns whether a cluster has links, and all of them deny a subject in both directions.
+fn is_denied(topology: &Topology, cluster: usize, subject: &str) -> bool {
+    let Some(cluster) = topology.clusters.get(cluster) else { return false };
+    let own = |end: &str| *end == *cluster.name;
+    let denies = |list: &[String]| list.iter().any(|pattern| matches(pattern, subject));
+    let mut links = topology.links.iter().filter(|link| own(&link.from) || own(&link.to));
+    let mut any = false;
+    links.all(|link| {
+        any = true;
+        denies(&link.deny_imports) && denies(&link.deny_exports)
+    }) && any
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_engine::world::ClusterLink;
+
+    #[test]
+    fn knows_what_is_to_stay_at_home() {
+        let cluster = |name: &str| Topology::single(name, &["n"]).clusters[0].clone();
+        let mut topology = Topology::single("a", &["n"]);
+        topology.clusters.extend([cluster("b"), cluster("c")]);
+        assert!(!is_denied(&topology, 0, "home.x"), "without links nothing is denied");
+        let home = vec!["home.>".to_owned()];
+        let (deny_imports, deny_exports) = (home.clone(), home);
+        topology.links =
+            vec![ClusterLink { deny_imports, deny_exports, ..ClusterLink::leaf("b", "a") }];
+        assert!(is_denied(&topology, 0, "home.x") && is_denied(&topology, 1, "home.x"));
+        assert!(!is_denied(&topology, 0, "away.x") && !is_denied(&topology, 2, "home.x"));
+        topology.links.push(ClusterLink::leaf("c", "a"));
+        assert!(!is_denied(&topology, 0, "home.x"), "the other link carries it");
+    }
+
+    #[test]
+    fn remembers_where_it_was_published() {
+        let mut home = DeniedSubjects::default();
+        home.published.insert((1, "home.x".into(), b"one".to_vec()));
+        assert!(home.is_of(1, &"home.x".into(), b"one"));
+        assert!(!home.is_of(0, &"home.x".into(), b"one"));
+        assert!(!home.is_of(1, &"home.x".into(), b"two"));
+    }
+}

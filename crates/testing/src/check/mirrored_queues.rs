@@ -1,0 +1,113 @@
+//! A work queue, or a stream with interest retention, hands its messages on to its mirror: each one is
+//! there before it is removed here, and in the end all are there.
+
+use std::sync::Arc;
+
+use super::Violation;
+use super::mirrored::origin_of;
+use windtunnel_engine::nats::api::Retention;
+use windtunnel_engine::world::results::AckedMessage;
+use windtunnel_engine::world::{Replica, StreamView, World};
+
+/// Checks that no acknowledged message is removed from such an origin before a replica of its mirror has
+/// it.
+///
+/// # Errors
+/// [`Violation::TaskLost`].
+pub fn mirrored_before_removal(world: &World) -> Result<(), Violation> {
+    each(world, |acked, origin, mirror| {
+        let store = origin.stream.store();
+        let gone = store.last_seq() >= acked.seq && store.get(acked.seq).is_none();
+        let copies: Vec<bool> =
+            mirror.replicas.iter().map(|copy| acked.is_in(copy.stream)).collect();
+        is_lost(gone, &copies).then(|| Violation::TaskLost {
+            stream: Arc::clone(&acked.stream),
+            seq: acked.seq,
+            server: origin.server,
+        })
+    })
+}
+
+/// Checks that every replica of such a mirror has all acknowledged messages, and that the origin has none
+/// left. To be called when the mirror had time to catch up.
+///
+/// # Errors
+/// [`Violation::MirrorDiffers`], [`Violation::TaskLeft`].
+pub fn all_is_mirrored(world: &World) -> Result<(), Violation> {
+    each(world, |acked, origin, mirror| {
+        let (seq, lacks) =
+            (acked.seq, mirror.replicas.iter().find(|copy| !acked.is_in(copy.stream)));
+        if let Some(copy) = lacks {
+            let (stream, server) = (Arc::clone(mirror.name), copy.server);
+            return Some(Violation::MirrorDiffers { stream, server, seq });
+        }
+        let left = origin.stream.store().get(seq).is_some();
+        let (stream, server) = (Arc::clone(&acked.stream), origin.server);
+        left.then_some(Violation::TaskLeft { stream, seq, server })
+    })
+}
+
+/// Returns whether a message is lost: removed from its origin, and in no replica of the mirror.
+fn is_lost(gone: bool, copies: &[bool]) -> bool {
+    gone && !copies.contains(&true)
+}
+
+/// Returns the mirror of a stream that removes acknowledged messages.
+pub(super) fn mirror_of<'a, 'b>(
+    world: &World,
+    streams: &'a [StreamView<'b>],
+    origin: &StreamView<'_>,
+) -> Option<&'a StreamView<'b>> {
+    if origin.config().is_none_or(|config| config.retention == Retention::Limits) {
+        return None;
+    }
+    let follows = |view: &&StreamView<'_>| {
+        let mirror = view.config().and_then(|config| config.mirror.as_ref());
+        let found = mirror.and_then(|mirror| origin_of(world, streams, view.cluster, mirror));
+        found.is_some_and(|found| origin.replicas.iter().any(|copy| copy.server == found.server))
+            && mirror.is_some_and(|mirror| *mirror.name == **origin.name)
+    };
+    streams.iter().find(follows)
+}
+
+/// Calls `ask` for every acknowledged message of every such origin, with the origin's best replica and its
+/// mirror.
+fn each(
+    world: &World,
+    ask: impl Fn(&AckedMessage, &Replica<'_>, &StreamView<'_>) -> Option<Violation>,
+) -> Result<(), Violation> {
+    let (streams, acknowledged) = (world.streams(), world.acked_messages());
+    for view in &streams {
+        let Some(mirror) = mirror_of(world, &streams, view) else { continue };
+        let Some(origin) = view.best() else { continue };
+        // Before the mirror existed there was no interest.
+        let interest = view.config().is_some_and(|config| config.retention == Retention::Interest);
+        let first = mirror.best().map_or(0, |copy| copy.stream.store().first_seq());
+        let first = if interest { first.max(1) } else { 0 };
+        let here = |acked: &&AckedMessage| {
+            acked.cluster == view.jetstream && acked.stream == *view.name && acked.seq >= first
+        };
+        for acked in acknowledged.iter().filter(here) {
+            if interest && first > mirror.best().map_or(0, |copy| copy.stream.store().last_seq()) {
+                continue;
+            }
+            if let Some(violation) = ask(acked, origin, mirror) {
+                return Err(violation);
+            }
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn objects_to_what_is_nowhere() {
+        assert!(is_lost(true, &[false, false]));
+        assert!(is_lost(true, &[]));
+        assert!(!is_lost(true, &[false, true]));
+        assert!(!is_lost(false, &[false, false]));
+    }
+}

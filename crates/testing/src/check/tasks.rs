@@ -1,0 +1,175 @@
+//! A task is never lost before its ack: a message that a work queue has acknowledged to its publisher stays
+//! stored until a client has acknowledged or terminated it.
+//!
+//! A client's answer counts as soon as it is sent, whether it arrives or not.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::Violation;
+use super::mirrored_queues::mirror_of;
+use windtunnel_engine::kernel::EventId;
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::api::Retention;
+use windtunnel_engine::nats::protocol::ClientOp;
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::results::AckedMessage;
+use windtunnel_engine::world::{EventKind, Replica, World};
+
+/// A task: its JetStream, stream and sequence.
+type Task = (usize, Arc<str>, u64);
+
+/// Watches the trace of one world and remembers which messages were answered. For a world that remembers
+/// only its last events, it must be called often enough.
+#[derive(Debug, Clone, Default)]
+pub struct Tasks {
+    answered: BTreeSet<Task>,
+    next: u64,
+}
+
+impl Tasks {
+    /// Reads the events since the last call.
+    pub fn watch(&mut self, world: &World) {
+        let trace = world.sim().trace();
+        let from = std::mem::replace(&mut self.next, trace.len());
+        for event in trace.since(EventId(from)) {
+            if let EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } =
+                &event.kind
+            {
+                self.sent(world.jetstream_of(event.place), message);
+            }
+        }
+    }
+
+    /// Returns the number of answered messages.
+    pub fn count(&self) -> usize {
+        self.answered.len()
+    }
+
+    /// Checks that every replica of a work queue that has reached a task's sequence still has the task,
+    /// unless it was answered.
+    ///
+    /// # Errors
+    /// [`Violation::TaskLost`].
+    pub fn none_is_lost(&self, world: &World) -> Result<(), Violation> {
+        each(world, |task, replica| {
+            let store = replica.stream.store();
+            let lost = store.last_seq() >= task.seq && store.get(task.seq).is_none();
+            (lost && !self.is_answered(task)).then(|| Violation::TaskLost {
+                stream: Arc::clone(&task.stream),
+                seq: task.seq,
+                server: replica.server,
+            })
+        })
+    }
+
+    /// Checks that every task was answered, and is removed from every replica. To be called when the
+    /// workers had time to finish.
+    ///
+    /// # Errors
+    /// [`Violation::TaskLeft`].
+    pub fn all_are_done(&self, world: &World) -> Result<(), Violation> {
+        each(world, |task, replica| {
+            let left = replica.stream.store().get(task.seq).is_some() || !self.is_answered(task);
+            left.then(|| Violation::TaskLeft {
+                stream: Arc::clone(&task.stream),
+                seq: task.seq,
+                server: replica.server,
+            })
+        })
+    }
+
+    fn is_answered(&self, task: &AckedMessage) -> bool {
+        self.answered.contains(&(task.cluster, Arc::clone(&task.stream), task.seq))
+    }
+
+    fn sent(&mut self, cluster: usize, message: &Message) {
+        if let Some((stream, seq)) = answer(message) {
+            self.answered.insert((cluster, stream, seq));
+        }
+    }
+}
+
+/// Calls `ask` for every acknowledged message of every work queue, and every replica of the queue.
+fn each(
+    world: &World,
+    ask: impl Fn(&AckedMessage, &Replica<'_>) -> Option<Violation>,
+) -> Result<(), Violation> {
+    let (streams, acknowledged) = (world.streams(), world.acked_messages());
+    for view in &streams {
+        // If the queue has a mirror, that one acknowledges its messages.
+        if !view.config().is_some_and(|config| config.retention == Retention::WorkQueue)
+            || mirror_of(world, &streams, view).is_some()
+        {
+            continue;
+        }
+        let here =
+            |task: &&AckedMessage| task.cluster == view.jetstream && task.stream == *view.name;
+        for task in acknowledged.iter().filter(here) {
+            for replica in &view.replicas {
+                if let Some(violation) = ask(task, replica) {
+                    return Err(violation);
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns the stream and the sequence of the message that a client acknowledges or terminates with this
+/// one.
+fn answer(message: &Message) -> Option<(Arc<str>, u64)> {
+    let ends = ["+ACK", "+OK", "+NXT", "+TERM"];
+    let payload = &message.payload;
+    if !payload.is_empty() && !ends.iter().any(|word| payload.starts_with(word.as_bytes())) {
+        return None;
+    }
+    let tokens: Vec<&str> = message.subject.split('.').collect();
+    let ["$JS", "ACK", rest @ ..] = tokens.as_slice() else { return None };
+    // Without domain and account, or with them.
+    let (stream, seq) = match *rest {
+        [stream, _, _, seq, _, _, _] => (stream, seq),
+        [_, _, stream, _, _, seq, _, _, _, ..] => (stream, seq),
+        _ => return None,
+    };
+    Some((stream.into(), seq.parse().ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn said(subject: &str, payload: &'static str) -> Option<(Arc<str>, u64)> {
+        answer(&Message::new(subject.to_owned(), payload))
+    }
+
+    #[test]
+    fn knows_an_answer_that_ends_a_task() {
+        let subject = "$JS.ACK.S.c.1.7.5.1700000000000000000.0";
+        for end in ["", "+ACK", "+OK", "+NXT {\"batch\":1}", "+TERM no such order"] {
+            assert_eq!(said(subject, end), Some(("S".into(), 7)), "{end}");
+        }
+        for other in ["-NAK", "-NAK {\"delay\":1}", "+WPI", "hello"] {
+            assert_eq!(said(subject, other), None, "{other}");
+        }
+        assert_eq!(said("$JS.ACK.hub.szMpdrwD.S.c.1.7.5.17.0.x", ""), Some(("S".into(), 7)));
+        assert_eq!(said("$JS.ACK.S.c", ""), None);
+        assert_eq!(said("orders.new", ""), None);
+    }
+
+    #[test]
+    fn remembers_who_was_answered_where() {
+        let mut tasks = Tasks::default();
+        tasks.sent(1, &Message::new("$JS.ACK.S.c.1.7.5.17.0".to_owned(), ""));
+        let task = |cluster, seq| AckedMessage {
+            cluster,
+            stream: "S".into(),
+            seq,
+            ..AckedMessage::default()
+        };
+        assert!(tasks.is_answered(&task(1, 7)));
+        assert!(!tasks.is_answered(&task(0, 7)));
+        assert!(!tasks.is_answered(&task(1, 8)));
+        assert_eq!(tasks.count(), 1);
+    }
+}

@@ -1,0 +1,205 @@
+//! Fuzzing: recorded samples of real use are changed a little, at random, again and again, and no change may
+//! crash the code. A failing input is shortened as far as possible and kept in a file, which every later run
+//! tries first.
+//!
+//! The test command tries a few hundred inputs of each target, always the same. `cargo xtask fuzz TARGET`
+//! runs for any time, from any seed.
+#![allow(clippy::disallowed_types, reason = "an input that does not end is noticed in real time")]
+
+mod change;
+
+use std::cell::Cell;
+use std::fs;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner};
+
+/// The longest time for an input, even on a busy machine; a longer one counts as endless.
+const PATIENCE: Duration = Duration::from_secs(60);
+/// The number of attempts to shorten a failing input.
+const TRIES: u32 = 1_500;
+
+/// A target of fuzzing.
+pub struct Target<'a> {
+    /// Its name for `cargo xtask fuzz`.
+    pub name: &'static str,
+    /// The recorded samples.
+    pub samples: Vec<Vec<u8>>,
+    /// The number of inputs that the test command tries.
+    pub cases: u32,
+    /// Takes an input, and panics if that fails. Returns whether at least a part of it was valid.
+    pub run: &'a dyn Fn(&[u8]) -> bool,
+}
+
+/// The input that is being tried, and its start.
+type Trial = Arc<Mutex<Option<(Instant, Vec<u8>)>>>;
+
+impl Target<'_> {
+    /// Tries the inputs that failed before, and then new ones.
+    pub fn fuzz(mut self) {
+        let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse().ok());
+        // If two samples fail in the same way, the shorter one should be found.
+        self.samples.sort_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
+        let name = self.name;
+        for (file, input) in found(name) {
+            let understood = self.understands(&self.watch(), &input);
+            assert!(understood.is_some(), "{name}: {} fails again", file.display());
+        }
+        let first = number("FUZZ_SEED").unwrap_or(0);
+        let minutes: Option<u64> = number("FUZZ_MINUTES");
+        let end = minutes.map(|minutes| Instant::now() + Duration::from_secs(60 * minutes));
+        // A failing input fails many times while it is shortened. The test command captures that output.
+        if minutes.is_some() {
+            std::panic::set_hook(Box::new(|_| {}));
+        }
+        for seed in first.. {
+            let tried = self.tries(seed);
+            let is_over = end.is_none_or(|end| Instant::now() >= end);
+            if minutes.is_some() && (is_over || tried.is_err()) {
+                drop(std::panic::take_hook());
+            }
+            if let Err(input) = tried {
+                let (file, text) = (keep(name, &input), String::from_utf8_lossy(&input));
+                eprintln!(
+                    "{name}, seed {seed}: this input fails, and is kept as {}:\n{text}",
+                    file.display()
+                );
+                (self.run)(&input);
+                panic!("{name}: it does not fail again: something is left to chance");
+            }
+            if is_over {
+                let tried = (seed - first + 1) * u64::from(self.cases);
+                eprintln!("{name}: {tried} inputs from seed {first} to {seed}");
+                return;
+            }
+        }
+    }
+
+    /// Tries the inputs of a seed. Fails with an input that panics, as short as possible.
+    pub fn tries(&self, seed: u64) -> Result<(), Vec<u8>> {
+        let mut key = [0; 32];
+        key[..8].copy_from_slice(&seed.to_le_bytes());
+        let config = Config {
+            cases: self.cases,
+            max_shrink_iters: TRIES,
+            failure_persistence: None,
+            ..Config::default()
+        };
+        let (trial, understood) = (self.watch(), Cell::new(0));
+        let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &key);
+        let mut runner = TestRunner::new_with_rng(config, rng);
+        let result = runner.run(&change::inputs(&self.samples), |input| {
+            let result = self.understands(&trial, &input);
+            prop_assert!(result.is_some());
+            understood.set(understood.get() + u32::from(result == Some(true)));
+            Ok(())
+        });
+        let wrong = match result {
+            Err(TestError::Fail(_, input)) => return Err(self.shorten(&trial, input)),
+            Ok(()) if understood.get() > self.cases / 8 => return Ok(()),
+            // Invalid inputs prove nothing.
+            Ok(()) => format!("only {} inputs were understood", understood.get()),
+            Err(TestError::Abort(why)) => why.to_string(),
+        };
+        // This panic must be printed.
+        drop(std::panic::take_hook());
+        panic!("{}, seed {seed}: {wrong}", self.name);
+    }
+
+    /// Returns whether an input is valid; none if it panics.
+    fn understands(&self, trial: &Trial, input: &[u8]) -> Option<bool> {
+        let of = |trial: &Trial, now| *trial.lock().unwrap_or_else(PoisonError::into_inner) = now;
+        of(trial, Some((Instant::now(), input.to_vec())));
+        if std::env::var_os("FUZZ_MINUTES").is_some() {
+            leave(self.name, input);
+        }
+        let understood = catch_unwind(AssertUnwindSafe(|| (self.run)(input)));
+        of(trial, None);
+        understood.ok()
+    }
+
+    /// Ends the process if an input takes too long: nothing else can stop it.
+    fn watch(&self) -> Trial {
+        let (mine, name) = (Trial::default(), self.name);
+        let trial = Arc::downgrade(&mine);
+        std::thread::spawn(move || {
+            while let Some(trial) = trial.upgrade() {
+                let now = trial.lock().unwrap_or_else(PoisonError::into_inner).clone();
+                if let Some((since, input)) = now
+                    && since.elapsed() > PATIENCE
+                {
+                    let file = keep(name, &input);
+                    eprintln!("{name}: this input does not come to an end: {}", file.display());
+                    std::process::exit(1);
+                }
+                drop(trial);
+                std::thread::sleep(Duration::from_millis(500));
+            }
+        });
+        mine
+    }
+
+    /// Shortens an input as long as it still fails, in the same or another way.
+    fn shorten(&self, trial: &Trial, input: Vec<u8>) -> Vec<u8> {
+        let (mut best, mut tries) = (input, TRIES);
+        let mut size = best.len().div_ceil(2);
+        while size > 0 {
+            let mut at = 0;
+            while at < best.len() && tries > 0 {
+                let mut less = best.clone();
+                less.drain(at..(at + size).min(best.len()));
+                tries -= 1;
+                match self.understands(trial, &less) {
+                    Some(_) => at += size,
+                    None => best = less,
+                }
+            }
+            size /= 2;
+        }
+        best
+    }
+}
+
+/// Returns the kept inputs of a target, in order.
+fn found(name: &str) -> Vec<(PathBuf, Vec<u8>)> {
+    let files = fs::read_dir(folder()).into_iter().flatten().flatten().map(|entry| entry.path());
+    let own = |path: &PathBuf| {
+        path.file_name().is_some_and(|file| file.to_string_lossy().starts_with(name))
+    };
+    let mut files: Vec<PathBuf> = files.filter(own).collect();
+    files.sort();
+    let read = |path: PathBuf| fs::read(&path).ok().map(|input| (path, input));
+    files.into_iter().filter_map(read).collect()
+}
+
+/// Returns the folder of inputs that once failed. Cargo runs tests in the root of their package.
+fn folder() -> PathBuf {
+    PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join("tests/scenarios/fuzz/found")
+}
+
+/// Writes an input to `target/fuzz` while it is tried: if it ends the whole process, for example by endless
+/// recursion, it is found there.
+fn leave(name: &str, input: &[u8]) {
+    let folder = PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join("target/fuzz");
+    let left = fs::create_dir_all(&folder).and_then(|()| fs::write(folder.join(name), input));
+    if let Err(why) = left {
+        eprintln!("{} cannot be written: {why}", folder.display());
+    }
+}
+
+/// Keeps an input as a file named by the target and a hash.
+fn keep(name: &str, input: &[u8]) -> PathBuf {
+    let hash = input.iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
+        (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3)
+    });
+    let file = folder().join(format!("{name}-{:08x}", hash as u32));
+    let kept = fs::create_dir_all(folder()).and_then(|()| fs::write(&file, input));
+    if let Err(why) = kept {
+        eprintln!("{} cannot be written: {why}", file.display());
+    }
+    file
+}

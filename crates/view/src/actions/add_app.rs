@@ -1,0 +1,83 @@
+//! The place of an application that is added with a click: near the selected thing.
+
+use windtunnel_console as console;
+use windtunnel_engine::world::{ClientSpec, World};
+
+use crate::base::entity::Entity;
+
+/// Returns a new application of this kind, near the selected thing.
+pub(crate) fn new_app(world: &World, kind: &str, near: Option<&Entity>) -> Option<ClientSpec> {
+    let cluster = near.and_then(|entity| cluster_of(world, entity)).unwrap_or(0);
+    console::new_app(world, kind, cluster, near.and_then(stream_of))
+}
+
+/// Returns the name of the stream that a thing is, or belongs to.
+pub(crate) fn stream_of(entity: &Entity) -> Option<&str> {
+    match entity {
+        Entity::Stream { name, .. } => Some(name),
+        Entity::Message { stream, .. } | Entity::Consumer { stream, .. } => Some(stream),
+        _ => None,
+    }
+}
+
+/// Returns the cluster that a thing is in.
+pub(crate) fn cluster_of(world: &World, entity: &Entity) -> Option<usize> {
+    match entity {
+        Entity::Cluster(cluster)
+        | Entity::Stream { cluster, .. }
+        | Entity::Message { cluster, .. }
+        | Entity::Consumer { cluster, .. }
+        | Entity::Flow { cluster, .. } => Some(*cluster),
+        Entity::Server(process) | Entity::App(process) => world.cluster_of(*process),
+        Entity::Link(a, _) => world.cluster_of(*a),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_engine::world::scenes;
+
+    #[test]
+    fn new_apps_fit_into_the_world_they_are_added_to() {
+        let mut world = World::new(scenes::one_order()).expect("a scene");
+        for (kind, said) in [
+            ("publisher", r#""subject":"orders.new""#),
+            ("worker", r#""stream":"ORDERS""#),
+            ("subscriber", r#""core":{"subject":"orders.>""#),
+        ] {
+            let spec = new_app(&world, kind, None).expect(kind);
+            let text = serde_json::to_string(&spec).unwrap();
+            assert!(text.contains(said), "{text}");
+            assert_eq!(spec.name, format!("{kind}-1"));
+            world
+                .try_apply_input(&windtunnel_engine::world::Input::AddClient(spec))
+                .expect("possible");
+        }
+        let second = new_app(&world, "worker", None).expect("a worker");
+        assert_eq!(second.name, "worker-2");
+        let stream = Entity::Stream { cluster: 0, name: "ORDERS".into() };
+        let reader = new_app(&world, "subscriber", Some(&stream)).expect("a subscriber");
+        let text = serde_json::to_string(&reader).unwrap();
+        assert!(text.contains(r#""ordered":{"stream":"ORDERS""#), "{text}");
+        assert!(new_app(&world, "broker", None).is_none());
+    }
+
+    #[test]
+    fn two_counters_race_whenever_the_second_is_added() {
+        for later in [100, 300, 500, 700, 900] {
+            let mut world = World::new(scenes::config_bucket()).expect("a scene");
+            for wait in [later, 5_000] {
+                let spec = new_app(&world, "counter", None).expect("a counter");
+                world
+                    .try_apply_input(&windtunnel_engine::world::Input::AddClient(spec))
+                    .expect("possible");
+                world.run_until(world.now() + windtunnel_engine::kernel::Span::millis(wait));
+            }
+            let refused =
+                |name| Some(world.client(world.process(name)?)?.program()?.counters().refused);
+            assert!(refused("counter-1").max(refused("counter-2")) > Some(0), "{later} ms");
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! The consumers that a promotion leaves behind: a mirror copies only messages.
+
+use crate::base::format::list;
+use crate::query::promotion::{Origin, Promoted};
+use windtunnel_engine::nats::time::go_duration;
+use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_engine::world::{ConsumerView, World};
+
+use super::step::{Advice, Step, named, region};
+
+const CREATE: &str = "consumer add {stream} ?{name} --deliver=?{start} --filter={filter} --ack={ack} \
+    --wait={wait} --max-deliver={max_deliver} --max-pending={max_pending} --target={target} \
+    --deliver-group={group} --defaults";
+
+/// Says that consumers did not move, and offers to create the first of those that are missing.
+pub(super) fn advise(world: &World, pair: &Promoted<'_>, advice: &mut Advice) {
+    let (Origin::Old(origin), None) = (&pair.origin, BucketKind::of_name(pair.stream.name)) else {
+        return;
+    };
+    let present = world.consumers_of(pair.stream.cluster, pair.stream.name);
+    let mut left = world.consumers_of(origin.cluster, origin.name);
+    left.retain(|old| {
+        let names = [old.name.to_string(), new_name(world, pair, old)];
+        old.config().is_some_and(|config| config.is_durable() && !config.sourcing)
+            && !present.iter().any(|own| names.iter().any(|name| **own.name == **name))
+    });
+    let Some(first) = left.first() else {
+        return advice.notes.push("Consumers do not move with a promotion.".to_owned());
+    };
+    let names: Vec<String> = left.iter().map(|old| old.name.to_string()).collect();
+    advice.notes.push(format!(
+        "Consumers do not move with a promotion: only {} has {}.",
+        named(world, origin),
+        list(&names)
+    ));
+    create(world, pair, first).into_iter().for_each(|step| advice.offer(step));
+}
+
+/// Returns the name for the successor of a consumer. The subject of an ack names stream and consumer, but no
+/// domain: if both were the same, one ack would count in both regions (recorded in `domain-stored-twice`).
+fn new_name(world: &World, pair: &Promoted<'_>, old: &ConsumerView<'_>) -> String {
+    if old.stream == pair.stream.name {
+        format!("{}-{}", old.name, region(world, pair.stream.cluster))
+    } else {
+        old.name.to_string()
+    }
+}
+
+/// Returns the step that creates a consumer like one of the old origin.
+fn create(world: &World, pair: &Promoted<'_>, old: &ConsumerView<'_>) -> Option<Step> {
+    let config = old.config()?;
+    let info = world.consumer_info(old.cluster, old.stream, old.name)?;
+    // After the promotion, the same sequences are other messages.
+    let start = info.ack_floor.stream_seq.min(pair.seq).saturating_add(1);
+    let note = format!(
+        "The new consumer does not know what {} has done. Where should it start? At {start}, it continues \
+         after the messages that were acknowledged there. With all, it repeats them. With new, it skips \
+         everything that is stored now.",
+        old.name
+    );
+    let ack = serde_json::to_value(config.ack_policy).ok()?;
+    let step = Step::on(&pair.stream, "Create consumer {name}", CREATE)
+        .with("name", new_name(world, pair, old))
+        .with("start", start)
+        .with("filter", config.filters().collect::<Vec<_>>().join(","))
+        .with("ack", ack.as_str()?)
+        .with("wait", go_duration(config.ack_wait.unsigned_abs()))
+        .with("max_deliver", config.max_deliver)
+        .with("max_pending", config.max_ack_pending)
+        .with("target", &config.deliver_subject)
+        .with("group", &config.deliver_group);
+    let starts = vec![start.to_string(), "all".to_owned(), "new".to_owned()];
+    Some(step.choosing("deliver", starts).says(note))
+}

@@ -1,0 +1,51 @@
+//! The other streams that mirror or source a former origin: a promotion does not redirect them.
+
+use crate::query::promotion::{Origin, Promoted, is_same};
+use windtunnel_engine::world::{StreamView, World};
+
+use super::step::{Advice, named};
+
+/// Returns these streams, each with whether it is a mirror.
+fn copies<'a>(world: &'a World, pair: &Promoted<'_>) -> Vec<(StreamView<'a>, bool)> {
+    let copy = |stream: StreamView<'a>| {
+        let config = stream.config().filter(|_| !is_same(&stream, &pair.stream))?;
+        let is_copy = config.mirror.iter().chain(&config.sources).any(|source| {
+            let cluster = world.origin_cluster(stream.cluster, source);
+            cluster.is_some_and(|cluster| pair.was_mirror_of(cluster, &source.name))
+        });
+        let is_mirror = config.mirror.is_some();
+        is_copy.then_some((stream, is_mirror))
+    };
+    world.streams().into_iter().filter_map(copy).collect()
+}
+
+/// Names the streams that still copy from the old origin, and not from the promoted stream.
+pub(super) fn advise(world: &World, pair: &Promoted<'_>, advice: &mut Advice) {
+    let Origin::Old(origin) = &pair.origin else { return };
+    let (old, new) = (named(world, origin), named(world, &pair.stream));
+    for (copy, _) in copies(world, pair).iter().filter(|(copy, _)| !pair.feeds(world, copy)) {
+        advice
+            .notes
+            .push(format!("{} still copies from {old}, not from {new}.", named(world, copy)));
+    }
+}
+
+/// Returns the sentences, each after a space, on what happens to them when the origin is created again.
+pub(super) fn warnings(world: &World, pair: &Promoted<'_>) -> String {
+    let origin = &pair.source.name;
+    let warning = |(copy, is_mirror): &(StreamView<'_>, bool)| {
+        let copy = named(world, copy);
+        // Only a source notices that its origin is another stream of the same name.
+        match is_mirror {
+            true => format!(
+                " {copy} mirrors {origin}. It will continue after its last sequence in the new {origin}, so \
+                 the two can differ. Create it again afterwards."
+            ),
+            false => format!(
+                " {copy} sources {origin}. It will copy the new {origin} from the start, so it stores the \
+                 messages that it has a second time."
+            ),
+        }
+    };
+    copies(world, pair).iter().map(warning).collect()
+}

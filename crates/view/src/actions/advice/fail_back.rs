@@ -1,0 +1,198 @@
+//! The way back from a promotion, one step at a time: fence the old origin, recover the messages that only it
+//! has, and replace it with a mirror, which can be promoted in turn.
+//!
+//! The real server's answers to these steps are recorded in `domain-fail-over-and-back`.
+
+use crate::actions::arguments::typed_json;
+use crate::base::format::count;
+use crate::query::fence::is_fenced;
+use crate::query::promotion::{Origin, Promoted};
+use windtunnel_console::{domain, replicas_for, shares_jetstream};
+use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_engine::world::{StreamView, World};
+
+use super::copies::warnings;
+use super::promote::fence;
+use super::step::{Advice, Step, named, region};
+
+const RECOVER: &str = "stream edit {stream} --source={sources} --force";
+const STOP: &str = "stream edit {stream} --no-source --source={sources} --force";
+const DELETE: &str = "stream rm {stream} --force";
+const MIRROR: &str = "stream add {origin} --mirror.stream={stream} --mirror.domain={domain} \
+    --replicas=?{replicas} --defaults";
+const MIRROR_BUCKET: &str = "kv add {origin} --mirror={bucket} --mirror-domain={domain} \
+    --history=?{history} --replicas=?{replicas}";
+
+/// Tells how far a promoted stream and its former origin are, and offers the next step.
+pub(super) fn advise(world: &World, pair: &Promoted<'_>, advice: &mut Advice) {
+    let new = named(world, &pair.stream);
+    // Only a renamed bucket is its own source.
+    let is_own =
+        |source: &StreamSource| source.external.is_none() && *source.name == **pair.stream.name;
+    if sources(pair).iter().any(is_own) {
+        let note =
+            format!("{new} has copied its keys to its own name, and no longer needs that source.");
+        advice.offer(stop(pair, is_own).says(note));
+    }
+    let (is_home, there) = (pair.is_home(world), region(world, pair.origin_cluster));
+    let home = match pair.stream.cluster == pair.origin_cluster {
+        true => format!("{new} is home again."),
+        false => format!("{new} is home again. If you moved apps to {there}, move them back."),
+    };
+    let (note, step) = match &pair.origin {
+        Origin::Old(origin) if is_home => {
+            let (next, step) = with_old_origin(world, pair, origin);
+            (format!("{home} {next}"), step)
+        }
+        Origin::Old(origin) => {
+            let (next, step) = with_old_origin(world, pair, origin);
+            (format!("{new} has taken over from {}. {next}", named(world, origin)), step)
+        }
+        // There, it is a mirror like any other, or a move.
+        Origin::Gone if shares_jetstream(world, pair.stream.cluster, pair.origin_cluster) => return,
+        Origin::Gone if is_home => {
+            let note =
+                format!("{home} To be ready for the next outage, mirror it to {there} again.");
+            (note, mirror_back(world, pair, "Mirror to {region} again"))
+        }
+        Origin::Gone => {
+            let step = mirror_back(world, pair, "Mirror back to {region}");
+            (format!("To fail back, mirror {new} to {there}."), step)
+        }
+        Origin::Mirror(mirror) if is_fenced(world, &pair.stream) => {
+            (format!("{new} is fenced. Promote {} to take over.", named(world, mirror)), None)
+        }
+        Origin::Mirror(mirror) if is_home => (
+            format!(
+                "The fail back is complete: {new} is home, and {} mirrors it.",
+                named(world, mirror)
+            ),
+            None,
+        ),
+        Origin::Mirror(mirror) => {
+            let mirror = named(world, mirror);
+            let note =
+                format!("{mirror} mirrors {new}. To switch to it, fence first, then promote it.");
+            (note, pair.stream.leader().map(|_| fence(world, &pair.stream)))
+        }
+    };
+    advice.notes.push(note);
+    step.into_iter().for_each(|step| advice.offer(step));
+}
+
+/// Returns the next thing to do while the old origin exists, in words and as a step.
+fn with_old_origin(
+    world: &World,
+    pair: &Promoted<'_>,
+    origin: &StreamView<'_>,
+) -> (String, Option<Step>) {
+    let (new, old) = (named(world, &pair.stream), named(world, origin));
+    let missing = pair.missing();
+    let messages = count(missing, "message");
+    if origin.leader().is_none() {
+        let note = format!("The old origin is offline, with {messages} that the mirror never got.");
+        let next = if is_fenced(world, origin) {
+            "It is fenced."
+        } else {
+            "Fence it as soon as it is back."
+        };
+        return (format!("{note} {next}"), None);
+    }
+    if pair.rival(world).is_some() {
+        let note = match BucketKind::of_name(origin.name) {
+            Some(BucketKind::Bucket(_)) => "Both take puts, and neither sees those of the other.",
+            _ => "Both have the same subjects, so one publish can be stored twice.",
+        };
+        return (format!("{note} Fence the old origin."), Some(fence(world, origin)));
+    }
+    let is_copying = sources(pair).iter().any(|source| pair.is_origin(source));
+    match (is_copying, missing) {
+        (true, 0) => {
+            let note = format!(
+                "{new} no longer needs {old} as a source. If it kept it, the two would copy from each other \
+                 for ever once you fail back."
+            );
+            let step = stop(pair, |source| pair.is_origin(source)).says(note);
+            ("It has recovered the missing messages.".to_owned(), Some(step))
+        }
+        (true, _) => (format!("It is recovering {messages}."), None),
+        (false, 0) => {
+            let note = format!(
+                "{old} is deleted with its consumers. A stream can't become a mirror, so a new one has to \
+                 take its place.{}",
+                warnings(world, pair)
+            );
+            let step = Step::on(origin, "Delete old {stream}", DELETE).says(note);
+            let next = match pair.is_home(world) {
+                true => format!("To make {old} a mirror again, delete it first."),
+                false => "The old origin has nothing more to recover.".to_owned(),
+            };
+            (next, Some(step))
+        }
+        (false, _) => {
+            let step = recover(world, pair, origin).with("messages", &messages);
+            (
+                format!("The old origin is fenced, with {messages} that the mirror never got."),
+                Some(step),
+            )
+        }
+    }
+}
+
+fn sources<'a>(pair: &Promoted<'a>) -> &'a [StreamSource] {
+    pair.stream.config().map_or(&[], |config| &config.sources)
+}
+
+/// Returns sources as the value of a form's field.
+fn lines<'a>(sources: impl Iterator<Item = &'a StreamSource>) -> String {
+    sources.map(typed_json).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns the step that sources the old origin from the first sequence that the mirror lacked.
+fn recover(world: &World, pair: &Promoted<'_>, origin: &StreamView<'_>) -> Step {
+    let from = pair.seq.saturating_add(1);
+    let source = StreamSource { opt_start_seq: from, opt_start_time: None, ..pair.source.clone() };
+    let price = match BucketKind::of_name(origin.name) {
+        Some(_) => "An old value becomes the newest of its key, even if the key has changed since.",
+        None => {
+            "A publish that both streams stored will be there twice, unless it has a message ID."
+        }
+    };
+    let note = format!(
+        "{} sources {} from sequence {from} on. These messages come after the newer ones, with new \
+         sequence numbers. {price}",
+        named(world, &pair.stream),
+        named(world, origin),
+    );
+    let all = lines(sources(pair).iter().chain([&source]));
+    Step::on(&pair.stream, "Recover {messages}", RECOVER).with("sources", all).says(note)
+}
+
+/// Returns the step that removes sources of the promoted stream.
+fn stop(pair: &Promoted<'_>, is_done: impl Fn(&StreamSource) -> bool) -> Step {
+    let rest = lines(sources(pair).iter().filter(|source| !is_done(source)));
+    Step::on(&pair.stream, "Remove source", STOP).with("sources", rest)
+}
+
+/// Returns the step that creates a mirror of the promoted stream in the place of its former origin.
+fn mirror_back(world: &World, pair: &Promoted<'_>, label: &'static str) -> Option<Step> {
+    let (stream, origin) = (&pair.stream, &pair.source.name);
+    let mut step = match (BucketKind::of_name(stream.name), BucketKind::of_name(origin)) {
+        (Some(BucketKind::Bucket(own)), Some(BucketKind::Bucket(origin))) => {
+            let history = stream.config()?.max_msgs_per_subject;
+            let step = Step::on(stream, label, MIRROR_BUCKET).with("history", history);
+            step.with("bucket", own).with("origin", origin)
+        }
+        _ => Step::on(stream, label, MIRROR).with("origin", origin),
+    };
+    step.cluster = pair.origin_cluster;
+    let there = region(world, pair.origin_cluster);
+    let note = format!(
+        "{origin} in {there} starts again as a mirror, and copies all of {}.{}",
+        named(world, stream),
+        warnings(world, pair)
+    );
+    let step = step.with("region", there).with("domain", domain(world, stream.cluster));
+    Some(step.with("replicas", replicas_for(world, pair.origin_cluster)).says(note))
+}

@@ -1,0 +1,43 @@
+//! The advice for a stream whose situation needs it: a few sentences, and the steps that lead on from there.
+//!
+//! A step is an action like those of the table, but it is offered only while it applies, and may concern
+//! another stream than the selected one.
+
+mod consumers;
+mod copies;
+mod fail_back;
+mod promote;
+mod step;
+mod stored_twice;
+
+use crate::base::entity::Entity;
+use crate::query::overlap::overlaps_of;
+use crate::query::promotion::Promoted;
+use windtunnel_engine::world::World;
+
+pub(crate) use step::{Advice, Step};
+
+/// Returns the advice for a thing; it is empty for most.
+pub(crate) fn advice(world: &World, entity: &Entity) -> Advice {
+    let mut advice = Advice::default();
+    let Entity::Stream { cluster, name } = entity else { return advice };
+    let streams = world.streams();
+    let Some(stream) = streams.iter().find(|view| (view.cluster, view.name) == (*cluster, name))
+    else {
+        return advice;
+    };
+    let mut pairs = Promoted::all(world, &streams);
+    pairs.retain(|pair| pair.concerns(stream));
+    for pair in &pairs {
+        fail_back::advise(world, pair, &mut advice);
+        copies::advise(world, pair, &mut advice);
+        consumers::advise(world, pair, &mut advice);
+    }
+    promote::advise(world, &streams, stream, &mut advice);
+    // After a promotion, the fence is the cure.
+    let mut overlaps = overlaps_of(world, &streams, stream).into_iter();
+    if let Some(overlap) = overlaps.find(|it| !pairs.iter().any(|pair| pair.concerns(&it.other))) {
+        stored_twice::advise(world, stream, &overlap, &mut advice);
+    }
+    advice
+}

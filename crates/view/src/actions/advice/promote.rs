@@ -1,0 +1,138 @@
+//! Promoting a mirror, and fencing the stream whose place it takes.
+
+use crate::actions::arguments::typed_json;
+use crate::base::format::count;
+use crate::query::fence::{FENCED, is_fenced, subjects};
+use crate::query::promotion::{origin_of, wanted_after};
+use crate::query::stream_content::{last_seq, newest};
+use windtunnel_console::shares_jetstream;
+use windtunnel_engine::nats::api::{StreamConfig, StreamSource};
+use windtunnel_engine::nats::subject::tokens;
+use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_engine::world::{StreamView, World};
+
+use super::step::{Advice, Step, named};
+
+const PROMOTE: &str = "stream edit {stream} --no-mirror --subjects=?{subjects} --force";
+const PROMOTE_BUCKET: &str = "kv edit {bucket} --no-mirror";
+/// A mirror keeps its origin's subjects, and with them the name of that bucket. With the transform in the
+/// source instead, the server would report a cycle (recorded in `domain-bucket-promotion`).
+const PROMOTE_AND_RENAME: &str = "stream edit {stream} --no-mirror --subjects=$KV.{bucket}.> \
+    --source.stream={stream} --source.filter=$KV.{origin}.> --transform-source=$KV.{origin}.> \
+    --transform-destination=$KV.{bucket}.> --force";
+const FENCE: &str = "stream edit {stream} --subjects={subjects} --force";
+/// `stream edit` reads the configuration first, which a stream without a leader can't tell.
+const FENCE_OFFLINE: &str = "request $JS.API.STREAM.UPDATE.{stream} {config}";
+
+/// Offers to promote a stream, if it is a mirror.
+pub(super) fn advise(
+    world: &World,
+    streams: &[StreamView<'_>],
+    mirror: &StreamView<'_>,
+    advice: &mut Advice,
+) {
+    let Some(source) = mirror.config().and_then(|config| config.mirror.as_ref()) else { return };
+    let origin = origin_of(world, streams, mirror.cluster, source);
+    let open = origin.filter(|origin| !is_fenced(world, origin));
+    let mut note = lack(world, mirror, source, origin);
+    let (step, rest) = promotion(mirror, source, origin);
+    note.push_str(&rest);
+    let blocking = open.filter(|origin| {
+        BucketKind::of_name(mirror.name).is_none()
+            && shares_jetstream(world, mirror.cluster, origin.cluster)
+    });
+    if let Some(origin) = open {
+        let name = named(world, origin);
+        note.push_str(&match blocking {
+            Some(_) => format!(" Fence {name} first: only one of the two can have these subjects."),
+            None => format!(" {name} takes messages as well whenever it runs, until you fence it."),
+        });
+    }
+    advice.offer(step.says(note));
+    if let Some(origin) = blocking {
+        advice.offer(fence(world, origin));
+    }
+}
+
+/// Returns the sentences on the messages that a mirror lacks.
+fn lack(
+    world: &World,
+    mirror: &StreamView<'_>,
+    source: &StreamSource,
+    origin: Option<&StreamView<'_>>,
+) -> String {
+    let Some((origin, best)) = origin.and_then(|origin| Some((origin, origin.best()?))) else {
+        return format!("Its origin {} does not exist.", source.name);
+    };
+    let has = mirror.best().map_or(0, |own| last_seq(own.stream));
+    // The replica that is shown may be behind one that is down.
+    let fullest = origin.replicas.iter().max_by_key(|it| last_seq(it.stream)).unwrap_or(best);
+    let name = named(world, origin);
+    match wanted_after(fullest.stream, source, has) {
+        0 => format!("The mirror has every message that {name} has acknowledged."),
+        lacks => format!(
+            "The mirror lacks {} that {name} has acknowledged. New messages will get the same sequence \
+             numbers.",
+            count(lacks, "message")
+        ),
+    }
+}
+
+/// Returns the step that promotes a mirror, and what else its form says.
+fn promotion(
+    mirror: &StreamView<'_>,
+    source: &StreamSource,
+    origin: Option<&StreamView<'_>>,
+) -> (Step, String) {
+    let step = |line| Step::on(mirror, "Promote", line);
+    match (BucketKind::of_name(mirror.name), BucketKind::of_name(&source.name)) {
+        (Some(BucketKind::Bucket(own)), Some(BucketKind::Bucket(of)))
+            if own != of && source.subject_transforms.is_empty() =>
+        {
+            let note = format!(
+                " Its keys still belong to {of}, so it copies them to its own name. They get new revisions."
+            );
+            (step(PROMOTE_AND_RENAME).with("bucket", own).with("origin", of), note)
+        }
+        (Some(BucketKind::Bucket(own)), _) => {
+            (step(PROMOTE_BUCKET).with("bucket", own), String::new())
+        }
+        _ => (step(PROMOTE).with("subjects", new_subjects(mirror, origin)), String::new()),
+    }
+}
+
+/// Returns the subjects that a mirror takes over: those of its origin, from before any fence. Without such,
+/// they are guessed from its newest message, or from its name.
+fn new_subjects(mirror: &StreamView<'_>, origin: Option<&StreamView<'_>>) -> String {
+    let theirs = origin.map(subjects).unwrap_or_default().iter();
+    let theirs: Vec<&str> = theirs.map(|it| it.strip_prefix(FENCED).unwrap_or(it)).collect();
+    if !theirs.is_empty() {
+        return theirs.join(",");
+    }
+    match mirror.best().and_then(|best| newest(best.stream).next()) {
+        Some(last) if tokens(&last.subject).count() == 1 => last.subject.to_string(),
+        Some(last) => format!("{}.>", tokens(&last.subject).next().unwrap_or_default()),
+        None => format!("{}.>", mirror.name.to_lowercase()),
+    }
+}
+
+/// Returns the step that takes a stream's subjects away.
+pub(super) fn fence(world: &World, stream: &StreamView<'_>) -> Step {
+    let fenced: Vec<String> = subjects(stream).iter().map(|it| format!("{FENCED}{it}")).collect();
+    let note = format!(
+        "{} gets subjects that no app uses, so it stores nothing new. It keeps its messages and consumers.",
+        named(world, stream)
+    );
+    let label = "Fence {stream}";
+    match stream.config().filter(|_| stream.leader().is_none()) {
+        None => Step::on(stream, label, FENCE).with("subjects", fenced.join(",")).says(note),
+        Some(config) => {
+            let mut config = StreamConfig { subjects: fenced, ..StreamConfig::clone(config) };
+            config.metadata.retain(|name, _| !name.starts_with("_nats."));
+            Step::on(stream, label, FENCE_OFFLINE).with("config", typed_json(&config)).says(format!(
+                "{note} It is offline, so the request gets no answer. It takes effect all the same if the \
+                 servers have a meta leader."
+            ))
+        }
+    }
+}

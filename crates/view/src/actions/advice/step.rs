@@ -1,0 +1,95 @@
+//! The parts of advice.
+
+use windtunnel_console::form::filled;
+use windtunnel_console::{Form, facts};
+use windtunnel_engine::world::{StreamView, World};
+
+/// The advice for a stream.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Advice {
+    /// Its situation, in paragraphs.
+    pub(crate) notes: Vec<String>,
+    /// The steps that apply now, the most urgent first.
+    pub(crate) steps: Vec<Step>,
+}
+
+impl Advice {
+    /// Adds a step, unless there is one with its line already: the line identifies it.
+    pub(super) fn offer(&mut self, step: Step) {
+        if self.steps.iter().all(|known| known.line != step.line) {
+            self.steps.push(step);
+        }
+    }
+}
+
+/// An action with the values for its holes.
+#[derive(Debug, Clone)]
+pub(crate) struct Step {
+    /// The text of its button, with holes.
+    pub(crate) label: &'static str,
+    /// The line that does it, with holes.
+    pub(crate) line: &'static str,
+    /// The cluster in which it runs.
+    pub(crate) cluster: usize,
+    /// The text of its form: what it does, and what it costs.
+    note: String,
+    values: Vec<(&'static str, String)>,
+    /// A flag with the only values that the form offers for it.
+    choice: Option<(&'static str, Vec<String>)>,
+}
+
+impl Step {
+    /// Creates a step that runs where a stream is. The hole `stream` is its name.
+    pub(super) fn on(stream: &StreamView<'_>, label: &'static str, line: &'static str) -> Self {
+        let values = vec![("stream", stream.name.to_string())];
+        Self { label, line, cluster: stream.cluster, note: String::new(), values, choice: None }
+    }
+
+    /// Sets the value of a hole.
+    pub(super) fn with(mut self, hole: &'static str, value: impl ToString) -> Self {
+        self.values.push((hole, value.to_string()));
+        self
+    }
+
+    /// Sets the text of its form.
+    pub(super) fn says(self, note: String) -> Self {
+        Self { note, ..self }
+    }
+
+    /// Makes a flag a choice between these values.
+    pub(super) fn choosing(self, flag: &'static str, values: Vec<String>) -> Self {
+        Self { choice: Some((flag, values)), ..self }
+    }
+
+    fn value(&self, hole: &str) -> Option<String> {
+        self.values.iter().find(|(name, _)| *name == hole).map(|(_, value)| value.clone())
+    }
+
+    /// Returns the text of its button.
+    pub(crate) fn title(&self) -> Option<String> {
+        filled(self.label, |hole| self.value(hole))
+    }
+
+    /// Returns its form.
+    pub(crate) fn form(&self, world: &World) -> Option<Form> {
+        let mut form = Form::new(self.title()?, self.line, &facts(world), |hole| self.value(hole))?;
+        form.note.clone_from(&self.note);
+        if let Some((flag, values)) = &self.choice {
+            form.limit(flag, values);
+        }
+        Some(form)
+    }
+}
+
+/// Returns the name of a cluster.
+pub(super) fn region(world: &World, cluster: usize) -> &str {
+    world.topology().clusters.get(cluster).map_or("", |cluster| &cluster.name)
+}
+
+/// Returns the name of a stream, with its region if there are several: "ORDERS in us-east".
+pub(super) fn named(world: &World, stream: &StreamView<'_>) -> String {
+    match world.topology().clusters.len() {
+        1 => stream.name.to_string(),
+        _ => format!("{} in {}", stream.name, region(world, stream.cluster)),
+    }
+}

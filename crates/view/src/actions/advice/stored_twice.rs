@@ -1,0 +1,51 @@
+//! The two cures for a publish that is stored in two regions: keep its subject off the link between them, or
+//! give one of the streams other subjects.
+
+use std::collections::BTreeSet;
+
+use crate::query::fence::subjects;
+use crate::query::overlap::Overlap;
+use windtunnel_engine::nats::subject::overlaps;
+use windtunnel_engine::world::{StreamView, World};
+
+use super::step::{Advice, Step, named, region};
+
+const DENY: &str = "region deny {leaf} {hub} {denied}";
+const RENAME: &str = "stream edit {stream} --subjects=?{subjects} --force";
+
+/// Explains why another stream stores the same publishes, and offers the cures.
+pub(super) fn advise(
+    world: &World,
+    stream: &StreamView<'_>,
+    overlap: &Overlap<'_>,
+    advice: &mut Advice,
+) {
+    let Overlap { other, subject, link } = overlap;
+    let (name, other) = (named(world, stream), named(world, other));
+    advice.notes.push(format!(
+        "One publish is stored twice: {other} listens to `{subject}` too, and the leaf link between {} and \
+         {} carries it. Servers refuse overlapping subjects only within one JetStream domain.",
+        link.from, link.to
+    ));
+    let note = format!(
+        "Each side of the link then stores only what is published there. Mirrors and sources still copy \
+         these messages. An app can no longer publish on {subject} to the other side."
+    );
+    // The command replaces the subjects that are denied already.
+    let denied = link.deny_imports.iter().chain(&link.deny_exports).map(String::as_str);
+    let denied = Vec::from_iter(denied.chain([*subject]).collect::<BTreeSet<_>>()).join(",");
+    let deny = Step::on(stream, "Keep {subject} off the link", DENY).with("subject", subject);
+    advice.offer(
+        deny.with("leaf", &link.from).with("hub", &link.to).with("denied", denied).says(note),
+    );
+    let own = |it: &String| match overlaps(it, subject) {
+        true => format!("{}.{it}", region(world, stream.cluster)),
+        false => it.clone(),
+    };
+    let own: Vec<String> = subjects(stream).iter().map(own).collect();
+    let note = format!(
+        "Give {name} subjects that {other} does not have. Its publishers must use the new subjects."
+    );
+    let rename = Step::on(stream, "Change subjects", RENAME).with("subjects", own.join(","));
+    advice.offer(rename.says(note));
+}

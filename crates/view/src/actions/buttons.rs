@@ -1,0 +1,55 @@
+//! The actions of the buttons on things: an application's publishes, a message's deletes it.
+
+use std::sync::Arc;
+
+use serde_json::json;
+
+use windtunnel_engine::client::{Call, Draft};
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::{Input, World};
+
+use crate::model::{Action, ActionKind};
+use crate::query::files::client_of;
+
+/// The number before that of the first message that an application publishes by its button: 101.
+const COUNT_FROM: u64 = 100;
+/// The number of retries, so that a stream still gets the message if it is just electing a leader.
+const RETRIES: u32 = 2;
+
+/// Returns the input that an application's *Publish* button gives now.
+pub(crate) fn publish(world: &World, process: ProcId) -> Option<Input> {
+    let (subject, text) = world.client_spec(process)?.publishes.as_ref()?;
+    let number = (COUNT_FROM + world.client(process)?.next_op().0).to_string();
+    let message = Draft {
+        subject: subject.replace("{{Count}}", &number),
+        text: text.replace("{{Count}}", &number),
+        ..Draft::default()
+    };
+    let call = Call::JsPublish { message, count: 1, retries: RETRIES };
+    Some(Input::Call { client: world.name(process).to_owned(), call })
+}
+
+/// Returns the same as an action for menu and inspector.
+pub(crate) fn publish_action(world: &World, process: ProcId) -> Option<Action> {
+    let input = publish(world, process)?;
+    Some(Action { label: "Publish".to_owned(), fault: false, kind: ActionKind::Publish, input })
+}
+
+/// Returns the action that deletes a message, like `nats stream rmm`; none if the stream denies deletes.
+pub(crate) fn delete_action(
+    world: &World,
+    cluster: usize,
+    stream: &Arc<str>,
+    seq: u64,
+) -> Option<Action> {
+    let config = world.stream(cluster, stream)?.config()?;
+    if config.deny_delete || config.sealed {
+        return None;
+    }
+    let (_, client) = client_of(world, cluster)?;
+    let subject = format!("$JS.API.STREAM.MSG.DELETE.{stream}");
+    let call = Call::Api { subject, body: json!({ "seq": seq }).to_string() };
+    let input = Input::Call { client, call };
+    let label = format!("Delete message {seq}");
+    Some(Action { label, fault: false, kind: ActionKind::Remove, input })
+}

@@ -1,0 +1,136 @@
+//! The faults of a server that have a value, such as its disk and its clock: the values to choose from, and
+//! the current one among them.
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::faults::{FAULTS, ValueKind};
+use windtunnel_engine::world::{Fault, FaultKind, Input, World};
+
+use crate::base::entity::Entity;
+use crate::base::format::brief;
+use crate::model::{ActionKind, FaultLevel, FaultLevels};
+
+/// Returns the adjustable faults of a thing.
+pub(crate) fn levels(world: &World, entity: &Entity) -> Vec<FaultLevels> {
+    let Entity::Server(id) = entity else { return Vec::new() };
+    let Some(server) = world.server(*id) else { return Vec::new() };
+    let dial = |kind: &'static FaultKind| {
+        let dial = kind.value_kind.levels()?;
+        let choices = choices(world, kind, world.name(*id), dial.steps, kind.on(server));
+        Some(FaultLevels { name: dial.label, kind: ActionKind::Fault(kind), choices })
+    };
+    FAULTS.into_iter().filter_map(dial).collect()
+}
+
+/// Returns the usual values with the current one, which may be another.
+fn choices(
+    world: &World,
+    kind: &'static FaultKind,
+    process: &str,
+    usual: &[i64],
+    now: i64,
+) -> Vec<FaultLevel> {
+    let mut values = usual.to_vec();
+    values.push(now);
+    values.sort();
+    values.dedup();
+    let choice = |value: i64| {
+        let fault = kind.fault(vec![process.to_owned()], value);
+        let (text, input) = (text(&fault), Input::Fault(fault));
+        let refused = world.check(&input).err().map(|why| why.to_string());
+        FaultLevel { text, on: value == now, fault: value != 0, refused, input }
+    };
+    values.into_iter().map(choice).collect()
+}
+
+/// Returns the value of a fault in a word or two: "50 ms", "+1 h", "−1 min", "correct".
+pub(crate) fn text(fault: &Fault) -> String {
+    let span = brief(Span(fault.value.unsigned_abs()));
+    match fault.kind.value_kind {
+        ValueKind::Duration(dial) | ValueKind::Offset(dial, _) if fault.value == 0 => {
+            dial.neutral.to_owned()
+        }
+        ValueKind::Offset(..) => format!("{}{span}", if fault.value < 0 { '−' } else { '+' }),
+        _ => span,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::actions::faults::{build, mark, words};
+    use crate::base::names::Names;
+    use windtunnel_engine::kernel::Time;
+    use windtunnel_engine::world::faults::CLOCK;
+    use windtunnel_engine::world::scenes;
+
+    const N2: &str = "us-east/n2";
+
+    /// Creates a world of this age.
+    fn world(age: Span) -> World {
+        let mut world = World::new(scenes::one_order()).unwrap();
+        world.run_until(Time(age.0));
+        world
+    }
+
+    fn levels(world: &World) -> Vec<FaultLevels> {
+        build(world, Some(&Entity::Server(world.process(N2).unwrap()))).levels
+    }
+
+    /// Returns the choices as text: the current one in brackets, impossible ones with a cross.
+    fn texts(world: &World) -> Vec<String> {
+        let written = |choice: &FaultLevel| match (choice.on, &choice.refused) {
+            (true, _) => format!("[{}]", choice.text),
+            (_, Some(_)) => format!("×{}", choice.text),
+            _ => choice.text.clone(),
+        };
+        let texts =
+            |dial: FaultLevels| dial.choices.iter().map(written).collect::<Vec<_>>().join(" | ");
+        levels(world).into_iter().map(texts).collect()
+    }
+
+    #[test]
+    fn every_value_can_be_chosen_is_said_and_is_taken_back_by_the_one_that_is_no_fault() {
+        let healthy = world(Span::secs(7_200));
+        let server = healthy.process(N2).unwrap();
+        let clock = "−1 h | −1 min | [correct] | +1 min | +1 h";
+        assert_eq!(texts(&healthy), ["[no time] | 5 ms | 50 ms | 500 ms", clock]);
+        for dial in levels(&healthy) {
+            let good: Vec<_> = dial.choices.iter().filter(|choice| !choice.fault).collect();
+            assert!(matches!(good[..], [one] if one.on), "{}", dial.name);
+            for choice in dial.choices.iter().filter(|choice| choice.fault) {
+                let mut world = healthy.clone();
+                world.try_apply_input(&choice.input).unwrap();
+                let said = words(Names::new(&world), &world.faults(), server);
+                assert!(matches!(&said[..], [one] if one.ends_with(&choice.text)), "{said:?}");
+                world.try_apply_input(&good[0].input).unwrap();
+                assert_eq!(world.faults(), []);
+            }
+        }
+    }
+
+    /// No clock can show a time before the world began.
+    #[test]
+    fn a_value_that_cannot_be_yet_says_why() {
+        let young = world(Span::secs(90));
+        assert_eq!(texts(&young)[1], "×−1 h | −1 min | [correct] | +1 min | +1 h");
+        let hour = &levels(&young)[1].choices[0];
+        assert!(hour.refused.as_ref().is_some_and(|why| why.contains("when the simulation began")));
+    }
+
+    #[test]
+    fn what_was_set_otherwise_is_among_the_values_and_all_is_on_the_mark_where_there_is_room() {
+        let mut world = world(Span::secs(100));
+        let server = world.process(N2).unwrap();
+        let mut slower = levels(&world)[0].choices[1].input.clone();
+        if let Input::Fault(fault) = &mut slower {
+            fault.value = 20_000_000;
+        }
+        world.try_apply_input(&slower).unwrap();
+        world.try_apply_input(&CLOCK.set(N2, -90_000_000_000)).unwrap();
+        assert_eq!(texts(&world)[0], "no time | 5 ms | [20 ms] | 50 ms | 500 ms");
+        assert!(texts(&world)[1].contains("| [−1 min 30 s] | −1 min |"));
+        let mark = |width| mark(Names::new(&world), &world.faults(), server, width);
+        assert_eq!(mark(250.0).as_deref(), Some("disk 20 ms · clock −1 min 30 s"));
+        assert_eq!(mark(120.0).as_deref(), Some("2 faults"));
+    }
+}

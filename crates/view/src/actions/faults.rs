@@ -1,0 +1,328 @@
+//! Faults for the page: the active ones, the possible ones for the selected thing, and the words on a faulty
+//! thing. All of it comes from the table of faults.
+
+use std::collections::BTreeSet;
+
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::world::faults::{CUT, FAULTS, MenuEntry, MenuTarget, Target};
+use windtunnel_engine::world::{Fault, FaultKind, Input, Node, World};
+
+use super::fault_levels;
+use crate::base::entity::Entity;
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::layout::labels::plate;
+use crate::model::{Action, ActionKind, ActiveFault, Faults, Point};
+use crate::query::partition::partitions;
+
+/// Returns everything about faults, with the actions for the selected thing.
+pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
+    let names = Names::new(world);
+    let faults = world.faults();
+    let apart = clusters_apart(names, &faults);
+    let between = |fault: &Fault| cut_between(names, fault).filter(|pair| apart.contains(pair));
+    // The links between two clusters are one fault anyway.
+    let inside = |n: &usize| faults.get(*n).is_some_and(|fault| between(fault).is_none());
+    let partitions = partitions(names, &faults, (0..faults.len()).filter(inside).collect());
+    let active = faults.iter().enumerate().filter_map(|(n, fault)| {
+        let clusters = between(fault);
+        if let Some(part) = partitions.iter().find(|part| part.links.contains(&n)) {
+            let heals = part.links.iter().filter_map(|link| faults.get(*link)?.heal());
+            let text = part.text.clone();
+            let is_first = part.links.iter().all(|link| n <= *link);
+            let entity = entity(names, fault).filter(|_| is_first)?;
+            return Some(ActiveFault { text, entity, heal_inputs: heals.collect() });
+        }
+        let alike = |other: &&Fault| clusters.is_some() && between(other) == clusters;
+        if faults.iter().take(n).any(|other| alike(&other)) {
+            return None;
+        }
+        let entity = entity(names, fault)?;
+        // A cable between two clusters is one fault, however many links use it.
+        Some(match (clusters, faults.iter().filter(alike).count()) {
+            (Some((a, b)), 2..) => ActiveFault {
+                text: format!("{} – {}: all links are cut", names.cluster(a), names.cluster(b)),
+                entity,
+                heal_inputs: vec![Input::Heal {
+                    a: names.cluster(a).to_owned(),
+                    b: names.cluster(b).to_owned(),
+                }],
+            },
+            _ => ActiveFault {
+                text: fault.state(),
+                entity,
+                heal_inputs: fault.heal().into_iter().collect(),
+            },
+        })
+    });
+    let processes = world.sim().slots().iter().enumerate();
+    let parties = processes.filter_map(|(n, slot)| {
+        let process = ProcId(n as u32);
+        let there = match world.sim().process(process)? {
+            Node::Server(_) | Node::Client(_) | Node::Program(_) => !world.is_removed(process),
+            _ => false,
+        };
+        there.then(|| slot.name.to_string())
+    });
+    let mut more = selection.map_or_else(Vec::new, |entity| more(names, entity));
+    more.retain(|action| world.check(&action.input).is_ok());
+    let levels = selection.map_or_else(Vec::new, |entity| fault_levels::levels(world, entity));
+    Faults { active: active.collect(), more, levels, parties: parties.collect() }
+}
+
+/// Returns the pairs of clusters between whose servers all links are cut.
+fn clusters_apart(names: Names<'_>, faults: &[Fault]) -> BTreeSet<(usize, usize)> {
+    let world = names.world();
+    let cuts = || faults.iter().filter(|fault| *fault.kind == CUT);
+    let cut: Vec<Entity> = cuts().filter_map(|fault| entity(names, fault)).collect();
+    let servers = |cluster| world.processes_of(cluster).filter(|id| !world.is_removed(*id));
+    let mut pairs: BTreeSet<_> = cuts().filter_map(|fault| cut_between(names, fault)).collect();
+    pairs.retain(|(one, other)| {
+        servers(*one).all(|a| servers(*other).all(|b| cut.contains(&Entity::link(a, b))))
+    });
+    pairs
+}
+
+/// Returns the two clusters between which a link is cut.
+fn cut_between(names: Names<'_>, fault: &Fault) -> Option<(usize, usize)> {
+    let Entity::Link(a, b) = entity(names, fault).filter(|_| *fault.kind == CUT)? else {
+        return None;
+    };
+    let (a, b) = (names.world().home_of(a)?, names.world().home_of(b)?);
+    (a != b).then_some((a.min(b), a.max(b)))
+}
+
+/// Returns the thing that a fault affects.
+fn entity(names: Names<'_>, fault: &Fault) -> Option<Entity> {
+    let world = names.world();
+    match (fault.kind.target, fault.at.as_slice()) {
+        (Target::Cluster, _) => {
+            let clusters = &world.topology().clusters;
+            let at = clusters.iter().position(|cluster| cluster.name == fault.target_name());
+            at.map(Entity::Cluster)
+        }
+        (_, [a, b]) => Some(Entity::link(world.process(a)?, world.process(b)?)),
+        _ => world.process(fault.target_name()).map(|process| names.entity(process)),
+    }
+}
+
+/// Returns the faults of a process, each in a word or two and with its value: "disk 50 ms".
+pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
+    let name = names.world().name(process);
+    let own = faults.iter().filter(|fault| fault.at.len() == 1 && fault.target_name() == name);
+    let badges = own.filter(|fault| !fault.kind.badge.is_empty());
+    badges.map(|fault| fault.kind.badge.replace("{value}", &fault_levels::text(fault))).collect()
+}
+
+/// Returns the faults of a process as the text of one plate; their number if they are wider than the plate
+/// may be.
+pub fn mark(names: Names<'_>, faults: &[Fault], process: ProcId, width: f64) -> Option<String> {
+    let words = words(names, faults, process);
+    let all = words.join(" · ");
+    match words.len() {
+        0 => None,
+        2.. if plate(Point::default(), &all, Token::Fault).rect.w > width => {
+            Some(format!("{} faults", words.len()))
+        }
+        _ => Some(all),
+    }
+}
+
+/// Returns the less usual actions for a thing.
+fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
+    let world = names.world();
+    let name = |id: &ProcId| world.name(*id).to_owned();
+    match entity {
+        Entity::Server(id) => {
+            let runs = world.sim().state(*id) != Some(ProcState::Down);
+            let server = world.server(*id);
+            let is_member = server.is_some_and(|server| server.config().is_clustered());
+            let mut streams = server.into_iter().flat_map(|server| server.streams());
+            let leads = streams.any(|(_, hosted)| hosted.leading && hosted.group.is_some());
+            let menus = [
+                (MenuTarget::Server, runs),
+                (MenuTarget::Member, is_member),
+                (MenuTarget::Leader, runs && leads),
+            ];
+            offered(&menus, &[name(id)], None)
+        }
+        Entity::App(id) => {
+            let is_app = world.client(*id).is_some() || world.program(*id).is_some();
+            offered(&[(MenuTarget::App, is_app)], &[name(id)], None)
+        }
+        Entity::Stream { cluster, name } => {
+            let replicated = world.stream(*cluster, name).is_some_and(|view| view.group.is_some());
+            let place = [names.cluster(*cluster).to_owned()];
+            offered(&[(MenuTarget::Stream, replicated)], &place, Some(name))
+        }
+        Entity::Cluster(cluster) => of_cluster(names, *cluster),
+        Entity::Link(a, b) => {
+            let [low, high] = match world.gateway_between(*a, *b) {
+                Some(clusters) => clusters.map(|cluster| names.cluster(cluster).to_owned()),
+                None => [name(a), name(b)],
+            };
+            let mut all = offered(&[(MenuTarget::Link, true)], &[low.clone(), high.clone()], None);
+            all.extend(offered(
+                &[(MenuTarget::Direction, true)],
+                &[high.clone(), low.clone()],
+                None,
+            ));
+            all.extend(offered(&[(MenuTarget::Direction, true)], &[low, high], None));
+            all
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Returns the faults that the table offers in these menus, as far as they are possible.
+fn offered(menus: &[(MenuTarget, bool)], at: &[String], stream: Option<&str>) -> Vec<Action> {
+    let mut all = Vec::new();
+    for kind in FAULTS {
+        let offers = kind.menu_entries.iter().filter(|offer| menus.contains(&(offer.on, true)));
+        all.extend(offers.map(|offer| action(kind, offer, at, stream)));
+    }
+    all
+}
+
+fn action(
+    kind: &'static FaultKind,
+    offer: &MenuEntry,
+    at: &[String],
+    stream: Option<&str>,
+) -> Action {
+    let fault = Fault { stream: stream.map(str::to_owned), ..kind.fault(at.to_vec(), offer.value) };
+    let label = offer.label.replace("{}", at.last().map_or("", String::as_str));
+    Action { label, fault: true, kind: ActionKind::Fault(kind), input: Input::Fault(fault) }
+}
+
+fn of_cluster(names: Names<'_>, cluster: usize) -> Vec<Action> {
+    let world = names.world();
+    let process = || names.cluster(cluster).to_owned();
+    let own = || world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(cluster));
+    let any = |wanted| own().any(|(_, state, _)| state == wanted);
+    let runs = own().any(|(_, state, _)| state != ProcState::Down);
+    let menus = [(MenuTarget::Cluster, runs), (MenuTarget::Voters, own().count() > 1)];
+    let mut all = offered(&menus, &[process()], None);
+    let mut heal = |is_possible: bool, label: &str, kind, input| {
+        if is_possible {
+            all.push(Action { label: label.to_owned(), fault: false, kind, input });
+        }
+    };
+    let restart = Input::Restart { process: process() };
+    heal(any(ProcState::Down), "Restart all servers", ActionKind::Restart, restart);
+    let resume = Input::Resume { process: process() };
+    heal(any(ProcState::Paused), "Resume all servers", ActionKind::Resume, resume);
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::CellKind;
+    use crate::{Player, PlayerCommand};
+    use windtunnel_engine::client::{Call, Draft};
+    use windtunnel_engine::kernel::Span;
+    use windtunnel_engine::world::faults::{CLOCK, CRASH, STOP, partition};
+    use windtunnel_engine::world::scenes;
+
+    /// Every fault that is offered is possible, and can be healed.
+    #[test]
+    fn what_is_offered_can_be_done_and_undone() {
+        let world = World::new(scenes::one_order()).unwrap();
+        let server = world.process("us-east/n2").unwrap();
+        let app = world.process("checkout").unwrap();
+        let link = Entity::link(server, world.process("us-east/n3").unwrap());
+        let name = world.streams()[0].name.clone();
+        let stream = Entity::Stream { cluster: 0, name };
+        for entity in [Entity::Server(server), Entity::App(app), link, stream, Entity::Cluster(0)] {
+            let offered = build(&world, Some(&entity)).more;
+            assert!(!offered.is_empty(), "{entity:?}");
+            for action in offered {
+                let mut after = world.clone();
+                after.try_apply_input(&action.input).unwrap();
+                let active = build(&after, Some(&entity)).active;
+                let stops = action.kind == ActionKind::Fault(&STOP);
+                assert!(stops || !active.is_empty(), "{}", action.label);
+                after.try_apply_input(&Input::HealAll).unwrap();
+                assert_eq!(build(&after, None).active, [], "{}", action.label);
+            }
+        }
+    }
+
+    #[test]
+    fn a_partition_is_one_fault_and_heals_at_once() {
+        let mut world = World::new(scenes::one_order()).unwrap();
+        let side = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
+        let sides = [side(&["us-east/n2"]), side(&["us-east/n1", "us-east/n3", "checkout"])];
+        world.try_apply_input(&Input::Fault(partition(&sides, false))).unwrap();
+        let active = build(&world, None).active;
+        assert_eq!(active.len(), 1, "{active:?}");
+        assert_eq!(active[0].text, "n2 is cut off from n1, n3 and checkout");
+        for input in &active[0].heal_inputs {
+            world.try_apply_input(input).unwrap();
+        }
+        assert_eq!(build(&world, None).active, []);
+    }
+
+    #[test]
+    fn a_link_between_servers_of_one_side_is_another_fault() {
+        let mut world = World::new(scenes::one_order()).unwrap();
+        for (a, b) in [("n1", "n2"), ("n1", "n3"), ("n2", "n3")] {
+            world
+                .try_apply_input(&CUT.between(format!("us-east/{a}"), format!("us-east/{b}")))
+                .unwrap();
+        }
+        let active = build(&world, None).active.into_iter().map(|fault| fault.text);
+        let expected = ["n1 is cut off from n2 and n3", "the link us-east/n2 – us-east/n3 is cut"];
+        assert_eq!(active.collect::<Vec<String>>(), expected);
+    }
+
+    /// A message that a follower cannot read is marked, although the leader is shown.
+    #[test]
+    fn a_damaged_message_has_a_crack_and_says_where() {
+        let mut world = World::new(scenes::one_order()).unwrap();
+        let message = Draft { subject: "orders.new".to_owned(), ..Draft::default() };
+        let call = Call::JsPublish { message, count: 3, retries: 0 };
+        world.try_apply_input(&Input::Call { client: "checkout".to_owned(), call }).unwrap();
+        world.run_until(world.now() + Span::secs(2));
+        let leader = world.stream(0, "ORDERS").unwrap().leader();
+        let follower = world.servers().map(|(id, ..)| id).find(|id| Some(*id) != leader).unwrap();
+        let (name, short) =
+            (world.name(follower).to_owned(), world.short_name(follower).to_owned());
+        let entity = Entity::Server(follower);
+        let label = "Damage a stored message";
+        let offered = build(&world, Some(&entity)).more;
+        let damage = offered.iter().find(|action| action.label == label).unwrap();
+        world.try_apply_input(&damage.input).unwrap();
+        assert_eq!(words(Names::new(&world), &world.faults(), follower), ["damaged message"]);
+        assert!(name.ends_with(&short));
+        let model = Player::new(world).view_model();
+        let cells = model.stage.tapes.iter().flat_map(|tape| &tape.cells);
+        let marked: Vec<_> = cells.filter(|cell| cell.kind == CellKind::Damaged).collect();
+        assert_eq!(marked.len(), 1);
+        let says = format!("which {short} cannot read on its disk");
+        assert!(marked[0].seq == 2 && marked[0].a11y.contains(&says), "{}", marked[0].a11y);
+    }
+
+    /// A server that is down shows only that; another faulty one has a sign, and the fault in its name for
+    /// screen readers.
+    #[test]
+    fn small_servers_have_a_sign_and_a_name_in_words() {
+        let mut player = Player::new(World::new(scenes::whole_picture()).unwrap());
+        let process = "us-east/n1".to_owned();
+        let give = |player: &mut Player, input| {
+            player.dispatch(PlayerCommand::ApplyInput(input));
+            player.dispatch(PlayerCommand::Skip);
+            let model = player.view_model();
+            let server = player.world().process("us-east/n1").unwrap();
+            let hex = model.stage.servers.iter().find(|hex| hex.process == server).unwrap();
+            (hex.mark.as_ref().map(|mark| mark.label.text.clone()), hex.a11y.clone())
+        };
+        let (sign, name) = give(&mut player, CLOCK.set(&process, 60_000_000_000));
+        assert_eq!(sign.as_deref(), Some("!"));
+        assert!(name.contains("up, ") && name.contains("clock +1 min"), "{name}");
+        let (sign, name) = give(&mut player, CRASH.at(process));
+        assert_eq!(sign, None);
+        assert!(name.contains("down"), "{name}");
+    }
+}

@@ -1,0 +1,75 @@
+//! The sliders of the selected link, and their place on the stage.
+
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::World;
+
+use crate::base::names::Names;
+use crate::model::{LinkLine, LinkSliders, Point, Rect, SLIDERS, ServerHex, Stage};
+
+/// The distance of the sliders from their link.
+const OFF: f64 = 14.0;
+
+/// Returns the sliders of the link between two processes. If the link joins two clusters, the sliders change
+/// all links between these: if only one were bad, a leaf node would use another.
+pub(crate) fn build(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<LinkSliders> {
+    let spec = world.sim().link(a, b)?.spec;
+    let names = Names::new(world);
+    let clusters = &world.topology().clusters;
+    let (title, ends, usual) = match world.cluster_link(a, b) {
+        Some(joined) => (
+            match world.gateway_between(a, b) {
+                Some(_) => format!("Gateway {}–{}", joined.from, joined.to),
+                None => format!("All links {}–{}", joined.from, joined.to),
+            },
+            [joined.from.clone(), joined.to.clone()],
+            joined.link,
+        ),
+        None => {
+            let server = if names.is_server(a) { a } else { b };
+            let cluster = clusters.get(world.cluster_of(server)?)?;
+            let routes = names.is_server(a) && names.is_server(b);
+            (
+                format!("{} – {}", names.name(a), names.name(b)),
+                [a, b].map(|end| world.name(end).to_owned()),
+                if routes { cluster.route } else { cluster.access },
+            )
+        }
+    };
+    let line = stage.links.iter().find(|line| line.carries(a, b).is_some());
+    Some(LinkSliders { title, ends, spec, usual, place: line.map(|line| place(stage, line)) })
+}
+
+/// Returns the place of the sliders: near the middle of the line, above or below it, where they cover the
+/// least.
+fn place(stage: &Stage, line: &LinkLine) -> Point {
+    let (w, h) = SLIDERS;
+    let mut best: Option<(f64, Point)> = None;
+    for t in [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2] {
+        let at = line.point(t);
+        for y in [OFF, -OFF - h, 3.0 * OFF, -3.0 * OFF - h].map(|off| at.y + off) {
+            let x = (at.x - w / 2.0).min(stage.view.w - w - 6.0).max(6.0);
+            let rect = Rect::new(x.round(), y.min(stage.view.h - h - 6.0).max(6.0).round(), w, h);
+            let over = covered(stage, rect);
+            if best.is_none_or(|(least, _)| over < least) {
+                best = Some((over, Point::new(rect.x, rect.y)));
+            }
+        }
+    }
+    best.map(|(_, at)| at).unwrap_or_default()
+}
+
+/// Returns the area of selectable things under a rectangle. Servers count more, because they are small.
+fn covered(stage: &Stage, rect: Rect) -> f64 {
+    let hex = |server: &ServerHex| {
+        Rect::new(server.centre.x, server.centre.y, 0.0, 0.0).grow(server.radius + 10.0)
+    };
+    let servers = stage.servers.iter().map(hex).flat_map(|server| [server; 4]);
+    let apps = stage.apps.iter().map(|app| app.rect);
+    let tapes = stage.tapes.iter().map(|tape| tape.rect.grow(10.0));
+    let over = |under: Rect| {
+        let w = under.right().min(rect.right()) - under.x.max(rect.x);
+        let h = under.bottom().min(rect.bottom()) - under.y.max(rect.y);
+        w.max(0.0) * h.max(0.0)
+    };
+    servers.chain(apps).chain(tapes).map(over).sum()
+}

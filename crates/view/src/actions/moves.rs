@@ -1,0 +1,32 @@
+//! The first values of the forms that move an application.
+
+use crate::base::entity::Entity;
+use windtunnel_engine::client::Behaviour;
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::world::World;
+
+/// Returns a cluster that is not the home of the selected application, if possible one that runs. For a
+/// fallback, it is one that the application does not have yet.
+pub(super) fn region(world: &World, entity: &Entity, is_fallback: bool) -> Option<String> {
+    let &Entity::App(app) = entity else { return None };
+    world.client(app)?;
+    let mut taken = if is_fallback { world.fallbacks_of(app) } else { Vec::new() };
+    taken.extend(world.home_of(app));
+    let is_up = |server| world.sim().state(server) == Some(ProcState::Up);
+    let clusters = world.topology().clusters.iter().enumerate();
+    let others = clusters.filter(|(at, _)| !taken.contains(at));
+    let (_, cluster) = others.min_by_key(|(at, _)| !world.processes_of(*at).any(is_up))?;
+    Some(cluster.name.clone())
+}
+
+/// Returns a worker that does not work for the selected consumer, if possible one in another cluster.
+pub(super) fn worker(world: &World, entity: &Entity) -> Option<String> {
+    let Entity::Consumer { cluster, stream, name } = entity else { return None };
+    let is_here = |app: &ProcId| world.cluster_of(*app) == Some(*cluster);
+    let others = world.clients().filter_map(|(app, _, client)| {
+        let Behaviour::Worker(worker) = &**client.program()?.behaviour() else { return None };
+        let has_it = is_here(&app) && *worker.stream == **stream && *worker.consumer == **name;
+        (!has_it).then_some(app)
+    });
+    others.min_by_key(is_here).map(|app| world.name(app).to_owned())
+}

@@ -1,0 +1,175 @@
+//! The conditions to run to that make sense for a thing, as a table. Each is one that a lesson can wait for
+//! and that can be typed after `until` at the console.
+
+use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::world::World;
+use windtunnel_lesson::condition::{Condition, Context};
+
+use crate::base::entity::Entity;
+
+/// A condition to run to.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Suggestion {
+    /// Its meaning in words, to follow "until".
+    pub label: String,
+    /// The condition.
+    pub condition: String,
+}
+
+/// The things that have conditions of their own.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum AppliesTo {
+    /// A stream.
+    Stream,
+    /// A mirror, or a stream with sources.
+    Copy,
+    /// A stream with consumers, or one of these.
+    Queue,
+    /// A consumer.
+    Consumer,
+    /// A server.
+    Server,
+    /// An application.
+    App,
+    /// An application that works on messages.
+    Worker,
+    /// Anything else.
+    World,
+}
+
+/// The conditions: `{}` is the name of the thing, in words and as conditions write it.
+const CONDITIONS: [(AppliesTo, &str, &str); 22] = [
+    (AppliesTo::Copy, "{} is in step", "stream {} follows > 0 and behind == 0"),
+    (AppliesTo::Stream, "{} has a leader", "stream {} leader != none"),
+    (AppliesTo::Stream, "{} has no leader", "stream {} leader == none"),
+    (AppliesTo::Stream, "{} stores a message", "event stored {}"),
+    (AppliesTo::Stream, "{} rejects a message", "event rejected {}"),
+    (AppliesTo::Stream, "{} removes a message", "event removed {}"),
+    (AppliesTo::Queue, "a task is redelivered", "event redelivered {}"),
+    (AppliesTo::Queue, "a task is given up", "event gave-up {}"),
+    (AppliesTo::Consumer, "every task is done", "consumer {} pending == 0 and ack-pending == 0"),
+    (AppliesTo::Server, "{} leads a stream", "event elected {}"),
+    (AppliesTo::Server, "{} is up", "server {} state == up"),
+    (AppliesTo::Server, "{} is down", "server {} state == down"),
+    (AppliesTo::Worker, "{} gets a task", "event took {}"),
+    (AppliesTo::Worker, "{} finishes a task", "event finished {}"),
+    (AppliesTo::Worker, "{} gets a task again", "event took {} again"),
+    (AppliesTo::Worker, "a task is redelivered", "event redelivered"),
+    (AppliesTo::App, "{} gets an ack", "event published {}"),
+    (AppliesTo::App, "{} gives up", "event timed-out {}"),
+    (AppliesTo::App, "{} loses its connection", "event disconnected {}"),
+    (AppliesTo::World, "a message is stored", "event stored"),
+    (AppliesTo::World, "a leader is elected", "event elected"),
+    (AppliesTo::World, "a task is redelivered", "event redelivered"),
+];
+
+/// Returns the conditions for a thing, or for the world if none is selected. Those that hold already are left
+/// out.
+pub fn suggestions(world: &World, selection: Option<&Entity>) -> Vec<Suggestion> {
+    let (kinds, short, name) = subject(world, selection);
+    let context = Context::now(world);
+    let mut found = Vec::new();
+    for (on, label, condition) in CONDITIONS.iter().filter(|(on, ..)| kinds.contains(on)) {
+        // An event names a consumer and its stream by separate words.
+        let name = match name.rsplit_once('/') {
+            Some((stream, consumer)) if *on == AppliesTo::Queue && stream.contains('/') => {
+                &format!("{stream} {consumer}")
+            }
+            _ => &name,
+        };
+        let condition = condition.replace("{}", name);
+        let is_open = |known: Condition| !known.holds(world, &context);
+        if Condition::parse(&condition, 0).is_ok_and(is_open) {
+            found.push(Suggestion { label: label.replace("{}", &short), condition });
+        }
+    }
+    found
+}
+
+/// Returns the kinds of a thing, its short name, and its name in conditions.
+fn subject(world: &World, selection: Option<&Entity>) -> (Vec<AppliesTo>, String, String) {
+    let cluster = |n: usize| {
+        world.topology().clusters.get(n).map_or_else(String::new, |found| found.name.clone())
+    };
+    let whole = || (vec![AppliesTo::World], String::new(), String::new());
+    match selection {
+        Some(
+            Entity::Stream { cluster: at, name: stream }
+            | Entity::Message { cluster: at, stream, .. }
+            | Entity::Flow { cluster: at, stream, .. },
+        ) => {
+            let view = world.stream(*at, stream);
+            let config = view.and_then(|view| view.config());
+            let copies = config.is_some_and(|c| c.mirror.is_some() || !c.sources.is_empty());
+            let read = world.consumers_of(*at, stream).iter().any(|reader| !reader.is_hidden());
+            let mut kinds = vec![AppliesTo::Stream];
+            if copies {
+                kinds.push(AppliesTo::Copy);
+            }
+            if read {
+                kinds.push(AppliesTo::Queue);
+            }
+            (kinds, stream.to_string(), format!("{}/{stream}", cluster(*at)))
+        }
+        Some(Entity::Consumer { cluster: at, stream, name }) => {
+            let full = format!("{}/{stream}/{name}", cluster(*at));
+            (vec![AppliesTo::Consumer, AppliesTo::Queue], name.to_string(), full)
+        }
+        // One that is down does nothing.
+        Some(Entity::App(id) | Entity::Server(id))
+            if world.sim().state(*id) == Some(ProcState::Down) =>
+        {
+            whole()
+        }
+        Some(Entity::Server(id)) => {
+            (vec![AppliesTo::Server], world.short_name(*id).to_owned(), world.name(*id).to_owned())
+        }
+        Some(Entity::App(id)) => {
+            let program = world.client(*id).and_then(|client| client.program());
+            let kind = match program.map(|program| program.behaviour().kind()) {
+                Some("worker") => AppliesTo::Worker,
+                _ => AppliesTo::App,
+            };
+            (vec![kind], world.name(*id).to_owned(), world.name(*id).to_owned())
+        }
+        _ => whole(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_engine::world::scenes;
+
+    /// Every row is a valid condition for something, and the first is what a user would wait for.
+    #[test]
+    fn every_condition_can_be_typed() {
+        for (on, label, condition) in CONDITIONS {
+            let name = match on {
+                AppliesTo::Consumer => "us-east/TASKS/workers",
+                AppliesTo::Server => "us-east/n1",
+                AppliesTo::App | AppliesTo::Worker => "worker-1",
+                _ => "us-east/TASKS",
+            };
+            assert!(!label.ends_with('.'));
+            let text = condition.replace("{}", name);
+            Condition::parse(&text, 0).unwrap_or_else(|why| panic!("{text}: {why}"));
+        }
+    }
+
+    #[test]
+    fn the_menu_is_about_the_selected_thing() {
+        let world = World::new(scenes::work_queue()).unwrap();
+        let labels = |entity: Option<&Entity>| -> Vec<String> {
+            suggestions(&world, entity).into_iter().map(|found| found.label).collect()
+        };
+        let stream = Entity::Stream { cluster: 0, name: "TASKS".into() };
+        let own = labels(Some(&stream));
+        assert!(own.contains(&"TASKS has no leader".to_owned()), "{own:?}");
+        assert!(!own.contains(&"TASKS has a leader".to_owned()), "it has one already: {own:?}");
+        assert!(own.contains(&"a task is redelivered".to_owned()), "{own:?}");
+        let worker = Entity::App(world.process("worker-1").unwrap());
+        assert!(labels(Some(&worker)).contains(&"worker-1 gets a task".to_owned()));
+        assert!(labels(None).contains(&"a leader is elected".to_owned()));
+    }
+}

@@ -1,0 +1,294 @@
+//! Each action works, and does what its button says.
+
+use super::*;
+use windtunnel_console::{Session, State};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::scenes;
+
+const TYPIST: &str = "cli";
+
+fn world(topology: windtunnel_engine::world::Topology) -> World {
+    let mut world = World::new(topology).unwrap();
+    world.run_until(world.now() + Span::secs(2));
+    world
+}
+
+fn stream(name: &str) -> Entity {
+    Entity::Stream { cluster: 0, name: name.into() }
+}
+
+fn message(stream: &str, seq: u64) -> Entity {
+    Entity::Message { cluster: 0, stream: stream.into(), seq }
+}
+
+/// Returns the line of an action with all its defaults.
+fn line(world: &World, entity: &Entity, label: &str) -> String {
+    let offered = menu_actions(world, entity, TYPIST);
+    let (_, action) = offered.iter().find(|(own, _)| own == label).expect(label);
+    form(world, *action, entity, None, TYPIST).expect(label).line()
+}
+
+/// Runs a line, and returns its state and output.
+fn run(world: &mut World, line: &str) -> (State, String) {
+    let mut session = Session::new(TYPIST);
+    for input in session.enter(line, world) {
+        world.try_apply_input(&input).unwrap();
+    }
+    session.run(world, Span::secs(20));
+    let output = session.render(session.entries().last().unwrap(), world);
+    let text = output.lines.into_iter().map(|line| line.text).collect::<Vec<_>>();
+    (output.state, text.join("\n"))
+}
+
+/// Everything can be done by pointing alone: the values in a form are valid, and the servers accept them.
+#[test]
+fn every_action_works_with_the_values_its_form_has() {
+    let mut orders = world(scenes::one_order());
+    run(&mut orders, "pub orders.new first -J");
+    run(&mut orders, "consumer add ORDERS workers --defaults");
+    run(&mut orders, "stream add OLD --subjects old --defaults");
+    let mut paused = orders.clone();
+    run(&mut paused, "consumer pause ORDERS workers 1h -f");
+    let consumer = Entity::Consumer { cluster: 0, stream: "ORDERS".into(), name: "workers".into() };
+    let server = Entity::Server(orders.process("us-east/n1").unwrap());
+    let app = Entity::App(orders.process("checkout").unwrap());
+    let (config, assets) = (world(scenes::config_bucket()), world(scenes::object_store()));
+    let meta = (1..30).find(|seq| {
+        let object = message("OBJ_assets", *seq);
+        Selection::new(&assets, &object, TYPIST).value("object").is_some()
+    });
+    let mut working = orders.clone();
+    run(&mut working, "app add worker --stream ORDERS");
+    let worker = Entity::App(working.process("worker-1").unwrap());
+    let mut regions = world(scenes::two_regions());
+    run(&mut regions, "pub orders.new first -J");
+    run(&mut regions, "consumer add ORDERS workers --defaults");
+    let web = Entity::App(regions.process("web").unwrap());
+    let mut grown = orders.clone();
+    for line in [
+        "region add eu --servers 1",
+        "region add ap --servers 1 --link none",
+        "fault crash us-east/n3",
+    ] {
+        run(&mut grown, line);
+        grown.run_until(grown.now() + Span::secs(10));
+    }
+    let [leaf, dead] = ["eu/n1", "us-east/n3"].map(|name| grown.process(name).unwrap());
+    let mut done: Vec<MenuAction> = Vec::new();
+    for (world, entity) in [
+        (&grown, Entity::Cluster(0)),
+        (&grown, Entity::link(leaf, dead)),
+        (&orders, Entity::Cluster(0)),
+        (&orders, server),
+        (&orders, stream("ORDERS")),
+        (&orders, message("ORDERS", 1)),
+        (&orders, consumer.clone()),
+        (&orders, app),
+        (&working, worker),
+        (&regions, web),
+        (&regions, consumer.clone()),
+        (&config, stream("KV_config")),
+        (&config, message("KV_config", 3)),
+        (&assets, stream("OBJ_assets")),
+        (&assets, message("OBJ_assets", meta.unwrap())),
+    ] {
+        for (_, action) in menu_actions(world, &entity, TYPIST) {
+            let form = form(world, action, &entity, None, TYPIST).expect(action.line);
+            assert!(form.fields.iter().all(|field| field.error().is_none()), "{form:?}");
+            let (state, text) = run(&mut world.clone(), &form.line());
+            assert_ne!(state, State::Failed, "{}\n{text}", form.line());
+            done.push(action);
+        }
+    }
+    let retire = line(&grown, &Entity::Server(dead), "Retire");
+    assert_eq!(run(&mut grown, &retire).0, State::Done);
+    let resume = line(&paused, &consumer, "Resume");
+    assert_eq!(run(&mut paused, &resume).0, State::Done);
+    let receive = line(&orders, &consumer, "Receive a message");
+    run(&mut orders, &receive);
+    for label in ["Ack message 1", "NAK message 1", "Message 1 in progress", "Term message 1"] {
+        let mut world = orders.clone();
+        let answer = line(&orders, &consumer, label);
+        let (state, text) = run(&mut world, &answer);
+        assert_eq!(state, State::Done, "{text}");
+        let open = menu_actions(&world, &consumer, TYPIST)
+            .iter()
+            .any(|(_, action)| action.on == AppliesTo::Received);
+        assert_eq!(open, label.ends_with("progress"), "{label}");
+    }
+    let tested = |action: &&MenuAction| {
+        action.on == AppliesTo::Received
+            || action.line == MOVE
+            || ["Resume{paused}", "Retire{dead}"].contains(&action.label)
+    };
+    let all = ACTIONS.iter().filter(|action| !tested(action));
+    let missing: Vec<&MenuAction> = all.filter(|action| !done.contains(action)).collect();
+    assert!(missing.is_empty(), "{missing:?}");
+}
+
+#[test]
+fn an_update_has_the_revision_that_was_seen() {
+    let mut world = world(scenes::config_bucket());
+    let update = line(&world, &message("KV_config", 3), "Update");
+    assert_eq!(update, "nats kv update config db.host db-1.internal-2 3");
+    assert_eq!(run(&mut world, &update).0, State::Done);
+    let (state, text) = run(&mut world, &update);
+    assert_eq!(state, State::Failed);
+    assert!(text.contains("wrong last sequence: 5"), "{text}");
+}
+
+#[test]
+fn a_line_from_a_stream_copies_it() {
+    let mut world = world(scenes::two_regions());
+    let orders = stream("ORDERS");
+    let mirror = copy(&world, &orders, &Entity::Cluster(1), TYPIST).unwrap().line();
+    let wanted = r#"cli-eu-west> nats stream add ORDERS-COPY --mirror '{"domain":"us-east","name":"ORDERS"}' --replicas 3 --defaults"#;
+    assert_eq!(mirror, wanted);
+    assert_eq!(run(&mut world, &mirror).0, State::Done);
+    run(&mut world, "stream add ALL --subjects all --source FIRST --defaults");
+    let source = copy(&world, &orders, &stream("ALL"), TYPIST).unwrap().line();
+    assert!(source.starts_with("nats stream edit ALL --source "), "{source}");
+    assert!(source.contains("FIRST") && source.contains("ORDERS"), "{source}");
+    assert_eq!(run(&mut world, &source).0, State::Done);
+    assert_eq!(copy(&world, &orders, &orders, TYPIST), None);
+}
+
+/// Returns a region of three servers and one of a single server, with the stream ORDERS in the first.
+fn unequal_regions() -> World {
+    let mut topology = scenes::two_regions();
+    topology.clusters[1].servers.truncate(1);
+    topology.clients.retain(|client| ["cli", "checkout"].contains(&client.name.as_str()));
+    topology.setup.truncate(1);
+    world(topology)
+}
+
+/// No button is dead: whatever is selected, each of its actions has all its values.
+#[test]
+fn every_button_does_something() {
+    let mut worlds: Vec<World> =
+        scenes::ALL.iter().map(|scene| world((scene.topology)())).collect();
+    let mut config = world(scenes::config_bucket());
+    run(&mut config, "stream add COPY --source KV_config --defaults");
+    run(&mut config, "consumer add COPY workers --defaults");
+    run(&mut config, "consumer next COPY workers --no-ack");
+    worlds.push(config);
+    for world in &worlds {
+        let mut all: Vec<Entity> =
+            (0..world.topology().clusters.len()).map(Entity::Cluster).collect();
+        all.extend(world.servers().map(|(process, ..)| Entity::Server(process)));
+        all.extend(world.clients().map(|(process, ..)| Entity::App(process)));
+        for view in world.streams() {
+            let (cluster, name) = (view.cluster, view.name.clone());
+            let message = |seq| Entity::Message { cluster, stream: name.clone(), seq };
+            all.extend((1..12).map(message));
+            all.push(Entity::Stream { cluster, name: name.clone() });
+        }
+        for view in world.consumers() {
+            let (stream, name) = (view.stream.clone(), view.name.clone());
+            all.push(Entity::Consumer { cluster: view.cluster, stream, name });
+        }
+        all.push(Entity::Consumer { cluster: 0, stream: "ORDERS".into(), name: "gone".into() });
+        for entity in all {
+            for (label, action) in menu_actions(world, &entity, TYPIST) {
+                assert!(
+                    form(world, action, &entity, None, TYPIST).is_some(),
+                    "{label}: {entity:?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_value_that_a_form_cannot_show_is_not_put_again() {
+    let mut world = world(scenes::config_bucket());
+    // The 2,000th byte is in the middle of a letter.
+    run(&mut world, &format!("kv put config db.host {}é", "a".repeat(1_999)));
+    let last = message("KV_config", 5);
+    assert_eq!(line(&world, &last, "Update"), "nats kv update config db.host 1 5");
+}
+
+#[test]
+fn an_answer_goes_to_the_consumer_that_delivered() {
+    let mut world = world(scenes::one_order());
+    run(&mut world, "pub orders.new first -J");
+    let consumer =
+        |name: &str| Entity::Consumer { cluster: 0, stream: "ORDERS".into(), name: name.into() };
+    for name in ["a", "b"] {
+        run(&mut world, &format!("consumer add ORDERS {name} --defaults"));
+        run(&mut world, &format!("consumer next ORDERS {name} --no-ack"));
+    }
+    assert_eq!(run(&mut world, "answer ack -- -5").0, State::Failed);
+    let answer = line(&world, &consumer("a"), "Ack message 1");
+    assert_eq!(run(&mut world, &answer).0, State::Done);
+    let open = |world: &World, name: &str| {
+        menu_actions(world, &consumer(name), TYPIST)
+            .iter()
+            .any(|(_, action)| action.on == AppliesTo::Received)
+    };
+    assert!(!open(&world, "a") && open(&world, "b"));
+    // Where the button to receive was, there is no answer after the first click.
+    assert_eq!(menu_actions(&world, &consumer("b"), TYPIST)[0].0, "Receive a message");
+}
+
+#[test]
+fn actions_in_another_region_happen_there() {
+    let mut world = unequal_regions();
+    let orders = stream("ORDERS");
+    let server = Entity::Server(world.process("eu-west/n1").unwrap());
+    for to in [Entity::Cluster(1), server.clone()] {
+        let mirror = copy(&world, &orders, &to, TYPIST).unwrap().line();
+        assert!(
+            mirror.starts_with("cli-eu-west>") && mirror.ends_with("--replicas 1 --defaults"),
+            "{mirror}"
+        );
+        assert_eq!(run(&mut world.clone(), &mirror).0, State::Done);
+    }
+    run(&mut world, "kv add config --replicas 3");
+    let mirror = copy(&world, &stream("KV_config"), &server, TYPIST).unwrap().line();
+    assert!(mirror.starts_with("cli-eu-west> nats kv add config --mirror config"), "{mirror}");
+    assert_eq!(run(&mut world, &mirror).0, State::Done);
+    let details = line(&world, &server, "Show details");
+    let (state, text) = run(&mut world, &details);
+    assert!(state == State::Done && text.contains("Domain: eu-west"), "{text}");
+
+    run(&mut world, "stream add ORDERS --subjects eu.> --js-domain eu-west --defaults");
+    let there = Entity::Stream { cluster: 1, name: "ORDERS".into() };
+    let worker = line(&world, &there, "Add worker");
+    run(&mut world, &worker);
+    let worker = world.process("worker-1").and_then(|process| world.cluster_of(process));
+    assert_eq!(worker, Some(1));
+    // A source is chosen together with its domain.
+    let source = copy(&world, &orders, &there, TYPIST).unwrap();
+    let field = source.fields.iter().find(|field| !field.is_fixed).unwrap();
+    assert!(field.is_required() && field.options.contains(&"ORDERS".to_owned()));
+    assert_eq!(field.value, "us-east/ORDERS");
+    assert!(source.line().contains(r#"{"domain":"us-east","name":"ORDERS"}"#), "{}", source.line());
+}
+
+#[test]
+fn a_new_description_keeps_headers_and_metadata() {
+    let mut world = world(scenes::object_store());
+    run(
+        &mut world,
+        "object put assets a.txt --text a --description old -H A:1 -H B:2 --metadata v=3",
+    );
+    let meta = (1..30).map(|seq| message("OBJ_assets", seq)).find(|message| {
+        Selection::new(&world, message, TYPIST).value("object").as_deref() == Some("a.txt")
+    });
+    let describe = line(&world, &meta.unwrap(), "Describe");
+    let wanted =
+        "nats object meta assets a.txt --description old --metadata v=3 --header A:1 --header B:2";
+    assert_eq!(describe, wanted);
+}
+
+#[test]
+fn a_message_by_hand_goes_to_a_plain_stream_and_a_task_to_the_workers_queue() {
+    let mut world = world(scenes::one_order());
+    run(&mut world, "kv add settings");
+    run(&mut world, "stream add TASKS --subjects tasks.> --retention work --defaults");
+    run(&mut world, "app add worker --stream TASKS");
+    let worker = Entity::App(world.process("worker-1").unwrap());
+    assert!(line(&world, &Entity::Cluster(0), "Publish").starts_with("nats pub orders."));
+    assert!(line(&world, &worker, "Publish a task").starts_with("nats pub tasks."));
+}

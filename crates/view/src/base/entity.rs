@@ -1,0 +1,61 @@
+//! The things that can be pointed at, selected and inspected.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{EventId, ProcId};
+
+/// A thing on the page that stands for a thing in the world.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Entity {
+    /// A cluster: its index in the topology.
+    Cluster(usize),
+    /// A server.
+    Server(ProcId),
+    /// An application.
+    App(ProcId),
+    /// A stream of a cluster.
+    Stream {
+        /// The cluster's index in the topology.
+        cluster: usize,
+        /// The stream's name.
+        name: Arc<str>,
+    },
+    /// A message in a stream.
+    Message {
+        /// The cluster's index in the topology.
+        cluster: usize,
+        /// The stream's name.
+        stream: Arc<str>,
+        /// The message's sequence.
+        seq: u64,
+    },
+    /// A consumer of a stream.
+    Consumer {
+        /// The cluster's index in the topology.
+        cluster: usize,
+        /// The stream's name.
+        stream: Arc<str>,
+        /// The consumer's name.
+        name: Arc<str>,
+    },
+    /// The flow of messages into a mirror or an aggregate from one of its origins.
+    Flow {
+        /// The cluster of the receiving stream: its index in the topology.
+        cluster: usize,
+        /// The receiving stream's name.
+        stream: Arc<str>,
+        /// The index of the source; 0 for a mirror.
+        source: usize,
+    },
+    /// The link between two processes, the lower one first.
+    Link(ProcId, ProcId),
+    /// An event of the trace. A packet in flight is the event of its sending.
+    Event(EventId),
+}
+
+impl Entity {
+    /// Returns the link between two processes, in either order.
+    pub fn link(a: ProcId, b: ProcId) -> Self {
+        Self::Link(a.min(b), a.max(b))
+    }
+}

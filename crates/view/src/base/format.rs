@@ -1,0 +1,298 @@
+//! Numbers, times and bytes in readable form.
+
+use std::str::Utf8Error;
+
+use windtunnel_engine::kernel::{LinkSpec, Span, Time};
+
+/// Returns minutes, seconds and milliseconds: `00:04.312`. From an hour on, hours as well.
+pub fn clock(now: Time) -> String {
+    let millis = now.0 / 1_000_000;
+    let (minutes, seconds) = (millis / 60_000, millis / 1_000 % 60);
+    let tail = format!("{seconds:02}.{:03}", millis % 1_000);
+    match minutes / 60 {
+        0 => format!("{minutes:02}:{tail}"),
+        hours => format!("{hours}:{:02}:{tail}", minutes % 60),
+    }
+}
+
+/// Returns a moment in seconds: `4.312 s`, with microseconds if `fine`.
+pub fn seconds(at: Time, fine: bool) -> String {
+    let micros = at.0 / 1_000;
+    let (seconds, rest) = (micros / 1_000_000, micros % 1_000_000);
+    if fine { format!("{seconds}.{rest:06} s") } else { format!("{seconds}.{:03} s", rest / 1_000) }
+}
+
+/// Returns a length of time: `0.4 s`, `12 s`, `3 min 5 s`, `just now`.
+pub fn age(span: Span) -> String {
+    let millis = span.as_millis();
+    match millis {
+        0 => "just now".to_owned(),
+        1..=99 => format!("{millis} ms"),
+        100..=9_999 => format!("{}.{} s", millis / 1_000, millis % 1_000 / 100),
+        10_000..=59_999 => format!("{} s", millis / 1_000),
+        60_000..=3_599_999 => format!("{} min {} s", millis / 60_000, millis / 1_000 % 60),
+        _ => format!("{} h {} min", millis / 3_600_000, millis / 60_000 % 60),
+    }
+}
+
+/// Returns a length of time without units that are zero: `250 µs`, `500 ms`, `30 s`, `5 min`, `2 h`.
+pub fn brief(span: Span) -> String {
+    if span < Span::secs(1) {
+        return span.to_string();
+    }
+    let long = age(span);
+    let cut = long.trim_end_matches(" 0 min").trim_end_matches(" 0 s");
+    cut.replace(".0 s", " s")
+}
+
+/// Returns the time that is left, in whole seconds: more than nothing is at least a second.
+pub fn time_left(span: Span) -> String {
+    brief(Span::secs(span.0.div_ceil(1_000_000_000)))
+}
+
+/// Returns a number with thousands separators: `1,284`.
+pub fn grouped(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::with_capacity(digits.len() + digits.len() / 3);
+    for (n, digit) in digits.chars().enumerate() {
+        if n > 0 && (digits.len() - n).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// Returns a number of bytes: `12 B`, `1.5 KiB`.
+pub fn size(bytes: u64) -> String {
+    const UNITS: [(u64, &str); 3] = [(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
+    for (unit, name) in UNITS {
+        if bytes >= unit {
+            let tenths = bytes.saturating_mul(10) / unit;
+            return format!("{}.{} {name}", tenths / 10, tenths % 10);
+        }
+    }
+    format!("{bytes} B")
+}
+
+/// Returns a coordinate or a length in a picture, rounded to a tenth.
+pub fn px(value: f64) -> f64 {
+    rounded(value, 1)
+}
+
+/// Returns a number rounded to at most this many decimals, for SVG and CSS: never `-0`, `NaN` or `inf`.
+pub fn rounded(value: f64, decimals: i32) -> f64 {
+    let unit = 10_f64.powi(decimals);
+    let rounded = (value * unit).round() / unit;
+    if rounded.is_normal() { rounded } else { 0.0 }
+}
+
+/// Returns [`rounded`] as text. A picture has thousands of numbers, and this is several times faster than
+/// formatting a float.
+pub fn decimal(value: f64, decimals: u32) -> String {
+    let scaled = (value * f64::from(10_u32.pow(decimals))).round();
+    let mut rest = if scaled.is_finite() { scaled.abs() as u64 } else { 0 };
+    let is_negative = rest > 0 && value < 0.0;
+    let mut decimals = decimals;
+    while decimals > 0 && rest.is_multiple_of(10) {
+        (rest, decimals) = (rest / 10, decimals - 1);
+    }
+    // From the last character to the first.
+    let mut text = Vec::with_capacity(8);
+    for place in 0.. {
+        if place == decimals && place > 0 {
+            text.push(b'.');
+        }
+        text.push(b'0' + (rest % 10) as u8);
+        rest /= 10;
+        if rest == 0 && place >= decimals {
+            break;
+        }
+    }
+    text.extend(is_negative.then_some(b'-'));
+    text.reverse();
+    String::from_utf8(text).unwrap_or_default()
+}
+
+/// Returns a count and its noun: `1 message`, `3 messages`, `2 retries`.
+pub fn count(number: u64, noun: &str) -> String {
+    let (stem, end) = match noun.strip_suffix("ry") {
+        _ if number == 1 => (noun, ""),
+        Some(stem) => (stem, "ries"),
+        None => (noun, "s"),
+    };
+    format!("{} {stem}{end}", grouped(number))
+}
+
+/// The number of bytes shown of binary data, which is not worth reading.
+const NO_TEXT: usize = 120;
+
+/// Returns bytes as text with control characters escaped, and at most `most` characters of it. Binary data is
+/// shown byte by byte, and only its beginning. Of many bytes, only the first are read.
+pub fn escaped(bytes: &[u8], most: usize) -> String {
+    // A character has at most four bytes; one more tells that something is left out.
+    let head = &bytes[..bytes.len().min(most.saturating_mul(4).saturating_add(4))];
+    let cut = |error: &Utf8Error| error.error_len().is_none() && head.len() < bytes.len();
+    let text = match std::str::from_utf8(head) {
+        Err(error) if cut(&error) => std::str::from_utf8(&head[..error.valid_up_to()]),
+        other => other,
+    };
+    let mut out = String::new();
+    let left_out = match text {
+        Ok(text) => {
+            text.chars().take(most).for_each(|c| push_visible(&mut out, c));
+            text.chars().nth(most).is_some()
+        }
+        Err(_) => {
+            let shown = most.min(NO_TEXT);
+            for byte in bytes.iter().take(shown) {
+                match char::from(*byte) {
+                    c if c.is_ascii() => push_visible(&mut out, c),
+                    _ => out.push_str(&format!("\\x{byte:02x}")),
+                }
+            }
+            bytes.len() > shown
+        }
+    };
+    if left_out {
+        out.push('…');
+    }
+    out
+}
+
+fn push_visible(out: &mut String, c: char) {
+    match c {
+        '\r' => out.push_str("\\r"),
+        '\n' => out.push_str("\\n"),
+        '\t' => out.push_str("\\t"),
+        c if c.is_control() => out.push_str(&format!("\\x{:02x}", c as u32)),
+        c => out.push(c),
+    }
+}
+
+/// Returns a small number as a word: `two`; others in digits.
+pub fn spelled(number: u64) -> String {
+    const WORDS: [&str; 11] =
+        ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
+    let word = usize::try_from(number).ok().and_then(|number| WORDS.get(number));
+    word.map_or_else(|| grouped(number), |word| (*word).to_owned())
+}
+
+/// Returns a list of words: `a`, `a and b`, `a, b and c`.
+pub fn list(words: &[String]) -> String {
+    match words {
+        [] => String::new(),
+        [one] => one.clone(),
+        [rest @ .., last] => format!("{} and {last}", rest.join(", ")),
+    }
+}
+
+/// Returns at most `most` characters of a text, with an ellipsis if something is missing.
+pub fn short(text: &str, most: usize) -> String {
+    if text.chars().count() <= most {
+        return text.to_owned();
+    }
+    let mut out: String = text.chars().take(most.saturating_sub(1)).collect();
+    out.push('…');
+    out
+}
+
+/// Returns the properties of a link in a few words: "84 ms", "84 ms + 5 ms · 20 % lost".
+pub fn link_properties(spec: &LinkSpec) -> String {
+    let mut text = spec.latency.to_string();
+    if spec.jitter.0 > 0 {
+        text.push_str(&format!(" + {}", spec.jitter));
+    }
+    if spec.loss.numerator > 0 {
+        text.push_str(&format!(" · {} lost", loss(spec)));
+    }
+    if spec.bandwidth > 0 {
+        text.push_str(&format!(" · {}/s", size(spec.bandwidth)));
+    }
+    text
+}
+
+/// Returns the part of its packets that a link loses: "20 %", "0.5 %".
+pub fn loss(spec: &LinkSpec) -> String {
+    let part = f64::from(spec.loss.numerator) / f64::from(spec.loss.denominator.max(1)) * 100.0;
+    if part >= 1.0 || part == 0.0 {
+        format!("{} %", rounded(part, 0))
+    } else {
+        format!("{} %", px(part))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_decimal_reads_like_the_rounded_float() {
+        let odd = [f64::NAN, f64::INFINITY, -0.0, -0.004, 0.05, 1e9, 100.0, -100.04];
+        for value in (-3_000..3_000).map(|n| f64::from(n) * 0.037).chain(odd) {
+            for decimals in 0..3_u8 {
+                let float = rounded(value, decimals.into()).to_string();
+                assert_eq!(decimal(value, decimals.into()), float);
+            }
+        }
+    }
+
+    #[test]
+    fn rounds_fractions() {
+        let written = |value, decimals| rounded(value, decimals).to_string();
+        let cases = [(12.54, "12.5"), (-3.04, "-3"), (-0.04, "0"), (0.05, "0.1"), (9.96, "10")];
+        for (value, text) in cases {
+            assert_eq!(px(value).to_string(), text);
+        }
+        assert_eq!((written(1.005, 3), written(0.2, 3)), ("1.005".to_owned(), "0.2".to_owned()));
+        assert_eq!((written(7.5, 0), written(f64::NAN, 1)), ("8".to_owned(), "0".to_owned()));
+    }
+
+    #[test]
+    fn times_are_written_as_on_the_playback_bar() {
+        assert_eq!(clock(Time(4_312_084_000)), "00:04.312");
+        assert_eq!(clock(Time(3_661_000_000_000)), "1:01:01.000");
+        assert_eq!(seconds(Time(4_312_084_000), false), "4.312 s");
+        assert_eq!(age(Span::millis(400)), "0.4 s");
+        assert_eq!(age(Span::secs(185)), "3 min 5 s");
+        for (span, text) in [(500, "500 ms"), (60_000, "1 min"), (3_600_000, "1 h")] {
+            assert_eq!(brief(Span::millis(span)), text);
+        }
+        assert_eq!(brief(Span::micros(500)), "500 µs");
+        let brief = [Span::secs(5), Span::secs(30), Span::secs(3_600)].map(brief);
+        assert_eq!(brief, ["5 s", "30 s", "1 h"]);
+    }
+
+    #[test]
+    fn numbers_and_sizes_are_readable() {
+        assert_eq!(grouped(1_284), "1,284");
+        assert_eq!(grouped(999), "999");
+        assert_eq!(grouped(1_000_000), "1,000,000");
+        assert_eq!(size(210), "210 B");
+        assert_eq!(size(1_536), "1.5 KiB");
+        assert_eq!(size(200 << 10), "200.0 KiB");
+        assert_eq!(size(64 << 20), "64.0 MiB");
+        assert_eq!(count(1, "message"), "1 message");
+        assert_eq!([1, 2].map(|n| count(n, "retry")), ["1 retry", "2 retries"]);
+        assert_eq!(list(&["a".into(), "b".into(), "c".into()]), "a, b and c");
+    }
+
+    #[test]
+    fn of_what_is_no_text_only_the_beginning_is_shown() {
+        assert_eq!(escaped(b"\x89PNG\r\n\x1a\n", 99), "\\x89PNG\\r\\n\\x1a\\n");
+        assert_eq!(escaped(b"\xe2\x82", 99), "\\xe2\\x82", "half a character");
+        let chunk: Vec<u8> = (0..131_072_u32).map(|n| ((n * 167) >> 3) as u8).collect();
+        let shown = escaped(&chunk, 4_000);
+        assert!(shown.len() < 5 * NO_TEXT && shown.ends_with('…'), "{shown}");
+    }
+
+    #[test]
+    fn invisible_bytes_are_escaped() {
+        assert_eq!(escaped(b"PUB a 1\r\nx\x01", 99), "PUB a 1\\r\\nx\\x01");
+        assert_eq!(escaped(b"abcdef", 3), "abc…");
+        assert_eq!(escaped("äöü".as_bytes(), 3), "äöü");
+        assert_eq!(escaped("𝄞".repeat(9).as_bytes(), 3), "𝄞𝄞𝄞…");
+        assert_eq!(escaped(format!("a{}", "ä".repeat(99)).as_bytes(), 3), "aää…");
+        assert_eq!(short("abcdef", 4), "abc…");
+    }
+}

@@ -1,0 +1,185 @@
+//! Names and entities of the processes, streams and consumers in events.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{Event as KernelEvent, EventId, EventKind, ProcId, Trace};
+use windtunnel_engine::nats::subject::matches;
+use windtunnel_engine::server::{ClientConn, Frame, META};
+use windtunnel_engine::world::{ClientSpec, Event, Node, World};
+
+use super::entity::Entity;
+
+/// A world, to look up names in.
+#[derive(Debug, Clone, Copy)]
+pub struct Names<'a> {
+    world: &'a World,
+}
+
+/// The owner of a Raft group.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum GroupOwner {
+    /// The meta group: the streams and consumers of a cluster.
+    Meta,
+    /// A stream.
+    Stream {
+        /// The cluster's index.
+        cluster: usize,
+        /// The stream's name.
+        name: Arc<str>,
+    },
+    /// A consumer.
+    Consumer {
+        /// The cluster's index.
+        cluster: usize,
+        /// The stream's name.
+        stream: Arc<str>,
+        /// The consumer's name.
+        name: Arc<str>,
+    },
+    /// A stream or consumer that no longer exists.
+    Gone,
+}
+
+impl<'a> Names<'a> {
+    /// Creates a lookup in this world.
+    pub fn new(world: &'a World) -> Self {
+        Self { world }
+    }
+
+    /// Returns the world.
+    pub fn world(&self) -> &'a World {
+        self.world
+    }
+
+    /// Returns the world's events.
+    pub fn trace(&self) -> &'a Trace<Node> {
+        self.world.sim().trace()
+    }
+
+    /// Returns an event.
+    pub fn event(&self, id: EventId) -> Option<&'a Event> {
+        self.trace().get(id)
+    }
+
+    /// Returns whether a process is a server.
+    pub fn is_server(&self, process: ProcId) -> bool {
+        self.world.server(process).is_some()
+    }
+
+    /// Returns the application that subscribes to a subject, for instance to its consumer's inbox.
+    pub fn listener(&self, subject: &str) -> Option<ProcId> {
+        if subject.is_empty() {
+            return None;
+        }
+        let servers = self.world.servers();
+        let mut clients = servers.flat_map(|(_, _, server)| server.router().clients().values());
+        let listens =
+            |client: &ClientConn| client.subs.values().any(|s| matches(&s.subject, subject));
+        clients.find(|client| listens(client)).map(|client| client.peer)
+    }
+
+    /// Returns the application for which a consumer delivers to a subject, and whether it keeps reading. An
+    /// application that has stopped reading does not count, even if its server does not know it yet.
+    pub fn reader(&self, subject: &str) -> Option<(ProcId, bool)> {
+        let taker = |app| {
+            self.world
+                .client(app)?
+                .op_receiving_on(subject)
+                .map(|op| (app, op.runs_until_cancelled()))
+        };
+        let taker = self.world.apps().find_map(taker);
+        // Of other clients, only the subscriptions are known.
+        let other = |app: &ProcId| {
+            let client = self.world.client(*app);
+            client.is_none_or(|client| client.subscriptions().any(|(_, own)| matches(own, subject)))
+        };
+        taker.or_else(|| self.listener(subject).filter(other).map(|app| (app, true)))
+    }
+
+    /// Returns the entity of a process on the page.
+    pub fn entity(&self, process: ProcId) -> Entity {
+        if self.is_server(process) { Entity::Server(process) } else { Entity::App(process) }
+    }
+
+    /// Returns the name of a process. A server has its short name, with its cluster if there are several.
+    pub fn name(&self, process: ProcId) -> String {
+        let short = self.world.short_name(process);
+        let clusters = &self.world.topology().clusters;
+        match self.world.cluster_of(process).and_then(|n| clusters.get(n)) {
+            Some(cluster) if clusters.len() > 1 && self.is_server(process) => {
+                format!("{} {short}", cluster.name)
+            }
+            _ => short.to_owned(),
+        }
+    }
+
+    /// Returns the specification with which an app was created.
+    pub fn spec(&self, process: ProcId) -> Option<&'a ClientSpec> {
+        self.world.client_spec(process)
+    }
+
+    /// Returns the name of a cluster.
+    pub fn cluster(&self, cluster: usize) -> &'a str {
+        self.world.topology().clusters.get(cluster).map_or("", |cluster| &cluster.name)
+    }
+
+    /// Returns the event in which a frame was sent, with the receiver and the frame.
+    pub fn sent(&self, id: EventId) -> Option<(&'a Event, ProcId, &'a Frame)> {
+        let event: &KernelEvent<Node> = self.event(id)?;
+        match &event.kind {
+            EventKind::Sent { to, frame, .. } => Some((event, *to, frame)),
+            _ => None,
+        }
+    }
+
+    /// Returns the owner of a Raft group.
+    pub fn group(&self, group: &str, member: ProcId) -> GroupOwner {
+        if group == META {
+            return GroupOwner::Meta;
+        }
+        let jetstream = self.world.jetstream_of(member);
+        let is = |of: usize, name: Option<&Arc<str>>| {
+            of == jetstream && name.is_some_and(|name| **name == *group)
+        };
+        if let Some(s) = self.world.streams().into_iter().find(|s| is(s.jetstream, s.group)) {
+            return GroupOwner::Stream { cluster: s.cluster, name: Arc::clone(s.name) };
+        }
+        let mut consumers = self.world.consumers().into_iter();
+        consumers.find(|c| is(c.jetstream, c.group)).map_or(GroupOwner::Gone, |c| {
+            let (stream, name) = (Arc::clone(c.stream), Arc::clone(c.name));
+            GroupOwner::Consumer { cluster: c.cluster, stream, name }
+        })
+    }
+
+    /// Returns the stream in the JetStream of a process that stores a subject, and its leader.
+    pub fn stream_for(&self, member: ProcId, subject: &str) -> Option<(Entity, Option<ProcId>)> {
+        let jetstream = self.world.jetstream_of(member);
+        let streams = self.world.streams();
+        let found = streams.iter().find(|stream| {
+            stream.jetstream == jetstream
+                && stream.config().is_some_and(|config| {
+                    config.subjects.iter().any(|pattern| matches(pattern, subject))
+                })
+        })?;
+        Some((
+            Entity::Stream { cluster: found.cluster, name: Arc::clone(found.name) },
+            found.leader(),
+        ))
+    }
+
+    /// Returns a thing with the cluster in which its stream is now. In a super-cluster, it may have been
+    /// named in another one, or have moved.
+    pub fn placed(&self, entity: &Entity) -> Entity {
+        let mut entity = entity.clone();
+        if let Entity::Stream { cluster, name: stream }
+        | Entity::Message { cluster, stream, .. }
+        | Entity::Consumer { cluster, stream, .. }
+        | Entity::Flow { cluster, stream, .. } = &mut entity
+            && self.world.is_in_super_cluster(*cluster)
+            && let Some(view) = self.world.stream(*cluster, stream)
+        {
+            *cluster = view.cluster;
+        }
+        entity
+    }
+}

@@ -1,0 +1,364 @@
+//! The classes of traffic: few enough that a person can tell them apart by shape, by word and by colour,
+//! never by colour alone.
+
+use windtunnel_engine::jetstream::raft;
+use windtunnel_engine::kernel::{EventId, EventKind, Trace};
+use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
+use windtunnel_engine::nats::{Message, NO_RESPONDERS};
+use windtunnel_engine::server::{self, Account, Frame, GatewayOp, LeafOp, RouteOp};
+use windtunnel_engine::world::{Event, Node, Note};
+
+use super::palette::Token;
+
+/// A class of traffic, from the most to the least interesting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Class {
+    /// A message on its way to a stream or to subscribers.
+    Publish,
+    /// A message on its way to a subscribing application.
+    Deliver,
+    /// A negative answer: a stream rejects a message, or an app negatively acknowledges or terminates one.
+    Rejection,
+    /// A positive acknowledgement, from a stream or from an app.
+    Ack,
+    /// A message on its way to a mirror or an aggregate.
+    Mirror,
+    /// A request to the JetStream API.
+    Control,
+    /// The reply to such a request.
+    ControlReply,
+    /// Log entries from a Raft leader, or a snapshot.
+    Replicate,
+    /// A follower's acknowledgement of log entries.
+    ReplicateAck,
+    /// A request for a vote, or a vote.
+    Vote,
+    /// A heartbeat of a Raft leader (an append without entries) and its answer, or one of a consumer.
+    Heartbeat,
+    /// The rest of the protocol: `CONNECT`, `SUB`, `PING`, interest between servers.
+    Protocol,
+}
+
+/// The shape of a packet.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Symbol {
+    /// A filled disc.
+    Disc,
+    /// A small filled diamond.
+    Diamond,
+    /// A filled triangle that points in the direction of travel.
+    Triangle,
+    /// A hollow triangle that points in the direction of travel.
+    HollowTriangle,
+    /// A ring.
+    Ring,
+    /// A small dot.
+    Dot,
+    /// A cross.
+    Cross,
+}
+
+impl Class {
+    /// All classes, most interesting first.
+    pub const ALL: [Self; 12] = [
+        Self::Publish,
+        Self::Deliver,
+        Self::Rejection,
+        Self::Ack,
+        Self::Mirror,
+        Self::Control,
+        Self::ControlReply,
+        Self::Replicate,
+        Self::ReplicateAck,
+        Self::Vote,
+        Self::Heartbeat,
+        Self::Protocol,
+    ];
+
+    /// The traffic among servers that keeps replicas equal and leaders known: Raft, and heartbeats.
+    pub const INNER: [Self; 4] = [Self::Replicate, Self::ReplicateAck, Self::Vote, Self::Heartbeat];
+
+    /// Returns its name, for the legend, the filter and screen readers.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Publish => "publish",
+            Self::Deliver => "deliver",
+            Self::Rejection => "rejected",
+            Self::Ack => "ack",
+            Self::Mirror => "mirror",
+            Self::Control => "API request",
+            Self::ControlReply => "API reply",
+            Self::Replicate => "replicate",
+            Self::ReplicateAck => "replicate ack",
+            Self::Vote => "vote",
+            Self::Heartbeat => "heartbeat",
+            Self::Protocol => "protocol",
+        }
+    }
+
+    /// Returns its meaning, for the legend.
+    pub const fn meaning(self) -> &'static str {
+        match self {
+            Self::Publish => "an app sends a message",
+            Self::Deliver => "a message goes to an app",
+            Self::Rejection => "no: not stored, or not done",
+            Self::Ack => "yes: stored, or done",
+            Self::Mirror => "a message goes to another stream",
+            Self::Control => "a command or question",
+            Self::ControlReply => "its answer",
+            Self::Replicate => "the leader sends a copy",
+            Self::ReplicateAck => "a server has its copy",
+            Self::Vote => "servers elect a leader",
+            Self::Heartbeat => "a leader or consumer is alive",
+            Self::Protocol => "connections and subscriptions",
+        }
+    }
+
+    /// Returns the shape of its packets.
+    pub const fn shape(self) -> Symbol {
+        match self {
+            Self::Publish | Self::Deliver | Self::Mirror | Self::Replicate => Symbol::Disc,
+            Self::Ack | Self::ReplicateAck => Symbol::Diamond,
+            Self::Control => Symbol::Triangle,
+            Self::ControlReply => Symbol::HollowTriangle,
+            Self::Rejection => Symbol::Cross,
+            Self::Vote => Symbol::Ring,
+            Self::Heartbeat | Self::Protocol => Symbol::Dot,
+        }
+    }
+
+    /// Returns its colour.
+    pub const fn token(self) -> Token {
+        match self {
+            Self::Publish => Token::Publish,
+            Self::Deliver => Token::Deliver,
+            Self::Rejection => Token::Fault,
+            Self::Ack => Token::Ack,
+            Self::Mirror => Token::Mirror,
+            Self::Replicate | Self::ReplicateAck | Self::Vote => Token::Replicate,
+            Self::Control | Self::ControlReply | Self::Heartbeat | Self::Protocol => Token::Control,
+        }
+    }
+
+    /// Returns its place in [`Class::ALL`]; the lower, the more interesting.
+    pub fn rank(self) -> usize {
+        Self::ALL.iter().position(|&class| class == self).unwrap_or(Self::ALL.len())
+    }
+}
+
+impl Class {
+    /// Returns the class of a frame that was sent with this event.
+    pub fn of(trace: &Trace<Node>, event: &Event) -> Option<Self> {
+        let EventKind::Sent { frame, .. } = &event.kind else { return None };
+        Some(match frame.raft().map(|raft| &raft.message) {
+            Some(raft::Message::AppendResponse { .. }) => answer(trace, event.cause),
+            _ => Self::of_frame(frame),
+        })
+    }
+
+    /// Returns the class of a frame without its history. Every answer of a Raft follower counts as one to new
+    /// entries, though it may be to a heartbeat; [`Class::of`] tells them apart.
+    pub fn of_frame(frame: &Frame) -> Self {
+        // A consumer's idle heartbeats and flow control, and the end of a pull that has waited in vain.
+        let status = frame.message().and_then(Message::status);
+        if status.is_some_and(|(code, _)| matches!(code, 100 | 408)) {
+            return Self::Heartbeat;
+        }
+        match frame {
+            Frame::Client(ClientOp::Pub(message)) => of_published(message),
+            Frame::Server(ServerOp::Msg { message, .. }) => of_delivered(message),
+            Frame::Client(_) | Frame::Server(_) => Self::Protocol,
+            Frame::Route(RouteOp::Message { to: Some(_), message, .. })
+            | Frame::Gateway(GatewayOp::Message { to: Some(_), message, .. })
+            | Frame::Leaf(LeafOp::Message { to: Some(_), message, .. }) => of_consumer(message),
+            Frame::Leaf(LeafOp::Message { message, .. })
+            | Frame::Gateway(GatewayOp::Message { message, .. }) => of_routed(message),
+            Frame::Route(RouteOp::Relayed(relayed))
+            | Frame::Gateway(GatewayOp::Relayed(relayed)) => {
+                Self::of_frame(&Frame::Route(relayed.op.clone()))
+            }
+            Frame::Route(RouteOp::Message { account, message, .. }) => match account {
+                Account::Global => of_routed(message),
+                Account::System if message.subject.starts_with("_R_.") => Self::ControlReply,
+                Account::System => Self::Control,
+            },
+            Frame::Route(RouteOp::Raft(raft)) => Self::of_raft(&raft.message),
+            Frame::Route(_) | Frame::Leaf(_) | Frame::Gateway(_) => Self::Protocol,
+        }
+    }
+
+    fn of_raft<E, S>(message: &raft::Message<E, S>) -> Self {
+        match message {
+            raft::Message::VoteRequest { .. } | raft::Message::VoteResponse { .. } => Self::Vote,
+            raft::Message::Append { entries, .. } if entries.is_empty() => Self::Heartbeat,
+            raft::Message::Append { .. } | raft::Message::InstallSnapshot { .. } => Self::Replicate,
+            raft::Message::AppendResponse { .. } => Self::ReplicateAck,
+        }
+    }
+}
+
+/// Returns whether a follower answers to entries or to a heartbeat, by the frame that it received before.
+fn answer(trace: &Trace<Node>, cause: Option<EventId>) -> Class {
+    // Between arrival and answer there are at most a few notes.
+    for event in cause.into_iter().flat_map(|cause| trace.causes(cause)).take(8) {
+        match &event.kind {
+            EventKind::Note(Note::Server(server::Note::Appended { .. })) => {
+                return Class::ReplicateAck;
+            }
+            EventKind::Arrived { sent, .. } => {
+                let arrived = trace.get(*sent).and_then(|sent| match &sent.kind {
+                    EventKind::Sent { frame, .. } => frame.raft().map(|raft| &raft.message),
+                    _ => None,
+                });
+                // A server that only passes the answer on from a gateway has not seen its reason.
+                if matches!(arrived, Some(raft::Message::AppendResponse { .. })) {
+                    continue;
+                }
+                let heartbeat = arrived.is_some_and(raft::Message::is_heartbeat);
+                return if heartbeat { Class::Heartbeat } else { Class::ReplicateAck };
+            }
+            _ => {}
+        }
+    }
+    Class::ReplicateAck
+}
+
+/// Returns whether a subject belongs to the JetStream API, with or without a domain.
+pub(crate) fn is_api(subject: &str) -> bool {
+    subject.strip_prefix("$JS.").is_some_and(|rest| {
+        rest.starts_with("API.")
+            || rest.split_once('.').is_some_and(|(_, rest)| rest.starts_with("API."))
+    })
+}
+
+/// The number of bytes of an answer in which its type is.
+const HEAD: usize = 200;
+
+/// Returns whether an answer of a stream or of the JetStream API is an error. In one of the API, that follows
+/// its type at once.
+pub(crate) fn is_error(message: &Message) -> bool {
+    let head = &message.payload[..message.payload.len().min(HEAD)];
+    let text = String::from_utf8_lossy(head);
+    text.starts_with("{\"error\":")
+        || text.split_once("\",\"").is_some_and(|(_, rest)| rest.starts_with("error\":"))
+}
+
+fn of_published(message: &Message) -> Class {
+    if is_api(&message.subject) {
+        Class::Control
+    } else if message.subject.starts_with("$JS.ACK.") {
+        let text = message.text();
+        let refuses = ["-NAK", "+TERM"].iter().any(|word| text.starts_with(word));
+        if refuses { Class::Rejection } else { Class::Ack }
+    } else {
+        Class::Publish
+    }
+}
+
+/// Classifies a message to a reply inbox by its contents: a publish acknowledgement begins with the stream,
+/// an answer of the API with its type.
+fn of_reply(message: &Message) -> Option<Class> {
+    if !message.subject.starts_with("_INBOX.") && !message.subject.starts_with("_R_.") {
+        return None;
+    }
+    let text = message.text();
+    if message.status().is_some_and(|(code, _)| code == NO_RESPONDERS)
+        || text.starts_with(r#"{"type":"io.nats.jetstream.api"#)
+        || text.starts_with(TRACE)
+    {
+        Some(Class::ControlReply)
+    } else if text.starts_with(r#"{"stream":"#) {
+        Some(Class::Ack)
+    } else if text.starts_with(r#"{"error":"#) && text.contains(r#""stream":"#) {
+        Some(Class::Rejection)
+    } else {
+        None
+    }
+}
+
+/// The beginning of a message trace.
+pub(crate) const TRACE: &str = r#"{"server":{"#;
+
+fn of_delivered(message: &Message) -> Class {
+    of_reply(message).unwrap_or(Class::Deliver)
+}
+
+fn of_routed(message: &Message) -> Class {
+    let subject = &message.subject;
+    // Between a mirror or source and its origin: heartbeats and flow control.
+    let signs = ["$JS.M.", "$JS.S.", "$JS.FC."];
+    if signs.iter().any(|prefix| subject.starts_with(prefix)) {
+        return Class::Heartbeat;
+    }
+    if subject.starts_with("$JSC.R.") {
+        return Class::ControlReply;
+    }
+    of_reply(message).unwrap_or_else(|| of_published(message))
+}
+
+/// Classifies a message that a consumer sends: to a client, or to a stream that mirrors or sources its own.
+fn of_consumer(message: &Message) -> Class {
+    let serves = |name: &str| message.reply.as_ref().is_some_and(|reply| reply.contains(name));
+    if serves(".JS_MIRROR_") || serves(".JS_SRC_") { Class::Mirror } else { Class::Deliver }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn published(subject: &str) -> Class {
+        Class::of_frame(&Frame::Client(ClientOp::Pub(Message::new(subject, "x"))))
+    }
+
+    fn delivered(subject: &str, text: &'static str) -> Class {
+        let message = Message::new(subject, text);
+        Class::of_frame(&Frame::Server(ServerOp::Msg { sid: "1".into(), message }))
+    }
+
+    #[test]
+    fn frames_are_told_by_their_contents() {
+        assert_eq!(published("orders.new"), Class::Publish);
+        assert_eq!(published("$JS.API.STREAM.INFO.ORDERS"), Class::Control);
+        assert_eq!(published("$JS.hub.API.STREAM.INFO.ORDERS"), Class::Control);
+        assert_eq!(published("$JS.ACK.ORDERS.c.1.1.1.0.0"), Class::Ack);
+        let nak = Message::new("$JS.ACK.ORDERS.c.1.1.1.0.0", "-NAK {\"delay\":5}");
+        assert_eq!(Class::of_frame(&Frame::Client(ClientOp::Pub(nak))), Class::Rejection);
+        assert_eq!(delivered("orders.new", "x"), Class::Deliver);
+        assert_eq!(delivered("_INBOX.a.b", r#"{"stream":"ORDERS","seq":1}"#), Class::Ack);
+        let error = r#"{"error":{"code":503},"stream":"ORDERS","seq":0}"#;
+        assert_eq!(delivered("_INBOX.a.b", error), Class::Rejection);
+        let info = r#"{"type":"io.nats.jetstream.api.v1.stream_info_response"}"#;
+        assert_eq!(delivered("_INBOX.a.b", info), Class::ControlReply);
+        let trace = r#"{"server":{"name":"n1"},"events":[]}"#;
+        assert_eq!(delivered("_INBOX.a.b", trace), Class::ControlReply);
+        assert_eq!(delivered("_INBOX.a.b", "pong"), Class::Deliver);
+        assert_eq!(Class::of_frame(&Frame::Client(ClientOp::Ping)), Class::Protocol);
+        let leaf = |subject: &str, reply: Option<&str>| {
+            let message = Message { reply: reply.map(Into::into), ..Message::new(subject, "x") };
+            let to = reply.map(|_| "$JS.M.abc".into());
+            Class::of_frame(&Frame::Leaf(LeafOp::Message {
+                message,
+                to,
+                queues: Vec::new(),
+                plain: true,
+            }))
+        };
+        assert_eq!(leaf("orders.new", Some("$JS.ACK.O.JS_MIRROR_a-b.1.1.1.0.0")), Class::Mirror);
+        assert_eq!(leaf("orders.new", Some("$JS.ACK.O.worker.1.1.1.0.0")), Class::Deliver);
+        assert_eq!(leaf("$JS.M.abc", None), Class::Heartbeat);
+        assert_eq!(leaf("$JSC.R.abc", None), Class::ControlReply);
+    }
+
+    #[test]
+    fn every_class_differs_from_every_other_by_more_than_its_colour() {
+        for a in Class::ALL {
+            for b in Class::ALL {
+                if a != b && a.shape() == b.shape() {
+                    assert!(a.token() != b.token() || a.shape() == Symbol::Dot, "{a:?} {b:?}");
+                }
+                assert!(a == b || a.label() != b.label());
+            }
+            assert_eq!(Class::ALL[a.rank()], a);
+        }
+    }
+}

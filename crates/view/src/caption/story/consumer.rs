@@ -1,0 +1,206 @@
+//! Stories about consumers, mirrors and streams with sources.
+
+use std::sync::Arc;
+
+use crate::query::stream_content::last_seq;
+use windtunnel_engine::client::Call;
+use windtunnel_engine::jetstream::sourcing::Kind;
+use windtunnel_engine::kernel::{EventKind, Span};
+use windtunnel_engine::nats::api::ApiError;
+use windtunnel_engine::server::{ConsumerNote, Note, Redelivery, SourcingNote};
+use windtunnel_engine::world;
+
+use super::call::{AppCall, is_routine};
+use super::nouns::noun;
+use super::words::Word;
+use super::{Context, Template, template, warning};
+
+pub(super) fn consumer<'a>(
+    cx: &Context<'a>,
+    stream: &'a Arc<str>,
+    consumer: &'a str,
+    what: &'a ConsumerNote,
+) -> Option<Template<'a>> {
+    let names = cx.names();
+    let view = names.world().consumer(cx.cluster(), stream, consumer);
+    let is_leader = view.as_ref().and_then(|view| view.leader()) == Some(cx.event.place);
+    let (name, of) = (Word::Code(consumer), cx.stream(stream));
+    let task = |seq: u64| Word::Item(cx.subject(stream, seq), seq);
+    match what {
+        // An object is read in chunks: only the end is told.
+        ConsumerNote::Delivered(delivery)
+            if noun(&delivery.subject) == "chunk" || is_routine(cx, Some(true)) =>
+        {
+            None
+        }
+        ConsumerNote::Delivered(delivery) => {
+            let what = Word::Item(&delivery.subject, delivery.seq);
+            let to = Word::Who(names.listener(&delivery.to)?);
+            template(38, "delivered|{} sends {} to {}", &[of, what, to])
+        }
+        ConsumerNote::Redelivered { delivery, why } => {
+            let what = Word::Item(&delivery.subject, delivery.seq);
+            let words = [of, what, Word::Who(names.listener(&delivery.to)?)];
+            match why {
+                Redelivery::Nak => template(
+                    58,
+                    "delivered again|{} sends {} to {} again, because of the NAK",
+                    &words,
+                ),
+                _ => template(58, "delivered again|{} sends {} again, to {}", &words),
+            }
+        }
+        ConsumerNote::AckWaitOver { seq } => {
+            // The ack wait may differ between deliveries.
+            let began = cx.earlier(|event| match &event.kind {
+                EventKind::Note(world::Note::Server(Note::Consumer {
+                    consumer: of, what, ..
+                })) => **of == *consumer && is_waited_for(what, *seq),
+                _ => false,
+            });
+            let wait = began.map_or(Span::ZERO, |began| cx.event.at.since(began.at));
+            let text = "ack wait over|{} without an ack. {} will be delivered again";
+            warning(89, text, &[Word::Wait(wait), task(*seq)])
+        }
+        ConsumerNote::GaveUp { seq, deliveries } => {
+            if *deliveries == 1 {
+                let text = "gives up|Delivered once, and not acknowledged. The consumer gives up on {}, but \
+                            the stream keeps it";
+                return warning(96, text, &[task(*seq)]);
+            }
+            let text = "gives up|Delivered {} times, never acknowledged. The consumer gives up on {}, but \
+                        the stream keeps it";
+            warning(96, text, &[Word::Spelled(*deliveries), task(*seq)])
+        }
+        ConsumerNote::PullWaits { reply, .. } => {
+            let by = names.listener(reply).filter(|by| !names.world().is_removed(*by))?;
+            let stream = cx.view(stream)?;
+            let words = [Word::Who(by), Word::Some(stream.config()?.subjects.first()?, 1)];
+            // There may be a message for it a moment later.
+            let delivered = view?.best()?.consumer.delivered().sseq;
+            match delivered < last_seq(stream.best()?.stream) {
+                true => template(36, "{} asks|{} asks for {}", &words),
+                false => template(36, "{} asks|{} asks for {}, and has to wait", &words),
+            }
+        }
+        ConsumerNote::Stalled { pending: 1 } => {
+            let text = "limit reached|One delivery waits for an ack. That is the limit, so {} sends no more";
+            template(66, text, &[of])
+        }
+        ConsumerNote::Stalled { pending } => {
+            let text = "limit reached|{} deliveries wait for an ack. That is the limit, so {} sends no more";
+            template(66, text, &[Word::Spelled(*pending), of])
+        }
+        ConsumerNote::Created => {
+            // A consumer without a durable name belongs to a reader, and is no story.
+            let view = view?;
+            if view.replicas.len() > 1 || view.config()?.durable_name.is_empty() {
+                return None;
+            }
+            template(72, "new consumer|{} has a new consumer: {}", &[of, name])
+        }
+        ConsumerNote::Updated if is_leader => {
+            template(72, "changed|Consumer {} has a new configuration", &[name])
+        }
+        // Other consumers are deleted with their stream or reader.
+        ConsumerNote::Deleted if view.is_none() && is_asked_for(cx) => {
+            template(72, "deleted|Consumer {} of {} is deleted", &[name, of])
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether the ack wait of a message begins with this note.
+fn is_waited_for(what: &ConsumerNote, seq: u64) -> bool {
+    match what {
+        ConsumerNote::Delivered(delivery) | ConsumerNote::Redelivered { delivery, .. } => {
+            delivery.seq == seq
+        }
+        ConsumerNote::InProgress { seq: of } => *of == seq,
+        _ => false,
+    }
+}
+
+fn is_asked_for(cx: &Context<'_>) -> bool {
+    AppCall::of(cx).is_some_and(|app_call| match &*app_call.op.call {
+        Call::Api { subject, .. } => subject.contains(".CONSUMER.DELETE."),
+        _ => false,
+    })
+}
+
+pub(super) fn sourcing<'a>(
+    cx: &Context<'a>,
+    stream: &'a Arc<str>,
+    origin: &'a str,
+    kind: Kind,
+    what: &'a SourcingNote,
+) -> Option<Template<'a>> {
+    let (name, from) = (cx.stream(stream), Word::Code(origin));
+    match what {
+        SourcingNote::Following { after: 0, .. } => {
+            template(58, "connected|{} is connected to {}", &[name, from])
+        }
+        SourcingNote::Following { after, .. } => {
+            let text = "continues|{} is connected to {} again, and continues after message {}";
+            template(78, text, &[name, from, Word::Number(*after)])
+        }
+        SourcingNote::Accepted { seq } => {
+            let (before, now) = subjects(cx)?;
+            let words = [name, Word::The(now), Word::Number(*seq), from, Word::Code(now)];
+            // An origin in another domain has that in its name, so only gateways lead to one that is found.
+            let is_afar = cx.view(origin).is_some_and(|view| view.cluster != cx.cluster());
+            let text = match (kind == Kind::Source && before != now, is_afar) {
+                (true, true) => "copied|{} copies {} across the gateway: message {} of {}, as {}",
+                (false, true) => "copied|{} copies {} across the gateway: message {} of {}",
+                (true, false) => "copied|{} copies {}: message {} of {}, as {}",
+                (false, false) => "copied|{} copies {}: message {} of {}",
+            };
+            template(75, text, &words)
+        }
+        SourcingNote::Duplicate { seq } => {
+            let text = "duplicate|{} has message {} of {} already, so it is not stored again";
+            template(76, text, &[name, Word::Number(*seq), from])
+        }
+        SourcingNote::Refused { err_code, description } => {
+            let text = "rejected|{} cannot copy from {}: {}";
+            // The origin is still starting: the server asks again a moment later.
+            let weight =
+                if *err_code == ApiError::CLUSTER_NOT_AVAILABLE.err_code { 30 } else { 80 };
+            warning(weight, text, &[name, from, Word::Code(description)])
+        }
+        SourcingNote::NotAccepted { seq, description } => {
+            let text = "not copied|{} cannot store message {} of {}: {}";
+            warning(84, text, &[name, Word::Number(*seq), from, Word::Code(description)])
+        }
+        SourcingNote::NoAnswer | SourcingNote::Stalled => {
+            let before = cx.earlier(|event| match &event.kind {
+                EventKind::Note(world::Note::Server(Note::Sourcing {
+                    stream: of, what, ..
+                })) => {
+                    of == stream && matches!(what, SourcingNote::NoAnswer | SourcingNote::Stalled)
+                }
+                _ => false,
+            });
+            if before.is_some() {
+                return None;
+            }
+            warning(54, "no contact|{} has no contact with {}, and keeps trying", &[name, from])
+        }
+        SourcingNote::Asked | SourcingNote::Lost | SourcingNote::Ended => None,
+    }
+}
+
+/// Returns the subject of the message that arrived in this step, and the one it is stored under.
+fn subjects<'a>(cx: &Context<'a>) -> Option<(&'a str, &'a str)> {
+    let arrived = cx.step.events().find_map(|event| match &event.kind {
+        EventKind::Arrived { sent, .. } => cx.names().sent(*sent)?.2.message(),
+        _ => None,
+    });
+    let stored = cx.step.events().find_map(|event| match &event.kind {
+        EventKind::Note(world::Note::Server(Note::Stored { subject, .. })) => Some(&**subject),
+        EventKind::Sent { frame, .. } => frame.copied_subject(),
+        _ => None,
+    });
+    let arrived = &arrived?.subject;
+    Some((arrived, stored.unwrap_or(arrived)))
+}

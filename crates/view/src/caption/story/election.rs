@@ -1,0 +1,75 @@
+//! Stories about the leader of a stream: its election, and the end of its leadership.
+
+use std::sync::Arc;
+
+use crate::caption::note::has_resigned;
+use windtunnel_engine::server::{META, Note};
+
+use super::words::Word;
+use super::{Context, Template, gateway, lost, template, unanswered, warning};
+
+/// Returns the story of an election, or of lost leadership.
+pub(super) fn elects<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
+    if **note.group()? == *META {
+        return gateway::meta_election(cx, note);
+    }
+    let name = stream_of(cx, note.group()?)?;
+    let words = [Word::Me, Word::Plain(cx.cluster(), name)];
+    let [me, stream] = words;
+    match note {
+        Note::Campaigned { term: 1, .. } => {
+            template(30, "{} asks for votes|{} needs a leader, so {} asks for votes", &[stream, me])
+        }
+        Note::Campaigned { group, .. } if has_resigned(cx.names(), cx.event, group) => template(
+            40,
+            "{} asks for votes|{} needs a new leader, so {} asks for votes",
+            &[stream, me],
+        ),
+        Note::Campaigned { .. } => {
+            let text = "{} asks for votes|{} has not heard from the leader, so it asks for votes";
+            template(40, text, &words)
+        }
+        Note::Voted { candidate, .. } => {
+            template(24, "{} votes|{} votes for {}", &[me, Word::Who(*candidate)])
+        }
+        Note::Elected { term: 1, .. } => {
+            template(80, "{} leads|{} is ready. Its leader is {}", &[stream, me])
+        }
+        Note::Elected { group, .. } => {
+            lost::messages(cx, group, name, stream).or_else(|| takes_over(cx, stream))
+        }
+        // A server may notice the outage only after its repair.
+        Note::QuorumLost { .. } if cx.names().world().faults().is_empty() => None,
+        Note::LostLeadership { .. } => warning(74, "{} steps down|{} no longer leads {}", &words),
+        _ => {
+            let text = "no majority|{} cannot reach a majority, so {} takes nothing new";
+            warning(88, text, &words)
+        }
+    }
+}
+
+/// Returns the story of a new leader, with the fate of a publish that the old one left unanswered.
+fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
+    // After a later publish, "the order" would be taken for that one.
+    let found = unanswered::unanswered(cx);
+    let Some((message, by, has_given_up)) =
+        found.filter(|(message, by, _)| unanswered::is_latest(cx, *by, message))
+    else {
+        return template(90, "{} leads|{} leads {} now", &[Word::Me, stream]);
+    };
+    let text = match has_given_up {
+        true => "{} leads|{} leads {} now. {} is stored, although {} never got an ack",
+        false => "{} leads|{} leads {} now. {} is stored, although {} still waits for the ack",
+    };
+    template(90, text, &[Word::Me, stream, Word::The(&message.subject), Word::Who(by)])
+}
+
+/// Returns the stream of a Raft group.
+pub(super) fn stream_of<'a>(cx: &Context<'a>, group: &str) -> Option<&'a Arc<str>> {
+    let jetstream = cx.jetstream();
+    let streams = cx.names().world().streams();
+    let found = streams
+        .iter()
+        .find(|view| view.jetstream == jetstream && view.group.is_some_and(|of| **of == *group));
+    Some(found?.name)
+}

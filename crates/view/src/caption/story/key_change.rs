@@ -1,0 +1,105 @@
+//! Stories about the reads and writes of keys by applications.
+
+use windtunnel_engine::client::Draft;
+use windtunnel_engine::client::kv::{Op, OpKind, Operation};
+use windtunnel_engine::nats::{LAST_SUBJECT_SEQUENCE, Message};
+use windtunnel_engine::world::bucket::SubjectKind;
+
+use super::words::Word;
+use super::{Template, template};
+
+/// A read or write of a key by an application.
+#[derive(Clone, Copy)]
+pub(super) struct KeyChange<'a> {
+    pub act: OpKind,
+    key: Word<'a>,
+    value: Word<'a>,
+    /// The expected revision.
+    last: u64,
+}
+
+impl<'a> KeyChange<'a> {
+    /// Returns the change that a call makes.
+    pub(super) fn of(op: &'a Op) -> Self {
+        let (key, value) = (Word::Code(&op.key), Word::Value(op.value.as_bytes()));
+        Self { act: op.act, key, value, last: op.revision.unwrap_or(0) }
+    }
+
+    /// Returns the change that a message published by hand makes; none if it is not for a key.
+    pub(super) fn of_draft(draft: &'a Draft) -> Option<Self> {
+        let header = |name: &str| {
+            let found = draft.headers.iter().find(|(other, _)| other == name);
+            found.map(|(_, value)| value.as_str())
+        };
+        Self::of_publish(&draft.subject, header, draft.text.as_bytes())
+    }
+
+    /// Does the same for a message on the wire.
+    pub(super) fn of_message(message: &'a Message) -> Option<Self> {
+        Self::of_publish(&message.subject, |name| message.header(name), &message.payload)
+    }
+
+    fn of_publish(
+        subject: &'a str,
+        header: impl Fn(&str) -> Option<&'a str>,
+        payload: &'a [u8],
+    ) -> Option<Self> {
+        let SubjectKind::Key { key, .. } = SubjectKind::of(subject)? else { return None };
+        let last = header(LAST_SUBJECT_SEQUENCE).and_then(|last| last.parse().ok());
+        let act = match (Operation::read(header("KV-Operation"), None), last) {
+            (Operation::Delete, _) => OpKind::Delete,
+            (Operation::Purge, _) => OpKind::Purge,
+            (_, None) => OpKind::Put,
+            (_, Some(0)) => OpKind::Create,
+            _ => OpKind::Update,
+        };
+        let value = Word::Value(payload);
+        Some(Self { act, key: Word::Code(key), value, last: last.unwrap_or(0) })
+    }
+
+    /// Returns the story of its beginning.
+    pub(super) fn begins(self) -> Option<Template<'a>> {
+        let Self { key, value, last, .. } = self;
+        let me = Word::Me;
+        match self.act {
+            OpKind::Put => template(46, "{} puts|{} puts {} into {}", &[me, value, key]),
+            OpKind::Create => template(46, "{} creates|{} tries to create {}", &[me, key]),
+            OpKind::Update => {
+                let words = [me, key, value, Word::Number(last)];
+                template(
+                    46,
+                    "{} updates|{} updates {} to {}, if it is still at revision {}",
+                    &words,
+                )
+            }
+            OpKind::Delete => template(46, "{} deletes|{} deletes {}", &[me, key]),
+            OpKind::Purge => template(46, "{} purges|{} purges {}", &[me, key]),
+            OpKind::Get => template(30, "{} reads|{} reads {}", &[me, key]),
+            OpKind::History => template(30, "{} reads|{} reads the history of {}", &[me, key]),
+            _ => None,
+        }
+    }
+
+    /// Returns the story of a repeated change, with a low weight: it is told only if nothing else
+    /// happens.
+    pub(super) fn repeated(self) -> Option<Template<'a>> {
+        let (me, key) = (Word::Me, self.key);
+        match self.act {
+            OpKind::Put => {
+                template(30, "{} puts again|{} puts {} into {} again", &[me, self.value, key])
+            }
+            OpKind::Update => template(30, "{} renews|{} renews {}", &[me, key]),
+            _ => None,
+        }
+    }
+
+    /// Returns the story of its success.
+    pub(super) fn succeeded(self) -> Option<Template<'a>> {
+        let (me, key) = (Word::Me, self.key);
+        match self.act {
+            OpKind::Delete => template(82, "ack|{} gets the ack: {} is deleted", &[me, key]),
+            OpKind::Purge => template(82, "ack|{} gets the ack: {} is purged", &[me, key]),
+            _ => template(82, "ack|{} gets the ack: {} is {} now", &[me, key, self.value]),
+        }
+    }
+}

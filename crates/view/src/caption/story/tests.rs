@@ -1,0 +1,261 @@
+//! Plays the published lessons without a page, and checks their stories.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use crate::base::names::Names;
+use crate::events::filter::Filter;
+use crate::events::step_index::StepIndex;
+use crate::player::pacing;
+use windtunnel_lesson::{Lesson, LessonEvent, check};
+
+use super::{Story, story};
+
+/// Returns the stories of a lesson: each step's heading, then its moments with their times.
+fn told(file: &Path) -> Vec<(String, Vec<(f64, Story)>)> {
+    let name = file.file_name().unwrap().to_string_lossy();
+    told_of(&name, &fs::read_to_string(file).unwrap())
+}
+
+fn told_of(name: &str, text: &str) -> Vec<(String, Vec<(f64, Story)>)> {
+    let lesson = Lesson::parse(name, text);
+    let lesson = Arc::new(lesson.unwrap_or_else(|why| panic!("{why}")));
+    let mut played = check::play(&lesson).unwrap();
+    let end = played.history.cursor().position();
+    let mut steps = played.play.log().iter().filter_map(|mark| match mark.event {
+        LessonEvent::Entered(step) => Some((mark.position, step)),
+        _ => None,
+    });
+    let (begin, _) = steps.next().unwrap();
+    let mut next = steps.next();
+    let history = &mut played.history;
+    history.seek(begin);
+    let mut step_index = StepIndex::new(history.cursor());
+    let filter = Filter::for_clusters(history.cursor().topology().clusters.len());
+    let mut all = vec![(lesson.steps[0].title.clone(), Vec::new())];
+    while history.cursor().position() < end && history.forward() {
+        let world = history.cursor();
+        if let Some((_, step)) = next.filter(|(position, _)| *position < world.position()) {
+            all.push((lesson.steps[step].title.clone(), Vec::new()));
+            next = steps.next();
+        }
+        let hop = step_index.record(world, &filter);
+        if let Some(story) = hop.and_then(|hop| story(Names::new(world), &hop)) {
+            let at = world.now().nanos() as f64 / 1e9;
+            all.last_mut().unwrap().1.push((at, story));
+        }
+    }
+    all
+}
+
+/// Returns the file of a lesson by its number.
+fn lesson(number: usize) -> std::path::PathBuf {
+    let folder = Path::new(env!("CARGO_WORKSPACE_DIR")).join("lessons");
+    let mut files = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let begins = format!("{number}-");
+    files.find(|path| path.file_name().unwrap().to_string_lossy().starts_with(&begins)).unwrap()
+}
+
+/// Checks that a lesson tells these sentences in this order, among others.
+fn tells(number: usize, sentences: &[&str]) {
+    in_order(&told(&lesson(number)), sentences);
+}
+
+fn in_order(told: &[(String, Vec<(f64, Story)>)], sentences: &[&str]) {
+    let said: Vec<String> =
+        told.iter().flat_map(|(_, told)| told).map(|(_, story)| story.caption.text()).collect();
+    let mut rest = said.iter();
+    for sentence in sentences {
+        assert!(rest.any(|said| said == sentence), "{sentence:?} is not told in time: {said:#?}");
+    }
+}
+
+#[test]
+fn a_task_outlives_its_worker() {
+    tells(
+        3,
+        &[
+            "shop publishes a task.",
+            "Two of three servers have the task, so it is stored: message 1 of TASKS.",
+            "shop gets the ack. The task is safe.",
+            "worker-1 gets task 1.",
+            "worker-1 crashes while it works on task 1.",
+            "Ten seconds without an ack. Task 1 will be delivered again.",
+            "worker-2 gets task 1. This is its second delivery.",
+            "worker-2 finishes task 1 and sends the ack.",
+            "worker-2 finishes task 2 as well, so it is done twice.",
+        ],
+    );
+}
+
+#[test]
+fn a_leader_that_crashes_is_replaced_as_long_as_there_is_a_majority() {
+    tells(
+        1,
+        &[
+            "ORDERS is ready. Its leader is n2.",
+            "checkout gets the ack. The order is safe.",
+            "n2 crashes. ORDERS has no leader now.",
+            "n1 leads ORDERS now.",
+            "n1 crashes. ORDERS has no leader now, and no majority to elect one.",
+            "n1 and n2 start again.",
+        ],
+    );
+}
+
+/// A lesson in which the leader crashes after the followers have received the order, but before they
+/// confirm it.
+const CUT_SHORT: &str = r#"---
+title: A crash in the middle
+summary: The leader crashes before it can send the ack.
+order: 1
+minutes: 2
+seed: 42
+topology:
+  us-east: n1 n2 n3
+apps:
+  checkout: us-east/n1 publisher subject=orders.new
+setup:
+  nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults
+---
+
+## A crash
+
+```run as=checkout
+nats pub -J orders.new '{"id":1}' &
+```
+
+```until
+elapsed >= 1500us
+```
+
+```fault
+crash leader us-east/ORDERS
+```
+
+```until
+elapsed >= 20s
+within: 30s
+```
+
+The order is stored.
+"#;
+
+#[test]
+fn the_last_word_on_an_order_without_an_ack_is_that_it_is_stored() {
+    let told = told_of("a-crash.md", CUT_SHORT);
+    let sentences = [
+        "n2 crashes. ORDERS has no leader now.",
+        "checkout gives up after five seconds, and cannot tell whether the order was stored.",
+    ];
+    in_order(&told, &sentences);
+    let last = told[0].1.last().unwrap().1.caption.text();
+    let end = "leads ORDERS now. The order is stored, although checkout never got an ack.";
+    assert!(last.ends_with(end), "{last}");
+}
+
+#[test]
+fn who_is_late_with_an_update_sees_who_was_first_be_it_herself() {
+    let told = told(&lesson(7)).into_iter().flat_map(|(_, told)| told);
+    let told: Vec<String> = told.map(|(_, story)| story.caption.text()).collect();
+    let tells = |begin: &str, end: &str| {
+        let found = told.iter().any(|said| said.starts_with(begin) && said.ends_with(end));
+        assert!(found, "{begin} … {end}: {told:#?}");
+    };
+    tells("alice changed ", "so bob's update of revision 3 is rejected.");
+    tells(
+        "alice gives up after five seconds, and cannot tell",
+        "whether the change was stored. It was.",
+    );
+    tells("alice changed ", "So the update of revision 5 is rejected.");
+}
+
+#[test]
+fn what_is_done_again_and_again_is_told_once() {
+    for number in [10, 11] {
+        for (title, told) in told(&lesson(number)) {
+            let renewed = told.iter().filter(|(_, story)| story.label == "stored").count();
+            assert!(renewed <= 4, "{title}: {told:#?}");
+        }
+    }
+}
+
+#[test]
+fn what_a_learner_breaks_is_told_though_a_question_follows_at_once() {
+    let text = fs::read_to_string(lesson(10)).unwrap();
+    let lesson = Arc::new(Lesson::parse("10.md", &text).unwrap());
+    let last = pacing(&lesson).unwrap().waits.pop().unwrap();
+    assert_eq!(last.told[0], "web-2 crashes.");
+}
+
+#[test]
+fn a_marker_is_removed_but_a_value_expires() {
+    let text = fs::read_to_string(lesson(10)).unwrap();
+    let text = format!("{text}\n```until\nelapsed >= 60s\nwithin: 90s\n```\n");
+    in_order(
+        &told_of("10.md", &text),
+        &[
+            "No one has written svc.web-2 for six seconds, so it expires.",
+            "svc.web-2 has expired, and services stores a marker in its place.",
+            "The marker of svc.web-2 is removed after five seconds.",
+        ],
+    );
+}
+
+/// A stream that is not full, and a leader that gives up its place.
+const NOT_FULL: &str = r#"---
+title: One message of each subject
+summary: The stream keeps the newest one.
+order: 1
+minutes: 2
+seed: 42
+topology:
+  us-east: n1 n2 n3
+setup:
+  nats stream add ORDERS --subjects 'orders.>' --max-msgs-per-subject 1 --replicas 3 --defaults
+---
+
+## One
+
+```run
+nats pub -J orders.new a --count 2
+nats stream cluster step-down ORDERS
+```
+
+```until
+elapsed >= 5s
+```
+
+The first message is gone.
+"#;
+
+#[test]
+fn the_reason_is_the_true_one() {
+    let told = told_of("a-limit.md", NOT_FULL);
+    in_order(
+        &told,
+        &["ORDERS keeps only the newest message of orders.new, so it deletes message 1."],
+    );
+    let said = told.iter().flat_map(|(_, told)| told).map(|(_, story)| story.caption.text());
+    let votes: Vec<String> = said.filter(|said| said.ends_with("asks for votes.")).collect();
+    assert!(votes.last().unwrap().starts_with("ORDERS needs a new leader"), "{votes:?}");
+}
+
+#[test]
+fn after_a_failover_only_the_same_message_is_repeated() {
+    let told = told(&lesson(21));
+    let (_, told) = told.iter().find(|(title, _)| title == "The worker follows").unwrap();
+    let finished = told.iter().filter(|(_, story)| story.caption.text().contains(" finishes "));
+    let labels: Vec<&str> = finished.map(|(_, story)| &*story.label).collect();
+    assert_eq!(labels, ["repeated", "repeated", "repeated", "done"]);
+}
+
+#[test]
+fn a_publisher_that_had_to_wait_is_told_to_be_connected_again() {
+    let text = fs::read_to_string(lesson(23)).unwrap();
+    let (text, _) = text.split_once("## Back, and current").unwrap();
+    let lesson = Arc::new(Lesson::parse("23.md", text).unwrap());
+    let last = pacing(&lesson).unwrap().waits.pop().unwrap();
+    assert_eq!(last.told.last().unwrap(), "checkout is connected to n2 now, and can publish.");
+}

@@ -1,0 +1,306 @@
+//! The lanes of the space-time diagram: one for each process, or one for a whole cluster if it is folded.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::world::{ClientSpec, Role, World};
+
+use super::axis::Axis;
+use crate::base::entity::Entity;
+use crate::base::format::count;
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::events::step_index::StepIndex;
+use crate::layout::labels::fit;
+use crate::model::{Anchor, FoldHead, Label, Lane, LaneKind, Point, TextStyle};
+
+/// The height of the time axis, above the first lane.
+const HEAD: f64 = 22.0;
+/// The width of the lanes' names, and that of the fold controls if there are several clusters.
+const NAMES: f64 = 104.0;
+const HEADS: f64 = 16.0;
+/// The largest distance between lanes, and the smallest: if they would be closer, clusters are folded.
+const APART: f64 = 36.0;
+const CLOSE: f64 = 14.0;
+
+/// The clusters that the user folded (true) or unfolded (false).
+pub(crate) type Folds = BTreeMap<usize, bool>;
+
+/// The lanes, and the lane of each process.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Lanes {
+    /// The lanes, top to bottom.
+    pub(crate) lanes: Vec<Lane>,
+    /// The fold controls of the clusters.
+    pub(crate) heads: Vec<FoldHead>,
+    index: BTreeMap<ProcId, usize>,
+}
+
+/// A process's place: its cluster; 0 if it stands above the servers, 1 if it is one, 2 if it stands below;
+/// and the process itself.
+type LaneOrder = (usize, u8, ProcId);
+
+impl Lanes {
+    /// Returns the left end of the lanes, right of their names.
+    pub(crate) fn begin(head: &World, w: f64) -> f64 {
+        let heads = if head.topology().clusters.len() > 1 { HEADS } else { 0.0 };
+        (NAMES + heads).min(w * 0.24 + heads)
+    }
+
+    /// Creates a lane for every server and every app, cluster by cluster: publishers above, servers,
+    /// receivers below. A folded cluster has one lane.
+    pub(crate) fn new(head: &World, folds: &Folds, lanes_x: f64, h: f64) -> Self {
+        let names = Names::new(head);
+        let order = order(names);
+        let room = h - HEAD - 14.0;
+        let clusters = head.topology().clusters.len();
+        let tight = clusters > 1 && room < CLOSE * order.len() as f64;
+        let is_folded = |cluster: usize| {
+            cluster < clusters && clusters > 1 && folds.get(&cluster).copied().unwrap_or(tight)
+        };
+        let mut rows: Vec<(usize, Vec<LaneOrder>)> = Vec::new();
+        for place in order {
+            match rows.last_mut() {
+                Some((cluster, row)) if *cluster == place.0 && is_folded(place.0) => {
+                    row.push(place);
+                }
+                _ => rows.push((place.0, vec![place])),
+            }
+        }
+        let step = (room / rows.len().max(1) as f64).min(APART);
+        let mut lanes = Self::default();
+        for (n, (cluster, row)) in rows.into_iter().enumerate() {
+            let y = HEAD + 12.0 + n as f64 * step;
+            let folded = is_folded(cluster);
+            if clusters > 1 && cluster < clusters {
+                lanes.head(names, cluster, folded, (y, step), row.len());
+            }
+            lanes.lane(names, folded.then_some(cluster), &row, lanes_x, y);
+        }
+        lanes.describe_heads(names);
+        lanes
+    }
+
+    /// Extends the fold control of a cluster by one of its lanes.
+    fn head(
+        &mut self,
+        names: Names<'_>,
+        cluster: usize,
+        folded: bool,
+        (y, step): (f64, f64),
+        holds: usize,
+    ) {
+        match self.heads.last_mut().filter(|head| head.cluster == cluster) {
+            Some(head) => {
+                head.h += step;
+                head.holds += holds;
+            }
+            None => self.heads.push(FoldHead {
+                cluster,
+                folded,
+                y: y - step / 2.0,
+                h: step,
+                holds,
+                a11y: names.cluster(cluster).to_owned(),
+            }),
+        }
+    }
+
+    fn describe_heads(&mut self, names: Names<'_>) {
+        for head in &mut self.heads {
+            let lanes = count(head.holds as u64, "lane");
+            head.a11y = format!("{} of {}", lanes, names.cluster(head.cluster));
+        }
+    }
+
+    fn lane(
+        &mut self,
+        names: Names<'_>,
+        folded: Option<usize>,
+        row: &[LaneOrder],
+        lanes_x: f64,
+        y: f64,
+    ) {
+        let Some((cluster, rank, process)) = row.first().copied() else { return };
+        for (.., process) in row {
+            self.index.insert(*process, self.lanes.len());
+        }
+        let clusters = names.world().topology().clusters.len();
+        let x = if clusters > 1 { 12.0 + HEADS } else { 12.0 };
+        let (entity, kind, name, style, tone) = match folded {
+            Some(cluster) => {
+                let name = names.cluster(cluster).to_owned();
+                (Entity::Cluster(cluster), LaneKind::Cluster, name, TextStyle::Mono, Token::Text)
+            }
+            None => {
+                let kind = if rank == 1 { LaneKind::Server } else { LaneKind::App };
+                let name = names.name(process);
+                (names.entity(process), kind, name, TextStyle::SmallMono, Token::Muted)
+            }
+        };
+        self.lanes.push(Lane {
+            entity,
+            process: folded.is_none().then_some(process),
+            kind,
+            cluster: Some(cluster).filter(|cluster| *cluster < clusters),
+            y,
+            name: Label {
+                text: fit(&name, style, lanes_x - x - 6.0),
+                at: Point::new(x, y + 4.0),
+                anchor: Anchor::Start,
+                style,
+                tone,
+            },
+            down: Vec::new(),
+            highlighted: false,
+        });
+    }
+
+    /// Returns the number of a process's lane and its vertical position.
+    pub(crate) fn of(&self, process: ProcId) -> Option<(usize, f64)> {
+        let n = *self.index.get(&process)?;
+        Some((n, self.lanes.get(n)?.y))
+    }
+
+    /// Highlights the lanes of the processes for which `hot` returns true, and marks the times in which a
+    /// process was down.
+    pub(crate) fn mark(
+        &mut self,
+        hot: impl Fn(ProcId) -> bool,
+        step_index: &StepIndex,
+        axis: &Axis,
+    ) {
+        let mut downs = downs(step_index, axis);
+        for (process, n) in self.index.iter() {
+            let Some(lane) = self.lanes.get_mut(*n) else { continue };
+            lane.highlighted |= hot(*process);
+            lane.down.extend(downs.remove(process).unwrap_or_default());
+        }
+    }
+}
+
+/// Returns all processes in the order of their lanes.
+fn order(names: Names<'_>) -> Vec<LaneOrder> {
+    let world = names.world();
+    let mut order: Vec<LaneOrder> = Vec::new();
+    for n in 0..world.sim().slots().len() {
+        let process = ProcId(u32::try_from(n).unwrap_or(u32::MAX));
+        let cluster = world.cluster_of(process).unwrap_or(usize::MAX);
+        let rank = match () {
+            () if names.is_server(process) => 1,
+            () => match names.spec(process).map(ClientSpec::acts_as) {
+                Some(Role::Subscriber | Role::Worker) => 2,
+                _ => 0,
+            },
+        };
+        order.push((cluster, rank, process));
+    }
+    order.sort();
+    order
+}
+
+/// Returns the times within the window in which processes were down.
+fn downs(step_index: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<(f64, f64)>> {
+    let mut downs: BTreeMap<ProcId, Vec<(f64, f64)>> = BTreeMap::new();
+    let (from, to) = axis.window();
+    let mut since: BTreeMap<ProcId, Time> = BTreeMap::new();
+    let mut close = |process, start: Time, end: Time| {
+        if end >= from && start <= to {
+            downs.entry(process).or_default().push((axis.x(start.max(from)), axis.x(end.min(to))));
+        }
+    };
+    for life in step_index.lifecycle() {
+        if !life.up {
+            since.entry(life.process).or_insert(life.at);
+        } else if let Some(start) = since.remove(&life.process) {
+            close(life.process, start, life.at);
+        }
+    }
+    for (process, start) in since {
+        close(process, start, to);
+    }
+    downs
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::model::{Diagram, LaneKind};
+    use crate::{LayoutHints, Player, PlayerCommand};
+    use std::sync::Arc;
+    use windtunnel_engine::world::World;
+    use windtunnel_engine::world::scenes::{one_order, two_regions};
+
+    /// Returns a player after an order has crossed the ocean.
+    fn player(height: f64) -> Player {
+        let mut player = Player::new(World::new(two_regions()).unwrap());
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
+        let hints = LayoutHints { diagram_height: height, ..LayoutHints::default() };
+        player.dispatch(PlayerCommand::SetHints(hints));
+        let web = player.world().process("web").unwrap();
+        player.dispatch(PlayerCommand::Press(web));
+        player.dispatch(PlayerCommand::RunToIdle);
+        while player.is_active() {
+            player.tick(50.0);
+        }
+        player
+    }
+
+    fn diagram(player: &mut Player) -> Arc<Diagram> {
+        player.view_model().diagram
+    }
+
+    #[test]
+    fn clusters_are_folded_where_there_is_no_room_for_all_their_lanes() {
+        let roomy = diagram(&mut player(224.0));
+        assert_eq!(roomy.lanes.len(), 10, "three servers and two apps each");
+        assert!(roomy.folds.iter().all(|head| !head.folded));
+        let tight = diagram(&mut player(150.0));
+        let names: Vec<_> = tight.lanes.iter().map(|lane| lane.name.text.as_str()).collect();
+        assert_eq!(names, ["us-east", "eu-west"]);
+        assert!(tight.lanes.iter().all(|lane| lane.kind == LaneKind::Cluster));
+        assert_eq!(tight.folds[0].a11y, "5 lanes of us-east");
+        let mut one = Player::new(World::new(one_order()).unwrap());
+        let hints = LayoutHints { diagram_height: 70.0, ..LayoutHints::default() };
+        one.dispatch(PlayerCommand::SetHints(hints));
+        let one = diagram(&mut one);
+        assert!(one.folds.is_empty() && one.lanes.len() > 4, "a single cluster is never folded");
+    }
+
+    #[test]
+    fn what_happens_in_a_folded_cluster_is_a_tick_and_what_leaves_it_an_arrow() {
+        let mut player = player(224.0);
+        let open = diagram(&mut player);
+        assert!(open.arrows.iter().all(|arrow| !arrow.is_tick()));
+        player.dispatch(PlayerCommand::FoldLanes(0, true));
+        let half = diagram(&mut player);
+        assert_eq!(half.lanes.len(), 6, "the other cluster stays as it is");
+        assert_eq!(half.folds.iter().map(|head| head.folded).collect::<Vec<_>>(), [true, false]);
+        player.dispatch(PlayerCommand::FoldLanes(1, true));
+        let both = diagram(&mut player);
+        assert_eq!(both.lanes.len(), 2);
+        let (ticks, arrows): (Vec<_>, Vec<_>) =
+            both.arrows.iter().partition(|arrow| arrow.is_tick());
+        assert!(!ticks.is_empty() && !arrows.is_empty());
+        let cluster = |lane: usize| open.lanes[lane].cluster;
+        let crossings = open.arrows.iter();
+        let crossings =
+            crossings.filter(|arrow| cluster(arrow.from_lane) != cluster(arrow.to_lane));
+        assert_eq!(arrows.len(), crossings.count());
+        player.dispatch(PlayerCommand::FoldLanes(0, false));
+        player.dispatch(PlayerCommand::FoldLanes(1, false));
+        assert_eq!(diagram(&mut player).arrows.len(), open.arrows.len());
+    }
+
+    #[test]
+    fn the_controls_of_clusters_cover_their_lanes() {
+        for height in [224.0, 150.0] {
+            let picture = diagram(&mut player(height));
+            for head in &picture.folds {
+                let own = picture.lanes.iter().filter(|lane| lane.cluster == Some(head.cluster));
+                for lane in own {
+                    assert!(head.y <= lane.y && lane.y <= head.y + head.h, "{head:?} {lane:?}");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,222 @@
+//! The HTML with which another page shows a lesson, a scene or a moment: an `<iframe>`, or the element
+//! `<wind-tunnel>`. `site` is always the address of the site's folder, with a slash at its end.
+
+use windtunnel_lesson::index::DEMOS;
+use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::{page, third_party};
+
+/// The attribute with which the element shows that its lesson was completed.
+const TICK: (&str, String) = ("tick", String::new());
+
+/// The content of an embed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Subject {
+    /// A published lesson or demonstration, by its file.
+    Lesson(String),
+    /// A scene, by its name.
+    Scene(String),
+    /// The content of a URL fragment, on the page whose picture suits it.
+    Linked {
+        /// The page.
+        page: String,
+        /// The fragment, with its `#`.
+        fragment: String,
+    },
+}
+
+impl Subject {
+    /// Returns the moment of a share link, given the link's text.
+    pub fn moment(link: &str) -> Self {
+        let page =
+            Self::origin(link).map_or_else(|| page::EMBED.to_owned(), |origin| origin.page());
+        Self::Linked { page, fragment: format!("#s={link}") }
+    }
+
+    /// Returns a third-party lesson, given its text.
+    pub fn third_party(text: &str) -> Self {
+        Self::Linked { page: page::EMBED.to_owned(), fragment: third_party::link::encode(text, 0) }
+    }
+
+    /// Returns what a user at the moment of a share link most likely wants to embed: the lesson, the scene if
+    /// nothing was done in it, or else that moment.
+    pub fn likeliest(link: &str) -> Self {
+        let is_untouched = Link::decode(link).is_ok_and(|link| link.inputs().is_empty());
+        let origin =
+            Self::origin(link).filter(|origin| is_untouched || matches!(origin, Self::Lesson(_)));
+        origin.unwrap_or_else(|| Self::moment(link))
+    }
+
+    /// Returns the lesson or the scene in which a link was made.
+    fn origin(link: &str) -> Option<Self> {
+        let link = Link::decode(link).ok()?;
+        match (link.lesson, link.scene) {
+            (Some(place), _) => Some(Self::Lesson(place.file)),
+            (None, SceneRef::Named(name)) => Some(Self::Scene(name)),
+            (None, SceneRef::Own(_)) => None,
+        }
+    }
+
+    fn page(&self) -> String {
+        match self {
+            Self::Lesson(file) => page::of_lesson(file),
+            Self::Scene(name) => page::of_scene(name),
+            Self::Linked { page, .. } => page.clone(),
+        }
+    }
+
+    /// Returns the attribute that names it in the element.
+    fn attribute(&self) -> (&'static str, String) {
+        match self {
+            Self::Lesson(file) => {
+                let name = page::name(file);
+                let demo = name.strip_prefix(DEMOS).map(|demo| ("demo", demo.to_owned()));
+                demo.unwrap_or_else(|| ("lesson", name.to_owned()))
+            }
+            Self::Scene(name) => ("scene", name.clone()),
+            Self::Linked { page, fragment } => ("link", format!("{page}{fragment}")),
+        }
+    }
+}
+
+/// An embed with its options.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Embed {
+    /// Its content.
+    pub subject: Subject,
+    /// Its name, for screen readers.
+    pub title: String,
+    /// `light` or `dark`; none if it follows the reader or the host.
+    pub theme: Option<String>,
+    /// The names of the drawer's tabs that it offers; none for all of them.
+    pub panels: Option<Vec<String>>,
+}
+
+impl Embed {
+    /// Creates one with the default options.
+    pub fn new(subject: Subject, title: &str) -> Self {
+        Self { subject, title: format!("NATS JetStream: {title}"), theme: None, panels: None }
+    }
+
+    /// Returns the address of its frame.
+    pub fn address(&self, site: &str) -> String {
+        let options = self.options().map(|(name, value)| format!("&{name}={value}"));
+        let fragment = match &self.subject {
+            Subject::Linked { fragment, .. } => fragment.as_str(),
+            _ => "",
+        };
+        format!("{site}{}?embed=1{}{fragment}", self.subject.page(), options.collect::<String>())
+    }
+
+    /// Returns it as an `<iframe>`, which nearly every host accepts. Many of them would drop a `style`.
+    pub fn iframe(&self, site: &str) -> String {
+        let own = attributes([("src", self.address(site)), ("title", self.title.clone())]);
+        format!(
+            r#"<iframe{own} width="100%" height="520" frameborder="0" loading="lazy" allow="fullscreen; clipboard-write"></iframe>"#
+        )
+    }
+
+    /// Returns it as the element, after the script that defines that.
+    pub fn element(&self, site: &str) -> String {
+        let subject = self.subject.attribute();
+        let tick = (subject.0 == "lesson").then_some(TICK);
+        let all = [subject].into_iter().chain(tick).chain(self.options());
+        format!("{}{}", script(site), element(all.chain([("title", self.title.clone())])))
+    }
+
+    fn options(&self) -> impl Iterator<Item = (&'static str, String)> {
+        let list = |names: &Vec<String>| {
+            if names.is_empty() { "none".to_owned() } else { names.join(",") }
+        };
+        let theme = self.theme.clone().map(|theme| ("theme", theme));
+        theme.into_iter().chain(self.panels.as_ref().map(|names| ("panels", list(names))))
+    }
+}
+
+/// The place of an author's own lesson.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Source<'a> {
+    /// A file with this name, beside the host page.
+    File(&'a str),
+    /// The host page itself, which holds this text.
+    Text(&'a str),
+}
+
+/// Returns the HTML for an author's own lesson, with a tick that appears when it is completed, and stays.
+pub fn own_lesson(source: Source<'_>, site: &str) -> String {
+    let lesson = match source {
+        Source::File(name) => ("src", name.to_owned()),
+        Source::Text(text) => Subject::third_party(text).attribute(),
+    };
+    format!("{}\n{}", script(site), element([lesson, TICK]))
+}
+
+fn script(site: &str) -> String {
+    format!("<script{}></script>", attributes([("src", format!("{site}embed.js"))]))
+}
+
+fn element(all: impl IntoIterator<Item = (&'static str, String)>) -> String {
+    format!("<wind-tunnel{}></wind-tunnel>", attributes(all))
+}
+
+/// Writes attributes, each after a space. A title may come from a third-party lesson, so values are escaped.
+fn attributes(all: impl IntoIterator<Item = (&'static str, String)>) -> String {
+    let write = |(name, value): (&str, String)| {
+        let value = value.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;");
+        if value.is_empty() { format!(" {name}") } else { format!(r#" {name}="{value}""#) }
+    };
+    all.into_iter().map(write).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_engine::kernel::{LoggedInput, Time};
+    use windtunnel_engine::world::{Input, scenes};
+    use windtunnel_lesson::link::LessonPosition;
+
+    const SITE: &str = "https://example.org/wind/";
+
+    #[test]
+    fn frame_and_element_have_the_same_options() {
+        let mut embed = Embed::new(Subject::Lesson("demos/split-brain.md".to_owned()), "Split");
+        assert_eq!(embed.address(SITE), format!("{SITE}demo-split-brain.html?embed=1"));
+        embed.theme = Some("dark".to_owned());
+        embed.panels = Some(vec!["results".to_owned(), "wire".to_owned()]);
+        assert!(
+            embed.iframe(SITE).contains(r#"?embed=1&amp;theme=dark&amp;panels=results,wire" "#)
+        );
+        embed.panels = Some(Vec::new());
+        let element = r#"<wind-tunnel demo="split-brain" theme="dark" panels="none" title="#;
+        assert!(
+            embed
+                .element(SITE)
+                .starts_with(&format!(r#"<script src="{SITE}embed.js"></script>{element}"#))
+        );
+    }
+
+    #[test]
+    fn a_title_cannot_leave_its_attribute() {
+        let embed = Embed::new(Subject::third_party("x"), r#""><img src=x>"#);
+        for html in [embed.iframe(SITE), embed.element(SITE)] {
+            assert!(html.contains(r#"title="NATS JetStream: &quot;>&lt;img src=x>""#), "{html}");
+        }
+    }
+
+    #[test]
+    fn a_moment_uses_the_page_on_which_it_was_made() {
+        let input = Input::Restart { process: "n1".to_owned() };
+        let inputs = [LoggedInput { position: 1, at: Time::ZERO, input }];
+        let named = SceneRef::Named("one-order".to_owned());
+        let untouched = Link::up_to(named.clone(), &[], 5).encode();
+        assert_eq!(Subject::likeliest(&untouched), Subject::Scene("one-order".to_owned()));
+        let touched = Link::up_to(named, &inputs, 5);
+        let address = Embed::new(Subject::likeliest(&touched.encode()), "").address("");
+        assert_eq!(address, format!("scene-one-order.html?embed=1#s={}", touched.encode()));
+        let place = LessonPosition { file: "2-work-queue.md".to_owned(), marks: 1, left: None };
+        let in_lesson = touched.in_lesson(Some(place)).encode();
+        assert_eq!(Subject::likeliest(&in_lesson), Subject::Lesson("2-work-queue.md".to_owned()));
+        assert_eq!(Subject::moment(&in_lesson).page(), "lesson-2-work-queue.html");
+        let own = Link::up_to(SceneRef::Own(Box::new(scenes::one_order())), &[], 5).encode();
+        assert_eq!(Subject::likeliest(&own).page(), page::EMBED);
+    }
+}

@@ -1,0 +1,102 @@
+//! The path of a traced message: the servers that forwarded it, and the receivers.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::{EventKind, ProcId, Span, Time};
+use windtunnel_engine::nats::{Subject, TRACE_DEST};
+use windtunnel_engine::server;
+use windtunnel_engine::world::{Event, Note, World};
+
+use crate::base::names::Names;
+use crate::model::caption_builder::CaptionBuilder;
+
+/// The time for which a path is shown on the stage, and the number of events in which it is looked for.
+const SHOWN: Span = Span::secs(10);
+const RECENT: usize = 20_000;
+
+/// The part of one server in a message's path.
+#[derive(Debug, Clone, Copy)]
+pub struct TraceHop<'a> {
+    /// The server.
+    pub at: ProcId,
+    /// The process from which it got the message.
+    pub from: Option<ProcId>,
+    /// The message's subject.
+    pub subject: &'a Subject,
+    /// The servers and clients to which the message goes, or would go if it were not only traced.
+    pub to: &'a [ProcId],
+    /// The stream that stores it, or would.
+    pub stream: Option<&'a Arc<str>>,
+}
+
+impl<'a> TraceHop<'a> {
+    /// Reads an event; none if it is not part of a trace.
+    pub fn of(names: Names<'a>, event: &'a Event) -> Option<Self> {
+        let EventKind::Note(Note::Server(server::Note::Traced { subject, to, stream })) =
+            &event.kind
+        else {
+            return None;
+        };
+        let from = match &names.event(event.cause?)?.kind {
+            EventKind::Arrived { from, .. } => Some(*from),
+            _ => None,
+        };
+        Some(Self { at: event.place, from, subject, to, stream: stream.as_ref() })
+    }
+
+    /// Adds the receivers: "n3 and to ORDERS".
+    pub fn describe_receivers(self, names: Names<'_>, out: CaptionBuilder) -> CaptionBuilder {
+        let out = out.processes(names, self.to);
+        let Some(stream) = self.stream else { return out };
+        let out = if self.to.is_empty() { out } else { out.text(" and to ") };
+        out.stream(names.world().cluster_of(self.at).unwrap_or(0), stream)
+    }
+
+    /// Returns whether no subscriber and no stream gets the message.
+    pub fn is_nowhere(self) -> bool {
+        self.to.is_empty() && self.stream.is_none()
+    }
+}
+
+/// Returns the path of the messages that were traced since `began`, as far as they have come.
+pub fn since(names: Names<'_>, began: Time) -> Vec<TraceHop<'_>> {
+    let events = names.trace().iter().rev().take(RECENT).take_while(|event| event.at >= began);
+    let mut parts: Vec<TraceHop<'_>> =
+        events.filter_map(|event| TraceHop::of(names, event)).collect();
+    parts.reverse();
+    parts
+}
+
+/// Returns the time at which a client traced a message, if that was its last operation and recent.
+pub fn last(world: &World) -> Option<Time> {
+    let is_traced = |call: &Call| match call {
+        Call::Publish { message, .. } => message.headers.iter().any(|(name, _)| name == TRACE_DEST),
+        _ => false,
+    };
+    let began = world.clients().filter_map(|(_, _, client)| {
+        // After it there is only the operation that ends the subscription to the reports.
+        let traced = client.ops().rev().take(2).find(|(_, op)| is_traced(&op.call));
+        traced.map(|(_, op)| op.started)
+    });
+    began.max().filter(|began| world.now().since(*began) < SHOWN)
+}
+
+/// Describes the whole path: "The trace of orders.new leads from cli to n2, from n2 to n3 and to ORDERS, from
+/// n3 to audit".
+pub fn describe_path(names: Names<'_>, out: CaptionBuilder, began: Time) -> Option<CaptionBuilder> {
+    let parts = since(names, began);
+    let first = parts.first()?;
+    let out = out.text("The trace of ").message(first.subject).text(" leads from ");
+    let mut out = out.process(names, first.from?).text(" to ").process(names, first.at);
+    for part in &parts {
+        out = match part.is_nowhere() {
+            true => out.text(" and no further: no subscriber or stream wants it"),
+            false => part.describe_receivers(
+                names,
+                out.text(", from ").process(names, part.at).text(" to "),
+            ),
+        };
+    }
+    Some(out)
+}

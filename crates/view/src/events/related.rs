@@ -1,0 +1,135 @@
+//! The things related to the selected thing, or to the one under the pointer.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId};
+use windtunnel_engine::world::World;
+
+use super::message_trace;
+use crate::base::entity::Entity;
+use crate::base::names::Names;
+use crate::query::causes::root;
+use crate::query::flow::Flow;
+
+/// Everything related to one or two things.
+#[derive(Debug, Clone, Default)]
+pub struct Related {
+    focus: Vec<Entity>,
+    processes: BTreeSet<ProcId>,
+    links: BTreeSet<(ProcId, ProcId)>,
+    streams: BTreeSet<(usize, Arc<str>)>,
+    roots: BTreeSet<EventId>,
+}
+
+impl Related {
+    /// Finds everything related to these things.
+    pub fn new<'a>(world: &World, things: impl IntoIterator<Item = &'a Entity>) -> Self {
+        let mut related = Self::default();
+        let names = Names::new(world);
+        for thing in things {
+            let thing = names.placed(thing);
+            related.add(names, &thing);
+            related.focus.push(thing);
+        }
+        related
+    }
+
+    fn add(&mut self, names: Names<'_>, thing: &Entity) {
+        match thing {
+            Entity::Cluster(_) => {}
+            Entity::Server(process) | Entity::App(process) => {
+                self.processes.insert(*process);
+            }
+            Entity::Link(a, b) => {
+                self.links.insert((*a, *b));
+                self.processes.extend([*a, *b]);
+            }
+            Entity::Stream { cluster, name } | Entity::Message { cluster, stream: name, .. } => {
+                self.streams.insert((*cluster, Arc::clone(name)));
+                for stream in names.world().streams() {
+                    if stream.cluster == *cluster && stream.name == name {
+                        self.processes.extend(stream.replicas.iter().map(|r| r.server));
+                    }
+                }
+            }
+            Entity::Consumer { cluster, stream, name } => {
+                self.streams.insert((*cluster, Arc::clone(stream)));
+                if let Some(consumer) = names.world().consumer(*cluster, stream, name) {
+                    self.processes.extend(consumer.replicas.iter().map(|r| r.server));
+                }
+            }
+            Entity::Flow { .. } => {
+                let Some(flow) = Flow::find(names.world(), thing) else { return };
+                self.streams.insert((flow.cluster, Arc::clone(flow.stream)));
+                if let Some(cluster) = flow.origin_cluster {
+                    self.streams.insert((cluster, flow.source.name.as_str().into()));
+                }
+                let view = flow.view.as_ref();
+                self.processes.extend(view.map(|view| view.server));
+                self.processes.extend(view.and_then(|view| view.origin_server));
+            }
+            Entity::Event(event) => self.add_event(names, *event),
+        }
+    }
+
+    /// Adds the path of the message that a client has just traced, as far as it has come.
+    pub fn add_traced(&mut self, names: Names<'_>) {
+        let Some(began) = message_trace::last(names.world()) else { return };
+        for part in message_trace::since(names, began) {
+            self.processes.insert(part.at);
+            for other in part.to.iter().copied().chain(part.from) {
+                self.processes.insert(other);
+                self.links.insert((part.at.min(other), part.at.max(other)));
+            }
+            if let (Some(stream), Some(cluster)) = (part.stream, names.world().cluster_of(part.at))
+            {
+                self.streams.insert((cluster, Arc::clone(stream)));
+            }
+        }
+    }
+
+    fn add_event(&mut self, names: Names<'_>, id: EventId) {
+        let Some(event) = names.event(id) else { return };
+        self.roots.insert(root(names, id));
+        self.processes.insert(event.place);
+        let other = match &event.kind {
+            EventKind::Sent { to, .. } => Some(*to),
+            EventKind::Arrived { from, .. } => Some(*from),
+            EventKind::LinkCut { peer }
+            | EventKind::LinkBlocked { peer }
+            | EventKind::LinkHealed { peer }
+            | EventKind::LinkChanged { peer, .. } => Some(*peer),
+            _ => None,
+        };
+        if let Some(other) = other {
+            self.processes.insert(other);
+            self.links.insert((event.place.min(other), event.place.max(other)));
+        }
+    }
+
+    /// Returns whether a thing is itself one of those.
+    pub fn is_focus(&self, thing: &Entity) -> bool {
+        self.focus.contains(thing)
+    }
+
+    /// Returns whether a process is related to them.
+    pub fn process(&self, process: ProcId) -> bool {
+        self.processes.contains(&process)
+    }
+
+    /// Returns whether a link is related to them.
+    pub fn link(&self, a: ProcId, b: ProcId) -> bool {
+        self.links.contains(&(a.min(b), a.max(b)))
+    }
+
+    /// Returns whether a stream is related to them.
+    pub fn stream(&self, cluster: usize, name: &Arc<str>) -> bool {
+        self.streams.iter().any(|(c, n)| *c == cluster && n == name)
+    }
+
+    /// Returns whether an event is related to them: it is one of them, or began with the same input.
+    pub fn event(&self, names: Names<'_>, event: EventId) -> bool {
+        !self.roots.is_empty() && self.roots.contains(&root(names, event))
+    }
+}

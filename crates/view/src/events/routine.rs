@@ -1,0 +1,96 @@
+//! Routine: the events that happen all the time while applications run and nothing goes wrong. They never
+//! replace the result of the user's action in the caption.
+
+use windtunnel_engine::client::program::{ProgramInput, ProgramNote};
+use windtunnel_engine::client::{self, Answer, Behaviour, Call, KvAppEvent, OpId};
+use windtunnel_engine::kernel::{EventKind, ProcId, ProcState};
+use windtunnel_engine::server::{self, ConsumerNote, Removal, SourcingNote};
+use windtunnel_engine::world::{Event, NodeInput, Note, World};
+
+use super::kinds::went_wrong;
+
+/// Returns the applications that act again and again without being asked, such as a publisher.
+pub(crate) fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
+    let apps = world.clients().filter_map(|(process, state, client)| {
+        let behaviour = client.program()?.behaviour();
+        let acts = match &**behaviour {
+            Behaviour::Publisher(_) => true,
+            Behaviour::Kv(_) => behaviour.kind() != "config",
+            Behaviour::Worker(_) | Behaviour::Subscriber(_) => false,
+        };
+        let runs = !matches!(client.activity()?, client::Activity::Off | client::Activity::Done);
+        (acts && runs && state == ProcState::Up).then_some(process)
+    });
+    let programs = world.programs().filter_map(|(process, state, program)| {
+        (state == ProcState::Up && program.is_busy(world.now())).then_some(process)
+    });
+    apps.chain(programs)
+}
+
+/// Returns whether there is such an application.
+pub(crate) fn is_busy(world: &World) -> bool {
+    busy_apps(world).next().is_some()
+}
+
+/// Returns whether a publisher's call repeats the one before it, which has failed.
+pub(crate) fn is_retry(world: &World, by: ProcId, op: OpId) -> bool {
+    let Some(client) = world.client(by) else { return false };
+    let mut publishes = client.ops().rev().skip_while(|(id, _)| *id > op).map(|(_, record)| record);
+    let (Some(now), Some(before)) = (publishes.next(), publishes.next()) else { return false };
+    now.own
+        && matches!(*now.call, Call::JsPublish { .. })
+        && before.outcome.as_deref().is_some_and(went_wrong)
+        && now.call == before.call
+}
+
+/// Returns whether an event is of a kind that happens all the time.
+pub(crate) fn is_routine(world: &World, event: &Event) -> bool {
+    match &event.kind {
+        EventKind::Sent { .. } | EventKind::Arrived { .. } | EventKind::Timer(_) => true,
+        EventKind::Input(NodeInput::Program(ProgramInput::Reply(_))) => true,
+        EventKind::Note(Note::Server(note)) => of_server(note),
+        EventKind::Note(Note::Client(note)) => of_client(world, event.place, note),
+        _ => false,
+    }
+}
+
+const fn of_server(note: &server::Note) -> bool {
+    use server::Note;
+    match note {
+        Note::Proposed { .. }
+        | Note::Appended { .. }
+        | Note::Committed { .. }
+        | Note::Stored { .. }
+        | Note::ApiHandled { .. }
+        | Note::Withheld { .. } => true,
+        Note::Removed { reason, .. } => !matches!(reason, Removal::Age),
+        Note::Sourcing { what, .. } => matches!(what, SourcingNote::Accepted { .. }),
+        Note::Consumer { what, .. } => matches!(
+            what,
+            ConsumerNote::Delivered(_)
+                | ConsumerNote::Acked { .. }
+                | ConsumerNote::InProgress { .. }
+                | ConsumerNote::PullWaits { .. }
+                | ConsumerNote::PullEnded { .. }
+                | ConsumerNote::Stalled { .. }
+        ),
+        _ => false,
+    }
+}
+
+fn of_client(world: &World, by: ProcId, note: &client::Note) -> bool {
+    use client::Note;
+    match note {
+        Note::OpEnded { op, outcome } => {
+            let record = world.client(by).and_then(|client| client.op(*op));
+            record.is_none_or(|record| record.own) && !went_wrong(outcome)
+        }
+        Note::OpStarted { op, .. } => !is_retry(world, by, *op),
+        Note::Received { .. } | Note::StillWorking { .. } => true,
+        Note::Program(note) => !matches!(note, ProgramNote::Done { .. }),
+        Note::WorkStarted { task, .. } => task.deliveries <= 1,
+        Note::WorkEnded { answer, .. } => matches!(answer, Answer::Ack),
+        Note::KvAppEvent { event, .. } => matches!(event, KvAppEvent::Reloads),
+        _ => false,
+    }
+}

@@ -1,0 +1,102 @@
+//! Follows a learner through a lesson, keeps the score, and says what the host should hear.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use crate::player::Player;
+use windtunnel_lesson::link::SceneRef;
+use windtunnel_lesson::{Playthrough, WaitReason, page};
+
+use super::state::{self, Answers};
+use super::{Report, Score};
+
+/// The learner's progress in the lesson that is shown, as far as the host has heard of it.
+#[derive(Debug, Default)]
+pub struct Reporter {
+    /// The lesson's file.
+    file: Option<Arc<str>>,
+    /// The first answers. They outlive *Take this step again*, which the lesson's own do not.
+    answers: Answers,
+    /// The questions that had an answer at the last look. Those that a link brings are not the learner's.
+    answered: BTreeSet<(usize, usize)>,
+    /// The first answers whose result the learner has yet to see.
+    unreported: Vec<Report>,
+    /// The index of the step that was reported last.
+    step: Option<usize>,
+    /// The length of the lesson's log when the state was last reported at rest.
+    logged: Option<usize>,
+    /// The score that was reported last.
+    score: Option<Score>,
+}
+
+impl Reporter {
+    fn new(play: &Playthrough, answers: Answers) -> Self {
+        Self {
+            file: Some(Arc::clone(&play.lesson().file)),
+            answers,
+            answered: play.verdicts().map(|(question, _)| question).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the reports since the last call. Call it after every command and tick.
+    pub fn follow(&mut self, player: &Player) -> Vec<Report> {
+        let Some(play) = player.playthrough() else { return Vec::new() };
+        let lesson = play.lesson();
+        if self.file.as_ref() != Some(&lesson.file) {
+            *self = Self::new(play, Answers::new());
+        }
+        let name = || page::name(&lesson.file).to_owned();
+        let verdicts: BTreeMap<_, _> = play.verdicts().collect();
+        for (&question, &correct) in &verdicts {
+            if !self.answered.contains(&question) && !self.answers.contains_key(&question) {
+                self.answers.insert(question, correct);
+                let step = question.0 + 1;
+                self.unreported.push(Report::Answered { lesson: name(), step, correct });
+            }
+        }
+        self.answered = verdicts.into_keys().collect();
+
+        let (step, rests) = (play.chosen_step(), !player.is_showing());
+        let has_moved = self.step.replace(step) != Some(step);
+        if !has_moved && !rests {
+            return Vec::new();
+        }
+        let mut reports = std::mem::take(&mut self.unreported);
+        if has_moved && let Some(shown) = lesson.steps.get(step) {
+            let (of, title) = (lesson.steps.len(), shown.title.clone());
+            reports.push(Report::Step { lesson: name(), step: step + 1, of, title });
+        }
+        let logged = rests.then(|| play.log().len());
+        if std::mem::replace(&mut self.logged, logged) != logged || !reports.is_empty() {
+            reports.push(Report::State { state: state::of_lesson(player, play, &self.answers) });
+        }
+        if rests && play.pending_wait() == Some(WaitReason::End) {
+            let correct = self.answers.values().filter(|correct| **correct).count();
+            let score = Score { correct, of: lesson.predictions().count() };
+            if self.score.replace(score) != Some(score) {
+                reports.push(Report::Completed { lesson: name(), score });
+            }
+        }
+        reports
+    }
+
+    /// Returns the state of a player that began in this scene.
+    pub fn state(&self, scene: &SceneRef, player: &Player) -> Report {
+        let state = match player.playthrough() {
+            Some(play) => state::of_lesson(player, play, &self.answers),
+            None => state::of_scene(scene, player),
+        };
+        Report::State { state }
+    }
+
+    /// Returns a player in a state of the lesson or scene that `shown` plays, and its reporter.
+    ///
+    /// # Errors
+    /// The state is damaged, or belongs to something else.
+    pub fn restore(scene: &SceneRef, shown: &Player, text: &str) -> Result<(Player, Self), String> {
+        let (player, answers) = state::restore(scene, shown, text)?;
+        let reporter = player.playthrough().map(|play| Self::new(play, answers));
+        Ok((player, reporter.unwrap_or_default()))
+    }
+}

@@ -1,0 +1,127 @@
+//! The state of an embed as a short text that its host can store: packed JSON, as in a link.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::player::command::{LessonCommand, PlayerCommand};
+use crate::player::{Player, SavedLesson};
+use windtunnel_lesson::link::{Link, SceneRef, pack, unpack};
+use windtunnel_lesson::{Lesson, Playthrough, page};
+
+/// The maximum length of a state: that of `cmi.suspend_data` in SCORM 1.2.
+pub const MAX_STATE_CHARS: usize = 4_096;
+
+const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
+
+/// Whether the first answer was right, by the step and item of its question.
+pub(super) type Answers = BTreeMap<(usize, usize), bool>;
+
+/// A state. Hosts keep these for a long time, so later versions must still read this form.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum State {
+    Lesson {
+        file: String,
+        /// The index of the step that is shown.
+        step: usize,
+        /// The first answer to each question, if it has one.
+        answers: Vec<Option<bool>>,
+        /// The learner's actions in the lesson's world, if there is room for them.
+        saved: Option<SavedLesson>,
+    },
+    /// The text of a link.
+    Scene(String),
+}
+
+impl State {
+    /// Returns its text, if that is short enough.
+    fn encode(&self) -> Option<String> {
+        Some(pack(self)).filter(|text| text.len() <= MAX_STATE_CHARS)
+    }
+}
+
+/// Returns the state of a lesson: all of it, or else the step and the answers.
+pub(super) fn of_lesson(player: &Player, play: &Playthrough, answers: &Answers) -> String {
+    let lesson = play.lesson();
+    let with = |saved| {
+        let answers = lesson.predictions().map(|(at, _)| answers.get(&at).copied()).collect();
+        State::Lesson { file: lesson.file.to_string(), step: play.chosen_step(), answers, saved }
+            .encode()
+    };
+    with(player.save_lesson()).or_else(|| with(None)).unwrap_or_default()
+}
+
+/// Returns the state of a scene: this moment, or else the beginning.
+pub(super) fn of_scene(scene: &SceneRef, player: &Player) -> String {
+    let link = Some(player.link(scene.clone()).encode());
+    let link = link.filter(|link| Link::decode(link).is_ok());
+    link.and_then(|link| State::Scene(link).encode()).unwrap_or_default()
+}
+
+/// Returns a player in a state of the lesson or scene that `shown` plays, and the first answers.
+pub(super) fn restore(
+    scene: &SceneRef,
+    shown: &Player,
+    text: &str,
+) -> Result<(Player, Answers), String> {
+    let state = match text.len() {
+        0 => None,
+        1..=MAX_STATE_CHARS => Some(unpack::<State>(text).ok_or(DAMAGED)?),
+        _ => return Err(DAMAGED.to_owned()),
+    };
+    let in_scene = |link: &Link| match Player::for_link(link) {
+        Ok(player) => Ok((player, Answers::new())),
+        Err(why) => Err(format!("The state cannot be restored: {why}.")),
+    };
+    let other = |what: &str| format!("The state belongs to {what}. Open that first.");
+    match (state, shown.playthrough().map(Playthrough::lesson)) {
+        (None, Some(lesson)) => Ok((at_step(lesson, 0, None)?, Answers::new())),
+        (None, None) => {
+            let start = shown.positions().0;
+            in_scene(&Link::up_to(scene.clone(), &[], start))
+        }
+        (Some(State::Lesson { file, step, answers, saved }), Some(lesson))
+            if file == *lesson.file =>
+        {
+            let questions: Vec<_> = lesson.predictions().map(|(at, _)| at).collect();
+            if step >= lesson.steps.len() || answers.len() != questions.len() {
+                return Err("The lesson has changed since this state was saved.".to_owned());
+            }
+            let answers = questions.into_iter().zip(answers);
+            let answers = answers.filter_map(|(at, answer)| Some((at, answer?))).collect();
+            Ok((at_step(lesson, step, saved.as_ref())?, answers))
+        }
+        (Some(State::Lesson { file, .. }), _) => {
+            Err(other(&format!("the lesson {:?}", page::name(&file))))
+        }
+        (Some(State::Scene(link)), lesson) => {
+            let link = Link::decode(&link).map_err(|_| DAMAGED)?;
+            match &link.scene {
+                own if own == scene && lesson.is_none() => in_scene(&link),
+                SceneRef::Named(name) => Err(other(&format!("the scene {name:?}"))),
+                SceneRef::Own(_) => Err(other("a link with custom clusters")),
+            }
+        }
+    }
+}
+
+/// Returns a player at a step: in the learner's world if that was saved, else in the lesson's own.
+fn at_step(
+    lesson: &Arc<Lesson>,
+    step: usize,
+    saved: Option<&SavedLesson>,
+) -> Result<Player, String> {
+    let step_of = |player: &Player| player.playthrough().map(Playthrough::chosen_step);
+    if let Some(mut player) = saved.and_then(|saved| Player::reopen(lesson, saved)) {
+        // A step that was still being shown is saved as the end of the one before.
+        if step_of(&player) < Some(step) {
+            player.dispatch(PlayerCommand::Lesson(LessonCommand::Next));
+        }
+        if step_of(&player) == Some(step) {
+            return Ok(player);
+        }
+    }
+    Player::for_lesson_at(Arc::clone(lesson), step).map_err(|why| why.to_string())
+}

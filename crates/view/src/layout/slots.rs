@@ -1,0 +1,167 @@
+//! The places of streams, apps and rows on the stage, and the folded clusters.
+
+use std::sync::Arc;
+
+use windtunnel_engine::world::Topology;
+use windtunnel_engine::world::bucket::BucketKind;
+
+/// The side of its cluster on which an app stands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Side {
+    /// The side of publishers.
+    Left,
+    /// The place of apps that belong to neither side.
+    Middle,
+    /// The side of receivers.
+    Right,
+}
+
+/// The places of all streams and apps, in the order of first appearance.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Slots {
+    pub(super) clusters: Vec<ClusterSlots>,
+}
+
+/// The places of a cluster.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(super) struct ClusterSlots {
+    pub(super) servers: usize,
+    pub(super) streams: Vec<StreamSlot>,
+    pub(super) apps: Vec<(Arc<str>, Side)>,
+    /// True if the user folded it, false if the user unfolded it; none if neither.
+    pub(super) folded: Option<bool>,
+    /// True if it is linked to all other clusters.
+    pub(super) hub: bool,
+    /// True if it has gateways, which need room below it.
+    pub(super) has_gateways: bool,
+}
+
+/// A row of a card: the place of a key or an object.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Row {
+    /// The name of the key or object.
+    pub id: String,
+    /// The earliest number of events at which it was seen. None if it was seen only on another branch.
+    since: Option<u64>,
+}
+
+impl Row {
+    /// Returns whether the key or object existed after this number of events. If not, it is still to come.
+    pub fn was_there(&self, events: u64) -> bool {
+        self.since.is_some_and(|since| since <= events)
+    }
+}
+
+/// The place of a stream.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct StreamSlot {
+    pub(super) name: Arc<str>,
+    /// Its keys or objects, if it is shown as rows of them.
+    rows: Vec<Row>,
+}
+
+impl StreamSlot {
+    /// Returns the number of keys or objects on its card; none if it is neither a bucket nor a store.
+    pub(super) fn card_rows(&self) -> Option<usize> {
+        BucketKind::of_name(&self.name).map(|_| self.rows.len())
+    }
+}
+
+impl Slots {
+    /// Creates places for clusters with these numbers of servers.
+    pub fn new(servers: impl IntoIterator<Item = usize>) -> Self {
+        let cluster = |servers| ClusterSlots { servers, ..ClusterSlots::default() };
+        Self { clusters: servers.into_iter().map(cluster).collect() }
+    }
+
+    /// Sets the cluster that is linked to all others.
+    #[cfg(test)]
+    pub fn with_hub(mut self, hub: Option<usize>) -> Self {
+        if let Some(cluster) = hub.and_then(|hub| self.clusters.get_mut(hub)) {
+            cluster.hub = true;
+        }
+        self
+    }
+
+    /// Makes room for exactly the clusters and servers of a topology, which changes as its world grows.
+    pub fn fit(&mut self, topology: &Topology) {
+        let count = topology.clusters.len();
+        let links =
+            |name: &str| topology.links.iter().filter(|l| l.from == name || l.to == name).count();
+        let hub =
+            topology.clusters.iter().position(|one| count > 2 && links(&one.name) + 1 == count);
+        self.clusters.resize_with(count, ClusterSlots::default);
+        for (n, (places, cluster)) in self.clusters.iter_mut().zip(&topology.clusters).enumerate() {
+            (places.servers, places.hub) = (cluster.servers.len(), hub == Some(n));
+            places.has_gateways = !topology.gateways_of(&cluster.name).is_empty();
+        }
+    }
+
+    /// Folds or unfolds a cluster, whatever room there is.
+    pub fn fold(&mut self, cluster: usize, folded: bool) {
+        if let Some(cluster) = self.clusters.get_mut(cluster) {
+            cluster.folded = Some(folded);
+        }
+    }
+
+    /// Returns the place of a stream among the tapes of its cluster, and assigns one if it has none.
+    pub fn stream(&mut self, cluster: usize, name: &Arc<str>) -> Option<usize> {
+        let streams = &mut self.clusters.get_mut(cluster)?.streams;
+        Some(streams.iter().position(|known| known.name == *name).unwrap_or_else(|| {
+            streams.push(StreamSlot { name: Arc::clone(name), rows: Vec::new() });
+            streams.len() - 1
+        }))
+    }
+
+    /// Returns the rows of a card that has `room` rows, after this number of events. A name keeps its row; a
+    /// new one gets a free row or, if there is none, that of a name that no longer exists.
+    pub fn rows(
+        &mut self,
+        (cluster, stream): (usize, usize),
+        room: usize,
+        names: &[&str],
+        events: u64,
+    ) -> &[Row] {
+        let slot = self.clusters.get_mut(cluster).and_then(|places| places.streams.get_mut(stream));
+        let Some(StreamSlot { rows, .. }) = slot else { return &[] };
+        rows.retain(|row| row.since.is_some() || names.contains(&row.id.as_str()));
+        for name in names {
+            if let Some(row) = rows.iter_mut().find(|row| row.id == *name) {
+                row.since = Some(row.since.map_or(events, |since| since.min(events)));
+                continue;
+            }
+            let new = Row { id: (*name).to_owned(), since: Some(events) };
+            let full = rows.len() >= room;
+            let gone = rows.iter().position(|row| full && !names.contains(&row.id.as_str()));
+            match gone.and_then(|gone| rows.get_mut(gone)) {
+                Some(row) => *row = new,
+                None => rows.push(new),
+            }
+        }
+        rows
+    }
+
+    /// Removes the places of all other streams and apps: another branch of history may never have had them.
+    /// Those that stay keep their place or move up.
+    pub fn retain(&mut self, streams: &[(usize, Arc<str>)], apps: &[(usize, Arc<str>)]) {
+        for (n, places) in self.clusters.iter_mut().enumerate() {
+            let stays = |all: &[(usize, Arc<str>)], name: &Arc<str>| {
+                all.iter().any(|(cluster, known)| *cluster == n && known == name)
+            };
+            places.apps.retain(|(name, _)| stays(apps, name));
+            places.streams.retain(|stream| stays(streams, &stream.name));
+            for row in places.streams.iter_mut().flat_map(|stream| &mut stream.rows) {
+                row.since = None;
+            }
+        }
+    }
+
+    /// Returns the place of an app among those of its cluster, and assigns one if it has none.
+    pub fn app(&mut self, cluster: usize, name: &Arc<str>, side: Side) -> Option<usize> {
+        let apps = &mut self.clusters.get_mut(cluster)?.apps;
+        Some(apps.iter().position(|(known, _)| known == name).unwrap_or_else(|| {
+            apps.push((Arc::clone(name), side));
+            apps.len() - 1
+        }))
+    }
+}

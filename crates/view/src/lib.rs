@@ -1,0 +1,42 @@
+//! The pure presentation model: everything the page shows, computed as plain data.
+//!
+//! A [`Player`] owns the history of a world and decides which moment is shown; [`ViewModel`] is that moment,
+//! ready to be drawn: shapes with coordinates, words, states, no engine types beyond identities. Nothing here
+//! touches a browser, so all of it is tested natively. Floats are fine in this layer: nothing computed here
+//! ever flows back into the engine.
+//!
+//! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
+//! `camera`, `editing`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
+//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`, `embed`, `write`, `host`.
+
+pub mod actions;
+pub mod base;
+pub mod camera;
+pub mod caption;
+pub mod diagram;
+pub mod editing;
+pub mod embed;
+pub mod events;
+pub mod host;
+pub mod inspect;
+mod layout;
+mod lesson_panel;
+pub mod model;
+pub mod player;
+pub mod query;
+pub mod results;
+#[cfg(test)]
+mod sample_lesson;
+pub mod shapes;
+pub mod side_panel;
+pub mod stage;
+pub mod what_if;
+pub mod write;
+
+pub use base::entity::Entity;
+pub use base::palette::Token;
+pub use base::traffic_class::{Class, Symbol};
+pub use model::lesson::LessonView;
+pub use model::{LayoutHints, Pace, ViewModel};
+pub use player::command::{LessonCommand, PlayerCommand, ProgramCommand};
+pub use player::{LONGEST_WAIT_MS, Pacing, Player, Prepared, SavedLesson, Wait, is_talk, pacing};

@@ -1,0 +1,223 @@
+//! The space-time diagram as it is drawn: a lane for each process, time to the right, an arrow for
+//! each frame.
+
+use crate::base::entity::Entity;
+use crate::base::palette::Token;
+use crate::base::traffic_class::Class;
+use windtunnel_engine::kernel::{EventId, ProcId, Time};
+
+use super::geometry::{Label, Point, Rect};
+
+/// The diagram at a moment.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Diagram {
+    /// The view box.
+    pub view: Rect,
+    /// The left edge of the lanes; their names are left of it.
+    pub lanes_x: f64,
+    /// The lanes, top to bottom.
+    pub lanes: Vec<Lane>,
+    /// The controls that fold lanes by cluster.
+    pub folds: Vec<FoldHead>,
+    /// Frames sent in the window.
+    pub arrows: Vec<Arrow>,
+    /// The events on the lanes.
+    pub marks: Vec<Mark>,
+    /// Times along the upper edge.
+    pub ticks: Vec<Tick>,
+    /// Idle stretches drawn narrower than they are.
+    pub idle_gaps: Vec<IdleGap>,
+    /// The x position of the current moment. Everything to the right of it is drawn faint.
+    pub cursor_x: f64,
+    /// The virtual times at the left and right edge.
+    pub window: (Time, Time),
+    /// A note on omitted events: "Earlier events are not shown".
+    pub truncated: Option<String>,
+    /// The diagram in words.
+    pub a11y: String,
+}
+
+/// The kind of a lane.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LaneKind {
+    /// A server.
+    Server,
+    /// An application.
+    App,
+    /// All processes of a cluster.
+    Cluster,
+}
+
+/// The control that folds the lanes of a cluster into one, left of them. There is none for a single
+/// cluster.
+#[derive(Debug, Clone, PartialEq)]
+pub struct FoldHead {
+    /// The cluster's index.
+    pub cluster: usize,
+    /// True if its lanes are folded into one.
+    pub folded: bool,
+    /// Upper edge of its lanes.
+    pub y: f64,
+    /// Height of all its lanes.
+    pub h: f64,
+    /// The number of lanes it has when unfolded.
+    pub holds: usize,
+    /// The lanes it folds, in words: "5 lanes of us-east".
+    pub a11y: String,
+}
+
+/// A lane.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Lane {
+    /// The process or cluster.
+    pub entity: Entity,
+    /// The process; none where a cluster is folded.
+    pub process: Option<ProcId>,
+    /// Its kind.
+    pub kind: LaneKind,
+    /// The cluster's index.
+    pub cluster: Option<usize>,
+    /// Its y position in the diagram.
+    pub y: f64,
+    /// Its name, at the left.
+    pub name: Label,
+    /// Stretches in which the process was down, left and right edge.
+    pub down: Vec<(f64, f64)>,
+    /// True if it is related to the thing that is selected or under the pointer.
+    pub highlighted: bool,
+}
+
+/// The state of a frame.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ArrowState {
+    /// Arrived.
+    Arrived,
+    /// In flight at the current moment: the arrow ends where the frame is.
+    InFlight,
+    /// Lost: the arrow ends in a cross.
+    Dropped,
+    /// Held back by a blocked link: the arrow ends in a bar.
+    Held,
+}
+
+/// The path of a frame from sender to receiver.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Arrow {
+    /// The event that sent it.
+    pub sent: EventId,
+    /// The index of the sender's lane.
+    pub from_lane: usize,
+    /// The index of the receiver's lane.
+    pub to_lane: usize,
+    /// The time it was sent.
+    pub leaves: Time,
+    /// The time it arrives, was lost, or would arrive.
+    pub arrives: Time,
+    /// Its start.
+    pub a: Point,
+    /// Its end.
+    pub b: Point,
+    /// Its class of traffic.
+    pub class: Class,
+    /// The state of the frame.
+    pub state: ArrowState,
+    /// True if it is sent after the current moment.
+    pub future: bool,
+    /// Subject and sequence, if there is room.
+    pub label: Option<Label>,
+    /// True if it, or a part of the same operation, is selected or under the pointer.
+    pub highlighted: bool,
+    /// Its description in words.
+    pub a11y: String,
+}
+
+impl Arrow {
+    /// Returns whether it stays within a folded cluster: it is drawn as a tick on its lane.
+    pub fn is_tick(&self) -> bool {
+        self.from_lane == self.to_lane
+    }
+}
+
+/// The kind of an event on a lane.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MarkKind {
+    /// An input from outside: a small flag.
+    Input,
+    /// A message was stored: a small filled square.
+    Stored,
+    /// Entries were committed: a tick.
+    Committed,
+    /// A leader was elected: a crown.
+    Elected,
+    /// A campaign, a vote, leadership lost: a ring.
+    Election,
+    /// A message was rejected or recognised as a duplicate: a small cross.
+    Refused,
+    /// An operation has ended: a hollow dot.
+    Done,
+    /// A fault: a red cross.
+    Fault,
+    /// The end of a fault: a red ring.
+    Healed,
+    /// A stream was created, changed or deleted: a bar.
+    Stream,
+}
+
+impl MarkKind {
+    /// Returns the colour of a mark.
+    pub const fn tone(self) -> Token {
+        match self {
+            Self::Input | Self::Stored => Token::Publish,
+            Self::Committed | Self::Done | Self::Healed => Token::Ack,
+            Self::Elected => Token::Deliver,
+            Self::Election => Token::Replicate,
+            Self::Refused | Self::Fault => Token::Fault,
+            Self::Stream => Token::Control,
+        }
+    }
+}
+
+/// An event on a lane.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Mark {
+    /// The event.
+    pub event: EventId,
+    /// Index of the lane.
+    pub lane: usize,
+    /// Its position.
+    pub at: Point,
+    /// Its time.
+    pub time: Time,
+    /// Its kind.
+    pub kind: MarkKind,
+    /// Its colour.
+    pub tone: Token,
+    /// A short label, if there is room.
+    pub label: Option<Label>,
+    /// True if it happens after the current moment.
+    pub future: bool,
+    /// True if it is selected or under the pointer.
+    pub highlighted: bool,
+    /// Its description in words.
+    pub a11y: String,
+}
+
+/// A time on the axis.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Tick {
+    /// Its x position.
+    pub x: f64,
+    /// Its label: "4.312 s".
+    pub label: Label,
+}
+
+/// An idle stretch drawn narrower than it is.
+#[derive(Debug, Clone, PartialEq)]
+pub struct IdleGap {
+    /// Its left edge.
+    pub x: f64,
+    /// Its width.
+    pub w: f64,
+    /// Its real duration: "29.6 s".
+    pub label: Option<Label>,
+}

@@ -1,0 +1,219 @@
+//! Points, boxes and labels. A unit is a CSS pixel at the drawing's natural size.
+
+use crate::base::palette::Token;
+
+/// A point.
+#[derive(Debug, Clone, Copy, PartialEq, Default)]
+pub struct Point {
+    /// To the right.
+    pub x: f64,
+    /// Downwards.
+    pub y: f64,
+}
+
+/// An upright box.
+#[derive(Debug, Clone, Copy, PartialEq, Default)]
+pub struct Rect {
+    /// Left edge.
+    pub x: f64,
+    /// Upper edge.
+    pub y: f64,
+    /// Width.
+    pub w: f64,
+    /// Height.
+    pub h: f64,
+}
+
+/// The point of a label that its position refers to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Anchor {
+    /// Its beginning.
+    Start,
+    /// Its middle.
+    Middle,
+    /// Its end.
+    End,
+}
+
+/// The type style of a label.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TextStyle {
+    /// A cluster's name: 13 px, bold.
+    Title,
+    /// An app's name: 12 px, semi-bold.
+    Name,
+    /// A server's, stream's or sequence's name: 11 px, fixed width, semi-bold.
+    Mono,
+    /// A remark: 11 px.
+    Small,
+    /// A remark in fixed width: 11 px.
+    SmallMono,
+}
+
+/// A piece of text. A label that would overlap a more important one is left out of the picture.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Label {
+    /// The words.
+    pub text: String,
+    /// Its position: on the base line, at the point that `anchor` names.
+    pub at: Point,
+    /// The point of the text at that position.
+    pub anchor: Anchor,
+    /// Its type style.
+    pub style: TextStyle,
+    /// Its colour.
+    pub tone: Token,
+}
+
+/// A label on a rounded plate.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Pill {
+    /// The plate.
+    pub rect: Rect,
+    /// The words on it.
+    pub label: Label,
+}
+
+impl Point {
+    /// Creates a point.
+    pub const fn new(x: f64, y: f64) -> Self {
+        Self { x, y }
+    }
+
+    /// Returns the distance to another point.
+    pub fn distance(self, other: Self) -> f64 {
+        Self::new(self.x - other.x, self.y - other.y).length()
+    }
+
+    /// Returns the distance from the origin.
+    pub fn length(self) -> f64 {
+        (self.x * self.x + self.y * self.y).sqrt()
+    }
+
+    /// Returns the same direction with length 1; to the right if it has none.
+    pub fn unit(self) -> Self {
+        let length = self.length();
+        if length > 0.0 { Self::new(self.x / length, self.y / length) } else { Self::new(1.0, 0.0) }
+    }
+
+    /// Returns the point between this (0) and another (1).
+    pub fn lerp(self, other: Self, t: f64) -> Self {
+        Self::new(self.x + (other.x - self.x) * t, self.y + (other.y - self.y) * t)
+    }
+}
+
+impl Rect {
+    /// Creates a box.
+    pub const fn new(x: f64, y: f64, w: f64, h: f64) -> Self {
+        Self { x, y, w, h }
+    }
+
+    /// Returns its right edge.
+    pub fn right(&self) -> f64 {
+        self.x + self.w
+    }
+
+    /// Returns its lower edge.
+    pub fn bottom(&self) -> f64 {
+        self.y + self.h
+    }
+
+    /// Returns its centre.
+    pub fn centre(&self) -> Point {
+        Point::new(self.x + self.w / 2.0, self.y + self.h / 2.0)
+    }
+
+    /// Returns the box enlarged by this much on every side.
+    pub fn grow(&self, by: f64) -> Self {
+        Self::new(self.x - by, self.y - by, self.w + 2.0 * by, self.h + 2.0 * by)
+    }
+
+    /// Returns the smallest box around this one and another.
+    pub fn union(&self, other: &Self) -> Self {
+        let (x, y) = (self.x.min(other.x), self.y.min(other.y));
+        Self::new(x, y, self.right().max(other.right()) - x, self.bottom().max(other.bottom()) - y)
+    }
+
+    /// Returns whether two boxes overlap; touching is not enough.
+    pub fn overlaps(&self, other: &Self) -> bool {
+        self.x < other.right()
+            && other.x < self.right()
+            && self.y < other.bottom()
+            && other.y < self.bottom()
+    }
+
+    /// Returns whether another box lies within this one.
+    pub fn contains(&self, other: &Self) -> bool {
+        self.x <= other.x
+            && self.y <= other.y
+            && self.right() >= other.right()
+            && self.bottom() >= other.bottom()
+    }
+}
+
+impl TextStyle {
+    /// Returns the type size in pixels, at least 11.
+    pub const fn size(self) -> f64 {
+        match self {
+            Self::Title => 13.0,
+            Self::Name => 12.0,
+            Self::Mono | Self::Small | Self::SmallMono => 11.0,
+        }
+    }
+
+    /// Returns the type weight.
+    pub const fn weight(self) -> u16 {
+        match self {
+            Self::Title => 650,
+            Self::Name | Self::Mono => 600,
+            Self::Small | Self::SmallMono => 450,
+        }
+    }
+
+    /// Returns whether it uses the fixed-width face.
+    pub const fn is_mono(self) -> bool {
+        matches!(self, Self::Mono | Self::SmallMono)
+    }
+
+    /// Returns the estimated width of a text; rather too wide than too narrow.
+    pub fn width(self, text: &str) -> f64 {
+        let em = match self {
+            Self::Mono | Self::SmallMono => 0.61,
+            Self::Name => 0.65,
+            Self::Title | Self::Small => 0.57,
+        };
+        text.chars().count() as f64 * self.size() * em
+    }
+}
+
+impl Label {
+    /// Returns the box the text fills.
+    pub fn rect(&self) -> Rect {
+        let (w, size) = (self.style.width(&self.text), self.style.size());
+        let x = match self.anchor {
+            Anchor::Start => self.at.x,
+            Anchor::Middle => self.at.x - w / 2.0,
+            Anchor::End => self.at.x - w,
+        };
+        Rect::new(x, self.at.y - size * 0.8, w, size)
+    }
+}
+
+/// The space to draw in, in CSS pixels.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct LayoutHints {
+    /// Width of the stage.
+    pub width: f64,
+    /// Height of the stage.
+    pub height: f64,
+    /// Width of the space-time diagram; 0 if it is not shown (then it is not computed).
+    pub diagram_width: f64,
+    /// Height of the space-time diagram.
+    pub diagram_height: f64,
+}
+
+impl Default for LayoutHints {
+    fn default() -> Self {
+        Self { width: 792.0, height: 500.0, diagram_width: 792.0, diagram_height: 224.0 }
+    }
+}

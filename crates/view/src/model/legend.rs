@@ -1,0 +1,254 @@
+//! The legend: the meanings of the signs on the stage, and the colours of the subjects. It explains only
+//! what is visible.
+
+use crate::base::palette::Token;
+
+use super::{CellKind, LinkKind, LinkState, Stage, UpState};
+
+/// The number of subjects that are named for a colour.
+const SUBJECTS: usize = 3;
+
+/// A sign on the stage other than traffic.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Sign {
+    /// The crown of the server that leads a stream.
+    Leader,
+    /// The star of the server that leads its cluster.
+    ClusterLeader,
+    /// The star of the server that leads a super-cluster.
+    MetaLeader,
+    /// The double line between two clusters of a super-cluster.
+    Gateway,
+    /// The line between a leaf and its hub, where there are gateways too.
+    LeafLink,
+    /// The replica bars under a server.
+    Copy,
+    /// The cross above a server.
+    Dead,
+    /// The hatching of a server.
+    Paused,
+    /// The triangle under a stream.
+    Consumer,
+    /// The outline of a message with a pending ack.
+    AckPending,
+    /// The line under acknowledged messages.
+    Acknowledged,
+    /// The gap in a link.
+    Cut,
+    /// The arrow from stream to stream.
+    Flow,
+    /// A message with a corner cut off: its origin has removed it.
+    Retained,
+    /// A dashed outline: a message that is only in a log.
+    Appended,
+    /// A pale message: it is on no disk yet.
+    Unflushed,
+    /// A hatched message: only servers that are down have it.
+    Unreachable,
+    /// A message that is struck out: it was acknowledged, and no server has it.
+    LostMessage,
+    /// The gap left by a removed message.
+    Removed,
+    /// A pale cell of a key: an old value.
+    Old,
+    /// A hollow cell of a key: a marker.
+    Marker,
+    /// A hatched cell of an object store: an orphaned chunk.
+    Orphan,
+    /// The cross beside a key: a rejected update.
+    Lost,
+    /// The crack in a message: a server cannot read it.
+    Damaged,
+    /// The sign ≠ on a message: a promoted mirror and its former origin have different ones there.
+    Differs,
+}
+
+impl Sign {
+    /// All signs, the most informative first.
+    pub const ALL: [Self; 25] = [
+        Self::Leader,
+        Self::ClusterLeader,
+        Self::MetaLeader,
+        Self::Gateway,
+        Self::LeafLink,
+        Self::Copy,
+        Self::Dead,
+        Self::Paused,
+        Self::Consumer,
+        Self::AckPending,
+        Self::Acknowledged,
+        Self::Cut,
+        Self::LostMessage,
+        Self::Differs,
+        Self::Unreachable,
+        Self::Unflushed,
+        Self::Damaged,
+        Self::Flow,
+        Self::Retained,
+        Self::Appended,
+        Self::Removed,
+        Self::Old,
+        Self::Marker,
+        Self::Orphan,
+        Self::Lost,
+    ];
+
+    /// Returns its name and explanation.
+    pub const fn words(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Leader => ("leader", "takes new messages for the stream"),
+            Self::ClusterLeader => ("cluster leader", "decides which servers get a stream"),
+            Self::MetaLeader => {
+                ("meta leader", "decides for all clusters which servers get a stream")
+            }
+            Self::Gateway => ("gateway", "joins clusters to one JetStream"),
+            Self::LeafLink => ("leaf link", "each side keeps its own JetStream"),
+            Self::Copy => ("copy", "how much of the stream this server has"),
+            Self::Dead => ("down", ""),
+            Self::Paused => ("paused", ""),
+            Self::Consumer => ("consumer", "points at its next message"),
+            Self::AckPending => ("ack pending", "runs out with the ack wait"),
+            Self::Acknowledged => ("acknowledged", "up to here"),
+            Self::Cut => ("cut link", ""),
+            Self::Flow => ("mirror or source", "copies messages to another stream"),
+            Self::Damaged => ("damaged", "a server cannot read it on its disk"),
+            Self::Retained => ("kept", "removed from the stream it came from"),
+            Self::Appended => ("in a log", "not in the stream yet"),
+            Self::Unflushed => ("only in memory", "stored since the last flush to disk"),
+            Self::Unreachable => ("unreachable", "only on servers that are down"),
+            Self::LostMessage => ("lost", "acknowledged, but no server has it"),
+            Self::Differs => ("differs", "origin and promoted mirror have different messages here"),
+            Self::Removed => ("removed", ""),
+            Self::Old => ("old value or meta", "meta describes an object"),
+            Self::Marker => ("marker", "the key was deleted or has expired"),
+            Self::Orphan => ("orphaned chunk", "belongs to no object"),
+            Self::Lost => ("rejected update", "the key had changed"),
+        }
+    }
+
+    fn is_on(self, stage: &Stage) -> bool {
+        let cell = |kind: CellKind| {
+            stage.tapes.iter().any(|tape| tape.cells.iter().any(|cell| cell.kind == kind))
+        };
+        let link = |kind: LinkKind| stage.links.iter().any(|link| link.kind == kind);
+        let mut servers = stage.servers.iter();
+        let mut consumers = stage.tapes.iter().flat_map(|tape| &tape.consumers);
+        match self {
+            Self::Leader => servers.any(|server| server.crowned),
+            Self::ClusterLeader => {
+                servers.any(|server| server.starred() && !server.in_super_cluster)
+            }
+            Self::MetaLeader => servers.any(|server| server.starred() && server.in_super_cluster),
+            Self::Gateway => link(LinkKind::Gateway),
+            Self::LeafLink => link(LinkKind::Leaf) && link(LinkKind::Gateway),
+            Self::Copy => servers.any(|server| !server.bars.is_empty()),
+            Self::Dead => servers.any(|server| server.state == UpState::Down),
+            Self::Paused => servers.any(|server| server.state == UpState::Paused),
+            Self::Consumer => consumers.next().is_some(),
+            Self::AckPending => consumers.any(|consumer| consumer.pending),
+            Self::Acknowledged => consumers.any(|consumer| consumer.floor.is_some()),
+            Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
+            Self::Flow => !stage.flows.is_empty(),
+            Self::Damaged => cell(CellKind::Damaged),
+            Self::Retained => cell(CellKind::Retained),
+            Self::Appended => cell(CellKind::Appended),
+            Self::Unflushed => cell(CellKind::Unflushed),
+            Self::Unreachable => stage
+                .tapes
+                .iter()
+                .any(|tape| tape.cells.iter().any(|cell| tape.is_unreachable(cell))),
+            Self::LostMessage => cell(CellKind::Lost),
+            Self::Differs => {
+                stage.tapes.iter().flat_map(|tape| &tape.cells).any(|cell| cell.differs)
+            }
+            Self::Removed => cell(CellKind::Gap),
+            Self::Old => cell(CellKind::Old),
+            Self::Marker => cell(CellKind::Tombstone),
+            Self::Orphan => cell(CellKind::Orphan),
+            Self::Lost => stage
+                .tapes
+                .iter()
+                .flat_map(|tape| &tape.card)
+                .any(|card| card.rows.iter().any(|row| row.lost.is_some())),
+        }
+    }
+}
+
+/// The legend of a stage.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Legend {
+    /// The signs on the stage.
+    pub signs: Vec<Sign>,
+    /// The colours of messages in streams, and the subjects they stand for.
+    pub subjects: Vec<(Token, String)>,
+}
+
+impl Legend {
+    /// Returns the legend of a stage.
+    pub fn of(stage: &Stage) -> Self {
+        let signs = Sign::ALL.into_iter().filter(|sign| sign.is_on(stage)).collect();
+        let mut tones: Vec<(Token, Vec<&str>)> = Vec::new();
+        let plain = stage.tapes.iter().filter(|tape| tape.card.is_none());
+        for cell in plain.flat_map(|tape| &tape.cells).filter(|cell| !cell.subject.is_empty()) {
+            match tones.iter_mut().find(|(tone, _)| *tone == cell.tone) {
+                Some((_, subjects)) if subjects.contains(&&*cell.subject) => {}
+                Some((_, subjects)) => subjects.push(&cell.subject),
+                None => tones.push((cell.tone, vec![&cell.subject])),
+            }
+        }
+        let named = |subjects: Vec<&str>| {
+            let more = if subjects.len() > SUBJECTS { ", …" } else { "" };
+            let named = subjects.get(..SUBJECTS).unwrap_or(&subjects);
+            format!("{}{more}", named.join(", "))
+        };
+        let subjects = tones.into_iter().map(|(tone, subjects)| (tone, named(subjects))).collect();
+        Self { signs, subjects }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Player, PlayerCommand};
+    use windtunnel_engine::world::World;
+    use windtunnel_engine::world::faults::CRASH;
+    use windtunnel_engine::world::scenes::{object_store, one_order, work_queue};
+
+    #[test]
+    fn it_explains_what_is_on_the_stage() {
+        let mut player = Player::new(World::new(one_order()).unwrap());
+        let legend = player.view_model().stage.legend.clone();
+        for sign in [Sign::Leader, Sign::ClusterLeader, Sign::Copy] {
+            assert!(legend.signs.contains(&sign), "{sign:?}");
+        }
+        assert!(!legend.signs.contains(&Sign::Dead) && !legend.signs.contains(&Sign::Marker));
+        let process = "us-east/n1".to_owned();
+        player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
+        assert!(player.view_model().stage.legend.signs.contains(&Sign::Dead));
+
+        let mut store = Player::new(World::new(object_store()).unwrap());
+        let legend = store.view_model().stage.legend.clone();
+        assert!(legend.signs.contains(&Sign::Orphan), "{legend:?}");
+        assert!(legend.subjects.is_empty(), "chunks have the colour of their store");
+    }
+
+    #[test]
+    fn a_colour_is_named_after_its_subjects() {
+        let mut player = Player::new(World::new(work_queue()).unwrap());
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
+        for _ in 0..40 {
+            player.dispatch(PlayerCommand::HopForward);
+            while player.is_active() {
+                player.tick(16.0);
+            }
+        }
+        let stage = player.view_model().stage;
+        let cells = stage.tapes.iter().flat_map(|tape| &tape.cells);
+        for cell in cells.filter(|cell| !cell.subject.is_empty()) {
+            let found = stage.legend.subjects.iter().find(|(tone, _)| *tone == cell.tone);
+            let (_, subjects) = found.unwrap();
+            assert!(subjects.contains(&cell.subject) || subjects.ends_with('…'), "{subjects}");
+        }
+        assert!(!stage.legend.subjects.is_empty());
+    }
+}

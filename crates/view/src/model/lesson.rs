@@ -1,0 +1,261 @@
+//! A lesson as plain data: the reader's place, the texts, predictions and tasks.
+
+use windtunnel_console::samples::Code;
+use windtunnel_engine::client::program::Language;
+
+use crate::base::entity::Entity;
+
+/// The lesson panel.
+#[derive(Debug, Clone, PartialEq)]
+pub struct LessonView {
+    /// Its number among the lessons.
+    pub order: u32,
+    /// The number of minutes it takes.
+    pub minutes: u32,
+    /// True if it is not one of ours.
+    pub is_third_party: bool,
+    /// Its title.
+    pub title: String,
+    /// A summary.
+    pub summary: String,
+    /// The takeaway, for its end: one or two short lines.
+    pub takeaway: String,
+    /// Its steps, in order.
+    pub steps: Vec<StepDot>,
+    /// The index of the current step.
+    pub step: usize,
+    /// The visible items of this step. They stay when the reader steps back on the stage.
+    pub items: Vec<LessonItem>,
+    /// The index of the item that belongs to the moment on the stage.
+    pub here: Option<usize>,
+    /// The index of the item to scroll to: the open task or question, the latest answer, or the newest one.
+    pub attend: Option<usize>,
+    /// The calls of this step as code.
+    pub code: Vec<Code>,
+    /// The next step.
+    pub next: NextStep,
+    /// True if the learner has left the lesson to try something out.
+    pub is_free: bool,
+    /// If the lesson has just switched to its own cluster: a note that says so, and why.
+    pub changed_world: Option<String>,
+    /// True if the learner has acted since the open task appeared.
+    pub has_tried: bool,
+    /// The reason why that has not reached the goal, if one is known.
+    pub miss: Option<MissView>,
+    /// The code to repair in this step, once its task has appeared.
+    pub exercise: Option<ExerciseView>,
+    /// The state of its test.
+    pub test: TestState,
+    /// The panels that the step needs beside the stage.
+    pub panels: Panels,
+    /// A text in the console's output to scroll to and mark.
+    pub line: Option<String>,
+    /// True if the learner has changed its world: then `trouble` need not be the author's mistake.
+    pub has_learner_acted: bool,
+    /// The statements of this step that turned out false.
+    pub trouble: Vec<String>,
+}
+
+impl LessonView {
+    /// Returns the words of the question or task that waits for the reader.
+    pub fn open_task(&self) -> Option<&[WordsView]> {
+        match (self.next, self.items.last()?) {
+            (NextStep::Choose, LessonItem::Ask(ask)) => Some(&ask.question),
+            (NextStep::Do, LessonItem::Goal(goal)) => Some(&goal.task),
+            _ => None,
+        }
+    }
+
+    /// Returns the things that the open question or task names. Those of a hint are first, because it names
+    /// what to press.
+    pub fn open_task_entities(&self) -> Vec<Entity> {
+        let hint = match (self.next, self.items.last()) {
+            (NextStep::Do, Some(LessonItem::Goal(goal))) => goal.hint.as_deref(),
+            _ => None,
+        };
+        let words = hint.into_iter().chain(self.open_task()).flatten();
+        words.filter_map(|words| words.entity.clone()).collect()
+    }
+}
+
+/// The panels a step needs beside text and stage.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Panels {
+    /// The console, to type or read there.
+    pub console: bool,
+    /// The console's output, because the step is about it.
+    pub output: bool,
+    /// The inspector, to look at something closely.
+    pub inspector: bool,
+    /// The space-time diagram.
+    pub diagram: bool,
+    /// The protocol lines.
+    pub wire: bool,
+    /// The results of the run.
+    pub results: bool,
+    /// The editor for programs.
+    pub program: bool,
+}
+
+/// A step as a dot in the lesson's progress bar.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StepDot {
+    /// Its heading.
+    pub title: String,
+    /// True if it was entered, so that the reader can go there.
+    pub entered: bool,
+    /// True if it is finished.
+    pub over: bool,
+}
+
+/// The next step in a lesson.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NextStep {
+    /// The reader goes to the next step.
+    Next,
+    /// Something is being shown; the reader can skip to its end.
+    Engine,
+    /// The reader makes a prediction.
+    Choose,
+    /// The reader does a task.
+    Do,
+    /// The lesson is over.
+    End,
+}
+
+/// A part of a step.
+#[derive(Debug, Clone, PartialEq)]
+pub enum LessonItem {
+    /// A paragraph.
+    Paragraph(Vec<WordsView>),
+    /// A list.
+    List(Vec<Vec<WordsView>>),
+    /// The lesson's own actions: console lines and sentences.
+    Actions(Vec<ActionText>),
+    /// A prediction.
+    Ask(AskView),
+    /// A task.
+    Goal(GoalView),
+}
+
+/// An action of the lesson.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ActionText {
+    /// A line at the console.
+    Typed(String),
+    /// Something else, in words.
+    Described(String),
+    /// A fault, in words.
+    Fault(String),
+}
+
+/// Words with their format and their target.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct WordsView {
+    /// The words.
+    pub text: String,
+    /// True if they are bold.
+    pub strong: bool,
+    /// True if they are emphasised.
+    pub emphasis: bool,
+    /// True if they are code.
+    pub code: bool,
+    /// The thing that is highlighted with them.
+    pub entity: Option<Entity>,
+    /// The address of the page they link to.
+    pub url: Option<String>,
+}
+
+/// A prediction.
+#[derive(Debug, Clone, PartialEq)]
+pub struct AskView {
+    /// The index of the step's item.
+    pub item: usize,
+    /// The question.
+    pub question: Vec<WordsView>,
+    /// The choices.
+    pub choices: Vec<ChoiceView>,
+    /// True if the reader can still choose.
+    pub is_open: bool,
+    /// True if the reader declined to predict.
+    pub declined: bool,
+    /// The result, once the engine has answered.
+    pub verdict: Option<Verdict>,
+}
+
+/// A choice of a prediction.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ChoiceView {
+    /// The text.
+    pub label: Vec<WordsView>,
+    /// True if the reader chose it.
+    pub chosen: bool,
+    /// True if it is the engine's answer; none before there is one.
+    pub right: Option<bool>,
+}
+
+/// The result of a prediction.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Verdict {
+    /// The prediction was right.
+    Right,
+    /// The prediction was wrong.
+    Wrong,
+    /// The reader made no prediction.
+    Seen,
+}
+
+/// The reason why a task is still open.
+#[derive(Debug, Clone, PartialEq)]
+pub struct MissView {
+    /// The reason.
+    pub reason: Vec<WordsView>,
+    /// True if something is gone that the lesson needs, so that the learner should take the step again.
+    pub is_dead_end: bool,
+}
+
+/// A task.
+#[derive(Debug, Clone, PartialEq)]
+pub struct GoalView {
+    /// The index of the step's item.
+    pub item: usize,
+    /// The instruction.
+    pub task: Vec<WordsView>,
+    /// A hint.
+    pub hint: Option<Vec<WordsView>>,
+    /// True if the learner has reached the goal.
+    pub reached: bool,
+    /// True if it is being done for the learner.
+    pub is_being_done: bool,
+    /// True if it is done by repairing [`LessonView::exercise`].
+    pub is_exercise: bool,
+}
+
+/// Code that the learner repairs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ExerciseView {
+    /// The name of the program.
+    pub program: String,
+    /// The language of the code.
+    pub language: Language,
+    /// The region in which it runs.
+    pub region: String,
+    /// The code that the learner gets.
+    pub start: String,
+    /// Code that passes the test.
+    pub solution: String,
+}
+
+/// The state of the test of an exercise.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub enum TestState {
+    /// There is no test.
+    #[default]
+    None,
+    /// It runs or is being shown, and this percentage of its time has passed.
+    Running(u64),
+    /// The program has failed it, for this reason.
+    Failed(Vec<WordsView>),
+    /// The program has passed it.
+    Passed(Vec<WordsView>),
+}

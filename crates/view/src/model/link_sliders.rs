@@ -1,0 +1,265 @@
+//! Sliders for the latency, jitter, loss and bandwidth of a link while the world runs. Each step of a
+//! slider is one input.
+
+use crate::base::format::{loss, size};
+use windtunnel_engine::kernel::{LinkSpec, Ratio, Span};
+use windtunnel_engine::world::Input;
+
+use super::Point;
+
+/// The size of the sliders on the stage before all of them are shown.
+pub const SLIDERS: (f64, f64) = (248.0, 62.0);
+
+/// A property of a link.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LinkProperty {
+    /// The time a packet takes.
+    Latency,
+    /// The random extra time, at most.
+    Jitter,
+    /// The share of packets that are lost and sent again.
+    Loss,
+    /// The amount of data per second.
+    Bandwidth,
+}
+
+/// Usual latencies and jitters in milliseconds, losses in percent, bandwidths in KiB a second.
+const LATENCIES: [u64; 13] = [0, 1, 2, 5, 10, 20, 50, 80, 120, 160, 250, 500, 1_000];
+const JITTERS: [u64; 9] = [0, 1, 2, 5, 10, 20, 50, 100, 250];
+const LOSSES: [u64; 9] = [0, 1, 2, 5, 10, 20, 30, 40, 50];
+const BANDWIDTHS: [u64; 8] = [4, 16, 64, 256, 1_024, 10_240, 102_400, 0];
+
+impl LinkProperty {
+    /// All properties, the most used first.
+    pub const ALL: [Self; 4] = [Self::Latency, Self::Jitter, Self::Loss, Self::Bandwidth];
+
+    /// Returns its name.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Latency => "Latency",
+            Self::Jitter => "Jitter",
+            Self::Loss => "Loss",
+            Self::Bandwidth => "Bandwidth",
+        }
+    }
+
+    /// Returns its explanation in a sentence.
+    pub const fn help(self) -> &'static str {
+        match self {
+            Self::Latency => "How long a packet takes, in each direction",
+            Self::Jitter => "Random extra time, at most",
+            Self::Loss => {
+                "Share of packets that get lost. Each is sent again, and those behind it wait"
+            }
+            Self::Bandwidth => "Data per second, in each direction",
+        }
+    }
+
+    const fn usual(self) -> &'static [u64] {
+        match self {
+            Self::Latency => &LATENCIES,
+            Self::Jitter => &JITTERS,
+            Self::Loss => &LOSSES,
+            Self::Bandwidth => &BANDWIDTHS,
+        }
+    }
+
+    /// Returns the link with this property set to one of the usual values.
+    fn with(self, spec: LinkSpec, value: u64) -> LinkSpec {
+        match self {
+            Self::Latency => LinkSpec { latency: Span::millis(value), ..spec },
+            Self::Jitter => LinkSpec { jitter: Span::millis(value), ..spec },
+            Self::Loss => {
+                LinkSpec { loss: Ratio::percent(u32::try_from(value).unwrap_or(0)), ..spec }
+            }
+            Self::Bandwidth => LinkSpec { bandwidth: value * 1_024, ..spec },
+        }
+    }
+
+    /// Returns the link with this property taken from another.
+    fn of(self, spec: LinkSpec, other: LinkSpec) -> LinkSpec {
+        match self {
+            Self::Latency => LinkSpec { latency: other.latency, ..spec },
+            Self::Jitter => LinkSpec { jitter: other.jitter, ..spec },
+            Self::Loss => LinkSpec { loss: other.loss, ..spec },
+            Self::Bandwidth => LinkSpec { bandwidth: other.bandwidth, ..spec },
+        }
+    }
+
+    /// Returns the key that orders the steps of the slider.
+    fn rank(self, spec: &LinkSpec) -> u64 {
+        let whole = u64::from(spec.loss.denominator.max(1));
+        match self {
+            Self::Latency => spec.latency.0,
+            Self::Jitter => spec.jitter.0,
+            Self::Loss => u64::from(spec.loss.numerator) * 1_000_000 / whole,
+            // 0 means no limit: that is the highest step.
+            Self::Bandwidth => spec.bandwidth.wrapping_sub(1),
+        }
+    }
+
+    /// Returns its value with the unit.
+    pub fn text(self, spec: &LinkSpec) -> String {
+        match self {
+            Self::Latency => time(spec.latency),
+            Self::Jitter => time(spec.jitter),
+            Self::Loss => loss(spec),
+            Self::Bandwidth => match spec.bandwidth {
+                0 => "no limit".to_owned(),
+                bytes => format!("{}/s", size(bytes)),
+            },
+        }
+    }
+}
+
+/// Formats a time that is shown beside others in milliseconds.
+fn time(span: Span) -> String {
+    if span == Span::ZERO { "0 ms".to_owned() } else { span.to_string() }
+}
+
+/// The sliders of a link.
+#[derive(Debug, Clone, PartialEq)]
+pub struct LinkSliders {
+    /// The name of the tuned link: "n1 – n2", "All links eu-west–us-east".
+    pub title: String,
+    /// The names of its ends in inputs.
+    pub(crate) ends: [String; 2],
+    /// Its current properties.
+    pub(crate) spec: LinkSpec,
+    /// Its properties in the topology.
+    pub(crate) usual: LinkSpec,
+    /// The upper left corner of its sliders on the stage, if it is drawn.
+    pub place: Option<Point>,
+}
+
+impl LinkSliders {
+    /// Returns the links that the steps of a slider stand for, from little to much, including the current
+    /// one and that of the topology.
+    pub fn steps(&self, property: LinkProperty) -> Vec<LinkSpec> {
+        let usual = property.usual().iter().map(|value| property.with(self.spec, *value));
+        let mut steps: Vec<LinkSpec> =
+            usual.chain([property.of(self.spec, self.usual), self.spec]).collect();
+        steps.sort_by_key(|step| property.rank(step));
+        steps.dedup_by_key(|step| property.rank(step));
+        steps
+    }
+
+    /// Returns the current step of a slider.
+    pub fn at(&self, property: LinkProperty) -> usize {
+        let here = property.rank(&self.spec);
+        self.steps(property).iter().position(|step| property.rank(step) == here).unwrap_or(0)
+    }
+
+    /// Returns the input that sets a slider to a step; none if it is there already.
+    pub fn turn(&self, property: LinkProperty, step: usize) -> Option<Input> {
+        let spec = *self.steps(property).get(step)?;
+        (property.rank(&spec) != property.rank(&self.spec)).then(|| self.input(spec))
+    }
+
+    /// Returns the input that lowers or raises its latency by one step.
+    pub fn step(&self, less: bool) -> Option<Input> {
+        let at = self.at(LinkProperty::Latency);
+        let next = if less { at.checked_sub(1)? } else { at + 1 };
+        self.turn(LinkProperty::Latency, next)
+    }
+
+    /// Returns the input that restores the properties of the topology; none if they are unchanged.
+    pub fn reset(&self) -> Option<Input> {
+        (self.spec != self.usual).then(|| self.input(self.usual))
+    }
+
+    fn input(&self, spec: LinkSpec) -> Input {
+        let [a, b] = self.ends.clone();
+        Input::Link { a, b, spec }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::{LinkKind, Rect};
+    use crate::{Entity, Player, PlayerCommand};
+    use windtunnel_engine::world::World;
+    use windtunnel_engine::world::scenes::{one_order, two_regions};
+
+    fn sliders(player: &mut Player, a: &str, b: &str) -> LinkSliders {
+        let [a, b] = [a, b].map(|name| player.world().process(name).unwrap());
+        player.dispatch(PlayerCommand::Select(Some(Entity::link(a, b))));
+        let model = player.view_model();
+        model.sliders.as_deref().unwrap().clone()
+    }
+
+    #[test]
+    fn every_slider_has_steps_in_order_with_what_is_and_what_was_among_them() {
+        let mut player = Player::new(World::new(two_regions()).unwrap());
+        let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
+        assert_eq!(before.title, "All links eu-west–us-east");
+        assert_eq!(before.reset(), None);
+        for property in LinkProperty::ALL {
+            let steps = before.steps(property);
+            assert!(steps.is_sorted_by_key(|step| property.rank(step)), "{property:?}");
+            assert_eq!(before.turn(property, before.at(property)), None, "it is there");
+            let texts: Vec<_> = steps.iter().map(|step| property.text(step)).collect();
+            let mut once = texts.clone();
+            once.dedup();
+            assert_eq!(texts, once);
+        }
+        let texts = |p: LinkProperty| -> Vec<String> {
+            before.steps(p).iter().map(|step| p.text(step)).collect()
+        };
+        assert!(texts(LinkProperty::Latency).contains(&"45 ms".to_owned()), "the topology's");
+        assert_eq!(texts(LinkProperty::Bandwidth).last().unwrap(), "no limit");
+        assert_eq!(before.at(LinkProperty::Bandwidth) + 1, texts(LinkProperty::Bandwidth).len());
+    }
+
+    #[test]
+    fn a_turn_is_one_input_for_every_way_between_two_clusters_and_reset_takes_it_back() {
+        let mut player = Player::new(World::new(two_regions()).unwrap());
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
+        let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
+        let step = before.at(LinkProperty::Latency) + 2;
+        player
+            .dispatch(PlayerCommand::ApplyInput(before.turn(LinkProperty::Latency, step).unwrap()));
+        let loss = sliders(&mut player, "eu-west/n1", "us-east/n1").turn(LinkProperty::Loss, 3);
+        player.dispatch(PlayerCommand::ApplyInput(loss.unwrap()));
+        let inputs = player.inputs();
+        assert_eq!(inputs.len(), 2, "each turn is one input in the log");
+        let after = sliders(&mut player, "eu-west/n3", "us-east/n2");
+        let now = after.steps(LinkProperty::Latency)[after.at(LinkProperty::Latency)];
+        assert_eq!(LinkProperty::Latency.text(&now), "80 ms");
+        assert_eq!(LinkProperty::Loss.text(&now), "5 %", "and the other stays");
+        // One plate says so on the stage, not one for each of the three ways.
+        let model = player.view_model();
+        let plates = model.stage.links.iter().filter(|line| line.kind == LinkKind::Leaf);
+        let plates: Vec<_> = plates.filter_map(|line| line.pill.as_ref()).collect();
+        assert!(plates.iter().any(|plate| plate.label.text.contains("80 ms")));
+        assert!(plates.len() <= 2, "that of the first and that of the selected: {plates:?}");
+        player.dispatch(PlayerCommand::ApplyInput(after.reset().unwrap()));
+        let again = sliders(&mut player, "eu-west/n1", "us-east/n1");
+        assert_eq!(again.reset(), None);
+    }
+
+    #[test]
+    fn a_link_within_a_cluster_and_one_to_an_app_are_tuned_alone() {
+        let mut player = Player::new(World::new(one_order()).unwrap());
+        player.dispatch(PlayerCommand::SetReducedMotion(true));
+        for (a, b) in [("us-east/n1", "us-east/n2"), ("us-east/n1", "checkout")] {
+            let tuned = sliders(&mut player, a, b);
+            assert_eq!(tuned.reset(), None, "{a} {b}");
+            let turn = tuned.turn(LinkProperty::Latency, 9).unwrap();
+            player.dispatch(PlayerCommand::ApplyInput(turn));
+            assert!(sliders(&mut player, a, b).reset().is_some());
+        }
+        let other = sliders(&mut player, "us-east/n1", "us-east/n3");
+        assert_eq!(other.reset(), None);
+        let place = other.place.expect("it is drawn");
+        // It covers no server.
+        let rect = Rect::new(place.x, place.y, SLIDERS.0, SLIDERS.1);
+        let stage = player.view_model().stage;
+        assert!(stage.view.contains(&rect));
+        let hexes = stage.servers.iter();
+        let hexes =
+            hexes.map(|hex| Rect::new(hex.centre.x, hex.centre.y, 0.0, 0.0).grow(hex.radius));
+        assert!(hexes.into_iter().all(|hex| !hex.overlaps(&rect)), "{rect:?}");
+    }
+}

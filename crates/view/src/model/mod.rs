@@ -1,0 +1,236 @@
+//! The view model: everything the page needs to draw one picture, as plain data. The page computes nothing.
+//!
+//! The parts that change rarely are behind `Arc` and comparable, so that the page can draw each
+//! from its own memo: [`ViewModel::stage`] changes when something happens, [`ViewModel::motion`] with every
+//! animation frame while something moves.
+
+mod app;
+pub mod caption_builder;
+mod card;
+mod consumer;
+mod diagram;
+mod faults;
+mod flow;
+mod fold;
+mod geometry;
+mod inspection;
+mod legend;
+pub mod lesson;
+mod link;
+mod link_sliders;
+mod motion;
+mod playback;
+mod program;
+mod stage;
+mod tape;
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{EventId, Time};
+
+use super::base::entity::Entity;
+use super::base::traffic_class::Class;
+use lesson::{LessonView, NextStep};
+
+pub use app::{AppButton, AppIcon, AppPill, WorkRing};
+pub use card::{Card, CardRow, Countdown, Expiry, ViewSwitch};
+pub use consumer::{AckTimer, ConsumerMark};
+pub use diagram::{
+    Arrow, ArrowState, Diagram, FoldHead, IdleGap, Lane, LaneKind, Mark, MarkKind, Tick,
+};
+pub use faults::{ActiveFault, FaultLevel, FaultLevels, Faults};
+pub use flow::FlowLine;
+pub use fold::{FoldButton, Health, StreamLine};
+pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
+pub use inspection::{
+    Action, ActionKind, Badge, EntryCell, Fact, Inspection, KnobPanel, KnobRow, LogMark, LogRow,
+    Reason, Row, Section, ShownAs, Stat, StoredEntry, StripCell, StripState, Tab,
+};
+pub use legend::{Legend, Sign};
+pub use link::{LinkKind, LinkLine, LinkState};
+pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
+pub use motion::{Motion, Packet, Pulse};
+pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent};
+pub use program::{ProgramState, ProgramView, Programs};
+pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
+pub use tape::{Cell, CellKind, Tape};
+
+/// Everything the page shows at one moment.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ViewModel {
+    /// The topology: clusters, servers, apps, streams, links.
+    pub stage: Arc<Stage>,
+    /// The moving parts: frames in flight, pulses, ack waits, expiries.
+    pub motion: Motion,
+    /// The space-time diagram; without lanes if it is not shown.
+    pub diagram: Arc<Diagram>,
+    /// The story of the latest moment that matters; empty at the beginning of a lesson's step.
+    pub caption: Caption,
+    /// The stream that the user's program or command works with, and the application that runs it.
+    pub in_use: Vec<Entity>,
+    /// The exact sentence behind the caption, if details are shown.
+    pub details: Option<Caption>,
+    /// True if the user has asked for details.
+    pub shows_details: bool,
+    /// The frames sent around this moment as exact protocol lines, oldest first; none if they are not shown.
+    pub wire: Arc<Vec<WireLine>>,
+    /// The playback bar: playing, time, timeline, branches.
+    pub playback: PlaybackView,
+    /// The classes of traffic in this world, for legend and filter, and whether each is shown.
+    pub classes: Vec<(Class, bool)>,
+    /// True if all of [`Class::INNER`] is shown.
+    pub inner: bool,
+    /// The selected thing.
+    pub selection: Option<Entity>,
+    /// The inspector's contents, if something is selected.
+    pub inspection: Option<Arc<Inspection>>,
+    /// The sliders of the selected link, if one is selected.
+    pub sliders: Option<Arc<LinkSliders>>,
+    /// Active faults, and faults that can be injected.
+    pub faults: Arc<Faults>,
+    /// The thing under the pointer; everything related to it is marked `highlighted`.
+    pub hover: Option<Entity>,
+    /// The lesson panel, if a lesson is played.
+    pub lesson: Option<Arc<LessonView>>,
+    /// The user's programs.
+    pub programs: Arc<Programs>,
+    /// The seed and the digest of the run.
+    pub status: Status,
+    /// The text of the live region; a new `serial` means it is to be announced, at most every 500 ms.
+    pub announcement: Announcement,
+    /// A notice for the user: an input could not be carried out.
+    pub notice: Option<String>,
+}
+
+impl ViewModel {
+    /// Returns the things to bring into view on a stage that is too small for all, the most important first:
+    /// those of the user's own work, those of the caption, and those of a question or task that waits.
+    pub fn entities_to_show(&self) -> Vec<Entity> {
+        let told: Vec<Entity> = self.caption.entities().cloned().collect();
+        let waits = self.playback.ends_part && !self.playback.playing;
+        match self.lesson.as_deref().filter(|lesson| waits && !lesson.is_free) {
+            Some(lesson) if lesson.next == NextStep::Do => {
+                [lesson.open_task_entities(), told].concat()
+            }
+            Some(lesson) => [told, lesson.open_task_entities()].concat(),
+            None => [self.in_use.clone(), told].concat(),
+        }
+    }
+}
+
+/// The numbers by which two runs can be compared.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Status {
+    /// The world's seed.
+    pub seed: u64,
+    /// The number of events up to this moment.
+    pub events: u64,
+    /// The digest of all of them, as 8 hexadecimal digits: equal for equal runs.
+    pub digest: String,
+    /// The virtual time.
+    pub now: Time,
+}
+
+/// A sentence about an event, in plain words.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Caption {
+    /// Its parts, to be joined without separators.
+    pub spans: Vec<CaptionSpan>,
+    /// The class of traffic it is about.
+    pub class: Option<Class>,
+    /// True if it is about a fault.
+    pub fault: bool,
+    /// The event it is about.
+    pub event: Option<EventId>,
+}
+
+/// A part of a caption.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum CaptionSpan {
+    /// Plain words.
+    Text(String),
+    /// The name of something on the page.
+    Entity {
+        /// The thing.
+        entity: Entity,
+        /// Its name.
+        text: String,
+    },
+    /// Literal text: a subject, a sequence, a verb of the protocol.
+    Code(String),
+}
+
+impl CaptionSpan {
+    /// Returns its text.
+    pub fn text(&self) -> &str {
+        match self {
+            Self::Text(text) | Self::Code(text) | Self::Entity { text, .. } => text,
+        }
+    }
+}
+
+impl Caption {
+    /// Returns the things that it names, in order.
+    pub fn entities(&self) -> impl Iterator<Item = &Entity> {
+        self.spans.iter().filter_map(|span| match span {
+            CaptionSpan::Entity { entity, .. } => Some(entity),
+            _ => None,
+        })
+    }
+
+    /// Returns the whole sentence.
+    pub fn text(&self) -> String {
+        self.spans.iter().map(CaptionSpan::text).collect()
+    }
+}
+
+/// The text of the live region.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Announcement {
+    /// The number of announcements so far.
+    pub serial: u64,
+    /// The text.
+    pub text: String,
+}
+
+/// A frame on the wire as protocol text.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WireLine {
+    /// The event of its sending.
+    pub event: EventId,
+    /// The time it was sent.
+    pub at: Time,
+    /// The sender's name.
+    pub from: String,
+    /// The receiver's name.
+    pub to: String,
+    /// Its direction: from an app to its server, back, or between servers.
+    pub direction: Direction,
+    /// The kind of link that it takes between two servers: "route", "leaf link" or "gateway".
+    pub link: Option<&'static str>,
+    /// The verb: `PUB`, `MSG`, `RMSG` …
+    pub verb: String,
+    /// The rest of the protocol line, without the line end; invisible bytes are escaped.
+    pub rest: String,
+    /// Header block and payload, a line each, invisible bytes escaped.
+    pub body: Vec<String>,
+    /// Bytes on the wire.
+    pub bytes: usize,
+    /// Its class of traffic.
+    pub class: Class,
+    /// True if it is selected or under the pointer.
+    pub highlighted: bool,
+    /// True if it was sent in the current step.
+    pub now: bool,
+}
+
+/// The direction of a frame.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Direction {
+    /// From an app to its server.
+    ToServer,
+    /// From a server to an app.
+    ToApp,
+    /// From a server to another server.
+    Between,
+}

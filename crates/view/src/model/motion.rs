@@ -1,0 +1,70 @@
+//! The moving parts of the picture.
+
+use crate::base::palette::Token;
+use crate::base::traffic_class::{Class, Symbol};
+use windtunnel_engine::kernel::{EventId, ProcId};
+
+use super::card::Countdown;
+use super::consumer::AckTimer;
+use super::geometry::{Pill, Point, Rect};
+
+/// The moving parts over the topology.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Motion {
+    /// Frames in flight, the most interesting last, so that they are drawn on top.
+    pub packets: Vec<Packet>,
+    /// Marks of recent arrivals and other events.
+    pub pulses: Vec<Pulse>,
+    /// Messages with pending acks.
+    pub rings: Vec<AckTimer>,
+    /// Messages that expire, with the time left.
+    pub expiries: Vec<Countdown>,
+}
+
+/// A frame in flight.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Packet {
+    /// The event of its sending.
+    pub sent: EventId,
+    /// Its class of traffic.
+    pub class: Class,
+    /// Its appearance.
+    pub shape: Symbol,
+    /// Its position.
+    pub at: Point,
+    /// Its direction, of length 1.
+    pub heading: Point,
+    /// Its former positions, newest first: a tail of dots that shrink and fade.
+    pub trail: Vec<Point>,
+    /// The part of the way it has covered, 0 to 1.
+    pub progress: f64,
+    /// Subject and sequence, if there is room.
+    pub tag: Option<Pill>,
+    /// True if it is held back by a blocked link.
+    pub held: bool,
+    /// The sender.
+    pub from: ProcId,
+    /// The receiver.
+    pub to: ProcId,
+    /// True if it is selected or under the pointer.
+    pub highlighted: bool,
+    /// Its description in words.
+    pub a11y: String,
+}
+
+/// The mark of an event a moment ago: a ring that widens and fades.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Pulse {
+    /// The event: an arrival, a loss, or an event at a process.
+    pub event: EventId,
+    /// Its centre.
+    pub at: Point,
+    /// The radius it starts with.
+    pub radius: f64,
+    /// The pill it goes around, if it goes around an application's.
+    pub pill: Option<Rect>,
+    /// Its colour.
+    pub tone: Token,
+    /// Its age, 0 (new) to 1 (gone).
+    pub age: f64,
+}

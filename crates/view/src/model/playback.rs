@@ -1,0 +1,128 @@
+//! The playback bar: the current position in time, and the controls that change it.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{BranchId, Time};
+
+/// The playback bar at a moment.
+#[derive(Debug, Clone, PartialEq)]
+pub struct PlaybackView {
+    /// True if it plays.
+    pub playing: bool,
+    /// True while highlights are shown that will end.
+    pub can_skip: bool,
+    /// The time that is passing quickly right now: "30 s".
+    pub passing: Option<String>,
+    /// The current background work, if any.
+    pub busy: Option<Busy>,
+    /// The time in minutes, seconds and milliseconds: `00:04.312`.
+    pub clock: String,
+    /// The virtual time.
+    pub now: Time,
+    /// The current position in the sequence of events.
+    pub position: u64,
+    /// The first position.
+    pub start: u64,
+    /// The last position reached on this branch.
+    pub end: u64,
+    /// The number of the current hop; 0 is the beginning.
+    pub hop: usize,
+    /// The number of hops on the branch so far.
+    pub hops: usize,
+    /// The cursor's place on the timeline, 0 to 1.
+    pub fraction: f64,
+    /// True at the end of the branch.
+    pub at_head: bool,
+    /// True if no moment of the latest action follows the cursor.
+    pub ends_part: bool,
+    /// True if one can step back.
+    pub can_back: bool,
+    /// True if there is something to undo.
+    pub can_undo: bool,
+    /// The pace.
+    pub pace: Pace,
+    /// The marks on the timeline, in order.
+    pub events: Arc<Vec<TimelineEvent>>,
+    /// All branches, oldest first.
+    pub branches: Vec<BranchInfo>,
+    /// True if nothing visible will happen without an input.
+    pub at_rest: bool,
+    /// While time stands still: what is still under way, or that a talk is over.
+    pub outlook: Option<String>,
+    /// True if the moment belongs to a command in a talk, whose output the audience should see.
+    pub shows_output: bool,
+}
+
+impl PlaybackView {
+    /// Returns whether *Play* has anything to show.
+    pub fn can_play(&self) -> bool {
+        !self.at_rest || !self.events.is_empty() || matches!(self.pace, Pace::Clock { .. })
+    }
+
+    /// Returns whether *Play* shows the last action again, because nothing follows it.
+    pub fn repeats(&self) -> bool {
+        self.at_rest && !self.events.is_empty() && matches!(self.pace, Pace::Highlights { .. })
+    }
+}
+
+/// Work that takes more than one tick.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Busy {
+    /// Its description: "Running until idle", "Storing photo.png".
+    pub what: String,
+    /// The part that is done, 0 to 1, if known.
+    pub done: Option<f64>,
+}
+
+/// A moment with a caption, as a mark on the timeline.
+#[derive(Debug, Clone, PartialEq)]
+pub struct TimelineEvent {
+    /// Its place, 0 to 1.
+    pub place: f64,
+    /// Its position in the sequence of events.
+    pub position: u64,
+    /// One to three words, and the place of their middle; none if there is no room for them.
+    pub label: Option<(String, f64)>,
+    /// Its caption; none if it is still to come.
+    pub caption: Option<String>,
+    /// True if something went wrong in it.
+    pub fault: bool,
+    /// True if it does not lie after the cursor.
+    pub past: bool,
+    /// True if it is the last such one.
+    pub now: bool,
+}
+
+/// A branch.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BranchInfo {
+    /// Its ID.
+    pub id: BranchId,
+    /// The action that began it: "checkout publishes orders.new".
+    pub name: String,
+    /// The time of that action.
+    pub from: Option<Time>,
+    /// True for the current branch.
+    pub current: bool,
+}
+
+/// The ratio of virtual time to screen time.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Pace {
+    /// The moments that matter are slow enough to read; the time between them passes quickly.
+    Highlights {
+        /// The speed; 1 is normal, useful from 0.25 to 4.
+        speed: f64,
+    },
+    /// A fixed factor.
+    Clock {
+        /// Virtual seconds per screen second, 0.001 to 10.
+        factor: f64,
+    },
+}
+
+impl Default for Pace {
+    fn default() -> Self {
+        Self::Highlights { speed: 1.0 }
+    }
+}

@@ -1,0 +1,96 @@
+//! The user's programs, as their tab shows them.
+
+use windtunnel_engine::client::program::{Fragment, Language, Output, Source, UserProgram};
+use windtunnel_engine::kernel::{ProcId, ProcState};
+
+/// The programs at the moment that is shown.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Programs {
+    /// All of them, oldest first.
+    pub all: Vec<ProgramView>,
+    /// The regions in which a new one can run.
+    pub regions: Vec<String>,
+    /// The program and the line that sent the selected message, if that is known.
+    pub sender: Option<(ProcId, Source)>,
+    /// The explanation, while a program runs again up to this moment.
+    pub rerun: Option<String>,
+}
+
+/// A program.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProgramView {
+    /// Its name, by which commands refer to it.
+    pub name: String,
+    /// Its process: it is `Entity::App(process)` on the stage.
+    pub process: ProcId,
+    /// Its language.
+    pub language: Language,
+    /// The region in which it runs.
+    pub region: String,
+    /// Its state.
+    pub state: ProgramState,
+    /// Its fragments, each with its error and hint. Fragment 1 is the first.
+    pub fragments: Vec<Fragment>,
+    /// Its output so far.
+    pub output: Output,
+    /// The line that waits.
+    pub waits: Option<Source>,
+}
+
+/// The state of a program.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ProgramState {
+    /// Its code came from a link or a saved session, and does not run until the user says so.
+    Dormant,
+    /// A fragment runs.
+    Running,
+    /// It was interrupted, and a fragment still runs.
+    Stopping,
+    /// Its fragments have ended. It keeps its variables and subscriptions.
+    Finished,
+    /// The same, but the last fragment has ended with an error.
+    Failed,
+    /// Its process is frozen.
+    Paused,
+    /// Its process was killed. When that starts again, so does the program.
+    Killed,
+    /// It has ended for good.
+    Stopped,
+}
+
+impl ProgramState {
+    /// Returns the state of a program that may run, given that of its process.
+    pub fn of(program: &UserProgram, state: ProcState) -> Self {
+        let has_failed = program.fragments().last().is_some_and(|last| last.error.is_some());
+        match state {
+            _ if program.has_ended() => Self::Stopped,
+            ProcState::Down => Self::Killed,
+            ProcState::Paused => Self::Paused,
+            ProcState::Up => match (program.is_running(), program.is_interrupted()) {
+                (true, true) => Self::Stopping,
+                (true, false) => Self::Running,
+                (false, false) if has_failed => Self::Failed,
+                (false, _) => Self::Finished,
+            },
+        }
+    }
+
+    /// Returns a word or two for it.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Dormant => "waits for Run",
+            Self::Running => "running",
+            Self::Stopping => "stopping",
+            Self::Finished => "finished",
+            Self::Failed => "failed",
+            Self::Paused => "frozen",
+            Self::Killed => "killed",
+            Self::Stopped => "stopped",
+        }
+    }
+
+    /// Returns whether the program has its variables: another fragment can use them, and it can be stopped.
+    pub const fn is_alive(self) -> bool {
+        !matches!(self, Self::Killed | Self::Stopped)
+    }
+}

@@ -1,0 +1,186 @@
+//! The topology as it is drawn: clusters, servers, and everything drawn with them.
+
+use std::sync::Arc;
+
+use crate::base::entity::Entity;
+use crate::base::palette::Token;
+use windtunnel_engine::kernel::ProcId;
+
+use super::app::AppPill;
+use super::flow::FlowLine;
+use super::fold::{FoldButton, Health};
+use super::geometry::{Label, Pill, Point, Rect};
+use super::legend::Legend;
+use super::link::LinkLine;
+use super::tape::Tape;
+
+/// The topology at a moment. Lists are in drawing order: links lie under servers.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Stage {
+    /// The whole picture; at least as large as the window.
+    pub view: Rect,
+    /// The stage's element, in the picture's units: on a large stage, a unit is more than a pixel.
+    pub window: Rect,
+    /// Clusters.
+    pub clusters: Vec<ClusterPanel>,
+    /// Links.
+    pub links: Vec<LinkLine>,
+    /// Mirrors and sources, as lines between streams.
+    pub flows: Vec<FlowLine>,
+    /// Servers.
+    pub servers: Vec<ServerHex>,
+    /// Applications.
+    pub apps: Vec<AppPill>,
+    /// Streams.
+    pub tapes: Vec<Tape>,
+    /// The place of a cluster's next stream, if there is room for one.
+    pub vacant: Vec<Rect>,
+    /// The legend of its signs.
+    pub legend: Legend,
+    /// A description of the scene in a few sentences, for a screen reader.
+    pub summary: String,
+}
+
+impl Stage {
+    /// Returns the box of a thing with its name; none if it is not on the stage. That of a cluster is its
+    /// first line; that of a message or consumer that is not drawn is its stream's.
+    pub fn place_of(&self, entity: &Entity) -> Option<Rect> {
+        let around = |at: Point| Rect::new(at.x, at.y, 0.0, 0.0).grow(12.0);
+        let tape = |cluster: usize, name: &Arc<str>| {
+            let stream = Entity::Stream { cluster, name: Arc::clone(name) };
+            self.tapes.iter().find(|tape| tape.entity == stream)
+        };
+        let whole = |tape: &Tape| tape.rect.union(&tape.name.rect());
+        match entity {
+            Entity::Cluster(cluster) => Some(Rect { h: 40.0, ..self.clusters.get(*cluster)?.rect }),
+            Entity::Server(_) => {
+                Some(self.servers.iter().find(|hex| hex.entity == *entity)?.rect())
+            }
+            Entity::App(_) => Some(self.apps.iter().find(|app| app.entity == *entity)?.rect),
+            Entity::Stream { cluster, name } => tape(*cluster, name).map(whole),
+            Entity::Message { cluster, stream, .. } => tape(*cluster, stream).map(|tape| {
+                let cell = tape.cells.iter().find(|cell| cell.entity == *entity);
+                cell.map_or_else(|| whole(tape), |cell| cell.rect)
+            }),
+            Entity::Consumer { cluster, stream, .. } => tape(*cluster, stream).map(|tape| {
+                let mark = tape.consumers.iter().find(|mark| mark.entity == *entity);
+                mark.map_or_else(|| whole(tape), |mark| around(mark.at))
+            }),
+            Entity::Flow { .. } => {
+                let points = &self.flows.iter().find(|flow| flow.entity == *entity)?.points;
+                points.get(points.len() / 2).copied().map(around)
+            }
+            Entity::Link(a, b) => Some(around(
+                self.links.iter().find(|link| link.carries(*a, *b).is_some())?.point(0.5),
+            )),
+            Entity::Event(_) => None,
+        }
+    }
+}
+
+/// The state of a process.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum UpState {
+    /// Running.
+    #[default]
+    Up,
+    /// Paused: hatched.
+    Paused,
+    /// Crashed: hollow, crossed, dimmed.
+    Down,
+}
+
+/// A cluster: a rounded panel.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ClusterPanel {
+    /// The cluster.
+    pub entity: Entity,
+    /// The panel; its corners have a radius of 16.
+    pub rect: Rect,
+    /// Its name, top left.
+    pub name: Label,
+    /// Its kind, top right.
+    pub note: Option<Label>,
+    /// The button that folds it into a summary or unfolds it; none for a single cluster.
+    pub fold: Option<FoldButton>,
+    /// Its health, if there are several clusters: a mark of 10 by 10 before its name.
+    pub health: Option<Health>,
+    /// A plate on its upper edge, if it is in a super-cluster and has no meta leader.
+    pub warning: Option<Pill>,
+    /// True if it is selected.
+    pub selected: bool,
+    /// Its name and state in words.
+    pub a11y: String,
+}
+
+/// A server: a hexagon with a corner to the right and left of its top edge.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ServerHex {
+    /// The server.
+    pub entity: Entity,
+    /// The process.
+    pub process: ProcId,
+    /// Its name in inputs, `cluster/server`.
+    pub full_name: Arc<str>,
+    /// Its centre.
+    pub centre: Point,
+    /// The distance from the centre to a corner.
+    pub radius: f64,
+    /// Its name, in the centre.
+    pub name: Label,
+    /// Its process state.
+    pub state: UpState,
+    /// True if it leads the relevant stream (the selected one, else the first): bright outline and crown.
+    pub crowned: bool,
+    /// A text beside its crown: in a summary the number of streams it leads, else its term if there are
+    /// several leaders, else the name of the stream if there are several streams.
+    pub leads: Option<Label>,
+    /// True if it leads the cluster's meta group: a small star.
+    pub meta_leader: bool,
+    /// True if its cluster has gateways.
+    pub in_super_cluster: bool,
+    /// The cross of a dead server, in place of a crown.
+    pub cross: Option<Rect>,
+    /// Its problem in a word or two, on a plate.
+    pub mark: Option<Pill>,
+    /// A bar for each replica that it hosts, top to bottom.
+    pub bars: Vec<ReplicaBar>,
+    /// The sequences that are in its log and not in the stream yet, in a dashed cell beside it.
+    pub in_log: Option<Pill>,
+    /// True if it is selected.
+    pub selected: bool,
+    /// True if it is related to the thing under the pointer.
+    pub highlighted: bool,
+    /// Its name and state in words.
+    pub a11y: String,
+}
+
+impl ServerHex {
+    /// Returns the box around it and the place of its crown.
+    pub fn rect(&self) -> Rect {
+        let (Point { x, y }, r) = (self.centre, self.radius);
+        Rect::new(x - r, y - r - 14.0, 2.0 * r, 2.0 * r + 14.0)
+    }
+
+    /// Returns whether it has a star: there is no room for one on a server of a summary.
+    pub fn starred(&self) -> bool {
+        self.meta_leader
+            && self.state != UpState::Down
+            && (self.radius > 14.0 || self.in_super_cluster)
+    }
+}
+
+/// The progress of a replica: a thin bar.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ReplicaBar {
+    /// The stream.
+    pub stream: Entity,
+    /// The whole bar, height 3, corner radius 1.5.
+    pub rect: Rect,
+    /// The filled part: the share of the leader's messages that this replica has, 0 to 1.
+    pub fraction: f64,
+    /// Its colour.
+    pub tone: Token,
+    /// Its description: "has all of ORDERS", "has ORDERS up to message 5 of 6".
+    pub a11y: String,
+}

@@ -1,0 +1,246 @@
+//! Highlights: the events between two moments, shown by the few steps that matter. The time between them
+//! passes quickly, and its length is shown.
+//!
+//! They only convert screen time to virtual time; the playback advances the history.
+
+use crate::caption::Story;
+use windtunnel_engine::kernel::{Span, Time};
+
+use super::moments::Moment;
+
+/// The shortest and the longest duration of the flight that leads to a moment, in screen milliseconds.
+const FLIGHT_MS: (f64, f64) = (400.0, 700.0);
+/// The duration of a stretch that passes quickly, in screen milliseconds.
+const FAST_MS: f64 = 300.0;
+/// The shortest and the longest time to see and read a moment, in screen milliseconds …
+const READ_MS: (f64, f64) = (1_000.0, 3_000.0);
+/// … and the time to read a letter: 200 words a minute.
+const LETTER_MS: f64 = 55.0;
+/// The duration of a worker's work, in screen milliseconds: long enough to kill the worker meanwhile.
+pub(super) const WORK_MS: f64 = 5_000.0;
+/// The shortest stretch whose length is shown.
+const WORTH_TELLING: Span = Span::secs(1);
+
+/// A place on a branch: a position, and a time at or after it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Cursor {
+    pub(super) position: u64,
+    pub(super) at: Time,
+}
+
+/// The place at which the cursor must be at a point of screen time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Target {
+    /// The position that must be reached.
+    pub(super) floor: u64,
+    /// The position that must not be passed yet.
+    pub(super) ceiling: u64,
+    /// The virtual time.
+    pub(super) at: Time,
+    /// The length of the stretch that is passing quickly now.
+    pub(super) passing: Option<Span>,
+}
+
+/// The screen time that highlights may take.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct Timing {
+    /// The reading time that the caption from before them still needs, in milliseconds.
+    first_ms: f64,
+    /// The longest reading time for all moments together, in milliseconds. Each gets a second in any case.
+    most_ms: f64,
+    /// True if a worker's work is shown slowly, and what went wrong gets all its reading time.
+    is_unhurried: bool,
+    /// True if the last moment needs its reading time too, because something else follows at once.
+    lingers: bool,
+}
+
+impl Timing {
+    /// The timing while a lesson's reader waits for the text that follows.
+    pub(super) const LESSON: Self =
+        Self { first_ms: 0.0, most_ms: 4_300.0, is_unhurried: false, lingers: false };
+    /// The timing while the user can act at any moment.
+    pub(super) const FREE: Self = Self { most_ms: 7_000.0, is_unhurried: true, ..Self::LESSON };
+
+    /// Returns the same after a caption that still needs this many milliseconds.
+    pub(super) const fn after(self, first_ms: f64) -> Self {
+        Self { first_ms, ..self }
+    }
+
+    /// Returns the same with or without reading time for the last moment.
+    pub(super) const fn lingering(self, lingers: bool) -> Self {
+        Self { lingers, ..self }
+    }
+
+    /// Returns the part of the reading time beyond a second that each of these moments gets, 0 to 1.
+    fn share(self, moments: &[Moment]) -> f64 {
+        // The last one stays on the screen anyway.
+        let others = moments.iter().filter_map(|moment| moment.story.as_ref()).rev().skip(1);
+        let least = others.clone().count() as f64 * READ_MS.0;
+        let more = others.map(reading_ms).sum::<f64>() - least;
+        ((self.most_ms - least) / more.max(1.0)).clamp(0.0, 1.0)
+    }
+}
+
+/// Returns the time to read a story, in screen milliseconds.
+pub(super) fn reading_ms(story: &Story) -> f64 {
+    (story.caption.text().len() as f64 * LETTER_MS).clamp(READ_MS.0, READ_MS.1)
+}
+
+/// A corner of the line that leads from screen time to virtual time.
+#[derive(Debug, Clone, Copy, PartialEq)]
+struct Corner {
+    ms: f64,
+    at: Time,
+    /// True if the stretch up to it passes quickly.
+    is_fast: bool,
+}
+
+/// The events between two moments, with the screen time of the few that are shown.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Highlights {
+    from: Cursor,
+    to: Cursor,
+    corners: Vec<Corner>,
+    /// The screen time and the position of each moment.
+    landings: Vec<(f64, u64)>,
+    /// The screen time at which a worker first begins to work.
+    work_ms: Option<f64>,
+    /// The part already shown, in screen milliseconds.
+    clock_ms: f64,
+}
+
+impl Highlights {
+    /// Creates highlights of these moments.
+    pub(super) fn new(from: Cursor, to: Cursor, moments: &[Moment], timing: Timing) -> Self {
+        let corners = vec![Corner { ms: 0.0, at: from.at, is_fast: false }];
+        let mut new =
+            Self { from, to, corners, landings: Vec::new(), work_ms: None, clock_ms: 0.0 };
+        let (share, mut read_ms) = (timing.share(moments), timing.first_ms);
+        for (n, moment) in moments.iter().enumerate() {
+            new.lead_to(moment, if moment.story.is_some() { read_ms } else { 0.0 });
+            if let Some(story) = &moment.story {
+                let share = if timing.is_unhurried && story.caption.fault { 1.0 } else { share };
+                read_ms = new.last().ms + READ_MS.0 + (reading_ms(story) - READ_MS.0) * share;
+            }
+            if let Some(until) = moment.works_until.filter(|_| timing.is_unhurried) {
+                let next = moments.get(n + 1).map_or(to.at, |next| next.leaves);
+                new.work_ms = new.work_ms.or(Some(new.last().ms));
+                new.add(WORK_MS, Time(until.0.saturating_sub(1)).min(next), false);
+            }
+        }
+        if to.at > new.last().at {
+            new.add(FAST_MS, to.at, true);
+        }
+        if timing.lingers {
+            new.add(read_ms - new.last().ms, to.at, false);
+        }
+        new
+    }
+
+    /// Adds the way to a moment, which lands at `earliest_ms` or later.
+    fn lead_to(&mut self, moment: &Moment, earliest_ms: f64) {
+        let (last, at) = (self.last(), moment.cursor.at);
+        let leaves = moment.leaves.max(last.at).min(at);
+        let fast_ms = if leaves > last.at { FAST_MS } else { 0.0 };
+        let spare_ms = earliest_ms - last.ms - fast_ms;
+        let flight_ms = if leaves < at { spare_ms.clamp(FLIGHT_MS.0, FLIGHT_MS.1) } else { 0.0 };
+        self.add(spare_ms - flight_ms, last.at, false);
+        self.add(fast_ms, leaves, true);
+        self.add(flight_ms, at, false);
+        self.landings.push((self.last().ms, moment.cursor.position));
+    }
+
+    /// Adds a stretch of this duration that leads to a time.
+    fn add(&mut self, ms: f64, at: Time, is_fast: bool) {
+        let last = self.last();
+        self.corners.push(Corner { ms: last.ms + ms.max(0.0), at: at.max(last.at), is_fast });
+    }
+
+    fn last(&self) -> Corner {
+        self.corners[self.corners.len() - 1]
+    }
+
+    /// Returns the moment at which they end.
+    pub(super) const fn end(&self) -> Cursor {
+        self.to
+    }
+
+    /// Returns whether they were shown to their end.
+    pub(super) fn is_over(&self) -> bool {
+        self.clock_ms >= self.last().ms
+    }
+
+    /// Returns the screen time until a worker first begins to work, if one does.
+    pub(super) const fn work_ms(&self) -> Option<f64> {
+        self.work_ms
+    }
+
+    /// Lets screen time pass.
+    pub(super) fn pass(&mut self, ms: f64) {
+        self.clock_ms = (self.clock_ms + ms).min(self.last().ms);
+    }
+
+    /// Returns the place at which the cursor must be now.
+    pub(super) fn target(&self) -> Target {
+        let next = self.corners.partition_point(|corner| corner.ms <= self.clock_ms);
+        let Some([before, after]) = self.corners.get(next.saturating_sub(1)..=next) else {
+            let Cursor { position, at } = self.to;
+            return Target { floor: position, ceiling: position, at, passing: None };
+        };
+        let landed = self.landings.partition_point(|(ms, _)| *ms <= self.clock_ms);
+        let floor = self.landings[..landed].last().map_or(self.from.position, |last| last.1);
+        let next = self.landings.get(landed).map(|(_, position)| position.saturating_sub(1));
+        let (span, part) =
+            (after.at.since(before.at), (self.clock_ms - before.ms) / (after.ms - before.ms));
+        Target {
+            floor,
+            ceiling: next.unwrap_or(self.to.position).max(floor),
+            at: before.at + Span((span.0 as f64 * part) as u64),
+            passing: Some(span).filter(|span| after.is_fast && *span >= WORTH_TELLING),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn cursor(position: u64) -> Cursor {
+        Cursor { position, at: Time(0) + Span::secs(position) }
+    }
+
+    /// Returns a moment at a position, which is also its time in seconds.
+    fn moment(position: u64) -> Moment {
+        Moment::silent(cursor(position), cursor(position).at)
+    }
+
+    fn targets(moments: &[Moment], timing: Timing) -> Vec<Target> {
+        let mut highlights = Highlights::new(cursor(0), cursor(30), moments, timing);
+        let mut targets = vec![highlights.target()];
+        while !highlights.is_over() {
+            highlights.pass(10.0);
+            targets.push(highlights.target());
+        }
+        targets
+    }
+
+    #[test]
+    fn the_cursor_stops_at_each_moment_and_never_goes_back() {
+        let targets = targets(&[moment(10), moment(20)], Timing::LESSON);
+        assert!(targets.is_sorted_by_key(|target| target.at));
+        let mut ranges: Vec<_> = targets.iter().map(|one| (one.floor, one.ceiling)).collect();
+        ranges.dedup();
+        assert_eq!(ranges, [(0, 9), (10, 19), (20, 30), (30, 30)]);
+    }
+
+    #[test]
+    fn work_is_slow_and_the_time_after_it_is_not() {
+        let works = Moment { works_until: Some(cursor(11).at), ..moment(10) };
+        let targets = targets(&[works, moment(20)], Timing::FREE);
+        let ms = |from, to| {
+            let span = cursor(from).at..cursor(to).at;
+            targets.iter().filter(|target| span.contains(&target.at)).count() as f64 * 10.0
+        };
+        assert!(ms(10, 11) >= WORK_MS && ms(11, 20) <= FAST_MS);
+    }
+}

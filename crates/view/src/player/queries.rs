@@ -1,0 +1,141 @@
+//! Answers that the page needs only now and then, such as menus and completions. They are not worth computing
+//! for every view model.
+
+use std::sync::Arc;
+
+use crate::actions::run_until::{Suggestion, suggestions};
+use crate::actions::table::{self, MenuAction};
+use crate::base::entity::Entity;
+use crate::model::LayoutHints;
+use crate::query::calls::{Calls, calls};
+use crate::query::files::{self, FilePanel};
+use windtunnel_console::{Completion, Entry, Form, Output};
+use windtunnel_engine::client::object::Download;
+use windtunnel_engine::client::{Client, OpId};
+use windtunnel_engine::kernel::{LoggedInput, ProcId, Time};
+use windtunnel_engine::world::Input;
+use windtunnel_lesson::Playthrough;
+
+use super::Player;
+
+impl Player {
+    /// Returns the space that it draws in.
+    pub fn hints(&self) -> LayoutHints {
+        self.view.hints()
+    }
+
+    /// Returns the inputs of the current branch.
+    pub fn inputs(&self) -> &[LoggedInput<Input>] {
+        self.playback.timeline().inputs()
+    }
+
+    /// Returns the first and the last position of the current branch.
+    pub fn positions(&self) -> (u64, u64) {
+        let history = self.playback.timeline().history();
+        (history.start_position(), history.end_position())
+    }
+
+    /// Returns the lesson that is played.
+    pub fn playthrough(&self) -> Option<&Playthrough> {
+        self.playback.lesson().playthrough()
+    }
+
+    /// Returns the latest time that this branch has reached.
+    pub fn reached(&self) -> Time {
+        self.playback.timeline().history().head().now()
+    }
+
+    /// Returns the newest stream of this name.
+    pub fn newest_stream(&self, name: &str) -> Option<Entity> {
+        let streams = self.world().streams();
+        let named = streams.iter().filter(|stream| **stream.name == *name);
+        let newest = named.max_by_key(|stream| stream.best().map(|copy| copy.stream.created()))?;
+        Some(Entity::Stream { cluster: newest.cluster, name: Arc::clone(newest.name) })
+    }
+
+    /// Returns the conditions to run to that make sense for the selected thing.
+    pub fn suggested_conditions(&self) -> Vec<Suggestion> {
+        suggestions(self.world(), self.view.selection())
+    }
+
+    /// Returns the calls to show as code for the selected thing.
+    pub fn calls(&self) -> Calls {
+        calls(self.world(), self.view.selection())
+    }
+
+    /// Returns the actions that a thing offers, with their labels.
+    pub fn menu_actions(&self, entity: &Entity) -> Vec<(String, MenuAction)> {
+        table::menu_actions(self.world(), entity, self.console_client())
+    }
+
+    /// Returns the form of an action.
+    pub fn form(&self, action: MenuAction, entity: &Entity) -> Option<Form> {
+        table::form(self.world(), action, entity, None, self.console_client())
+    }
+
+    /// Returns the form that copies a stream to another place.
+    pub fn copy_form(&self, from: &Entity, to: &Entity) -> Option<Form> {
+        table::copy(self.world(), from, to, self.console_client())
+    }
+
+    /// Returns the file panel of a store or, without one, of the selected thing.
+    pub fn file_panel(&self, store: Option<&Entity>) -> Option<FilePanel> {
+        files::panel(self.world(), store.or_else(|| self.view.selection()))
+    }
+
+    /// Returns the number that the next operation of a client will have.
+    pub fn next_op(&self, client: ProcId) -> Option<OpId> {
+        self.world().client(client).map(Client::next_op)
+    }
+
+    /// Returns the result of a client's download, once it has ended.
+    pub fn download(&self, client: ProcId, op: OpId) -> Option<files::Download> {
+        files::download(self.world(), client, op)
+    }
+
+    /// Returns the object that the console line typed at this position downloaded.
+    pub fn console_download(&self, position: u64) -> Option<&Download> {
+        // A line with an error may have the same position.
+        let console = self.playback.timeline().console();
+        let mut here = console.entries().iter().filter(|entry| entry.position == position);
+        here.find_map(|entry| console.download_of(entry, self.world()))
+    }
+
+    /// Returns the name of the client whose connection the console uses by default.
+    pub fn console_client(&self) -> &str {
+        self.playback.timeline().console().client()
+    }
+
+    /// Returns whether a thing is that client.
+    pub fn is_console_client(&self, entity: &Entity) -> bool {
+        matches!(entity, Entity::App(process) if self.world().name(*process) == self.console_client())
+    }
+
+    /// Returns the possible completions of a console line.
+    pub fn complete(&self, line: &str) -> Completion {
+        self.playback.timeline().console().complete(line, self.world())
+    }
+
+    /// Returns the console's lines and their output at this moment: those of the lesson and of the
+    /// learner, in the order of typing.
+    pub fn console_output(&self) -> Vec<(Entry, Output)> {
+        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
+        let world = timeline.world();
+        // A branch beside the lesson has only the lesson's lines from before it left.
+        let until = lesson.left_at(timeline).unwrap_or(u64::MAX);
+        let lesson = lesson.playthrough().map(Playthrough::session).into_iter();
+        let lesson = lesson.flat_map(|own| own.entries().iter().map(move |entry| (own, entry)));
+        let lesson = lesson.filter(|(_, entry)| entry.position < until);
+        let own = timeline.console();
+        // A talk rests just before its next action, which the audience should not read yet.
+        let is_next = |entry: &Entry| timeline.is_on_talk() && entry.position >= world.position();
+        let typed = own.entries().iter().filter(|entry| !is_next(entry)).map(|entry| (own, entry));
+        let mut output: Vec<(Entry, Output)> = lesson
+            .chain(typed)
+            .filter(|(_, entry)| entry.is_visible_at(world.position()))
+            .map(|(session, entry)| (entry.clone(), session.render(entry, world)))
+            .collect();
+        output.sort_by_key(|(entry, _)| entry.position);
+        output
+    }
+}

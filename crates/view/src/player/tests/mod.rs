@@ -1,0 +1,26 @@
+//! The player from end to end: commands in, view models out. The tests of its parts are beside those.
+
+mod actions;
+mod apps;
+mod buckets;
+mod failover;
+mod gateways;
+mod grown;
+mod growth;
+mod labels;
+mod lessons;
+mod long_run;
+mod outages;
+mod outcomes;
+pub(crate) mod programs;
+mod regions;
+mod reload;
+mod restore;
+mod sandbox;
+mod steps;
+mod terminal;
+mod tracing;
+
+use super::*;
+use windtunnel_engine::kernel::{LoggedInput, Span};
+use windtunnel_engine::world::Input;

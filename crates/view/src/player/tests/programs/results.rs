@@ -1,0 +1,113 @@
+//! The results of programs, whose timeouts (here 2 s) are their own.
+
+use crate::results::Runs;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{BLOCK, CRASH, CUT, LOSE_ACK, LOSE_DISK};
+use windtunnel_engine::world::results::{Count, Results};
+
+use super::fake::Page;
+use super::{FOR_EVER, NAME, apply, ran, run};
+
+/// Returns the numbers of published, acknowledged and unanswered messages.
+fn publishes(page: &Page) -> [u64; 3] {
+    let results = page.player.world().results();
+    [Count::Published, Count::Acknowledged, Count::Unanswered].map(|count| results.count(count))
+}
+
+/// Returns a page whose program is connected, and runs this code while nothing gets to its server.
+fn runs_unheard(code: &str) -> Page {
+    let mut page = ran("connect");
+    apply(&mut page, BLOCK.between(NAME, "us-east"));
+    page.settle();
+    run(&mut page, code);
+    page
+}
+
+#[test]
+fn a_timeout_counts_when_the_program_ends_with_it_or_only_listens_afterwards() {
+    for code in ["order", "order\nsleep 1500\nlisten"] {
+        let mut page = runs_unheard(code);
+        page.settle();
+        assert_eq!((&*page.printed(), publishes(&page)), ("timeout\n", [1, 0, 1]), "{code}");
+        assert!(page.player.world().results().longest_outage() >= Span::secs(2), "{code}");
+    }
+}
+
+#[test]
+fn a_retry_after_a_short_timeout_is_the_same_message_and_ends_the_outage() {
+    let mut page = ran("connect");
+    apply(&mut page, LOSE_ACK.at(NAME));
+    page.settle();
+    run(&mut page, "order\norder");
+    page.settle();
+    assert_eq!((&*page.printed(), publishes(&page)), ("timeout\nack\n", [1, 1, 0]));
+    let results = page.player.world().results();
+    assert_eq!(results.count(Count::StoredTwice), 1);
+    assert_eq!(
+        (results.longest_outage().as_millis() / 100, results.outages[0].is_over),
+        (20, true)
+    );
+}
+
+#[test]
+fn a_program_with_a_long_timeout_gets_a_late_ack() {
+    let mut page = runs_unheard("send PUB orders.new _INBOX.a.0 2|hi\nsleep 20000");
+    let start = page.player.reached();
+    page.play(1);
+    page.go_to(start + Span::secs(7));
+    assert_eq!(publishes(&page), [1, 0, 0]);
+    apply(&mut page, Input::HealAll);
+    page.settle();
+    assert_eq!((&*page.printed(), publishes(&page)), ("ack\n", [1, 1, 0]));
+}
+
+#[test]
+fn a_publishing_program_that_is_cut_off_has_an_outage() {
+    let mut page = Page::new();
+    page.start(FOR_EVER);
+    page.go_to(page.player.reached() + Span::millis(1_500));
+    let start = page.player.world().now();
+    apply(&mut page, CUT.between(NAME, "us-east"));
+    page.go_to(start + Span::secs(7));
+    assert_eq!(page.player.world().results().longest_outage(), Span::secs(7));
+    let outlook = page.player.view_model().playback.outlook.unwrap();
+    assert!(outlook.contains("python-1 is cut off from its servers"), "{outlook}");
+}
+
+#[test]
+fn a_lost_message_of_a_program_counts() {
+    let mut page = ran("connect\norder");
+    apply(&mut page, CRASH.set("us-east", LOSE_DISK));
+    page.settle();
+    let (world, results) = (page.player.world(), page.player.world().results());
+    let lost: Vec<_> = results.entries(Count::Lost).map(|entry| entry.message).collect();
+    assert_eq!(lost.len(), 1);
+    assert!(world.latest_messages_of(world.process(NAME).unwrap()).eq(lost));
+}
+
+#[test]
+fn a_redelivery_to_a_program_counts() {
+    let mut page = ran("connect\norder");
+    page.player.enter("nats consumer add ORDERS work --pull --wait 1s --defaults");
+    page.settle();
+    let pull = "send PUB $JS.API.CONSUMER.MSG.NEXT.ORDERS.work _INBOX.a.0 1|1";
+    run(&mut page, &format!("{pull}\nsleep 100\nsleep 1500\n{pull}\nsleep 100"));
+    page.settle();
+    assert_eq!(page.player.world().results().count(Count::DeliveredAgain), 1);
+}
+
+#[test]
+fn runs_without_an_outage_do_not_differ_in_it() {
+    let mut page = Page::new();
+    let calm = page.player.world().results();
+    apply(&mut page, CRASH.at("checkout"));
+    page.settle();
+    let all: [Results; 2] = [calm, page.player.world().results()];
+    let runs = Runs { all: all.map(|one| (String::new(), one)).into(), ..Runs::default() };
+    let row = runs.row(Count::LongestOutage);
+    assert_eq!(
+        (&*row.cells[0].text, &*row.cells[1].text, row.differs),
+        ("none", "none seen", false)
+    );
+}

@@ -1,0 +1,464 @@
+//! The timeline: all branches of history, each with its hops, console and moments, and the cursor.
+
+mod recompute;
+
+use std::sync::Arc;
+
+use crate::base::entity::Entity;
+use crate::base::traffic_class::Class;
+use crate::events::filter::Filter;
+use crate::events::step_index::{Hop, StepIndex};
+use crate::model::Caption;
+use crate::query::in_use::in_use;
+use windtunnel_console::Session;
+use windtunnel_engine::client::object::File;
+use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
+use windtunnel_engine::world::{
+    Awaited, Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, WorkerCommand, Workers, World,
+};
+
+use super::highlights::Cursor;
+use super::moments::Moments;
+
+pub(super) use recompute::{Destination, Recompute};
+
+/// The console's default client, for lines that name no other.
+const CONSOLE: &str = "cli";
+
+/// The player's state for a branch.
+#[derive(Debug, Clone)]
+struct BranchState {
+    index: StepIndex,
+    /// The version of the filter with which the index was made, if it is known.
+    filtered: Option<u64>,
+    console: Session,
+    moments: Moments,
+}
+
+impl BranchState {
+    /// Creates the state of a branch with these hops and an empty console.
+    fn new(index: StepIndex) -> Self {
+        Self { index, filtered: None, console: Session::new(CONSOLE), moments: Moments::default() }
+    }
+
+    /// Returns the state of a branch that leaves this one at a place.
+    fn fork(&self, end: Cursor) -> Self {
+        let position = end.position;
+        let mut fork = Self { index: self.index.fork(position), ..self.clone() };
+        fork.console.forget_after(position);
+        fork.moments.truncate(end);
+        fork
+    }
+}
+
+/// The branches of history, and the current moment on one of them.
+#[derive(Debug)]
+pub(crate) struct Timeline {
+    history: History,
+    /// The state of each branch of `history`, in the same order.
+    branches: Vec<BranchState>,
+    /// The classes of traffic that are shown, and count as hops.
+    filter: Filter,
+    /// The number of changes of the filter.
+    filter_version: u64,
+    /// The branch of a talk that was prepared.
+    talk: Option<BranchId>,
+    /// The workers of the programs. While a turn is due, the end of a branch does not move.
+    workers: Workers,
+}
+
+/// Reading.
+impl Timeline {
+    pub(super) fn new(world: World) -> Self {
+        Self::with_interval(world, KEYFRAME_INTERVAL)
+    }
+
+    /// Creates a timeline with a keyframe every `interval` positions. The fewer, the sooner it forgets.
+    pub(super) fn with_interval(world: World, interval: u64) -> Self {
+        Self {
+            branches: vec![BranchState::new(StepIndex::new(&world))],
+            filter: Filter::for_clusters(world.topology().clusters.len()),
+            filter_version: 0,
+            history: History::new(world, interval),
+            talk: None,
+            workers: Workers::default(),
+        }
+    }
+
+    pub(super) const fn history(&self) -> &History {
+        &self.history
+    }
+
+    /// Returns the world at the current moment.
+    pub(super) fn world(&self) -> &World {
+        self.history.cursor()
+    }
+
+    /// Returns the current moment.
+    pub(super) fn cursor(&self) -> Cursor {
+        Cursor { position: self.world().position(), at: self.world().now() }
+    }
+
+    /// Returns the current branch.
+    pub(super) fn branch(&self) -> BranchId {
+        self.history.current()
+    }
+
+    /// Returns whether the cursor is at the end of its branch.
+    pub(super) fn at_head(&self) -> bool {
+        self.history.at_head()
+    }
+
+    pub(super) const fn filter(&self) -> &Filter {
+        &self.filter
+    }
+
+    /// Returns a number that grows whenever the filter changes.
+    pub(super) const fn filter_version(&self) -> u64 {
+        self.filter_version
+    }
+
+    /// Returns the inputs of the current branch.
+    pub(super) fn inputs(&self) -> &[LoggedInput<Input>] {
+        let branch = self.history.branches().get(self.branch().0);
+        branch.map_or(&[], |branch| &branch.inputs)
+    }
+
+    /// Returns the last input of the current branch that is no reply of a worker.
+    pub(super) fn last_action(&self) -> Option<&Input> {
+        self.inputs().iter().map(|logged| &logged.input).rfind(|input| !input.is_reply())
+    }
+
+    /// Returns the things that the user's program or command works with at the moment of this caption.
+    pub(super) fn in_use(&self, caption: &Caption) -> Vec<Entity> {
+        let world = self.world();
+        let actor = match self.last_action() {
+            Some(Input::Call { client, .. } | Input::Program { client, .. }) => {
+                world.process(client)
+            }
+            _ => None,
+        };
+        let is_at_work = match actor.and_then(|actor| world.program(actor)) {
+            Some(program) => program.is_running(),
+            None => self.console().is_running(world),
+        };
+        in_use(world, &caption.entities().cloned().collect::<Vec<_>>(), actor, is_at_work)
+    }
+
+    /// Returns the hops and visible events of the current branch.
+    pub(super) fn index(&self) -> &StepIndex {
+        &self.branches[self.branch().0].index
+    }
+
+    /// Returns the hops of the current branch.
+    pub(super) fn hops(&self) -> &[Hop] {
+        self.index().hops()
+    }
+
+    /// Returns the known hops after the cursor.
+    pub(super) fn later_hops(&self) -> &[Hop] {
+        self.hops().get(self.hop_number()..).unwrap_or_default()
+    }
+
+    /// Returns the number of the current hop: the number of hops up to the cursor.
+    pub(super) fn hop_number(&self) -> usize {
+        self.index().hops_until(self.world().position())
+    }
+
+    /// Returns the current hop.
+    pub(super) fn hop(&self) -> Option<Hop> {
+        self.hop_number().checked_sub(1).and_then(|n| self.hops().get(n)).copied()
+    }
+
+    /// Returns the console of the current branch.
+    pub(super) fn console(&self) -> &Session {
+        &self.branches[self.branch().0].console
+    }
+
+    /// Returns the moments of the current branch.
+    pub(super) fn moments(&self) -> &Moments {
+        &self.branches[self.branch().0].moments
+    }
+
+    /// Returns the branch of the talk, if there is one.
+    pub(super) const fn talk(&self) -> Option<BranchId> {
+        self.talk
+    }
+
+    /// Returns whether the current branch is that of a talk. It stays as it is, whatever the speaker does.
+    pub(super) fn is_on_talk(&self) -> bool {
+        self.talk == Some(self.branch())
+    }
+
+    /// Returns whether the speaker has left the branch of the talk, to try something out.
+    pub(super) fn is_off_talk(&self) -> bool {
+        self.talk.is_some_and(|talk| talk != self.branch())
+    }
+}
+
+/// The turns of programs.
+impl Timeline {
+    pub(super) const fn workers(&self) -> &Workers {
+        &self.workers
+    }
+
+    pub(super) const fn workers_mut(&mut self) -> &mut Workers {
+        &mut self.workers
+    }
+
+    /// Ends the workers that this branch does not need, and takes the commands for all of them.
+    pub(super) fn take_worker_commands(&mut self) -> Vec<WorkerCommand> {
+        self.workers.retire(self.history.head());
+        self.workers.take_commands()
+    }
+
+    /// Returns the program whose worker has to reply before the branch goes on, and what that does.
+    pub(super) fn awaited(&self) -> Option<(ProcId, Awaited)> {
+        self.workers.awaited(self.history.head())
+    }
+
+    /// Returns whether the cursor cannot advance before a worker has replied; that is then asked.
+    pub(super) fn waits_for_worker(&mut self) -> bool {
+        self.gate() == Gate::Closed
+    }
+
+    /// Returns whether a program has taken a turn at or after a position of this branch, or is taking one.
+    pub(super) fn has_turns_since(&self, position: u64) -> bool {
+        let mut later = self.inputs().iter().rev().take_while(|logged| logged.position >= position);
+        later.any(|logged| logged.input.is_reply()) || self.awaited().is_some()
+    }
+
+    fn gate(&mut self) -> Gate {
+        if self.at_head() { self.workers.gate(self.history.cursor()) } else { Gate::Open }
+    }
+
+    fn is_turn_due(&self) -> bool {
+        self.at_head() && self.workers.due(self.world()).is_some()
+    }
+}
+
+/// Moving the cursor, and changing branches.
+impl Timeline {
+    /// Returns the time of the next event, turn or recorded input.
+    pub(super) fn next_at(&mut self) -> Option<Time> {
+        if self.is_turn_due() { Some(self.world().now()) } else { self.history.next_at() }
+    }
+
+    /// Advances by one position. Returns the hop there, if it is a new one; the outer option is none if
+    /// nothing is left to do, or a worker has to reply first.
+    pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
+        match self.gate() {
+            Gate::Open => self.history.forward().then(|| self.record()),
+            Gate::Answered(input) => Some(self.apply_input(input)),
+            Gate::Closed => None,
+        }
+    }
+
+    /// Lets time pass up to `at`, but not beyond the next event or turn.
+    pub(super) fn idle_until(&mut self, at: Time) {
+        if !self.is_turn_due() {
+            self.history.idle_until(at);
+        }
+    }
+
+    /// Goes to a position, at most to the end of the branch.
+    pub(super) fn seek(&mut self, position: u64) {
+        self.recompute_now(self.branch(), Destination::Position(position));
+        self.history.seek(position);
+    }
+
+    /// Goes to the last moment at or before a time.
+    pub(super) fn seek_time(&mut self, at: Time) {
+        self.recompute_now(self.branch(), Destination::Time(at));
+        self.history.seek_time(at);
+    }
+
+    /// Goes to a moment of this branch.
+    pub(super) fn go_to(&mut self, cursor: Cursor) {
+        self.seek(cursor.position);
+        self.history.idle_until(cursor.at);
+    }
+
+    /// Switches to another branch, at the same position if it has one.
+    pub(super) fn switch(&mut self, branch: BranchId) {
+        self.switch_at(branch, self.world().position());
+    }
+
+    /// Switches to a position of another branch, at most to its end.
+    pub(super) fn switch_at(&mut self, branch: BranchId, position: u64) {
+        self.recompute_now(branch, Destination::Position(position));
+        self.history.switch_at(branch, position);
+        self.refilter();
+    }
+
+    /// Applies an input to the world, now, and returns its hop. In the past that starts a new branch.
+    pub(super) fn apply_input(&mut self, input: Input) -> Option<Hop> {
+        let is_alone = self.world().topology().clusters.len() == 1;
+        if is_alone
+            && matches!(input, Input::Grow(Growth::AddRegion { .. }))
+            && !self.filter.shows_inner()
+        {
+            // As in a world that begins with several clusters, Raft's traffic would hide the rest.
+            self.show_classes(&Class::INNER, false);
+        }
+        let (before, left) = (self.branch(), self.cursor());
+        self.history.apply_input(input);
+        self.copy_state(before, left);
+        self.record()
+    }
+
+    /// Starts a new branch at this moment.
+    pub(super) fn fork(&mut self) {
+        let (before, left) = (self.branch(), self.cursor());
+        self.history.fork();
+        self.copy_state(before, left);
+    }
+
+    /// Adds a branch of another history with the same beginning, up to a moment, and goes there.
+    pub(super) fn adopt(&mut self, other: &History, index: &StepIndex, end: Cursor) {
+        self.history.adopt(other, end.position);
+        self.history.idle_until(end.at);
+        self.branches.push(BranchState::new(index.fork(end.position)));
+        self.refilter();
+    }
+
+    /// Discards the events after this moment.
+    pub(super) fn cut(&mut self) {
+        let end = self.cursor();
+        self.history.cut();
+        *self.state_mut() = self.state_mut().fork(end);
+    }
+
+    /// Makes the current branch that of a talk, or no branch.
+    pub(super) fn set_talk(&mut self, talk: bool) {
+        self.talk = talk.then(|| self.branch());
+    }
+
+    /// Shows or hides classes of traffic. Returns whether that changes anything.
+    pub(super) fn show_classes(&mut self, classes: &[Class], shown: bool) -> bool {
+        let mut changed = false;
+        for class in classes {
+            changed |= self.filter.set(*class, shown);
+        }
+        if changed {
+            self.filter_version += 1;
+            self.refilter();
+        }
+        changed
+    }
+
+    pub(super) fn moments_mut(&mut self) -> &mut Moments {
+        &mut self.state_mut().moments
+    }
+
+    /// Returns the console of the current branch, and the world that it works on.
+    pub(super) fn console_mut(&mut self) -> (&mut Session, &World) {
+        (&mut self.branches[self.history.current().0].console, self.history.cursor())
+    }
+
+    /// Makes a client the one for the lines typed from now on, if it is a console.
+    pub(super) fn set_console_client(&mut self, name: String) {
+        let (console, world) = self.console_mut();
+        let mut clients = world.topology().clients.iter();
+        if clients.any(|spec| spec.name == name && spec.role == Role::Console) {
+            console.type_as(name);
+        }
+    }
+
+    /// Gives the consoles of all branches a file that their lines can name.
+    pub(super) fn add_file(&mut self, file: &Arc<File>) {
+        for branch in &mut self.branches {
+            branch.console.add_file(Arc::clone(file));
+        }
+    }
+
+    fn state_mut(&mut self) -> &mut BranchState {
+        &mut self.branches[self.history.current().0]
+    }
+
+    /// Copies the state of the former branch if history has left it at this place.
+    fn copy_state(&mut self, before: BranchId, left: Cursor) {
+        if self.branch() != before {
+            self.branches.push(self.branches[before.0].fork(left));
+            self.forget();
+        }
+    }
+
+    /// Records the cursor's position in the index of its branch.
+    fn record(&mut self) -> Option<Hop> {
+        let index = &mut self.branches[self.history.current().0].index;
+        index.forget_until(self.history.known_from(self.history.current()).unwrap_or(0));
+        index.record(self.history.cursor(), &self.filter)
+    }
+
+    /// Rebuilds the current branch's index if the filter has changed since it was made.
+    fn refilter(&mut self) {
+        self.forget();
+        let state = &mut self.branches[self.history.current().0];
+        if state.filtered.replace(self.filter_version) != Some(self.filter_version) {
+            state.index.refilter(&self.history, &self.filter);
+        }
+    }
+
+    /// Lets the indexes of all branches forget what history has forgotten.
+    fn forget(&mut self) {
+        for (branch, state) in self.branches.iter_mut().enumerate() {
+            state.index.forget_until(self.history.known_from(BranchId(branch)).unwrap_or(u64::MAX));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::actions::buttons;
+    use windtunnel_engine::world::faults::CRASH;
+    use windtunnel_engine::world::scenes::one_order;
+
+    /// Returns a timeline on which a message was published and acknowledged.
+    fn published() -> Timeline {
+        let world = World::new(one_order()).unwrap();
+        let publish = buttons::publish(&world, world.process("checkout").unwrap()).unwrap();
+        let mut timeline = Timeline::new(world);
+        timeline.apply_input(publish);
+        while timeline.world().open_ops() > 0 {
+            timeline.advance().unwrap();
+        }
+        timeline
+    }
+
+    #[test]
+    fn an_input_in_the_past_starts_a_branch_with_the_hops_before_it() {
+        let mut timeline = published();
+        let old = timeline.hops().to_vec();
+        timeline.seek(old[1].position);
+        let crash = timeline.apply_input(CRASH.at("us-east/n3")).unwrap();
+        assert_eq!(
+            (timeline.branch(), timeline.hops()),
+            (BranchId(1), &[old[0], old[1], crash][..])
+        );
+        timeline.switch(BranchId(0));
+        assert_eq!(timeline.hops(), old);
+    }
+
+    #[test]
+    fn a_cut_discards_later_hops_and_starts_no_branch() {
+        let mut timeline = published();
+        timeline.seek(timeline.hops()[1].position);
+        assert!(!timeline.later_hops().is_empty());
+        timeline.cut();
+        assert!(timeline.at_head() && timeline.later_hops().is_empty());
+        assert_eq!(timeline.history().branches().len(), 1);
+    }
+
+    #[test]
+    fn a_filter_applies_to_other_branches_too() {
+        let mut timeline = published();
+        let hops = timeline.hops().len();
+        timeline.fork();
+        assert!(timeline.show_classes(&Class::INNER, false));
+        assert!(!timeline.show_classes(&Class::INNER, false), "they are hidden already");
+        timeline.switch(BranchId(0));
+        assert!(timeline.hops().len() < hops);
+    }
+}

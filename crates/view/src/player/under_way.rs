@@ -1,0 +1,446 @@
+//! What is still under way in a world. An action runs until nothing of that will end soon, and the page
+//! names the rest.
+
+use crate::base::format::{count, list, time_left};
+use crate::base::names::Names;
+use crate::events::routine::{busy_apps, is_busy};
+use crate::query::causes::causes;
+use crate::query::flow::RECENT;
+use crate::query::promotion::Promoted;
+use crate::query::stream_content::{get, last_seq};
+use crate::query::stream_move::Move;
+use windtunnel_engine::client::behaviour::Job;
+use windtunnel_engine::client::{Activity, Behaviour, OpRecord, Program};
+use windtunnel_engine::kernel::{EventKind, ProcId, ProcState, Span, Time};
+use windtunnel_engine::nats::api::AckPolicy;
+use windtunnel_engine::server::GroupRaft;
+use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
+use windtunnel_engine::world::{ConsumerView, StreamView, World};
+
+use super::reach::{are_joined, describe_broken_gateway, describe_cut, is_cut_off};
+
+/// The longest wait that counts as soon.
+pub(super) const SOON: Span = Span::secs(60);
+/// The longest time that a press of *Play* waits for the timer of a program.
+const LONGEST_SLEEP: Span = Span::secs(600);
+/// The number of messages by which a copy may always be behind while applications publish.
+const USUAL_LAG: u64 = 20;
+/// The number of a client's latest calls that are searched for one that has not ended.
+const RECENT_CALLS: usize = 20;
+
+/// The time at which something ends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Due {
+    /// Soon: it is an effect of what the user did.
+    Soon,
+    /// At this time, which only comes when the user asks for it: they may want to act before.
+    At(Time),
+    /// Not until the user does something.
+    Blocked,
+}
+
+/// Something that is under way.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct UnderWay {
+    pub(super) due: Due,
+    /// A sentence about it, without a full stop.
+    what: String,
+}
+
+/// Returns everything that is under way, the earliest first.
+pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
+    let mut found = Found { world, busy: is_busy(world), all: Vec::new() };
+    found.rivals();
+    found.clients();
+    found.programs();
+    for stream in world.streams() {
+        found.replicas(&stream);
+        found.expiry(&stream);
+    }
+    found.sourcings();
+    for consumer in world.consumers().iter().filter(|consumer| !consumer.is_hidden()) {
+        found.consumer(consumer);
+    }
+    found.clusters();
+    found.super_clusters();
+    found.sleepers();
+    found.all.sort_by_key(|one| one.due);
+    found.all
+}
+
+/// Returns whether anything happens if time passes.
+pub(super) fn goes_on(world: &World) -> bool {
+    is_busy(world) || under_way(world).first().is_some_and(|first| first.due != Due::Blocked)
+}
+
+/// Returns a line that tells the user what is under way, if anything is.
+pub(super) fn describe(world: &World) -> Option<String> {
+    let all = under_way(world);
+    let Some(first) = all.first() else {
+        let apps: Vec<String> = busy_apps(world).map(|app| world.name(app).to_owned()).collect();
+        let who = match apps.len() {
+            0 => return None,
+            1 => format!("{} is", list(&apps)),
+            2 => format!("{} are", list(&apps)),
+            many => format!("{many} apps are"),
+        };
+        return Some(format!("Paused while {who} at work. Press Play to go on."));
+    };
+    let what: Vec<&str> = all.iter().take(2).map(|one| one.what.as_str()).collect();
+    Some(match first.due {
+        Due::Blocked => format!("{}.", what.join(". ")),
+        _ => format!("Still under way: {}. Press Play to let the time pass.", what.join("; ")),
+    })
+}
+
+/// Returns whether messages are on their way because of an input since then, and not of a timer. One that is
+/// not shown can have effects that are.
+pub(super) fn is_spreading(world: &World, since: Time) -> bool {
+    let names = Names::new(world);
+    world.sim().in_flight().into_iter().any(|(sent, arrives)| {
+        let root = causes(names, sent).last().filter(|_| arrives < Time::MAX);
+        root.is_some_and(|root| root.at >= since && !matches!(root.kind, EventKind::Timer(_)))
+    })
+}
+
+/// Returns whether a link is faulty or a server frozen: then what is under way may never end.
+pub(super) fn is_obstructed(world: &World) -> bool {
+    world.servers().any(|(_, state, _)| state == ProcState::Paused)
+        || world.sim().links().any(|(_, link)| link.is_faulty())
+}
+
+/// Returns whether every mirror and source is up to date, or cannot be because of a fault.
+pub(super) fn are_sourcings_settled(world: &World) -> bool {
+    let mut found = Found { world, busy: false, all: Vec::new() };
+    found.sourcings();
+    is_obstructed(world) || found.all.iter().all(|one| one.due != Due::Soon)
+}
+
+/// Returns whether a user's program goes on by itself, or is about to react to something.
+pub(super) fn are_programs_at_work(world: &World) -> bool {
+    world.programs().any(|(_, state, program)| {
+        state == ProcState::Up && (program.is_busy(world.now()) || program.is_awake(world.now()))
+    })
+}
+
+/// The things under way that were found so far.
+struct Found<'a> {
+    world: &'a World,
+    /// True if applications run by themselves.
+    busy: bool,
+    all: Vec<UnderWay>,
+}
+
+impl Found<'_> {
+    fn add(&mut self, due: Due, what: String) {
+        self.all.push(UnderWay { due, what });
+    }
+
+    /// Returns the number of messages by which a copy may be behind without that being worth a word.
+    const fn usual_lag(&self) -> u64 {
+        if self.busy { USUAL_LAG } else { 0 }
+    }
+
+    /// Adds the former origins that work, and are not fenced.
+    fn rivals(&mut self) {
+        let world = self.world;
+        let named = |it: &StreamView<'_>| {
+            format!("{} in {}", called(it.name), Names::new(world).cluster(it.cluster))
+        };
+        for pair in Promoted::all(world, &world.streams()) {
+            let rival =
+                pair.rival(world).filter(|old| old.leader().and(pair.stream.leader()).is_some());
+            if let Some(old) = rival.map(named) {
+                let new = named(&pair.stream);
+                self.add(
+                    Due::Blocked,
+                    format!("{new} and {old} both take messages until you fence {old}"),
+                );
+            }
+        }
+    }
+
+    fn clients(&mut self) {
+        let world = self.world;
+        let is_awaited = |op: &OpRecord| {
+            op.outcome.is_none() && !op.own && op.part_of.is_none() && !op.runs_until_cancelled()
+        };
+        for (process, state, client) in world.clients() {
+            let name = world.name(process);
+            if state != ProcState::Up {
+                if world.sim().will_start(process) {
+                    self.add(Due::Soon, format!("{name} is about to start again"));
+                }
+            } else if client.connection().connected_to().is_none() {
+                if !self.add_obstacle(process, client.connection().servers()) {
+                    self.add(Due::Soon, format!("{name} is looking for a server"));
+                }
+            } else if client.ops().rev().take(RECENT_CALLS).any(|(_, op)| is_awaited(op)) {
+                self.add(Due::Soon, format!("{name} is waiting for an answer"));
+            } else if !self.busy {
+                match client.activity() {
+                    Some(Activity::Working { task, .. }) => {
+                        self.add(Due::Soon, format!("{name} is working on task {}", task.seq));
+                    }
+                    Some(Activity::Preparing { why }) => {
+                        self.add(Due::Soon, format!("{name} is not ready ({why})"));
+                    }
+                    _ => {}
+                }
+            }
+        }
+    }
+
+    fn programs(&mut self) {
+        let (world, now) = (self.world, self.world.now());
+        for (process, _, program) in world.programs().filter(|one| one.1 == ProcState::Up) {
+            let name = world.name(process);
+            if program.is_stalled(now) {
+                self.add(
+                    Due::Blocked,
+                    format!("{name} waits until you choose it in the tab Program and press Run"),
+                );
+            } else if program.is_fresh(now) || program.is_awake(now) {
+                self.add(Due::Soon, format!("{name} is running"));
+            } else if program.is_busy(now) && world.connected_to(process).is_none() {
+                self.add_obstacle(process, program.known_servers());
+            }
+        }
+    }
+
+    /// Adds the programs that only wait, if nothing else lets time pass. A distant timer may be the end of a
+    /// long sleep or just the next ping, so the user decides.
+    fn sleepers(&mut self) {
+        let world = self.world;
+        if self.busy || self.all.iter().any(|one| one.due != Due::Blocked) {
+            return;
+        }
+        for (process, state, program) in world.programs() {
+            let sleeps =
+                state == ProcState::Up && program.is_running() && !program.is_stalled(world.now());
+            if let Some(at) = program.next_timer().filter(|_| sleeps) {
+                let at = at.min(world.now() + LONGEST_SLEEP);
+                self.add(Due::At(at), format!("{} is waiting", world.name(process)));
+            }
+        }
+    }
+
+    /// Adds what keeps an app from connecting to any of these servers. Returns false if nothing does.
+    fn add_obstacle(&mut self, app: ProcId, servers: &[ProcId]) -> bool {
+        let world = self.world;
+        let is_up = |server: &ProcId| world.sim().state(*server) == Some(ProcState::Up);
+        let up = || servers.iter().copied().filter(is_up);
+        match up().next() {
+            None => {
+                self.add(Due::Blocked, format!("{} has no server to connect to", world.name(app)))
+            }
+            Some(_) if up().any(|server| !is_cut_off(world, app, server)) => return false,
+            Some(first) => {
+                let what = describe_cut(world, app, first);
+                // It comes first, because the stage shows dead servers better than this cut.
+                self.all.insert(0, UnderWay { due: Due::Blocked, what });
+            }
+        }
+        true
+    }
+
+    fn replicas(&mut self, stream: &StreamView<'_>) {
+        let (Some(best), name) = (stream.best(), called(stream.name)) else { return };
+        let up = || stream.replicas.iter().filter(|replica| replica.state == ProcState::Up);
+        let (running, all) = (up().count(), stream.replicas.len());
+        if running * 2 <= all {
+            // A leader takes a while to notice that it is alone.
+            let leads = up().any(|replica| replica.is_leader);
+            let what = match all {
+                1 => format!("{name} is offline until its server is back"),
+                _ => format!("{name} waits for a majority of its servers"),
+            };
+            return self.add(if leads { Due::Soon } else { Due::Blocked }, what);
+        }
+        if stream.leader().is_none() {
+            return self.add(Due::Soon, format!("{name} is electing a leader"));
+        }
+        if let Some(goal) = Move::of(self.world, stream) {
+            let to = match goal {
+                Move::Cluster(cluster) => cluster.to_owned(),
+                Move::Replicas(replicas) => count(replicas, "replica"),
+            };
+            return self.add(Due::Soon, format!("{name} is moving to {to}"));
+        }
+        let enough = last_seq(best.stream).saturating_sub(self.usual_lag());
+        if let Some(behind) = up().find(|replica| last_seq(replica.stream) < enough) {
+            let server = self.world.short_name(behind.server);
+            self.add(Due::Soon, format!("{server} is catching up on {name}"));
+        } else if !self.busy && !stream.is_caught_up() {
+            self.add(Due::Soon, format!("the replicas of {name} are catching up"));
+        }
+    }
+
+    fn expiry(&mut self, stream: &StreamView<'_>) {
+        let Some(best) = stream.best().filter(|_| stream.leader().is_some()) else { return };
+        let (store, config) = (best.stream.store(), best.stream.config());
+        let with_ttl = store.ttls().next().and_then(|(_, seq)| get(best.stream, seq));
+        // A key expires with its newest revision; the older ones go unnoticed.
+        let is_bucket = matches!(BucketKind::of_name(stream.name), Some(BucketKind::Bucket(_)));
+        let oldest = store.iter_from(0).find(|one| {
+            !is_bucket || store.last_of(&one.subject).is_some_and(|last| last.seq == one.seq)
+        });
+        let first = oldest.into_iter().chain(with_ttl);
+        let first = first.filter_map(|one| Some((Revision::of(one).expires(config)?.0, one)));
+        let Some((at, message)) = first.min_by_key(|(at, _)| *at) else { return };
+        let what = match SubjectKind::of(&message.subject) {
+            Some(SubjectKind::Key { bucket, key }) if is_counted(self.world, bucket, key) => return,
+            Some(SubjectKind::Key { key, .. }) => format!("the key {key}"),
+            _ => format!("message {} of {}", message.seq, called(stream.name)),
+        };
+        let left = time_left(at.since(self.world.now()));
+        self.add(Due::At(at), format!("{what} expires in {left}"));
+    }
+
+    fn sourcings(&mut self) {
+        let world = self.world;
+        for one in world.sourcings() {
+            let (name, origin) = (called(one.stream), called(&one.sourcing.source().name));
+            let is_heard = one.silent_for(world).is_some_and(|silent| silent <= RECENT);
+            let source =
+                one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
+            let is_trying = !is_heard || one.origin_server.is_none();
+            let led_in =
+                source.filter(|source| source.leader().is_some()).map(|source| source.cluster);
+            if led_in.is_none_or(|there| is_trying && !are_joined(world, one.cluster, there)) {
+                let what = led_in
+                    .and_then(|there| describe_broken_gateway(world, name, one.cluster, there))
+                    .unwrap_or_else(|| format!("{name} cannot reach {origin}"));
+                // One gateway can stop several sources.
+                if self.all.iter().all(|other| other.what != what) {
+                    self.add(Due::Blocked, what);
+                }
+            } else if is_trying {
+                self.add(Due::Soon, format!("{name} is trying to reach {origin}"));
+            } else if one.behind > self.usual_lag() {
+                let behind = count(one.behind, "message");
+                self.add(Due::Soon, format!("{name} is {behind} behind {origin}"));
+            }
+        }
+    }
+
+    fn consumer(&mut self, consumer: &ConsumerView<'_>) {
+        let (world, name) = (self.world, consumer.name);
+        let Some(config) = consumer.config() else { return };
+        if consumer.leader().is_none() {
+            let up = consumer.replicas.iter().filter(|replica| replica.state == ProcState::Up);
+            if up.count() * 2 > consumer.replicas.len() {
+                self.add(Due::Soon, format!("the consumer {name} is electing a leader"));
+            }
+            return;
+        }
+        if let Some(until) = config.pause_until.as_ref().map(|until| until.at())
+            && until > world.now()
+        {
+            let left = time_left(until.since(world.now()));
+            self.add(Due::At(until), format!("the consumer {name} is paused for {left}"));
+        }
+        // The consumer of a mirror or source gets reports, not acks.
+        if config.ack_policy == AckPolicy::FlowControl {
+            return;
+        }
+        let running = || world.clients().filter(|(_, state, _)| *state == ProcState::Up);
+        let held = running().filter_map(|(.., client)| client.program());
+        let mut held: Vec<_> = held.flat_map(Program::held_tasks).collect();
+        held.retain(|task| task.stream == *consumer.stream && task.consumer == *name);
+        let mut pending = consumer.pending();
+        pending.retain(|pending| held.iter().all(|task| task.seq != pending.sseq));
+        let Some(first) = pending.iter().min_by_key(|one| (one.queued, one.deadline)) else {
+            return;
+        };
+        let what = format!("message {} of {}", first.sseq, called(consumer.stream));
+        let Some(at) = first.deadline.filter(|_| !first.queued) else {
+            let what =
+                format!("The consumer {name} delivers {what} again when a worker asks for more");
+            return self.all.extend(first.queued.then_some(UnderWay { due: Due::Blocked, what }));
+        };
+        // The ack wait must not pass while the user decides on an answer.
+        let by_hand = running().any(|(.., client)| !client.unanswered().is_empty());
+        let left = at.since(world.now());
+        let due = if by_hand || left >= SOON { Due::At(at) } else { Due::Soon };
+        self.add(due, format!("the ack wait for {what} ends in {}", time_left(left)));
+    }
+
+    fn clusters(&mut self) {
+        let world = self.world;
+        for (n, cluster) in world.topology().clusters.iter().enumerate() {
+            let own = world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(n));
+            let up: Vec<_> = own.filter(|(_, state, _)| *state == ProcState::Up).collect();
+            let are_apart = up.iter().any(|(one, ..)| {
+                let mut others = up.iter().filter(|(other, ..)| other != one);
+                others.any(|(.., server)| !server.router().peers().any(|route| route == *one))
+            });
+            let is_led =
+                up.iter().any(|(.., server)| server.meta().is_none_or(|meta| meta.is_leader()));
+            let is_alone = !world.is_in_super_cluster(n);
+            let restarts = up.iter().any(|(.., server)| server.awaits_restart())
+                || world.processes_of(n).any(|id| world.sim().will_start(id));
+            let is_joining =
+                |meta: &GroupRaft| meta.leader().is_some() && !meta.is_member(meta.id());
+            if restarts {
+                self.add(
+                    Due::Soon,
+                    format!("{} restarts with its new configuration", cluster.name),
+                );
+            } else if up.iter().filter_map(|(.., server)| server.meta()).any(is_joining)
+                && !is_obstructed(world)
+            {
+                self.add(
+                    Due::Soon,
+                    format!("a server of {} is joining the meta group", cluster.name),
+                );
+            } else if are_apart && is_obstructed(world) {
+                let what = format!("The servers of {} cannot all reach each other", cluster.name);
+                self.add(Due::Blocked, what);
+            } else if are_apart {
+                self.add(Due::Soon, format!("the servers of {} are connecting", cluster.name));
+            } else if is_alone && !is_led && up.len() * 2 > cluster.servers.len() {
+                self.add(Due::Soon, format!("{} is electing a meta leader", cluster.name));
+            }
+        }
+    }
+
+    fn super_clusters(&mut self) {
+        let world = self.world;
+        let runs =
+            |n: usize| world.processes_of(n).any(|id| world.sim().state(id) == Some(ProcState::Up));
+        let all = (0..world.topology().clusters.len())
+            .filter(|n| world.is_in_super_cluster(*n) && runs(*n));
+        let metas: Vec<_> = all.filter_map(|n| world.meta_group(n)).collect();
+        if let Some(meta) = metas.iter().find(|meta| !meta.has_quorum()) {
+            let (needed, servers) = (meta.quorum(), meta.servers);
+            let what = format!(
+                "The super-cluster needs {needed} of its {servers} servers for a meta leader"
+            );
+            // A leader takes a while to notice that it is alone.
+            let is_led = metas.iter().any(|meta| meta.leader.is_some());
+            self.add(if is_led { Due::Soon } else { Due::Blocked }, what);
+        } else if metas.iter().any(|meta| meta.leader.is_none()) {
+            match is_obstructed(world) {
+                true => self.add(Due::Blocked, "Not all clusters reach a meta leader".to_owned()),
+                false => {
+                    self.add(Due::Soon, "the super-cluster is electing a meta leader".to_owned())
+                }
+            }
+        }
+    }
+}
+
+/// Returns whether a running counter keeps writing a key.
+fn is_counted(world: &World, bucket: &str, key: &str) -> bool {
+    let mut programs = busy_apps(world).filter_map(|app| world.client(app)?.program());
+    programs.any(|program| match &**program.behaviour() {
+        Behaviour::Kv(app) => app.job == Job::Counter && app.bucket == bucket && app.key == key,
+        _ => false,
+    })
+}
+
+/// Returns the name of a stream; that of its bucket or object store, if it is one.
+fn called(stream: &str) -> &str {
+    BucketKind::of_name(stream).map_or(stream, BucketKind::name)
+}

@@ -1,0 +1,89 @@
+//! A cache for the parts of the last picture.
+
+use std::sync::Arc;
+
+use crate::LayoutHints;
+use crate::base::entity::Entity;
+use crate::base::traffic_class::Class;
+use crate::model::lesson::LessonView;
+use crate::model::{
+    Caption, Diagram, Faults, Inspection, Programs, Stage, TimelineEvent, WireLine,
+};
+use crate::player::playback::Standstill;
+use windtunnel_engine::kernel::{BranchId, Time};
+
+/// The moment that a part of the picture shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Moment {
+    /// This position.
+    Position(u64),
+    /// Some position within this slice of the running clock.
+    Slice(u64),
+}
+
+/// The inputs from which a part of the picture was drawn. Equal keys give equal parts.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Key {
+    pub(super) branch: BranchId,
+    pub(super) moment: Moment,
+    /// Only set if the exact time matters.
+    pub(super) now: Option<Time>,
+    /// Only set if later events matter.
+    pub(super) end: u64,
+    pub(super) version: u64,
+    pub(super) selection: Option<Entity>,
+    pub(super) hover: Option<Entity>,
+    pub(super) hints: Option<LayoutHints>,
+}
+
+/// A part of the picture and its key.
+#[derive(Debug)]
+pub(super) struct Cached<T>(Option<(Key, T)>);
+
+impl<T> Default for Cached<T> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<T> Cached<T> {
+    /// Returns the branch on which it was drawn.
+    pub(super) fn branch(&self) -> Option<BranchId> {
+        self.0.as_ref().map(|(key, _)| key.branch)
+    }
+}
+
+impl<T: Clone> Cached<T> {
+    /// Returns the cached part if its key is the same; else makes a new one.
+    pub(super) fn get(&mut self, key: Key, make: impl FnOnce() -> T) -> T {
+        match &self.0 {
+            Some((cached, part)) if *cached == key => part.clone(),
+            _ => {
+                let part = make();
+                self.0 = Some((key, part.clone()));
+                part
+            }
+        }
+    }
+}
+
+/// Parts of the last picture.
+#[derive(Debug, Default)]
+pub(super) struct Cache {
+    pub(super) stage: Cached<Arc<Stage>>,
+    pub(super) classes: Cached<Vec<(Class, bool)>>,
+    pub(super) faults: Cached<Arc<Faults>>,
+    pub(super) programs: Cached<Arc<Programs>>,
+    pub(super) in_use: Cached<Vec<Entity>>,
+    pub(super) diagram: Cached<Arc<Diagram>>,
+    pub(super) lesson: Cached<Option<Arc<LessonView>>>,
+    pub(super) wire: Cached<Arc<Vec<WireLine>>>,
+    pub(super) details: Cached<Option<Caption>>,
+    pub(super) events: Cached<Arc<Vec<TimelineEvent>>>,
+    pub(super) standstill: Cached<Standstill>,
+    pub(super) inspection: Cached<Option<Arc<Inspection>>>,
+    /// The inspection at the previous hop, for "was → is": number of the hop and contents.
+    pub(super) before: Option<(usize, Arc<Inspection>)>,
+    /// The inspection of the last picture.
+    pub(super) last: Option<(usize, Arc<Inspection>)>,
+}

@@ -1,0 +1,161 @@
+//! An application's current activity, in a few words.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use windtunnel_engine::client::behaviour::{Publisher, Source};
+use windtunnel_engine::client::{Activity, Behaviour, Client, Program, Task};
+use windtunnel_engine::kernel::Time;
+
+use crate::base::format::count;
+
+/// The least number of characters that are left of a shortened value.
+const SHORT_VALUE: usize = 4;
+/// The length of the longest setting that is shown with its whole key.
+const SHORT_SETTING: usize = 16;
+
+/// Describes the current activity for an application's pill, which has room for this many characters.
+pub(crate) fn few_words(client: &Client, room: usize) -> Option<String> {
+    Some(match client.activity()? {
+        Activity::Working { task, .. } if task.deliveries > 1 => format!("retrying {}", task.seq),
+        Activity::Working { task, .. } => format!("working on {}", task.seq),
+        Activity::Crashed { tasks } => tasks
+            .first()
+            .map_or_else(|| "crashed".to_owned(), |task| format!("crashed on {}", task.seq)),
+        Activity::Says { what } => match client.program()?.kv_data().map(|known| known.values) {
+            Some(values)
+                if values.len() > 1 || what.len() > SHORT_SETTING && !values.is_empty() =>
+            {
+                several(values, room)
+            }
+            // The important part first: the rest may be cut off.
+            _ => what.replace("leader, revision ", "leads, rev. "),
+        },
+        _ => return words(client),
+    })
+}
+
+/// Returns the settings that an app has read, each by the last word of its key. The longest values are
+/// shortened if then all fit: "host=db-1.…, port=5432".
+fn several(values: &BTreeMap<String, String>, room: usize) -> String {
+    let text = |longest: usize| {
+        let one = |(key, value): (&String, &String)| {
+            let key = key.rsplit('.').next().unwrap_or(key);
+            match value.chars().nth(longest + 1) {
+                Some(_) => format!("{key}={}…", value.chars().take(longest).collect::<String>()),
+                None => format!("{key}={value}"),
+            }
+        };
+        values.iter().take(room).map(one).collect::<Vec<_>>().join(", ")
+    };
+    let mut texts = (SHORT_VALUE..=room).rev().map(&text);
+    texts.find(|text| text.chars().count() <= room).unwrap_or_else(|| text(room))
+}
+
+/// Describes the current activity: "working on 7".
+pub(crate) fn words(client: &Client) -> Option<String> {
+    let program = client.program()?;
+    Some(match client.activity()? {
+        Activity::Off => "switched off".to_owned(),
+        Activity::Preparing { why } => why.to_string(),
+        Activity::Says { what } => what.to_string(),
+        Activity::Idle => idle(program.behaviour()),
+        Activity::Publishing { count } => format!("waiting for ack {count}"),
+        Activity::Working { task, in_hand, .. } => match in_hand {
+            0 | 1 => format!("working on {}", task_words(&task)),
+            n => format!("working on {}, has {n}", task_words(&task)),
+        },
+        Activity::Done => format!("done: {}", count(program.counters().published, "message")),
+        Activity::Crashed { tasks } => match tasks.as_slice() {
+            [] => "crashed".to_owned(),
+            [one] => format!("crashed while working on {}", one.seq),
+            [one, others @ ..] => {
+                format!("crashed while working on {}, {} more waiting", one.seq, others.len())
+            }
+        },
+    })
+}
+
+/// Returns the sequence of a message being processed, with the number of its delivery if it was redelivered.
+fn task_words(task: &Task) -> String {
+    match task.deliveries {
+        0 | 1 => task.seq.to_string(),
+        n => format!("{}, delivery {n}", task.seq),
+    }
+}
+
+/// Describes an idle application: what it reads, or how often it publishes.
+fn idle(behaviour: &Behaviour) -> String {
+    match behaviour {
+        Behaviour::Publisher(publisher) => pace(publisher),
+        Behaviour::Worker(worker) => format!("idle, {}", worker.stream),
+        Behaviour::Kv(app) => app.bucket.clone(),
+        Behaviour::Subscriber(subscriber) => match &subscriber.source {
+            Source::Core { subject, .. } => subject.clone(),
+            Source::Ordered { stream, .. } | Source::Ephemeral { stream, .. } => {
+                format!("reading {stream}")
+            }
+        },
+    }
+}
+
+/// Returns a publisher's subject and interval.
+fn pace(publisher: &Publisher) -> String {
+    // Template parts, which differ from message to message, have no room here.
+    let mut subject = String::new();
+    let mut rest = publisher.subject.as_str();
+    while let Some((before, after)) = rest.split_once("{{") {
+        subject.push_str(before);
+        subject.push('…');
+        rest = after.split_once("}}").map_or("", |(_, after)| after);
+    }
+    subject.push_str(rest);
+    format!("{subject} / {}", publisher.every)
+}
+
+/// Returns the progress of the work on a message, 0 to 1.
+pub(crate) fn progress(since: Time, until: Time, now: Time) -> f64 {
+    let whole = until.since(since).as_nanos();
+    if whole == 0 {
+        return 1.0;
+    }
+    (now.since(since).as_nanos() as f64 / whole as f64).clamp(0.0, 1.0)
+}
+
+/// Returns the messages that an application has in hand with a sentence for each, the one in progress first.
+pub(crate) fn held_tasks(client: &Client, now: Time) -> Vec<(Arc<Task>, String)> {
+    let doing = client.activity();
+    let in_hand = client.program().map_or_else(Vec::new, Program::held_tasks);
+    let (tasks, work) = match &doing {
+        Some(Activity::Crashed { tasks }) => (tasks.clone(), None),
+        Some(Activity::Working { until, .. }) => (in_hand, Some(*until)),
+        _ => (in_hand, None),
+    };
+    let crashed = matches!(doing, Some(Activity::Crashed { .. }));
+    tasks
+        .into_iter()
+        .enumerate()
+        .map(|(n, task)| {
+            let how = match work {
+                _ if crashed => "not acknowledged before the crash".to_owned(),
+                Some(until) if n == 0 => format!("in progress, {} left", until.since(now)),
+                _ => "waiting".to_owned(),
+            };
+            (task, how)
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_value_is_shortened_and_never_left_out() {
+        let pairs = [("db.host", "db-1.internal"), ("db.port", "5432")];
+        let values = pairs.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
+        assert_eq!(several(&values, 30), "host=db-1.internal, port=5432");
+        assert_eq!(several(&values, 22), "host=db-1.…, port=5432");
+        assert!(several(&values, 14).starts_with("host=db-1.internal"));
+    }
+}

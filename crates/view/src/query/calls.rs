@@ -1,0 +1,134 @@
+//! The calls that a developer would write for the selected thing, and the last one that was made.
+
+use windtunnel_console::samples::{self, Code, KeyCall, ObjectCall, Snippet, WorkAnswer};
+use windtunnel_engine::client::object::name::{SubjectKind, subject_kind};
+use windtunnel_engine::world::World;
+
+use crate::base::entity::Entity;
+
+/// Calls to show as code.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Calls {
+    /// Calls for the selected thing, the most important one first.
+    pub thing: Vec<Code>,
+    /// The last call that a person made.
+    pub action: Option<Code>,
+}
+
+/// Returns the calls for this world. There is always one.
+pub fn calls(world: &World, selection: Option<&Entity>) -> Calls {
+    let mut thing = selection.map(|thing| of_thing(world, thing)).unwrap_or_default();
+    let action = samples::latest(world);
+    if thing.is_empty() && action.is_none() {
+        let stream = world.streams().into_iter().next();
+        let entity =
+            stream.map(|view| Entity::Stream { cluster: view.cluster, name: view.name.clone() });
+        thing = entity.map(|entity| of_thing(world, &entity)).unwrap_or_default();
+        if thing.is_empty() {
+            thing.push(Code::default());
+        }
+    }
+    Calls { thing, action }
+}
+
+fn of_thing(world: &World, thing: &Entity) -> Vec<Code> {
+    let mut stored = None;
+    let snippets = match thing {
+        Entity::Stream { cluster, name } | Entity::Flow { cluster, stream: name, .. } => {
+            of_stream(world, *cluster, name)
+        }
+        Entity::Message { cluster, stream, seq } => {
+            let view = world.stream(*cluster, stream);
+            let best = view.as_ref().and_then(|view| view.best());
+            let message = best.and_then(|best| best.stream.store().get(*seq));
+            let subject = message.map(|message| &*message.subject).unwrap_or_default();
+            let cluster = cluster_name(world, *cluster);
+            let last = best.and_then(|best| best.stream.store().last_of(subject));
+            let old = last.is_some_and(|last| last.seq != *seq).then_some(*seq);
+            match of_entry(&cluster, stream, subject, old) {
+                Some(snippets) => snippets,
+                None => {
+                    stored = message.and_then(|message| samples::stored(message));
+                    vec![Snippet::Get { cluster, stream: stream.to_string(), sequence: *seq }]
+                }
+            }
+        }
+        Entity::Consumer { cluster, stream, name } => {
+            let (stream, name) = (stream.to_string(), name.to_string());
+            let (consumer, answer) = (name.clone(), WorkAnswer::Ack);
+            let cluster = cluster_name(world, *cluster);
+            vec![
+                Snippet::Consumer { cluster, stream: stream.clone(), name },
+                Snippet::Work { stream, consumer, answer },
+            ]
+        }
+        Entity::App(process) => return samples::latest_of(world, *process).into_iter().collect(),
+        Entity::Cluster(_) | Entity::Server(_) | Entity::Link(..) | Entity::Event(_) => Vec::new(),
+    };
+    // A consumer that cannot be shown belongs to a library: no other code takes messages from it.
+    let codes = snippets.iter().map_while(|snippet| samples::code(snippet, world, None));
+    codes.chain(stored).collect()
+}
+
+fn cluster_name(world: &World, cluster: usize) -> String {
+    world.topology().clusters.get(cluster).map(|cluster| cluster.name.clone()).unwrap_or_default()
+}
+
+fn of_stream(world: &World, index: usize, name: &str) -> Vec<Snippet> {
+    let cluster = cluster_name(world, index);
+    if let Some(bucket) = name.strip_prefix("KV_") {
+        let mut found = on_key(&cluster, bucket, ">", &[KeyCall::Watch, KeyCall::Keys]);
+        found.insert(0, Snippet::Bucket { cluster, bucket: bucket.to_owned() });
+        return found;
+    }
+    if let Some(store) = name.strip_prefix("OBJ_") {
+        let mut found = on_object(&cluster, store, "", &[ObjectCall::List]);
+        found.insert(0, Snippet::Store { cluster, store: store.to_owned() });
+        return found;
+    }
+    let mut found = vec![
+        Snippet::Stream { cluster: cluster.clone(), name: name.to_owned() },
+        Snippet::Info { cluster, stream: name.to_owned() },
+    ];
+    let view = world.stream(index, name);
+    if let Some(subject) = view.and_then(|view| view.config()?.subjects.first().cloned()) {
+        found.push(Snippet::Publish { subject });
+    }
+    found
+}
+
+/// Returns the calls for a message that is the value of a key, or says what an object is. `old` is its
+/// revision, if the key has a newer one.
+fn of_entry(cluster: &str, stream: &str, subject: &str, old: Option<u64>) -> Option<Vec<Snippet>> {
+    let key = subject.strip_prefix("$KV.").and_then(|rest| rest.split_once('.'));
+    if let Some((bucket, key)) = key.filter(|_| stream.starts_with("KV_")) {
+        let get = old.map_or(KeyCall::Get, KeyCall::GetRevision);
+        let calls = [get, KeyCall::Update, KeyCall::History, KeyCall::Delete];
+        return Some(on_key(cluster, bucket, key, &calls));
+    }
+    let Some(SubjectKind::Meta { bucket, name }) = subject_kind(subject) else { return None };
+    let calls = [ObjectCall::Get, ObjectCall::Info, ObjectCall::Put, ObjectCall::Delete];
+    Some(on_object(cluster, bucket, &name, &calls))
+}
+
+/// Returns these calls on a key.
+fn on_key(cluster: &str, bucket: &str, key: &str, calls: &[KeyCall]) -> Vec<Snippet> {
+    let snippet = |call: &KeyCall| Snippet::Key {
+        cluster: cluster.to_owned(),
+        bucket: bucket.to_owned(),
+        key: key.to_owned(),
+        call: *call,
+    };
+    calls.iter().map(snippet).collect()
+}
+
+/// Returns these calls on an object.
+fn on_object(cluster: &str, store: &str, name: &str, calls: &[ObjectCall]) -> Vec<Snippet> {
+    let snippet = |call: &ObjectCall| Snippet::Object {
+        cluster: cluster.to_owned(),
+        store: store.to_owned(),
+        name: name.to_owned(),
+        call: *call,
+    };
+    calls.iter().map(snippet).collect()
+}

@@ -1,0 +1,361 @@
+//! The flows between streams: mirrors and sources with their origins, their state, and the messages that they
+//! keep although the origin removed them.
+
+use std::sync::Arc;
+
+use windtunnel_engine::jetstream::sourcing::{Kind, Phase, origin, position_of, source_id};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::world::{SourcingView, StreamView, World};
+
+use super::promotion::{Promoted, origin_of};
+use super::stream_content::{self, StoredMessage};
+use crate::base::entity::Entity;
+use crate::base::format::{age, grouped};
+use crate::base::palette::Token;
+
+/// The longest silence that is normal: an origin sends heartbeats every second, which take a while from afar.
+pub const RECENT: Span = Span::secs(2);
+/// The number of newest messages that are compared with the origin's.
+const LOOKED_AT: usize = 1_000;
+
+/// The state of a flow, from best to worst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FlowState {
+    /// It has every message of its origin.
+    InStep,
+    /// The origin has more messages.
+    CatchingUp,
+    /// It has not requested a consumer from its origin yet, or is waiting for the first answer.
+    Starting,
+    /// It has every message of its origin, but a promoted mirror has taken the place of that.
+    Superseded,
+    /// The origin has gone silent.
+    Stalled,
+    /// The origin refused to create a consumer or did not answer, and is asked again.
+    Unreachable,
+    /// The origin does not exist.
+    Orphaned,
+    /// The receiving stream has no leader.
+    Leaderless,
+}
+
+impl FlowState {
+    /// Returns it in a word or two.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::InStep => "up to date",
+            Self::CatchingUp => "catching up",
+            Self::Starting => "starting",
+            Self::Stalled | Self::Unreachable => "no contact",
+            Self::Superseded => "old origin",
+            Self::Orphaned => "no origin",
+            Self::Leaderless => "no leader",
+        }
+    }
+
+    /// Explains it in a sentence.
+    pub const fn means(self) -> &'static str {
+        match self {
+            Self::InStep => "It has every message of its origin.",
+            Self::CatchingUp => "More messages are on their way from its origin.",
+            Self::Starting => "It is asking its origin for a consumer that sends the messages.",
+            Self::Stalled => {
+                "It no longer hears from its origin. After 10 s of silence, it asks for a new consumer."
+            }
+            Self::Unreachable => {
+                "Its origin does not answer. It keeps trying, less and less often: in the end every two \
+                 minutes."
+            }
+            Self::Superseded => {
+                "A promoted mirror has taken over from its origin. It still copies from the old one."
+            }
+            Self::Orphaned => {
+                "Its origin does not exist. It keeps asking for a stream of that name."
+            }
+            Self::Leaderless => "It has no leader, so it cannot store messages.",
+        }
+    }
+
+    /// Returns whether something is wrong.
+    pub const fn is_bad(self) -> bool {
+        !matches!(self, Self::InStep | Self::CatchingUp | Self::Starting)
+    }
+
+    /// Returns its colour.
+    pub const fn tone(self) -> Token {
+        match self {
+            Self::InStep => Token::Ack,
+            Self::CatchingUp | Self::Starting => Token::Deliver,
+            Self::Superseded
+            | Self::Stalled
+            | Self::Unreachable
+            | Self::Orphaned
+            | Self::Leaderless => Token::Fault,
+        }
+    }
+}
+
+/// A mirror or source, with its origin.
+#[derive(Debug, Clone)]
+pub struct Flow<'a> {
+    /// The receiving stream's cluster.
+    pub cluster: usize,
+    /// The receiving stream's name.
+    pub stream: &'a Arc<str>,
+    /// The index of the source; 0 for a mirror.
+    pub number: usize,
+    /// The kind: mirror or source.
+    pub kind: Kind,
+    /// The origin in the configuration.
+    pub source: &'a StreamSource,
+    /// The origin's cluster; none if no cluster has the domain.
+    pub origin_cluster: Option<usize>,
+    /// The state at the receiving stream's leader, if it has one.
+    pub view: Option<SourcingView<'a>>,
+    /// The state.
+    pub state: FlowState,
+    /// The time since the origin was last heard from.
+    pub silent: Option<Span>,
+}
+
+impl<'a> Flow<'a> {
+    /// Returns all flows, ordered by the receiving stream's cluster and name.
+    pub fn all(world: &'a World) -> Vec<Self> {
+        Self::among(world, &world.streams())
+    }
+
+    /// Does the same, given all streams of the world.
+    pub fn among(world: &'a World, streams: &[StreamView<'a>]) -> Vec<Self> {
+        let follows = |stream: &StreamView<'_>| {
+            stream
+                .config()
+                .is_some_and(|config| config.mirror.is_some() || !config.sources.is_empty())
+        };
+        let mut flows = Vec::new();
+        if !streams.iter().any(follows) {
+            return flows;
+        }
+        let sourcings = world.sourcings();
+        let mut promoted = Promoted::all(world, streams);
+        promoted.retain(|pair| pair.supersedes(world));
+        for stream in streams {
+            let Some(config) = stream.config() else { continue };
+            let mirror = config.mirror.iter().map(|source| (Kind::Mirror, source));
+            let sources = config.sources.iter().map(|source| (Kind::Source, source));
+            let leader = stream.leader();
+            for (number, (kind, source)) in mirror.chain(sources).enumerate() {
+                let id = source_id(source);
+                let is_it = |view: &&SourcingView<'_>| {
+                    (view.cluster, view.stream) == (stream.cluster, stream.name)
+                        && Some(view.server) == leader
+                        && **view.sourcing.id() == *id
+                };
+                let view = sourcings.iter().find(is_it).copied();
+                let origin = origin_of(world, streams, stream.cluster, source);
+                // The receiver notices these late, or never.
+                let state = match (state(world, view.as_ref(), leader.is_some()), origin) {
+                    (FlowState::Leaderless, _) => FlowState::Leaderless,
+                    (_, None) => FlowState::Orphaned,
+                    (FlowState::InStep, Some(origin)) if origin.leader().is_none() => {
+                        FlowState::Stalled
+                    }
+                    (FlowState::InStep, Some(origin))
+                        if is_superseded(world, &promoted, stream, origin) =>
+                    {
+                        FlowState::Superseded
+                    }
+                    (state, _) => state,
+                };
+                flows.push(Self {
+                    cluster: stream.cluster,
+                    stream: stream.name,
+                    number,
+                    kind,
+                    source,
+                    origin_cluster: world.origin_cluster(stream.cluster, source),
+                    state,
+                    silent: view.and_then(|view| view.silent_for(world)),
+                    view,
+                });
+            }
+        }
+        flows
+    }
+
+    /// Returns the flow of an entity.
+    pub fn find(world: &'a World, entity: &Entity) -> Option<Self> {
+        Self::all(world).into_iter().find(|flow| flow.entity() == *entity)
+    }
+
+    /// Returns its entity on the page.
+    pub fn entity(&self) -> Entity {
+        let (cluster, stream) = (self.cluster, Arc::clone(self.stream));
+        Entity::Flow { cluster, stream, source: self.number }
+    }
+
+    /// Returns the origin's entity, if a cluster has its domain.
+    pub fn origin_entity(&self) -> Option<Entity> {
+        let name = self.source.name.as_str().into();
+        self.origin_cluster.map(|cluster| Entity::Stream { cluster, name })
+    }
+
+    /// Returns the cluster to show the origin in. One that a super-cluster lacks could be in any of its
+    /// clusters, so it has none.
+    pub fn origin_place(&self, world: &World) -> Option<usize> {
+        self.origin_cluster.filter(|cluster| {
+            !world.is_in_super_cluster(*cluster)
+                || world.stream(*cluster, &self.source.name).is_some()
+        })
+    }
+
+    /// Describes the origin: its name, and its domain if that is another one.
+    pub fn origin(&self) -> String {
+        origin(self.source)
+    }
+
+    /// Returns "mirror" or "source".
+    pub const fn word(&self) -> &'static str {
+        if matches!(self.kind, Kind::Mirror) { "mirror" } else { "source" }
+    }
+
+    /// Describes the filter and the subject transforms, if there are any: "orders.us.>", "orders.> →
+    /// us.orders.>".
+    pub fn takes(&self) -> Option<String> {
+        let transforms = self.source.subject_transforms.iter().map(|transform| {
+            let src = if transform.src.is_empty() { ">" } else { &transform.src };
+            match transform.dest.as_str() {
+                "" => src.to_owned(),
+                dest => format!("{src} → {dest}"),
+            }
+        });
+        let filter = Some(self.source.filter_subject.clone()).filter(|filter| !filter.is_empty());
+        let all: Vec<String> = filter.into_iter().chain(transforms).collect();
+        (!all.is_empty()).then(|| all.join(", "))
+    }
+
+    /// Returns the number of messages still to be copied.
+    pub fn behind(&self) -> u64 {
+        self.view.map_or(0, |view| view.behind)
+    }
+
+    /// Describes the state with the lag and the silence, in texts of several lengths, the longest first.
+    pub fn lag(&self) -> Vec<String> {
+        lag(self.state, self.behind(), self.silent)
+    }
+
+    /// Describes the flow for screen readers.
+    pub fn a11y(&self, world: &World) -> String {
+        let clusters = &world.topology().clusters;
+        let place = |cluster: usize| match clusters.get(cluster) {
+            Some(cluster) if clusters.len() > 1 => format!(" in {}", cluster.name),
+            _ => String::new(),
+        };
+        let mut text = format!(
+            "{} {}{} of {}{}",
+            if self.kind == Kind::Mirror { "mirror" } else { "source of" },
+            self.stream,
+            place(self.cluster),
+            self.source.name,
+            self.origin_place(world).map(place).unwrap_or_default(),
+        );
+        if self.kind == Kind::Source {
+            text = format!(
+                "{} {} copies from {}{}",
+                self.stream,
+                place(self.cluster).trim(),
+                self.source.name,
+                self.origin_place(world).map(place).unwrap_or_default()
+            );
+        }
+        if let Some(takes) = self.takes() {
+            text.push_str(&format!(", {takes}"));
+        }
+        format!("{text}: {}", self.lag().first().map_or("", String::as_str))
+    }
+
+    /// Returns a message's sequence in the origin; none if it is not from there.
+    pub fn origin_seq(&self, message: &StoredMessage) -> Option<u64> {
+        if self.kind == Kind::Mirror {
+            return Some(message.seq);
+        }
+        let header = message.headers.as_ref()?.get("Nats-Stream-Source")?;
+        let (id, position) = position_of(header)?;
+        (id == source_id(self.source)).then_some(position.seq)
+    }
+
+    /// Returns whether the origin once had a message that it has removed. `origin` is the replica to look at.
+    pub fn is_gone(&self, origin: &stream_content::Stream, message: &StoredMessage) -> bool {
+        self.origin_seq(message).is_some_and(|seq| stream_content::get(origin, seq).is_none())
+    }
+
+    /// Returns the messages that the origin has removed and the stream still has, newest first: deletes,
+    /// purges and removals by limits are not replicated.
+    pub fn removed_at_origin(&self, streams: &[StreamView<'a>]) -> Vec<&'a Arc<StoredMessage>> {
+        let best = |cluster: usize, name: &str| {
+            let mut all = streams.iter();
+            all.find(|view| view.cluster == cluster && **view.name == *name)
+                .and_then(|view| view.best())
+                .map(|best| best.stream)
+        };
+        let own = best(self.cluster, self.stream);
+        let origin = self.origin_cluster.and_then(|cluster| best(cluster, &self.source.name));
+        let (Some(own), Some(origin)) = (own, origin) else { return Vec::new() };
+        let newest = stream_content::newest(own).take(LOOKED_AT);
+        newest.filter(|message| self.is_gone(origin, message)).collect()
+    }
+}
+
+/// Returns whether one of these has taken the place of an origin, and a stream neither is it nor sources it.
+fn is_superseded(
+    world: &World,
+    promoted: &[Promoted<'_>],
+    stream: &StreamView<'_>,
+    origin: &StreamView<'_>,
+) -> bool {
+    let mut pairs = promoted.iter().filter(|pair| pair.was_mirror_of(origin.cluster, origin.name));
+    pairs.any(|pair| !pair.feeds(world, stream))
+}
+
+fn state(world: &World, view: Option<&SourcingView<'_>>, led: bool) -> FlowState {
+    let Some(view) = view else {
+        // A leader that has just been elected has not started yet.
+        return if led { FlowState::Starting } else { FlowState::Leaderless };
+    };
+    let follows = matches!(view.sourcing.phase(), Phase::Following { .. });
+    let silent = view.silent_for(world).is_some_and(|silent| silent > RECENT);
+    match (follows, silent) {
+        (false, _) if view.sourcing.fails() > 0 => FlowState::Unreachable,
+        (_, true) => FlowState::Stalled,
+        (true, false) if view.behind == 0 => FlowState::InStep,
+        (true, false) => FlowState::CatchingUp,
+        (false, false) => FlowState::Starting,
+    }
+}
+
+/// Describes a state with the lag and the silence, in texts of several lengths, the longest first.
+pub fn lag(state: FlowState, behind: u64, silent: Option<Span>) -> Vec<String> {
+    let word = state.word().to_owned();
+    let silent = silent.map(age);
+    let lacks = (behind > 0).then(|| format!("{} behind", grouped(behind)));
+    match (state, silent, lacks) {
+        (
+            FlowState::InStep | FlowState::Starting | FlowState::Superseded | FlowState::Orphaned,
+            ..,
+        ) => vec![word],
+        (FlowState::CatchingUp, Some(silent), Some(lacks)) => {
+            vec![format!("{lacks} · {silent}"), lacks]
+        }
+        (FlowState::CatchingUp, None, Some(lacks)) => vec![lacks],
+        (_, Some(silent), Some(lacks)) => {
+            let longer = format!("{word} {silent}");
+            vec![format!("{longer} · {lacks}"), format!("{word} · {lacks}"), longer, word]
+        }
+        (_, Some(silent), None) => vec![format!("{word} {silent}"), word],
+        (_, None, Some(lacks)) => vec![format!("{word} · {lacks}"), word],
+        (_, None, None) => vec![word],
+    }
+}
+
+#[cfg(test)]
+mod tests;

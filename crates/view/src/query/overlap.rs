@@ -1,0 +1,73 @@
+//! Streams in different JetStream domains that store the same publish. Within a domain the servers refuse
+//! overlapping subjects; across a leaf link nothing checks them.
+
+use windtunnel_engine::nats::subject::{is_subset, overlaps};
+use windtunnel_engine::world::{ClusterLink, LinkKind, StreamView, World};
+
+/// The subjects of buckets, which servers never send over a leaf link between domains.
+const LOCAL: &str = "$KV.>";
+
+/// Another stream that stores publishes of a stream as well.
+#[derive(Debug, Clone)]
+pub(crate) struct Overlap<'a> {
+    /// The other stream.
+    pub(crate) other: StreamView<'a>,
+    /// The subjects that both have: the narrower of the two patterns.
+    pub(crate) subject: &'a str,
+    /// A leaf link that carries them.
+    pub(crate) link: &'a ClusterLink,
+}
+
+/// Returns the streams that store publishes of this one as well, as long as all links are up.
+pub(crate) fn overlaps_of<'a>(
+    world: &'a World,
+    streams: &[StreamView<'a>],
+    stream: &StreamView<'a>,
+) -> Vec<Overlap<'a>> {
+    let subjects = |view: &StreamView<'a>| view.config().into_iter().flat_map(|it| &it.subjects);
+    let with = |other: &StreamView<'a>| {
+        let pairs = subjects(stream).flat_map(|a| subjects(other).map(move |b| (a, b)));
+        let both = pairs.filter(|(a, b)| overlaps(a, b));
+        let narrower = both.map(|(a, b)| if is_subset(b, a) { b } else { a });
+        narrower.filter(|subject| !is_subset(subject, LOCAL)).find_map(|subject| {
+            let link = carrier(world, subject, [stream.cluster, other.cluster])?;
+            Some(Overlap { other: other.clone(), subject, link })
+        })
+    };
+    streams.iter().filter(|other| other.cluster != stream.cluster).filter_map(with).collect()
+}
+
+/// Returns a leaf link over which a publish in any cluster gets to both of these.
+fn carrier<'a>(world: &'a World, subject: &str, ends: [usize; 2]) -> Option<&'a ClusterLink> {
+    let clusters = 0..world.topology().clusters.len();
+    ends.into_iter().chain(clusters).find_map(|from| {
+        let reached = reach(world, subject, from);
+        let [a, b] = ends.map(|end| reached.iter().find(|(cluster, _)| *cluster == end));
+        a?.1.or(b?.1)
+    })
+}
+
+/// Returns the clusters that a publish in one gets to, each with the last leaf link on its way.
+fn reach<'a>(
+    world: &'a World,
+    subject: &str,
+    from: usize,
+) -> Vec<(usize, Option<&'a ClusterLink>)> {
+    let denies = |patterns: &[String]| patterns.iter().any(|denied| is_subset(subject, denied));
+    let mut reached = vec![(from, None)];
+    let mut done = 0;
+    while let Some(&(at, last)) = reached.get(done) {
+        done += 1;
+        for link in world.topology().links.iter().filter(|link| !denies(&link.deny_imports)) {
+            let next = match (world.cluster_index(&link.from), world.cluster_index(&link.to)) {
+                (Some(leaf), Some(hub)) if leaf == at && !denies(&link.deny_exports) => hub,
+                (Some(leaf), Some(hub)) if hub == at => leaf,
+                _ => continue,
+            };
+            if reached.iter().all(|(cluster, _)| *cluster != next) {
+                reached.push((next, if link.kind == LinkKind::Leaf { Some(link) } else { last }));
+            }
+        }
+    }
+    reached
+}

@@ -1,0 +1,97 @@
+//! Partitions: many links that are cut or blocked are one fault if they separate two groups.
+
+use windtunnel_engine::world::Fault;
+use windtunnel_engine::world::faults::{BLACK_HOLE, CUT};
+
+use crate::base::format::list;
+use crate::base::names::Names;
+
+/// A partition.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Partition {
+    /// The indices of its links in the list of faults.
+    pub(crate) links: Vec<usize>,
+    /// Its description.
+    pub(crate) text: String,
+}
+
+/// Returns the partitions among some faults, given by their indices.
+pub(crate) fn partitions(
+    names: Names<'_>,
+    faults: &[Fault],
+    mut rest: Vec<usize>,
+) -> Vec<Partition> {
+    rest.retain(|n| {
+        faults.get(*n).is_some_and(|fault| *fault.kind == CUT || *fault.kind == BLACK_HOLE)
+    });
+    let mut found = Vec::new();
+    while let Some(kind) = rest.first().and_then(|first| faults.get(*first)).map(|fault| fault.kind)
+    {
+        let mut sides: [Vec<&str>; 2] = Default::default();
+        let mut links = Vec::new();
+        loop {
+            let joins = |fault: &Fault| {
+                // A link between servers of the same side is another fault.
+                let [a, b] = ends(fault).map(|end| side_of(&sides, end));
+                *fault.kind == *kind && (links.is_empty() || a != b)
+            };
+            let next = rest.iter().position(|n| faults.get(*n).is_some_and(joins));
+            let Some(link) = next.map(|next| rest.remove(next)) else { break };
+            links.push(link);
+            let [a, b] = faults.get(link).map(ends).unwrap_or_default();
+            // Both ends of a link are on different sides.
+            let opposite = side_of(&sides, b).map_or(0, |side| 1 - side);
+            let side = side_of(&sides, a).unwrap_or(opposite);
+            for (end, side) in [(a, side), (b, 1 - side)] {
+                if side_of(&sides, end).is_none()
+                    && let Some(side) = sides.get_mut(side)
+                {
+                    side.push(end);
+                }
+            }
+        }
+        let [one, other] = &sides;
+        if links.len() > 1 && is_complete(names, faults, &links, &sides) {
+            let (few, many) = if one.len() <= other.len() { (one, other) } else { (other, one) };
+            let names = |side: &[&str]| {
+                let id = |name: &&str| names.world().process(name);
+                let names: Vec<String> =
+                    side.iter().filter_map(id).map(|id| names.name(id)).collect();
+                list(&names)
+            };
+            let are = if few.len() == 1 { "is" } else { "are" };
+            let text = format!("{} {are} cut off from {}", names(few), names(many));
+            found.push(Partition { links, text });
+        }
+    }
+    found
+}
+
+fn side_of(sides: &[Vec<&str>; 2], end: &str) -> Option<usize> {
+    sides.iter().position(|side| side.contains(&end))
+}
+
+fn ends(fault: &Fault) -> [&str; 2] {
+    [0, 1].map(|end| fault.at.get(end).map_or("", String::as_str))
+}
+
+/// Returns whether these are all links between two sides.
+fn is_complete(
+    names: Names<'_>,
+    faults: &[Fault],
+    links: &[usize],
+    sides: &[Vec<&str>; 2],
+) -> bool {
+    let world = names.world();
+    let [one, other] = sides;
+    let is_cut = |a: &str, b: &str| {
+        let mut own = links.iter().filter_map(|n| faults.get(*n)).map(ends);
+        own.any(|ends| ends == [a, b] || ends == [b, a])
+    };
+    one.iter().all(|a| {
+        other.iter().all(|b| {
+            let link = world.process(a).zip(world.process(b));
+            is_cut(a, b) || link.is_none_or(|(a, b)| world.sim().link(a, b).is_none())
+        })
+    })
+}

@@ -1,0 +1,171 @@
+//! Mirrors before and after their promotion: the messages that they lack, and what became of their origins.
+
+use std::collections::BTreeSet;
+
+use windtunnel_engine::jetstream::sourcing::{origin_id, source_id};
+use windtunnel_engine::jetstream::stream::MSG_ID;
+use windtunnel_engine::nats::Subject;
+use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::nats::subject::overlaps;
+use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_engine::world::{StreamView, World};
+
+use super::fence::{is_fenced, subjects};
+use super::stream_content::Stream;
+
+/// The number of messages on each side whose IDs are compared.
+const LOOKED_AT: usize = 1_000;
+
+/// A stream that was a mirror.
+#[derive(Debug, Clone)]
+pub(crate) struct Promoted<'a> {
+    /// The stream.
+    pub(crate) stream: StreamView<'a>,
+    /// The origin as its configuration named it.
+    pub(crate) source: &'a StreamSource,
+    /// The last sequence that it had from there.
+    pub(crate) seq: u64,
+    /// The cluster of the origin.
+    pub(crate) origin_cluster: usize,
+    /// The stream that has the origin's name now.
+    pub(crate) origin: Origin<'a>,
+}
+
+/// The stream that has the name of a former origin.
+#[derive(Debug, Clone)]
+pub(crate) enum Origin<'a> {
+    /// The origin itself.
+    Old(StreamView<'a>),
+    /// None: it was deleted.
+    Gone,
+    /// A mirror of the promoted stream.
+    Mirror(StreamView<'a>),
+}
+
+impl<'a> Promoted<'a> {
+    /// Returns the promoted streams, except those whose origin's name is used for something else now.
+    pub(crate) fn all(world: &'a World, streams: &[StreamView<'a>]) -> Vec<Self> {
+        streams.iter().filter_map(|stream| Self::of(world, streams, stream)).collect()
+    }
+
+    fn of(world: &'a World, streams: &[StreamView<'a>], stream: &StreamView<'a>) -> Option<Self> {
+        let mut known: Vec<_> =
+            stream.replicas.iter().filter_map(|replica| replica.stream.promotion()).collect();
+        // A replica that was away learns of the promotion with fewer or more messages than the majority had.
+        known.sort_by_key(|promotion| promotion.seq);
+        let promotion = *known.get(known.len() / 2)?;
+        let source = &promotion.origin;
+        let origin_cluster = world.origin_cluster(stream.cluster, source)?;
+        let origin = match origin_of(world, streams, stream.cluster, source) {
+            None => Origin::Gone,
+            Some(view) if view.best()?.stream.created() <= promotion.as_of => {
+                Origin::Old(view.clone())
+            }
+            Some(view) => {
+                let mirror = view.config()?.mirror.as_ref()?;
+                let of = origin_of(world, streams, view.cluster, mirror)?;
+                is_same(of, stream).then(|| Origin::Mirror(view.clone()))?
+            }
+        };
+        Some(Self { stream: stream.clone(), source, seq: promotion.seq, origin_cluster, origin })
+    }
+
+    /// Returns whether a stream is the promoted one, or has the name of its origin.
+    pub(crate) fn concerns(&self, view: &StreamView<'_>) -> bool {
+        is_same(view, &self.stream) || self.was_mirror_of(view.cluster, view.name)
+    }
+
+    /// Returns whether its origin had this cluster and name.
+    pub(crate) fn was_mirror_of(&self, cluster: usize, name: &str) -> bool {
+        cluster == self.origin_cluster && name == self.source.name
+    }
+
+    /// Returns the old origin, if it still takes what the promoted stream is for.
+    pub(crate) fn rival(&self, world: &World) -> Option<&StreamView<'a>> {
+        let Origin::Old(origin) = &self.origin else { return None };
+        let is_shared = |old: &String| subjects(&self.stream).iter().any(|own| overlaps(old, own));
+        // Buckets with different names have different subjects.
+        let competes =
+            BucketKind::of_name(origin.name).is_some() || subjects(origin).iter().any(is_shared);
+        (competes && !is_fenced(world, origin)).then_some(origin)
+    }
+
+    /// Returns whether it has taken the place of an origin that still exists, and is not just a copy with
+    /// another purpose.
+    pub(crate) fn supersedes(&self, world: &World) -> bool {
+        self.rival(world).is_some()
+            || matches!(&self.origin, Origin::Old(origin) if is_fenced(world, origin))
+    }
+
+    /// Returns whether a stream is the promoted one, or has it as a source.
+    pub(crate) fn feeds(&self, world: &World, stream: &StreamView<'_>) -> bool {
+        let own = std::slice::from_ref(&self.stream);
+        let mut sources = stream.config().into_iter().flat_map(|config| &config.sources);
+        is_same(stream, &self.stream)
+            || sources.any(|source| origin_of(world, own, stream.cluster, source).is_some())
+    }
+
+    /// Returns whether its promotion was a fail back.
+    pub(crate) fn is_home(&self, world: &World) -> bool {
+        world.is_home_of(
+            (self.stream.cluster, self.stream.name),
+            (self.origin_cluster, &self.source.name),
+        )
+    }
+
+    /// Returns whether a source of the promoted stream copies from its former origin.
+    pub(crate) fn is_origin(&self, source: &StreamSource) -> bool {
+        origin_id(source) == origin_id(self.source)
+    }
+
+    /// Returns the number of the old origin's messages that were neither mirrored nor recovered since.
+    pub(crate) fn missing(&self) -> u64 {
+        let Origin::Old(origin) = &self.origin else { return 0 };
+        let (Some(own), Some(origin)) = (self.stream.best(), origin.best()) else { return 0 };
+        let recovered = own.stream.position(&source_id(self.source)).map_or(0, |at| at.seq);
+        let last = self.seq.max(recovered);
+        // A source drops a message whose ID the stream knows, and does not count that as progress.
+        let since = own.stream.store().iter_from(self.seq.saturating_add(1)).take(LOOKED_AT);
+        let ids: BTreeSet<&str> = since.filter_map(|message| message.header(MSG_ID)).collect();
+        let rest = origin.stream.store().iter_from(last.saturating_add(1)).take(LOOKED_AT);
+        let known =
+            rest.filter(|message| message.header(MSG_ID).is_some_and(|id| ids.contains(id)));
+        wanted_after(origin.stream, self.source, last).saturating_sub(known.count() as u64)
+    }
+}
+
+/// Returns the promoted mirror of a stream that was deleted.
+pub(crate) fn successor<'a>(
+    world: &'a World,
+    cluster: usize,
+    name: &str,
+) -> Option<StreamView<'a>> {
+    let mut pairs = Promoted::all(world, &world.streams()).into_iter();
+    let pair =
+        pairs.find(|pair| matches!(pair.origin, Origin::Gone) && pair.was_mirror_of(cluster, name));
+    pair.map(|pair| pair.stream)
+}
+
+/// Returns the stream that a mirror or source of a stream in a cluster copies from, if it exists.
+pub(crate) fn origin_of<'s, 'a>(
+    world: &World,
+    streams: &'s [StreamView<'a>],
+    cluster: usize,
+    source: &StreamSource,
+) -> Option<&'s StreamView<'a>> {
+    let cluster = world.origin_cluster(cluster, source)?;
+    streams.iter().find(|view| view.cluster == cluster && **view.name == *source.name)
+}
+
+/// Returns the number of an origin's messages after a sequence that pass the filters of a mirror or source.
+pub(crate) fn wanted_after(origin: &Stream, source: &StreamSource, seq: u64) -> u64 {
+    let transformed = source.subject_transforms.iter().map(|transform| &transform.src);
+    let filters = transformed.chain([&source.filter_subject]).filter(|filter| !filter.is_empty());
+    let filters: Vec<Subject> = filters.map(|filter| Subject::from(filter.as_str())).collect();
+    origin.store().pending_of_any(&filters, seq.saturating_add(1))
+}
+
+/// Returns whether two views show the same stream.
+pub(crate) fn is_same(a: &StreamView<'_>, b: &StreamView<'_>) -> bool {
+    (a.cluster, a.name) == (b.cluster, b.name)
+}

@@ -1,0 +1,148 @@
+//! The table, the listings and the charts of a run in which an ack gets lost, alone and beside a calm one.
+
+use windtunnel_engine::client::{Call, Draft};
+use windtunnel_engine::kernel::{LinkSpec, Span, Time};
+use windtunnel_engine::world::faults::{CRASH, LOSE_ACK};
+use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::{Input, World, scenes};
+
+use super::{Runs, Target, TimeAxis};
+
+/// Returns a world in which an order is published twice, six seconds apart.
+fn world(loses_ack: bool) -> World {
+    let mut world = World::new(scenes::one_order()).unwrap();
+    if loses_ack {
+        world.try_apply_input(&LOSE_ACK.at("checkout")).unwrap();
+    }
+    publish(&mut world);
+    publish(&mut world);
+    world
+}
+
+/// Publishes the order, and lets six seconds pass.
+fn publish(world: &mut World) {
+    let message = Draft { subject: "orders.new".into(), text: "one".into(), ..Draft::default() };
+    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
+    world.run_until(world.now() + Span::secs(6));
+}
+
+fn runs(worlds: &[(&str, &World)]) -> Runs {
+    let all = worlds.iter().map(|(name, world)| ((*name).to_owned(), world.results())).collect();
+    Runs {
+        all,
+        on_stage: 0,
+        cursor: worlds[0].1.now(),
+        reached: worlds[0].1.now(),
+        has_bucket: false,
+        has_program: false,
+    }
+}
+
+#[test]
+fn the_table_shows_where_two_runs_differ() {
+    let runs = runs(&[("this run", &world(true)), ("calm", &world(false))]);
+    let texts = |count| runs.row(count).cells.into_iter().map(|cell| cell.text).collect::<Vec<_>>();
+    assert_eq!(texts(Count::Published), ["1", "2"]);
+    assert_eq!(texts(Count::LongestOutage), ["6 s", "none"]);
+    let twice = runs.row(Count::StoredTwice);
+    assert!(twice.differs && twice.cells[0].is_trouble && !twice.cells[1].is_trouble);
+    assert!(!runs.row(Count::Lost).differs);
+    assert_eq!(runs.headline(), None);
+    let drawn = format!("{:?}", runs.charts()[0].shapes());
+    assert!(
+        drawn.contains("run-0") && drawn.contains("run-1") && drawn.contains("the next ack of")
+    );
+}
+
+#[test]
+fn the_headline_names_the_publishes_that_no_stream_took() {
+    let mut world = world(false);
+    let leader = world.streams()[0].leader().unwrap();
+    let crash = CRASH.at(world.name(leader));
+    world.try_apply_input(&crash).unwrap();
+    world.run_until(world.now() + Span::millis(500));
+    publish(&mut world);
+    let headline = runs(&[("", &world)]).headline().unwrap();
+    assert_eq!(headline, "0 messages lost, 0 stored twice, 1 unanswered");
+    let headers = vec![("Nats-Expected-Stream".to_owned(), "OTHER".to_owned())];
+    let message = Draft { subject: "orders.new".into(), headers, ..Draft::default() };
+    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    world.run_until(world.now() + Span::secs(10));
+    world.try_apply_input(&Input::Call { client: "checkout".into(), call }).unwrap();
+    world.run_until(world.now() + Span::secs(1));
+    assert!(runs(&[("", &world)]).headline().unwrap().ends_with("1 unanswered, 1 rejected"));
+}
+
+#[test]
+fn an_outage_whose_end_is_not_known_says_so() {
+    let outage =
+        |world: &World| runs(&[("", world)]).row(Count::LongestOutage).cells.remove(0).text;
+    let mut world = world(false);
+    world.try_apply_input(&LOSE_ACK.at("checkout")).unwrap();
+    publish(&mut world);
+    assert_eq!(outage(&world), "≥ 5 s");
+    let headline = runs(&[("", &world)]).headline().unwrap();
+    assert_eq!(headline, "0 messages lost, 0 stored twice, 1 stored without an ack");
+    for server in ["us-east/n1", "us-east/n2", "us-east/n3"] {
+        world.try_apply_input(&CRASH.at(server)).unwrap();
+    }
+    assert_eq!(outage(&world), "still down");
+}
+
+#[test]
+fn the_chart_in_which_two_runs_differ_most_comes_first() {
+    let (mut near, mut far) = (world(false), world(false));
+    let spec = LinkSpec::latency(Span::millis(50));
+    far.try_apply_input(&Input::Link { a: "checkout".into(), b: "us-east".into(), spec }).unwrap();
+    publish(&mut near);
+    publish(&mut far);
+    assert_eq!(runs(&[("near", &near), ("far", &far)]).charts()[0].kind.title, "Publish latency");
+}
+
+#[test]
+fn a_listing_names_the_duplicate_and_leads_to_its_moment() {
+    let world = world(true);
+    let listing = runs(&[("this run", &world)]).list_count(0, Count::StoredTwice).unwrap();
+    let [row] = &listing.rows[..] else { panic!("{listing:?}") };
+    let story = "checkout sent it 2 times and got an ack. ORDERS stored it as 1 and 2.";
+    assert_eq!(row.cells, ["orders.new one", story]);
+    assert!(matches!(row.target, Target::Position(position) if position < world.position()));
+}
+
+#[test]
+fn only_charts_with_values_are_shown_and_their_data_can_be_read() {
+    let idle = World::new(scenes::one_order()).unwrap();
+    assert!(runs(&[("this run", &idle)]).charts().is_empty());
+    let runs = runs(&[("this run", &world(true))]);
+    let charts = runs.charts();
+    let titles: Vec<&str> = charts.iter().map(|chart| chart.kind.title).collect();
+    assert_eq!(titles, ["Acknowledged", "Publish latency"]);
+    let csv = charts[0].csv();
+    let rows: Vec<&str> = csv.lines().collect();
+    assert_eq!(rows[0], "Time (s),\"Acknowledged (per second)\",Faults");
+    assert!(rows[1].ends_with(",0,\"the next ack of checkout will get lost\""), "{csv}");
+    assert!(rows[7].ends_with(",1,"), "{csv}");
+    let values: Vec<String> =
+        runs.list_chart(&charts[0]).rows.iter().map(|row| row.cells[0].clone()).collect();
+    assert_eq!(values, ["0", "0", "1", "0"]);
+}
+
+#[test]
+fn a_long_label_of_a_fault_takes_more_lines() {
+    let shapes = format!("{:?}", runs(&[("now", &world(true))]).charts()[0].shapes());
+    for line in ["\"the next ack of checkout\"", "\"will get lost\""] {
+        assert!(shapes.contains(line), "{line}: {shapes}");
+    }
+}
+
+#[test]
+fn the_time_axis_has_round_ticks_and_finds_the_time_of_a_click() {
+    let secs = |secs| Time::ZERO + Span::secs(secs);
+    let labels = |axis: TimeAxis| axis.ticks().map(|(_, label)| label).collect::<Vec<_>>();
+    let axis = TimeAxis::new(secs(4), secs(33));
+    assert_eq!(labels(axis), ["10 s", "20 s", "30 s", "40 s"]);
+    assert_eq!((axis.time_at(0.5), axis.time_at(-1.0)), (secs(22), secs(4)));
+    assert_eq!(labels(TimeAxis::new(secs(4), secs(4))), ["4 s", "4.5 s", "5 s"]);
+    assert_eq!(labels(TimeAxis::new(secs(4), secs(3_600))), ["20 min", "40 min", "60 min"]);
+}

@@ -1,0 +1,85 @@
+//! Clusters on the stage: their panels, their health, and the buttons that fold them.
+
+use crate::Entity;
+use crate::base::format::px;
+use crate::model::{ClusterPanel, Health, Point, Rect};
+
+use super::shape::{Shape, classes};
+
+/// Returns whether a cluster is drawn as a summary.
+pub(super) fn is_folded(cluster: &ClusterPanel) -> bool {
+    cluster.fold.as_ref().is_some_and(|fold| fold.folded)
+}
+
+fn marks(cluster: &ClusterPanel) -> [(&'static str, bool); 2] {
+    [("selected", cluster.selected), ("folded", is_folded(cluster))]
+}
+
+/// Draws the background of a cluster, which selects nothing.
+pub(super) fn panel(cluster: &ClusterPanel) -> Shape {
+    Shape::entity(&cluster.entity, classes("cluster__back", &marks(cluster)))
+        .key(format!("panel {}", cluster.entity.id()))
+        .child(Shape::rect("cluster__panel", cluster.rect, 16.0))
+}
+
+/// Draws the first line of a cluster: its state, and its name, which selects it.
+pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape) -> Shape {
+    Shape::entity(&cluster.entity, classes("cluster", &marks(cluster)))
+        .child(focusable(Shape::rect("cluster__name", cluster.name.rect().grow(4.0), 7.0)))
+        .child(Shape::label(&cluster.name))
+        .children(cluster.note.as_ref().map(Shape::label))
+        .children(cluster.health.map(|health| self::health(health, cluster.rect)))
+        .children(cluster.warning.as_ref().map(|warning| Shape::pill("wrong", warning)))
+}
+
+/// Draws a cluster's state: a disc, a triangle, or a cross.
+fn health(health: Health, panel: Rect) -> Shape {
+    let (x, y) = (panel.x + 20.0, panel.y + 19.5);
+    let (class, d) = match health {
+        Health::Well => {
+            ("health well", format!("M{} {}a4 4 0 1 0 8 0a4 4 0 1 0-8 0z", px(x - 4.0), px(y)))
+        }
+        Health::Ailing => ("health ailing", format!("M{} {}l5.5 9.5h-11z", px(x), px(y - 5.5))),
+        Health::Dark => {
+            let (left, top) = (x - 4.0, y - 4.0);
+            ("health dark", format!("M{} {}l8 8m0-8l-8 8", px(left), px(top)))
+        }
+    };
+    Shape::path(class, d)
+}
+
+/// Draws the button that folds and unfolds a cluster.
+pub(super) fn fold(cluster: &ClusterPanel) -> Option<Shape> {
+    let fold = cluster.fold.as_ref()?;
+    let Entity::Cluster(n) = cluster.entity else { return None };
+    let Point { x, y } = fold.rect.centre();
+    // Arrows that point apart, or towards each other.
+    let d = match fold.folded {
+        true => {
+            format!(
+                "M{} {}h5v5m0-5l-4 4M{} {}v5h5m-5 0l4-4",
+                px(x),
+                px(y - 5.0),
+                px(x - 5.0),
+                px(y)
+            )
+        }
+        false => {
+            format!(
+                "M{} {}v4h4m-4 0l4-4M{} {}h4v4m0-4l-4 4",
+                px(x + 1.0),
+                px(y - 5.0),
+                px(x - 5.0),
+                px(y + 1.0)
+            )
+        }
+    };
+    let button = Shape::rect("fold__plate", fold.rect, 7.0)
+        .attr("role", "button")
+        .attr("tabindex", "0")
+        .attr("aria-expanded", (!fold.folded).to_string())
+        .attr("aria-label", fold.a11y.clone())
+        .child(Shape::new("title").text(fold.a11y.clone()));
+    let group = Shape::group("fold").key(format!("fold {n}")).attr("data-fold", n.to_string());
+    Some(group.child(button).child(Shape::path("fold__icon", d)))
+}

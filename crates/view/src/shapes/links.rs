@@ -1,0 +1,83 @@
+//! The lines on the stage: links between processes, and flows between streams.
+
+use crate::base::format::px;
+use crate::model::{FlowLine, LinkKind, LinkLine, LinkState};
+use crate::query::flow::FlowState;
+
+use super::shape::{Shape, classes};
+
+pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
+    let kind = match link.kind {
+        LinkKind::Route => "link route",
+        LinkKind::Access => "link access",
+        LinkKind::Leaf => "link leaf",
+        LinkKind::Gateway => "link gateway",
+    };
+    let state = [
+        ("lossy", link.state == LinkState::Lossy),
+        ("cut", link.state == LinkState::Cut),
+        ("blocked", is_blocked(link.state)),
+        ("loose", !link.connected),
+        ("selected", link.selected),
+        ("hot", link.highlighted),
+    ];
+    let path = link.path();
+    let (gap, ticks) = fault_sign(link);
+    Shape::entity(&link.entity, classes(kind, &state))
+        .child(focusable(Shape::path("link__hit", path.clone())))
+        .child(Shape::path("link__line", path.clone()))
+        .children((link.kind == LinkKind::Gateway).then(|| Shape::path("link__core", path)))
+        .child(Shape::path("link__gap", gap))
+        .child(Shape::path("link__ticks", ticks))
+}
+
+/// Draws the text on a link. It is apart from the link, so that it can lie above all lines.
+pub(super) fn link_label(link: &LinkLine) -> Option<Shape> {
+    let class = if link.kind == LinkKind::Leaf { "link__pill leaf" } else { "link__pill" };
+    let (pill, id) = (Shape::pill(class, link.pill.as_ref()?), link.entity.id());
+    Some(pill.key(format!("label {id}")).attr("data-entity", id))
+}
+
+/// Draws the flow from a stream to another.
+pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
+    let state = match flow.state {
+        FlowState::InStep => "flow",
+        FlowState::CatchingUp | FlowState::Starting => "flow behind",
+        FlowState::Superseded | FlowState::Stalled => "flow stalled",
+        FlowState::Unreachable | FlowState::Orphaned | FlowState::Leaderless => "flow broken",
+    };
+    let path = flow.path();
+    let plate = flow.plate.as_ref().map(|plate| Shape::pill("flow__plate", plate));
+    Shape::entity(
+        &flow.entity,
+        classes(state, &[("selected", flow.selected), ("hot", flow.highlighted)]),
+    )
+    .child(focusable(Shape::path("flow__hit", path.clone())))
+    .child(Shape::path("flow__line", path))
+    .child(Shape::path("flow__tip", flow.tip()))
+    .children(plate)
+}
+
+const fn is_blocked(state: LinkState) -> bool {
+    matches!(state, LinkState::BlockedForward | LinkState::BlockedBack | LinkState::BlockedBoth)
+}
+
+/// Returns the sign of a cut link (a gap with two ticks) or a blocked one (a bar; two for both directions).
+fn fault_sign(link: &LinkLine) -> (String, String) {
+    let at = |t: f64, reach: f64| {
+        let (p, way) = (link.point(t), link.direction(t));
+        let (dx, dy) = (-way.y * reach, way.x * reach);
+        format!("M{} {}L{} {}", px(p.x - dx), px(p.y - dy), px(p.x + dx), px(p.y + dy))
+    };
+    match link.state {
+        LinkState::Cut => {
+            let (a, b) = (link.point(0.42), link.point(0.58));
+            let gap = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
+            (gap, format!("{}{}", at(0.42, 6.0), at(0.58, 6.0)))
+        }
+        LinkState::BlockedForward => (String::new(), at(0.6, 7.0)),
+        LinkState::BlockedBack => (String::new(), at(0.4, 7.0)),
+        LinkState::BlockedBoth => (String::new(), format!("{}{}", at(0.4, 7.0), at(0.6, 7.0))),
+        LinkState::Ok | LinkState::Lossy => (String::new(), String::new()),
+    }
+}

@@ -1,0 +1,117 @@
+//! Moving things: frames in flight, and arrivals that just happened.
+
+use crate::base::format::{px, rounded};
+use crate::model::{AckTimer, Countdown, Motion, Packet, Point, Pulse, Rect};
+use crate::{Entity, Symbol};
+
+use super::shape::{Shape, classes};
+use super::symbols::symbol_path;
+
+/// Draws the moving layer.
+pub fn motion(motion: &Motion) -> Vec<Shape> {
+    let rings = motion.rings.iter().map(ring);
+    let pulses = motion.pulses.iter().map(pulse);
+    let expiries = motion.expiries.iter().map(expiry);
+    expiries.chain(rings).chain(pulses).chain(motion.packets.iter().map(packet)).collect()
+}
+
+/// Draws an outline that shrinks with the ack wait.
+fn ring(ring: &AckTimer) -> Shape {
+    let rect = ring.rect.grow(1.5);
+    let whole = Shape::rect("ring__whole", rect, 4.5);
+    let left = Shape::rect("ring__left", rect, 4.5)
+        .attr("pathLength", "100")
+        .attr("stroke-dasharray", format!("{} 100", px(ring.left * 100.0)));
+    Shape::group(if ring.queued { "ring queued" } else { "ring" })
+        .key(format!("ring {}", ring.message.id()))
+        .child(whole)
+        .child(left)
+}
+
+/// Draws a bar that shrinks, and the time left.
+fn expiry(running: &Countdown) -> Shape {
+    let left = Rect { w: running.bar.w * running.left, ..running.bar };
+    Shape::group("expiry")
+        .key(format!("expiry {}", running.message.id()))
+        .child(Shape::rect("expiry__whole", running.bar, 1.5))
+        .child(Shape::rect("expiry__left", left, 1.5))
+        .child(Shape::label(&running.label))
+}
+
+fn pulse(pulse: &Pulse) -> Shape {
+    let shape = match pulse.pill {
+        Some(pill) => {
+            Shape::rect("pulse", pill.grow(1.0 + 8.0 * pulse.age), 11.0 + 7.0 * pulse.age)
+        }
+        None => {
+            let ring = Shape::circle(pulse.at, pulse.radius + 14.0 * pulse.age);
+            ring.attr("class", "pulse")
+        }
+    };
+    let shape = shape.key(format!("pulse {}", pulse.event.0));
+    shape.attr("stroke", pulse.tone.var()).fraction_attr("opacity", (1.0 - pulse.age) * 0.8)
+}
+
+fn packet(packet: &Packet) -> Shape {
+    let tone = packet.class.token().var();
+    let (x, y) = (packet.at.x, packet.at.y);
+    let size = if packet.highlighted { 7.5 } else { 6.0 };
+    let (d, filled) = symbol_path(packet.shape, size);
+    let fill = if filled { tone.clone() } else { "none".to_owned() };
+    let tail = tail(packet, size * 0.72)
+        .map(|d| Shape::path("packet__tail", d).attr("fill", tone.clone()));
+    let tag = packet.tag.as_ref().map(|tag| {
+        let plate = Shape::rect("tag", tag.rect, 5.0).attr("stroke", tone.clone());
+        Shape::group("packet__tag").child(plate).child(Shape::label(&tag.label))
+    });
+    // Only shapes with a direction are turned.
+    let ahead = match packet.shape {
+        Symbol::Triangle | Symbol::HollowTriangle => packet.heading,
+        _ => Point::new(1.0, 0.0),
+    };
+    let turn = format!(
+        "matrix({} {} {} {} {} {})",
+        rounded(ahead.x, 2),
+        rounded(ahead.y, 2),
+        rounded(-ahead.y, 2),
+        rounded(ahead.x, 2),
+        px(x),
+        px(y)
+    );
+    let glow = Shape::circle(packet.at, size * 1.9).attr("opacity", "0.17");
+    let marks = [("held", packet.held), ("hot", packet.highlighted)];
+    Shape::entity(&Entity::Event(packet.sent), classes("packet", &marks))
+        .children(tail)
+        .child(glow.attr("fill", tone.clone()))
+        .child(
+            Shape::path("packet__shape", d)
+                .attr("transform", turn)
+                .attr("fill", fill)
+                .attr("stroke", tone),
+        )
+        .children(tag)
+}
+
+/// Returns the outline of a packet's tail: as wide as the packet at its front, a point at its end.
+fn tail(packet: &Packet, width: f64) -> Option<String> {
+    let length = packet.trail.len() as f64;
+    let way: Vec<Point> = std::iter::once(packet.at).chain(packet.trail.iter().copied()).collect();
+    let (mut one, mut other) = (Vec::new(), Vec::new());
+    for (n, pair) in way.windows(2).enumerate() {
+        let &[a, b] = pair else { continue };
+        let (dx, dy) = (b.x - a.x, b.y - a.y);
+        let long = Point::new(dx, dy).length().max(0.01);
+        let half = width * (1.0 - n as f64 / length);
+        one.push(Point::new(a.x - dy / long * half, a.y + dx / long * half));
+        other.push(Point::new(a.x + dy / long * half, a.y - dx / long * half));
+    }
+    let end = packet.trail.last()?;
+    let points = one.iter().chain(std::iter::once(end)).chain(other.iter().rev());
+    let mut d = String::new();
+    for (n, point) in points.enumerate() {
+        d.push_str(if n == 0 { "M" } else { "L" });
+        d.push_str(&format!("{} {}", px(point.x), px(point.y)));
+    }
+    d.push('z');
+    Some(d)
+}

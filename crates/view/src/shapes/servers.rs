@@ -1,0 +1,72 @@
+//! Servers on the stage: hexagons with their crowns, faults and replica bars.
+
+use crate::base::format::px;
+use crate::model::{Point, Rect, ServerHex, UpState};
+
+use super::shape::{Shape, classes};
+
+pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> Shape {
+    let Point { x, y } = server.centre;
+    let r = server.radius;
+    let points = hexagon(server.centre, r);
+    let state = match server.state {
+        UpState::Up => "server up",
+        UpState::Paused => "server paused",
+        UpState::Down => "server down",
+    };
+    let lives = server.state != UpState::Down;
+    let crown = if server.crowned && lives {
+        format!("M{} {}l2.5-8 5 4.5 5-4.5 2.5 8z", px(x - 7.5), px(y - r - 5.0))
+    } else {
+        String::new()
+    };
+    let star = if server.starred() {
+        let (sx, sy) = (x + r * 0.86 + 3.0, y - r * 0.5 - 4.0);
+        let top = sy - 4.0;
+        format!(
+            "M{} {}l1.4 2.9 3.2.4-2.3 2.2.6 3.2-2.9-1.5-2.9 1.5.6-3.2-2.3-2.2 3.2-.4z",
+            px(sx),
+            px(top)
+        )
+    } else {
+        String::new()
+    };
+    let cross = server.cross.map_or_else(String::new, |cross| {
+        let Rect { x, y, w, h } = cross;
+        format!("M{} {}l{} {}m0-{}l-{} {}", px(x), px(y), px(w), px(h), px(h), px(w), px(h))
+    });
+    let bars = server.bars.iter().flat_map(|bar| {
+        let filled = Rect { w: bar.rect.w * bar.fraction, ..bar.rect };
+        let level = Shape::rect("bar__level", filled, 1.5).attr("fill", bar.tone.var());
+        [Shape::rect("bar", bar.rect, 1.5), level]
+    });
+    let marks =
+        [("crowned", server.crowned), ("selected", server.selected), ("hot", server.highlighted)];
+    let hex = Shape::new("polygon").attr("class", "server__hex").attr("points", points.clone());
+    let halo = Shape::new("polygon").attr("class", "server__halo");
+    let hatch = Shape::new("polygon").attr("class", "server__hatch").attr("fill", "url(#hatch)");
+    Shape::entity(&server.entity, classes(state, &marks))
+        .child(halo.attr("points", hexagon(server.centre, r + 5.0)))
+        .child(focusable(hex))
+        .child(hatch.attr("points", points))
+        .child(Shape::path("server__crown", crown))
+        .child(Shape::path("server__star", star))
+        .child(Shape::path("server__cross", cross))
+        .child(Shape::label(&server.name))
+        .children(server.leads.as_ref().map(Shape::label))
+        .children(bars)
+        .children(server.in_log.as_ref().map(|copy| {
+            let plate = Shape::rect("server__log", copy.rect, 3.0);
+            Shape::new("g").child(plate).child(Shape::label(&copy.label))
+        }))
+        .children(server.mark.as_ref().map(|mark| Shape::pill("wrong", mark)))
+}
+
+fn hexagon(centre: Point, radius: f64) -> String {
+    // The corners, clockwise from the lower right: half the radius, and half the root of three.
+    const LOW: f64 = 0.5;
+    const WIDE: f64 = 0.866_025_403_784;
+    [(WIDE, LOW), (0.0, 1.0), (-WIDE, LOW), (-WIDE, -LOW), (0.0, -1.0), (WIDE, -LOW)]
+        .map(|(x, y)| format!("{},{}", px(centre.x + radius * x), px(centre.y + radius * y)))
+        .join(" ")
+}

@@ -1,0 +1,105 @@
+//! The parts of the topology: clusters, links, servers, streams, applications.
+//!
+//! The keyboard reaches one shape of each part, without text in it: its name describes the part, and the text
+//! beside it is only for the eye.
+
+use crate::Entity;
+use crate::model::{Point, Stage};
+
+use super::apps::app;
+use super::clusters::{cluster, fold, is_folded, panel};
+use super::links::{flow, link, link_label};
+use super::servers::server;
+use super::shape::Shape;
+use super::streams::{consumer, tape, vacant};
+
+/// Draws the grid behind the topology, and defines the patterns that its parts refer to.
+pub fn background() -> Vec<Shape> {
+    let pattern = |id: &'static str, size: f64| {
+        let pattern =
+            Shape::new("pattern").attr("id", id).px_attr("width", size).px_attr("height", size);
+        pattern.attr("patternUnits", "userSpaceOnUse")
+    };
+    let dot = Shape::circle(Point::new(14.0, 14.0), 0.9).attr("class", "grid-dot");
+    let hatch = |id: &'static str, class: &'static str| {
+        let line = Shape::line(class, Point::new(0.0, 0.0), Point::new(0.0, 6.0));
+        pattern(id, 6.0).attr("patternTransform", "rotate(45)").child(line)
+    };
+    let patterns = Shape::new("defs")
+        .child(pattern("grid", 28.0).child(dot))
+        .child(hatch("hatch", "hatch-line"))
+        .child(hatch("grey-hatch", "hatch-line grey"));
+    let grid = Shape::new("rect").attr("class", "stage__grid").attr("fill", "url(#grid)");
+    vec![patterns, grid.attr("width", "100%").attr("height", "100%")]
+}
+
+/// Draws the topology, lowest layer first. `focused` is the id of the part that had the focus last, and
+/// `over` that of the store over which files are dragged; either may be empty.
+pub fn topology(stage: &Stage, focused: &str, over: &str) -> Vec<Shape> {
+    let here = tab_stop(stage, focused);
+    let focusable = |shape: Shape, entity: &Entity, name: &str| {
+        let id = entity.id();
+        let reached = if id == here { "0" } else { "-1" };
+        shape
+            .attr("role", "button")
+            .attr("tabindex", reached)
+            .attr("data-stop", "")
+            .attr("aria-label", name.to_owned())
+            .attr("data-entity", id)
+    };
+    // Lines pass over panels, but under summaries and all words.
+    let panels = stage.clusters.iter().filter(|part| !is_folded(part)).map(panel);
+    let clusters =
+        stage.clusters.iter().map(|part| cluster(part, |s| focusable(s, &part.entity, &part.a11y)));
+    // The order does not depend on what is folded, so that the button keeps its focus.
+    let folds = stage.clusters.iter().filter_map(fold);
+    let summaries = stage.clusters.iter().filter(|part| is_folded(part)).map(panel);
+    let links =
+        stage.links.iter().map(|part| link(part, |s| focusable(s, &part.entity, &part.a11y)));
+    let flows =
+        stage.flows.iter().map(|part| flow(part, |s| focusable(s, &part.entity, &part.a11y)));
+    let servers =
+        stage.servers.iter().map(|part| server(part, |s| focusable(s, &part.entity, &part.a11y)));
+    let tapes =
+        stage.tapes.iter().map(|part| tape(part, over, |s| focusable(s, &part.entity, &part.a11y)));
+    let consumers = stage.tapes.iter().flat_map(|tape| &tape.consumers);
+    let consumers =
+        consumers.map(|part| consumer(part, |s| focusable(s, &part.entity, &part.a11y)));
+    let apps = stage.apps.iter().map(|part| app(part, |s| focusable(s, &part.entity, &part.a11y)));
+    let vacant = stage.vacant.iter().map(|place| vacant(*place));
+    panels
+        .chain(vacant)
+        .chain(links)
+        .chain(summaries)
+        .chain(clusters)
+        .chain(folds)
+        .chain(flows)
+        .chain(stage.links.iter().filter_map(link_label))
+        .chain(servers)
+        .chain(tapes)
+        .chain(consumers)
+        .chain(apps)
+        .collect()
+}
+
+/// Returns the id of the part that Tab reaches: the last one with the focus if it still exists, else the
+/// first server.
+fn tab_stop(stage: &Stage, focused: &str) -> String {
+    let links = stage.links.iter().map(|part| &part.entity);
+    let flows = stage.flows.iter().map(|part| &part.entity);
+    let servers = stage.servers.iter().map(|part| &part.entity);
+    let tapes = stage.tapes.iter().map(|part| &part.entity);
+    let apps = stage.apps.iter().map(|part| &part.entity);
+    let consumers = stage.tapes.iter().flat_map(|tape| &tape.consumers).map(|part| &part.entity);
+    let clusters = stage.clusters.iter().map(|part| &part.entity);
+    let all = || {
+        let first = servers.clone().chain(tapes.clone()).chain(consumers.clone());
+        let rest = apps.clone().chain(flows.clone()).chain(links.clone());
+        first.chain(rest).chain(clusters.clone())
+    };
+    all()
+        .map(Entity::id)
+        .find(|id| id == focused)
+        .or_else(|| all().next().map(Entity::id))
+        .unwrap_or_default()
+}

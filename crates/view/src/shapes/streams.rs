@@ -1,0 +1,170 @@
+//! Streams on the stage: tapes and cards with their messages, and the consumers below them.
+
+use crate::Entity;
+use crate::base::format::px;
+use crate::base::palette::Token;
+use crate::model::{Card, Cell, CellKind, ConsumerMark, Point, Rect, StreamLine, Tape, ViewSwitch};
+
+use super::shape::{Shape, classes};
+
+pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) -> Shape {
+    let over = tape.takes.is_some() && tape.entity.id() == over;
+    let marks = [("selected", tape.selected), ("hot", tape.highlighted), ("over", over)];
+    let row = Shape::rect("tape__row", tape.rect, 5.0).attr("stroke", tape.tone.var());
+    let mut group = Shape::entity(&tape.entity, classes("tape", &marks));
+    if tape.takes.is_some() {
+        group = group.attr("data-takes", "");
+    }
+    // The title has the full name if it is shortened on the stage.
+    let cut = match &tape.entity {
+        Entity::Stream { name, .. } if **name != *tape.name.text => Some(name.to_string()),
+        _ => None,
+    };
+    group
+        .children(cut.map(|name| Shape::new("title").text(name)))
+        .child(focusable(row))
+        .children(
+            tape.level
+                .map(|level| Shape::rect("tape__level", level, 5.0).attr("fill", tape.tone.var())),
+        )
+        .child(Shape::label(&tape.name))
+        .children(tape.kind.as_ref().map(Shape::label))
+        .children(tape.older.as_ref().map(Shape::label))
+        .children(tape.badge.as_ref().map(|badge| Shape::pill("tape__badge", badge)))
+        .children(tape.cells.iter().map(|part| cell(part, tape.is_unreachable(part))))
+        .children(tape.remark.as_ref().map(Shape::label))
+        .children(tape.line.iter().flat_map(line))
+        .children(tape.card.iter().flat_map(card))
+        .children(tape.switch.as_ref().map(|part| switch(part, &tape.entity)))
+        .children(tape.takes.as_ref().map(|pill| {
+            let edge = Shape::rect("takes__edge", tape.rect, 5.0);
+            let plate = Shape::rect("takes__plate", pill.rect, pill.rect.h / 2.0);
+            Shape::group("takes").child(edge).child(plate).child(Shape::label(&pill.label))
+        }))
+}
+
+fn cell(cell: &Cell, unreachable: bool) -> Shape {
+    let kind = match cell.kind {
+        CellKind::Live => "cell live",
+        CellKind::Unflushed => "cell live unflushed",
+        CellKind::Retained => "cell live kept",
+        CellKind::Gap => "cell gap",
+        CellKind::Appended => "cell appended",
+        CellKind::Lost => "cell lost",
+        CellKind::Tombstone => "cell tombstone",
+        CellKind::Old => "cell old",
+        CellKind::Orphan => "cell orphan",
+        CellKind::Damaged => "cell live damaged",
+    };
+    let marks = [("selected", cell.selected), ("unreachable", unreachable)];
+    let tone = cell.tone.var();
+    let plate = Shape::rect("cell__plate", cell.rect, 3.0);
+    // A message that its origin has removed has a corner cut off.
+    let corner = (cell.kind == CellKind::Retained).then(|| {
+        let (x, y) = (cell.rect.right() + 0.8, cell.rect.y - 0.8);
+        Shape::path("cell__corner", format!("M{} {}h8v8z", px(x - 8.0), px(y)))
+    });
+    // One that cannot be read has a crack from top to bottom, beside its number.
+    let crack = (cell.kind == CellKind::Damaged).then(|| {
+        let (x, y, h) = (cell.rect.right() - 2.5, cell.rect.y - 1.0, (cell.rect.h + 2.0) / 3.0);
+        let [x, y, h] = [x, y, h].map(px);
+        Shape::path("cell__crack", format!("M{x} {y}l-3.5 {h}h3.5l-3.5 {h}h3.5l-3.5 {h}"))
+    });
+    let strike = (cell.kind == CellKind::Lost).then(|| {
+        let Rect { x, y, w, h } = cell.rect;
+        Shape::line("cell__strike", Point::new(x, y + h), Point::new(x + w, y))
+    });
+    Shape::entity(&cell.entity, classes(kind, &marks))
+        .child(Shape::new("title").text(cell.a11y.clone()))
+        .child(plate.attr("fill", tone.clone()).attr("stroke", tone))
+        .children(corner)
+        .children(crack)
+        .children(strike)
+        .child(Shape::label(&cell.label))
+        .children(cell.note.as_ref().map(Shape::label))
+        .children(cell.differs.then(|| unequal(cell.rect)))
+}
+
+/// Draws the sign ≠ on the upper edge of a cell, at its right end. The next cell does not cover it.
+fn unequal(cell: Rect) -> Shape {
+    let (x, y) = (cell.right() - 4.0, cell.y - 1.0);
+    let sign = format!("M{} {}h7m-7 3h7m-1.7-5.2l-3.6 7.4", px(x - 3.5), px(y - 1.5));
+    let plate = Shape::circle(Point::new(x, y), 6.0).attr("class", "differs__plate");
+    Shape::group("differs").child(plate).child(Shape::path("differs__sign", sign))
+}
+
+/// Draws the contents of a stream in a summary: its newest messages, and text.
+fn line(line: &StreamLine) -> Vec<Shape> {
+    let mark =
+        |(rect, tone): &(Rect, Token)| Shape::rect("mark", *rect, 1.5).attr("fill", tone.var());
+    line.marks.iter().map(mark).chain(line.words.iter().map(Shape::label)).collect()
+}
+
+/// Draws the contents of a card beside its cells: the text of its rows, and the signs of refused updates.
+fn card(card: &Card) -> Vec<Shape> {
+    let mut shapes: Vec<Shape> = Vec::new();
+    for row in &card.rows {
+        let words = row.words.iter().map(Shape::label);
+        match &row.meta {
+            Some(meta) => shapes
+                .push(Shape::group("object-row").attr("data-entity", meta.id()).children(words)),
+            None => shapes.extend(words),
+        }
+        shapes.extend(row.lost.map(|Point { x, y }| {
+            let cross = format!("M{} {}l6 6m0-6l-6 6", px(x - 3.0), px(y - 3.0));
+            let plate = Shape::circle(Point::new(x, y), 5.5).attr("class", "lost__plate");
+            Shape::group("lost").child(plate).child(Shape::path("lost__cross", cross))
+        }));
+    }
+    shapes.extend(card.more.as_ref().map(Shape::label));
+    shapes
+}
+
+/// Draws the switch between a bucket or store and its plain stream.
+fn switch(switch: &ViewSwitch, stream: &Entity) -> Shape {
+    let rect = switch.rect;
+    // The button is high enough for a finger.
+    let hit = Rect::new(rect.x, rect.y - 6.0, rect.w, 26.0);
+    let button = Shape::rect("switch__hit", hit, 6.0)
+        .attr("role", "button")
+        .attr("tabindex", "0")
+        .attr("aria-label", switch.a11y.clone())
+        .child(Shape::new("title").text(switch.a11y.clone()));
+    Shape::group("switch")
+        .attr("data-switch", stream.id())
+        .child(Shape::rect("switch__plate", rect, 5.0))
+        .child(Shape::rect("switch__on", switch.on, 5.0))
+        .children(switch.words.iter().map(Shape::label))
+        .child(button)
+}
+
+/// Draws a consumer: the acknowledged messages, the caret at its next message, and its name.
+pub(super) fn consumer(mark: &ConsumerMark, focusable: impl Fn(Shape) -> Shape) -> Shape {
+    let marks = [
+        ("selected", mark.selected),
+        ("hot", mark.highlighted),
+        ("paused", mark.paused),
+        ("leaderless", !mark.led),
+    ];
+    let Point { x, y } = mark.at;
+    let caret = Shape::path("consumer__caret", format!("M{} {}l5.5 8.5h-11z", px(x), px(y)));
+    let touch = Shape::circle(Point::new(x, y + 5.0), 12.0).attr("class", "consumer__touch");
+    let floor = mark.floor.map(|floor| Shape::rect("consumer__floor", floor, 1.5));
+    Shape::entity(&mark.entity, classes("consumer", &marks))
+        .children(floor)
+        .child(focusable(touch))
+        .child(caret)
+        .children(mark.label.as_ref().map(Shape::label))
+}
+
+/// Draws the place for a new stream.
+pub(super) fn vacant(place: Rect) -> Shape {
+    let middle = place.centre();
+    let words = Shape::new("text").attr("aria-hidden", "true").attr("class", "mono");
+    let words =
+        words.px_attr("x", middle.x).px_attr("y", middle.y + 4.0).attr("text-anchor", "middle");
+    Shape::group("vacant")
+        .attr("data-vacant", "")
+        .child(Shape::rect("vacant__row", place, 5.0))
+        .child(words.text("nats stream add"))
+}

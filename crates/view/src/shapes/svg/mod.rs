@@ -1,0 +1,88 @@
+//! Writes shapes as SVG text: for the static pages, for link previews and for slides.
+
+mod paint;
+#[cfg(test)]
+mod tests;
+
+use std::fmt::{self, Display, Write};
+
+use crate::ViewModel;
+use crate::base::format::rounded;
+use crate::model::Stage;
+
+use super::motion::motion;
+use super::shape::{Shape, view_box};
+use super::stage::{background, topology};
+
+pub use paint::{ColorScheme, Painter};
+
+/// Returns the whole stage as one `svg` element that is only looked at. Like the live stage, it gets its
+/// colours from the style sheets.
+pub fn still(model: &ViewModel) -> Shape {
+    // The place for the next stream is a control.
+    let stage = Stage { vacant: Vec::new(), ..Stage::clone(&model.stage) };
+    let shapes = [background(), topology(&stage, "", ""), motion(&model.motion)].concat();
+    Shape::new("svg")
+        .attr("viewBox", view_box(stage.view))
+        .attr("role", "img")
+        .attr("aria-label", stage.summary)
+        .children(shapes.into_iter().map(without_controls))
+}
+
+/// Returns the stage as an SVG file that needs no style sheet.
+pub fn file(model: &ViewModel, painter: &Painter<'_>) -> String {
+    let view = model.stage.view;
+    let mut picture = painter
+        .paint(&still(model))
+        .attr("xmlns", "http://www.w3.org/2000/svg")
+        .attr("width", rounded(view.w, 0).to_string())
+        .attr("height", rounded(view.h, 0).to_string());
+    let ground = Shape::new("rect").attr("width", "100%").attr("height", "100%");
+    picture.children.insert(0, ground.attr("fill", painter.background()));
+    format!("{picture}\n")
+}
+
+/// Removes what lets the pointer, the keyboard and screen readers reach the parts.
+fn without_controls(mut shape: Shape) -> Shape {
+    shape.attributes.retain(|(name, _)| {
+        !matches!(*name, "role" | "tabindex")
+            && !name.starts_with("aria-")
+            && !name.starts_with("data-")
+    });
+    shape.children = shape.children.into_iter().map(without_controls).collect();
+    shape
+}
+
+/// Writes the element as XML, which is also valid inside HTML.
+impl Display for Shape {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "<{}", self.tag)?;
+        for (name, value) in &self.attributes {
+            write!(f, " {name}=\"{}\"", Escaped(value))?;
+        }
+        if self.text.is_empty() && self.children.is_empty() {
+            return f.write_str("/>");
+        }
+        write!(f, ">{}", Escaped(&self.text))?;
+        self.children.iter().try_for_each(|child| child.fmt(f))?;
+        write!(f, "</{}>", self.tag)
+    }
+}
+
+/// A text as the content of an element or an attribute.
+struct Escaped<'a>(&'a str);
+
+impl Display for Escaped<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.chars().try_for_each(|letter| match letter {
+            '&' => f.write_str("&amp;"),
+            '<' => f.write_str("&lt;"),
+            '>' => f.write_str("&gt;"),
+            '"' => f.write_str("&quot;"),
+            '\t' | '\n' | '\r' => f.write_char(' '),
+            // A payload may contain these, but XML cannot, not even escaped.
+            '\0'..' ' | '\u{fffe}' | '\u{ffff}' => f.write_char(char::REPLACEMENT_CHARACTER),
+            _ => f.write_char(letter),
+        })
+    }
+}

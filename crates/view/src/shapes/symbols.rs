@@ -1,0 +1,64 @@
+//! The outlines of small signs: of the classes of traffic, and of the signs that the legend explains.
+
+use crate::Symbol;
+use crate::base::format::px;
+use crate::model::Sign;
+
+/// Returns the outline of a symbol around the origin, and whether it is filled.
+pub fn symbol_path(symbol: Symbol, r: f64) -> (String, bool) {
+    // A part of the radius.
+    let p = |part: f64| px(part * r);
+    let round = |part: f64| {
+        let (r, across) = (p(part), p(2.0 * part));
+        format!("M-{r} 0a{r} {r} 0 1 0 {across} 0a{r} {r} 0 1 0 -{across} 0z")
+    };
+    match symbol {
+        Symbol::Disc => (round(1.0), true),
+        Symbol::Ring => (round(1.0), false),
+        Symbol::Dot => (round(0.55), true),
+        Symbol::Diamond => {
+            let out = p(1.15);
+            (format!("M0-{out}L{out} 0L0 {out}L-{out} 0z"), true)
+        }
+        Symbol::Cross => {
+            let r = px(r);
+            (format!("M-{r}-{r}L{r} {r}M{r}-{r}L-{r} {r}"), false)
+        }
+        Symbol::Triangle | Symbol::HollowTriangle => {
+            let (tip, back, r) = (p(1.2), p(0.9), px(r));
+            (format!("M{tip} 0L-{back}-{r}L-{back} {r}z"), symbol == Symbol::Triangle)
+        }
+    }
+}
+
+/// Returns a small picture of a sign: its outline and its classes.
+pub const fn sign_path(sign: Sign) -> (&'static str, &'static str) {
+    match sign {
+        Sign::Leader => ("M-5.5 4l1.8-8 3.7 4.5L3.7-4l1.8 8z", "sign crown"),
+        Sign::ClusterLeader | Sign::MetaLeader => {
+            ("M0-5.5l1.6 3.4 3.7.5-2.7 2.6.7 3.7L0 3l-3.3 1.7.7-3.7-2.7-2.6 3.7-.5z", "sign crown")
+        }
+        Sign::Gateway => ("M-7-2h14M-7 2h14", "sign link-sign"),
+        Sign::LeafLink => ("M-7 0h14", "sign link-sign"),
+        Sign::Copy => ("M-6-1.2h12v2.4h-12z", "sign level"),
+        Sign::Dead => ("M-4.5-4.5l9 9M4.5-4.5l-9 9", "sign fault"),
+        Sign::Paused => ("M-6 4.5l3-9M-1.5 4.5l3-9M3 4.5l3-9", "sign hatch"),
+        Sign::Consumer => ("M0-5l5 9h-10z", "sign crown"),
+        Sign::AckPending => ("M-5.5-5.5h11v11h-5", "sign hatch"),
+        Sign::Acknowledged => ("M-6 2.5h12", "sign acked"),
+        Sign::Cut => ("M-7 0h4M3 0h4M-3-4v8M3-4v8", "sign fault"),
+        Sign::Flow => ("M-7 0h9M1.5-3.5l5 3.5-5 3.5z", "sign flow"),
+        Sign::Damaged => ("M-5-5h10V5H-5zM1.5-5l-3 4h3l-3 6", "sign fault marker"),
+        Sign::Retained => ("M-5-5h6l4 4v6h-10z", "sign flow"),
+        Sign::Appended => ("M-5-5h10V5H-5z", "sign appended"),
+        Sign::Unflushed => ("M-5-5h10V5H-5z", "sign unflushed"),
+        Sign::Unreachable => ("M-5-5h10V5H-5zM-5 0l5-5M-5 5L5-5M0 5l5-5", "sign unreachable"),
+        Sign::LostMessage => ("M-5-2v-3h3M2-5h3v3M5 2v3H2M-2 5h-3V2M-5 5L5-5", "sign fault"),
+        Sign::Differs => ("M-5-2h10M-5 2h10M2.5-5.5l-5 11", "sign fault"),
+        Sign::Removed => ("M-5-5h10V5H-5z", "sign removed"),
+        Sign::Old => ("M-5-5h10V5H-5z", "sign old"),
+        Sign::Marker => ("M-5-5h10V5H-5z", "sign marker"),
+        Sign::Orphan => ("M-5-5h10V5H-5zM-3 3l6-6", "sign fault marker"),
+        Sign::Lost => ("M0-5.5a5.5 5.5 0 1 0 .1 0zM-2.5-2.5l5 5M2.5-2.5l-5 5", "sign fault"),
+    }
+}

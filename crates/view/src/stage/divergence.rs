@@ -1,0 +1,33 @@
+//! The marks on sequences under which a promoted mirror and its former origin have different messages.
+
+use crate::base::format::count;
+use crate::model::Cell;
+use windtunnel_engine::world::StreamView;
+
+use super::StageContext;
+
+/// Marks the cells of a stream, on its tape or on its card.
+pub(super) fn mark(view: StageContext<'_>, owner: &StreamView<'_>, cells: &mut [Cell]) {
+    for divergence in view.divergences {
+        let Some(other) = divergence.other(owner.cluster, owner.name) else { continue };
+        let (stream, cluster) = (other.name, view.names.cluster(other.cluster));
+        for cell in cells.iter_mut().filter(|cell| divergence.differs(cell.seq)) {
+            cell.differs = true;
+            cell.a11y.push_str(&format!(", a different message in {stream} in {cluster}"));
+        }
+    }
+}
+
+/// Returns the number of a stream's sequences that differ, in words: "2 sequences differ from eu-west".
+pub(super) fn words(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<String> {
+    view.divergences.iter().find_map(|divergence| {
+        let other = divergence.other(owner.cluster, owner.name)?;
+        let is_near = other.cluster == owner.cluster;
+        let other = if is_near { &**other.name } else { view.names.cluster(other.cluster) };
+        match divergence.seqs().count() as u64 {
+            0 => None,
+            1 => Some(format!("1 sequence differs from {other}")),
+            n => Some(format!("{} differ from {other}", count(n, "sequence"))),
+        }
+    })
+}

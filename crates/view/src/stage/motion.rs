@@ -1,0 +1,263 @@
+//! Moving things on the stage: frames in flight, and arrivals that just happened.
+
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Time};
+use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::World;
+
+use crate::base::format::short;
+use crate::base::names::Names;
+use crate::base::pace::ease;
+use crate::base::palette::Token;
+use crate::base::traffic_class::Class;
+use crate::caption::a11y;
+use crate::caption::{AckMessage, Pull, api_name};
+use crate::events::filter::{Appearance, Filter};
+use crate::events::related::Related;
+use crate::layout::labels::LabelPlacer;
+use crate::model::{LinkKind, LinkLine, Packet, Point, Pulse, Rect, Stage};
+
+/// The number of points in a packet's tail, and the distance between them as a part of the link.
+const TAIL: usize = 9;
+const TAIL_STEP: f64 = 0.022;
+/// The distance of a packet to the right of its link, so that the two directions do not meet.
+const KEEP_RIGHT: f64 = 4.0;
+/// The highest number of packets; the least interesting are left out.
+const MOST: usize = 300;
+/// The place on its link of a packet that is held by a block.
+const HELD_AT: f64 = 0.42;
+/// The part of its way over a gateway that a packet spends in each of the two panels.
+const IN_PANEL: f64 = 0.25;
+
+/// A visible frame in flight.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Flight {
+    /// The event of its sending.
+    pub sent: EventId,
+    /// The time at which it was sent.
+    pub leaves: Time,
+    /// The time at which it arrives; [`Time::MAX`] on a blocked link.
+    pub arrives: Time,
+    /// The class of traffic.
+    pub class: Class,
+}
+
+/// Returns the visible frames in flight, in the order of their arrivals.
+pub fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
+    let trace = world.sim().trace();
+    let mut flights = Vec::new();
+    for (sent, arrives) in world.sim().in_flight() {
+        let Some(event) = trace.get(sent) else { continue };
+        let Some(class) = Class::of(trace, event).filter(|class| filter.shows(*class)) else {
+            continue;
+        };
+        flights.push(Flight { sent, leaves: event.at, arrives, class });
+    }
+    flights
+}
+
+/// Draws the frames in flight. If `still` is true (reduced motion), packets do not move.
+pub fn packets(
+    world: &World,
+    stage: &Stage,
+    flights: &[Flight],
+    selected: &Related,
+    pointed: &Related,
+    still: bool,
+) -> Vec<Packet> {
+    let names = Names::new(world);
+    let now = world.now();
+    let mut order: Vec<&Flight> = flights.iter().collect();
+    // The most interesting first, to get room and a packet at all; they are drawn in reverse order.
+    order.sort_by_key(|flight| (flight.class.rank(), flight.sent));
+    order.truncate(MOST);
+    let mut placer = stage_placer(stage);
+    let mut packets: Vec<Packet> = Vec::new();
+    let mut tags = Vec::new();
+    for flight in order {
+        let Some((event, to, frame)) = names.sent(flight.sent) else { continue };
+        let from = event.place;
+        let Some(line) = line(stage, from, to) else { continue };
+        let held = flight.arrives == Time::MAX;
+        let progress = match held {
+            true => HELD_AT,
+            false => progress(flight, now),
+        };
+        let place = match (held, still) {
+            (true, _) => HELD_AT,
+            (false, true) => 0.62,
+            (false, false) => ease(progress),
+        };
+        let on_way = |t: f64| on_way(stage, line, [from, to], t);
+        let (at, heading) = on_way(place);
+        let highlighted =
+            is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
+        let tail = if held { 0 } else { TAIL };
+        packets.push(Packet {
+            sent: flight.sent,
+            class: flight.class,
+            shape: flight.class.shape(),
+            at,
+            heading,
+            trail: (1..=tail)
+                .map(|n| place - TAIL_STEP * n as f64)
+                .take_while(|t| *t > 0.0)
+                .map(|t| on_way(t).0)
+                .collect(),
+            progress,
+            tag: None,
+            held,
+            from,
+            to,
+            highlighted,
+            a11y: a11y::event(names, event),
+        });
+        placer.take(around(at, 7.0));
+        tags.push(tag(frame, flight.class));
+    }
+    // All packets take their places before the first tag looks for one.
+    for (packet, text) in packets.iter_mut().zip(tags) {
+        packet.tag = text.and_then(|text| placer.plate(packet.at, &text, packet.class.token()));
+    }
+    packets.reverse();
+    packets
+}
+
+/// Returns whether a frame carries a message with tracing on.
+fn is_traced(frame: &Frame) -> bool {
+    let dest = frame.message().and_then(|message| message.header(TRACE_DEST));
+    dest.is_some_and(|dest| dest != TRACE_DISABLED)
+}
+
+/// Returns the part of its link that a frame has passed, 0 to 1.
+fn progress(flight: &Flight, now: Time) -> f64 {
+    let whole = flight.arrives.since(flight.leaves).0.max(1) as f64;
+    (now.since(flight.leaves).0 as f64 / whole).clamp(0.0, 1.0)
+}
+
+/// Returns the place and direction of a packet between two processes. The line of a gateway joins panels, so
+/// a packet goes from its server to that line first, and from there to the other server last.
+fn on_way(
+    stage: &Stage,
+    line: (&LinkLine, bool),
+    [from, to]: [ProcId; 2],
+    t: f64,
+) -> (Point, Point) {
+    let centre = |server: ProcId| {
+        let hex = stage.servers.iter().find(|hex| hex.process == server);
+        hex.filter(|_| line.0.kind == LinkKind::Gateway).map(|hex| hex.centre)
+    };
+    let (Some(start), Some(end)) = (centre(from), centre(to)) else { return on_line(line, t) };
+    let straight =
+        |a: Point, b: Point, t: f64| (a.lerp(b, t), Point::new(b.x - a.x, b.y - a.y).unit());
+    if t < IN_PANEL {
+        straight(start, on_line(line, 0.0).0, t / IN_PANEL)
+    } else if t > 1.0 - IN_PANEL {
+        straight(on_line(line, 1.0).0, end, (t - 1.0 + IN_PANEL) / IN_PANEL)
+    } else {
+        on_line(line, (t - IN_PANEL) / (1.0 - 2.0 * IN_PANEL))
+    }
+}
+
+/// Returns the place and direction of a packet, to the right of its link.
+fn on_line((line, forward): (&LinkLine, bool), t: f64) -> (Point, Point) {
+    let (t, sign) = if forward { (t, 1.0) } else { (1.0 - t, -1.0) };
+    let way = line.direction(t);
+    let heading = Point::new(sign * way.x, sign * way.y);
+    let at = line.point(t);
+    (Point::new(at.x - KEEP_RIGHT * heading.y, at.y + KEEP_RIGHT * heading.x), heading)
+}
+
+/// Returns the line between two processes, and whether the way from the first to the second is forward on it.
+fn line(stage: &Stage, from: ProcId, to: ProcId) -> Option<(&LinkLine, bool)> {
+    stage.links.iter().find_map(|line| Some((line, line.carries(from, to)?)))
+}
+
+/// Returns the room for tags: not over servers, apps, their faults, names and tapes.
+fn stage_placer(stage: &Stage) -> LabelPlacer {
+    let mut placer = LabelPlacer::new(stage.view);
+    for cluster in &stage.clusters {
+        placer.take(cluster.name.rect());
+        placer.take_label(cluster.note.as_ref());
+        if cluster.fold.as_ref().is_some_and(|fold| fold.folded) {
+            placer.take(cluster.rect);
+        }
+    }
+    for server in &stage.servers {
+        placer.take(around(server.centre, server.radius));
+    }
+    for app in &stage.apps {
+        placer.take(app.rect);
+    }
+    let of_servers = stage.servers.iter().flat_map(|server| &server.mark);
+    for mark in of_servers.chain(stage.apps.iter().flat_map(|app| &app.mark)) {
+        placer.take(mark.rect);
+    }
+    for tape in &stage.tapes {
+        placer.take(tape.rect);
+        placer.take(tape.name.rect());
+        placer.take_label(tape.kind.as_ref());
+    }
+    for pill in stage.links.iter().filter_map(|line| line.pill.as_ref()) {
+        placer.take(pill.rect);
+    }
+    placer
+}
+
+fn around(at: Point, by: f64) -> Rect {
+    Rect::new(at.x, at.y, 0.0, 0.0).grow(by)
+}
+
+/// Returns the text beside a packet; none for classes with many packets.
+pub(crate) fn tag(frame: &Frame, class: Class) -> Option<String> {
+    let message = frame.message()?;
+    if let Some(answered) = AckMessage::of(message) {
+        return Some(answered.tag());
+    }
+    if let Some(pull) = Pull::of(message) {
+        return Some(short(&format!("pull {}", pull.consumer), 22));
+    }
+    Some(match class {
+        Class::Publish | Class::Deliver | Class::Mirror | Class::Control => {
+            short(&api_name(&message.subject), 22)
+        }
+        Class::Ack => {
+            let ack = serde_json::from_slice::<PubAck>(&message.payload)
+                .ok()
+                .filter(|ack| ack.seq > 0)?;
+            format!("seq {}", ack.seq)
+        }
+        Class::Rejection => "rejected".to_owned(),
+        _ => return None,
+    })
+}
+
+/// Returns the pulse around the place of an event, with its colour.
+pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<Pulse> {
+    let names = Names::new(world);
+    let event = names.event(event)?;
+    let appearance = Appearance::of(names.trace(), event)?;
+    let tone = match appearance {
+        Appearance::Arrives(class) => class.token(),
+        Appearance::Lost(_) => Token::Fault,
+        Appearance::Mark(kind, _) => kind.tone(),
+        Appearance::Leaves(_) => return None,
+    };
+    if let EventKind::Dropped { sent, .. } = &event.kind {
+        let (sending, to, _) = names.sent(*sent)?;
+        let (line, _) = line(stage, sending.place, to)?;
+        let at = line.point(0.5);
+        return Some(Pulse { event: event.id, at, radius: 8.0, pill: None, tone, age });
+    }
+    let place = event.place;
+    let server = stage.servers.iter().find(|hex| hex.process == place);
+    let (at, radius, pill) = match server {
+        Some(hex) => (hex.centre, hex.radius, None),
+        None => {
+            let app = stage.apps.iter().find(|app| app.process == place)?;
+            (app.rect.centre(), 16.0, Some(app.rect))
+        }
+    };
+    Some(Pulse { event: event.id, at, radius, pill, tone, age })
+}

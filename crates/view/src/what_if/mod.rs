@@ -1,0 +1,298 @@
+//! What if…: a run beside the same run with one change, and the same run with 100 other seeds.
+//!
+//! The page has one player, the one on the stage. [`WhatIf`] holds the others: the second run of the pair,
+//! and the user's own session while that is neither of the two, as in a lesson. It exchanges them with the
+//! one on the stage, and knows nothing of how they play.
+
+mod difference;
+mod job;
+mod menu;
+mod model;
+mod pair;
+mod seeds;
+mod source;
+
+use std::sync::Arc;
+
+use windtunnel_engine::world::results::Results;
+use windtunnel_engine::world::what_if::{CHANGES, Change, Repeated, Script};
+use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
+
+use super::player::Player;
+use super::player::command::PlayerCommand;
+use job::{Goal, Job};
+use pair::{Pair, Parked};
+use seeds::Tally;
+use source::Source;
+
+pub use menu::{MenuChoice, MenuRow, MenuTarget, WhatIfMenu};
+pub use model::{PairModel, Progress, SeedOutcome, SeedsModel, WhatIfModel};
+pub use pair::OnStage;
+pub use seeds::SEEDS;
+
+/// The notice when an action ends a comparison.
+const COMPARISON_ENDED: &str = "You did something new, so the comparison has ended.";
+/// The reason why a run is not repeated whose code came from a link or a saved session.
+const NOT_APPROVED: &str = "It has a program that you have not run on this page. Press Run first.";
+
+/// The comparison of two runs, and the work that leads to it.
+#[derive(Debug, Default)]
+pub struct WhatIf {
+    job: Option<Job>,
+    pair: Option<Pair>,
+    tally: Option<Tally>,
+    /// The user's own session, while another one has taken its place.
+    home: Option<Parked>,
+}
+
+/// Commands.
+impl WhatIf {
+    /// Begins to repeat the run with a change. While two runs are compared, it is the original one again.
+    pub fn choose(&mut self, stage: &mut OnStage<'_>, change: Change) {
+        stage.player.dispatch(PlayerCommand::Pause);
+        self.tally = None;
+        let source = self.original(stage.scene, stage.player);
+        let goal = Goal::Compare { change, shows_changed: true, position: u64::MAX };
+        self.start(stage, source, goal);
+    }
+
+    /// Does the same with a value that was typed.
+    ///
+    /// # Errors
+    /// What is wrong with the text, and what would be right.
+    pub fn choose_typed(
+        &mut self,
+        stage: &mut OnStage<'_>,
+        (kind, target): (&str, &str),
+        text: &str,
+    ) -> Result<(), String> {
+        let kind = CHANGES.iter().find(|row| row.name == kind).ok_or("Choose a kind of change.")?;
+        let change = kind.read(&self.original(stage.scene, stage.player)?.run, target, text)?;
+        self.choose(stage, change);
+        Ok(())
+    }
+
+    /// Begins to rebuild the pair of a link, if it has one.
+    pub fn open_link(&mut self, stage: &mut OnStage<'_>, link: &Link) {
+        if let Some(LinkedWhatIf { change, shows_changed, position }) = link.what_if.clone() {
+            let goal = Goal::Compare { change, shows_changed, position };
+            self.start(stage, Source::of_link(link), goal);
+        }
+    }
+
+    /// Begins to repeat the run on the stage with other seeds.
+    pub fn try_seeds(&mut self, stage: &mut OnStage<'_>) {
+        stage.player.dispatch(PlayerCommand::Pause);
+        let source = match &self.pair {
+            Some(pair) if pair.shows_changed && !pair.change.is_seed() => Ok(pair.changed.clone()),
+            _ => self.original(stage.scene, stage.player),
+        };
+        self.tally = source.clone().ok().map(Tally::new);
+        self.start(stage, source, Goal::Seeds);
+    }
+
+    /// Begins to compare the run whose seeds were tried with one of those.
+    pub fn open_seed(&mut self, stage: &mut OnStage<'_>, seed: u64) {
+        let Some(tally) = &self.tally else { return };
+        let change = Change::seed(seed);
+        let goal = Goal::Compare { change, shows_changed: true, position: u64::MAX };
+        self.start(stage, Ok(tally.source.clone()), goal);
+    }
+
+    /// Stops the work. The seeds that were tried stay.
+    pub fn stop(&mut self) {
+        self.job = None;
+    }
+
+    /// Works for about this many engine steps. Returns true if there is more to do.
+    pub fn work(&mut self, stage: &mut OnStage<'_>, steps: u32) -> bool {
+        let Some(job) = self.job.take() else { return false };
+        if let Err(why) = self.continue_job(stage, job, steps) {
+            report(stage, &why);
+        }
+        self.release_workers(stage);
+        self.job.is_some()
+    }
+
+    /// Returns whether its work cannot go on before a worker has replied. The player on the stage has the
+    /// commands for that, and takes the reply.
+    pub fn waits_for_worker(&self) -> bool {
+        self.job.as_ref().is_some_and(Job::is_waiting)
+    }
+
+    /// Puts the other run of the pair on the stage, at the same time, or at its end.
+    pub fn switch(&mut self, stage: &mut OnStage<'_>) {
+        let Some(pair) = &mut self.pair else { return };
+        let world = stage.player.world();
+        let is_at_end = stage.player.is_restoring() || world.position() >= pair.shown().run.end;
+        let seek =
+            if is_at_end { PlayerCommand::Last } else { PlayerCommand::SeekTime(world.now()) };
+        pair.switch(stage);
+        // One that is still being replayed goes to its end.
+        if !stage.player.is_restoring() {
+            stage.player.dispatch(seek);
+        }
+    }
+
+    /// Ends everything, and puts the user's own session on the stage.
+    pub fn end(&mut self, stage: &mut OnStage<'_>) {
+        self.end_pair(stage);
+        if let Some(mut home) = self.home.take() {
+            home.exchange(stage);
+        }
+        *self = Self::default();
+    }
+
+    /// Ends the comparison if the user has acted. They go on in the run on the stage; their own is kept.
+    pub fn follow(&mut self, stage: &mut OnStage<'_>) {
+        self.release_workers(stage);
+        let sources = [
+            self.pair.as_ref().map(Pair::shown),
+            self.job.as_ref().map(|job| &job.source),
+            self.tally.as_ref().map(|tally| &tally.source),
+        ];
+        let Some(source) = sources.into_iter().flatten().next() else { return };
+        let player = &*stage.player;
+        if player.is_restoring() || player.playthrough().is_some() || source.is_played_by(player) {
+            return;
+        }
+        (self.job, self.tally) = (None, None);
+        if let Some(pair) = self.pair.take() {
+            if pair.shows_changed {
+                self.home.get_or_insert(pair.hidden);
+            }
+            stage.player.dispatch(PlayerCommand::ShowNotice(COMPARISON_ENDED.to_owned()));
+        }
+    }
+}
+
+/// Queries.
+impl WhatIf {
+    /// Returns the changes that apply to the run.
+    pub fn menu(&self, scene: &SceneRef, player: &Player) -> WhatIfMenu {
+        menu::build(self.original(scene, player).ok().as_ref())
+    }
+
+    /// Returns what the page shows of it.
+    pub fn model(&self) -> WhatIfModel {
+        let tried = self.tally.as_ref().map_or(0, Tally::tried);
+        WhatIfModel {
+            progress: self.job.as_ref().map(|job| job.progress(tried)),
+            pair: self.pair.as_ref().map(Pair::model),
+            seeds: self.tally.as_ref().filter(|_| tried > 0).map(Tally::model),
+            is_away: self.pair.is_none() && self.home.is_some(),
+        }
+    }
+
+    /// Returns the names and the results of both runs, each at its end: the original, then the changed one.
+    pub fn results(&self) -> Option<[(&str, &Results); 2]> {
+        self.pair.as_ref().map(Pair::results)
+    }
+
+    /// Returns a link to the pair, if there is one. `player` is the one on the stage.
+    pub fn link(&self, player: &Player) -> Option<Link> {
+        let position = if player.is_restoring() { u64::MAX } else { player.world().position() };
+        let of_pair = self.pair.as_ref().map(|pair| pair.link(position));
+        of_pair.or_else(|| self.job.as_ref()?.link())
+    }
+
+    /// Returns the session to save for a reload, if that is not the one on the stage: a lesson that waits,
+    /// or the original run.
+    pub fn parked(&self) -> Option<(&SceneRef, &Player)> {
+        let lesson = self.home.as_ref().filter(|home| home.player.playthrough().is_some());
+        let original =
+            self.pair.as_ref().filter(|pair| pair.shows_changed).map(|pair| &pair.hidden);
+        lesson.or(original).map(|parked| (&parked.scene, &parked.player))
+    }
+
+    fn original(&self, scene: &SceneRef, player: &Player) -> Result<Source, String> {
+        let of_pair = self.pair.as_ref().map(|pair| Ok(pair.original.clone()));
+        of_pair.unwrap_or_else(|| Source::of_player(scene, player))
+    }
+}
+
+/// The work.
+impl WhatIf {
+    fn start(&mut self, stage: &mut OnStage<'_>, source: Result<Source, String>, goal: Goal) {
+        let job = source.and_then(|source| match source.is_approved(stage.player.workers_mut()) {
+            true => Job::new(source, goal),
+            false => Err(NOT_APPROVED.to_owned()),
+        });
+        self.job = job.inspect_err(|why| report(stage, why)).ok();
+    }
+
+    fn release_workers(&self, stage: &mut OnStage<'_>) {
+        if self.job.is_none() {
+            stage.player.workers_mut().end_repeat();
+        }
+    }
+
+    fn continue_job(
+        &mut self,
+        stage: &mut OnStage<'_>,
+        job: Job,
+        steps: u32,
+    ) -> Result<(), String> {
+        let next_seed = self.tally.as_ref().and_then(Tally::next_change);
+        let outcome = job.work(stage.player.workers_mut(), steps, next_seed.as_ref())?;
+        let (source, goal, script, repeated) = match outcome {
+            job::Outcome::Working(job) => {
+                self.job = Some(*job);
+                return Ok(());
+            }
+            job::Outcome::Done(done) => *done,
+        };
+        if goal != Goal::Seeds {
+            return self.show_pair(stage, source, goal, (&script, repeated));
+        }
+        let Some(tally) = &mut self.tally else { return Ok(()) };
+        tally.add(&repeated);
+        if let Some(change) = tally.next_change() {
+            self.job = Some(Job::repeating(source, goal, script, &change)?);
+        }
+        Ok(())
+    }
+
+    fn show_pair(
+        &mut self,
+        stage: &mut OnStage<'_>,
+        source: Source,
+        goal: Goal,
+        (script, repeated): (&Arc<Script>, Repeated),
+    ) -> Result<(), String> {
+        let Goal::Compare { change, shows_changed, position } = goal else { return Ok(()) };
+        self.end_pair(stage);
+        let player = &*stage.player;
+        let is_original = source.is_in(stage.scene)
+            && player.playthrough().is_none()
+            && (player.is_restoring() || source.is_played_by(player));
+        if !is_original {
+            let mut other = Parked::replaying(&source, u64::MAX)?;
+            other.exchange(stage);
+            self.home.get_or_insert(other);
+        }
+        let changed_position = if shows_changed { position } else { u64::MAX };
+        let mut pair = Pair::new(source, change, script, repeated, changed_position)?;
+        if shows_changed {
+            pair.switch(stage);
+        } else if !stage.player.is_restoring() {
+            stage.player.dispatch(PlayerCommand::SeekPosition(position));
+        }
+        self.pair = Some(pair);
+        Ok(())
+    }
+
+    /// Drops the pair, with its original run on the stage.
+    fn end_pair(&mut self, stage: &mut OnStage<'_>) {
+        if let Some(mut pair) = self.pair.take().filter(|pair| pair.shows_changed) {
+            pair.switch(stage);
+        }
+    }
+}
+
+fn report(stage: &mut OnStage<'_>, why: &str) {
+    stage.player.dispatch(PlayerCommand::ShowNotice(format!("The run cannot be repeated. {why}")));
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,89 @@
+//! `docs/lessons.md` as elements and text, so that authors have it beside their draft.
+
+use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag};
+
+const GUIDE: &str = include_str!("../../../../docs/lessons.md");
+/// The headings with which the short reference and the full one begin.
+const PARTS: [&str; 2] = ["## In short", "## Front matter"];
+
+/// A piece of the guide.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Node {
+    /// An HTML element, by its name, with its children.
+    Element(&'static str, Vec<Self>),
+    /// Text.
+    Text(String),
+}
+
+/// Returns the short reference and the full one.
+pub fn parts() -> [Vec<Node>; 2] {
+    let [short, full] = PARTS.map(|heading| GUIDE.find(heading).unwrap_or(0));
+    [GUIDE.get(short..full), GUIDE.get(full..)].map(|part| {
+        children(&mut Parser::new_ext(part.unwrap_or_default(), Options::ENABLE_TABLES), "td")
+    })
+}
+
+/// Reads up to the end of the element that has just begun. `cell` is the name of a table's cells in it.
+fn children(events: &mut Parser<'_>, cell: &'static str) -> Vec<Node> {
+    let mut nodes = Vec::new();
+    while let Some(event) = events.next() {
+        nodes.push(match event {
+            Event::Start(Tag::TableHead) => Node::Element("tr", children(events, "th")),
+            Event::Start(tag) => Node::Element(name(&tag, cell), children(events, cell)),
+            Event::End(_) => break,
+            Event::Code(code) => Node::Element("code", vec![Node::Text(code.into_string())]),
+            Event::Text(text) | Event::InlineHtml(text) => Node::Text(text.into_string()),
+            _ => Node::Text(" ".to_owned()),
+        });
+    }
+    nodes
+}
+
+const fn name(tag: &Tag<'_>, cell: &'static str) -> &'static str {
+    match tag {
+        Tag::Heading { level: HeadingLevel::H2, .. } => "h2",
+        Tag::Heading { .. } => "h3",
+        Tag::Paragraph => "p",
+        Tag::CodeBlock(_) => "pre",
+        Tag::List(_) => "ul",
+        Tag::Item => "li",
+        Tag::Table(_) => "table",
+        Tag::TableRow => "tr",
+        Tag::TableCell => cell,
+        Tag::Strong => "strong",
+        Tag::Emphasis => "em",
+        _ => "span",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_lesson::Lesson;
+    use windtunnel_lesson::third_party::TEMPLATE;
+
+    #[test]
+    fn both_parts_begin_with_their_heading_and_have_tables() {
+        for (part, heading) in parts().iter().zip(PARTS) {
+            assert_eq!(part[0], Node::Element("h2", vec![Node::Text(heading[3..].to_owned())]));
+            assert!(part.iter().any(|node| matches!(node, Node::Element("table", _))));
+        }
+    }
+
+    #[test]
+    fn the_examples_of_the_short_reference_can_be_used() {
+        let short = &GUIDE[GUIDE.find(PARTS[0]).unwrap()..GUIDE.find(PARTS[1]).unwrap()];
+        let mut count = 0;
+        for row in short.lines().filter(|line| line.starts_with("| `")) {
+            let code: Vec<&str> = row.split('`').skip(1).step_by(2).collect();
+            let (block, example) = match code[..] {
+                [block, .., example] if !block.contains(' ') => (block, example),
+                _ => ("check", code[0]),
+            };
+            let text = format!("{TEMPLATE}\n```{block}\n{example}\n```\n");
+            assert_eq!(Lesson::parse("a.md", &text).err(), None, "{row}");
+            count += 1;
+        }
+        assert!(count > 10);
+    }
+}

@@ -1,0 +1,55 @@
+//! A sandboxed frame may be unable to open a tab or to save a file. Then a dialog says so, with an address
+//! at which it works.
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Event, HtmlAnchorElement};
+
+use super::share;
+use crate::browser::dom::closest;
+use crate::browser::download::MAY_BE_BLOCKED;
+use crate::state::handle::PlayerHandle;
+use crate::widgets::copy_field::CopyField;
+use crate::widgets::dialog::Dialog;
+
+const NO_TABS: &str = "The page around this frame does not let it open tabs. Copy this address, and open it \
+     yourself.";
+const NO_DOWNLOADS: &str = "If no file was saved, the page around this frame blocks downloads. Copy this \
+     address, open it, and save the file there.";
+
+/// The dialog, which watches the links and downloads of a frame.
+#[component]
+pub(crate) fn BlockedDialog() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let open = RwSignal::new(false);
+    let (reason, address) = (RwSignal::new(""), RwSignal::new(String::new()));
+    let show = move |why, to| {
+        reason.set(why);
+        address.set(to);
+        open.set(true);
+    };
+    // A link does not tell whether its tab has opened, but `window.open` does.
+    let _ = use_event_listener(window(), ev::click, move |event| {
+        let link = closest(&event, "a[target=_blank]");
+        let Some(link) = link.and_then(|link| link.dyn_into::<HtmlAnchorElement>().ok()) else {
+            return;
+        };
+        event.prevent_default();
+        match window().open_with_url_and_target(&link.href(), "_blank") {
+            Ok(Some(tab)) => _ = tab.set_opener(&JsValue::NULL),
+            _ => show(NO_TABS, link.href()),
+        }
+    });
+    let _ = use_event_listener(window(), ev::Custom::<Event>::new(MAY_BE_BLOCKED), move |_| {
+        show(NO_DOWNLOADS, share::address("", &player.share_link()));
+    });
+    let text: Signal<String> = address.into();
+    view! {
+        <Dialog open id="blocked-title" title="Open it in a new tab" class="help share">
+            <p>{reason}</p>
+            {move || open.get().then(|| view! { <CopyField text label="The address"/> })}
+        </Dialog>
+    }
+}

@@ -1,0 +1,51 @@
+//! Commands in texts: a click runs them.
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+
+use windtunnel_console::{Part, commands_in};
+
+use crate::state::handle::PlayerHandle;
+
+/// Draws a text in which the commands are buttons.
+pub(crate) fn with_command_links(player: PlayerHandle, text: &str) -> impl IntoView + use<> {
+    let part = |part| match part {
+        Part::Text(text) => text.to_owned().into_any(),
+        Part::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
+        Part::Command(line) => command(player, line.to_owned()).into_any(),
+    };
+    commands_in(text).into_iter().map(part).collect_view()
+}
+
+/// Returns a command that a click runs.
+pub(crate) fn command(player: PlayerHandle, line: String) -> impl IntoView {
+    let shown = line.clone();
+    // The words of a button would not flow with the text around it.
+    view! {
+        <span
+            role="button"
+            tabindex="0"
+            class="word code"
+            title="Run this command"
+            on:click=move |_| player.run_line(&line)
+            on:keydown=move |event| {
+                if matches!(event.key().as_str(), "Enter" | " ") {
+                    event.prevent_default();
+                    event.stop_propagation();
+                    let button = event.target().and_then(|on| on.dyn_into::<web_sys::HtmlElement>().ok());
+                    button.into_iter().for_each(|button| button.click());
+                }
+            }
+        >
+            {shown}
+        </span>
+    }
+}
+
+/// Returns a command that wraps only between its words, not after a hyphen.
+pub(crate) fn whole_words(line: &str) -> impl IntoView + use<> {
+    let words = line
+        .split_inclusive(' ')
+        .map(|word| view! { <span class="whole">{word.to_owned()}</span> });
+    words.collect_view()
+}

@@ -1,0 +1,130 @@
+//! The tab *Embed* of the share dialog: what to show in another page and how, a preview, and the HTML.
+
+use leptos::prelude::*;
+
+use windtunnel_engine::world::scenes;
+use windtunnel_lesson::index::Entry;
+use windtunnel_lesson::link::Link;
+use windtunnel_view::embed::{Embed, Subject};
+
+use crate::browser::url_options::site_url;
+use crate::state::catalog;
+use crate::state::handle::PlayerHandle;
+use crate::state::lesson_loader::LessonLoader;
+use crate::state::panels::DrawerTab;
+use crate::widgets::copy_field::CopyField;
+
+/// The description of a link that has only the code of its programs.
+pub(super) const ONLY_CODE: &str =
+    "The program's run is too long for a link, so this one has only its code.";
+
+/// Something that can be embedded, with its title.
+type Choice = (Subject, String);
+
+/// The contents of the tab, for the moment at which it is opened.
+#[component]
+pub(super) fn EmbedTab() -> impl IntoView {
+    let link = expect_context::<PlayerHandle>().share_link();
+    let loader = expect_context::<LessonLoader>();
+    let own = untrack(|| loader.shown_third_party()).map(|own| Subject::third_party(&own.text));
+    let subject = RwSignal::new(own.clone().unwrap_or_else(|| Subject::likeliest(&link)));
+    let cut =
+        Link::decode(&link).is_ok_and(|link| link.has_only_code).then(|| Subject::moment(&link));
+    let is_cut = move || subject.with(|subject| cut.as_ref() == Some(subject));
+    let mut here: Vec<Choice> = vec![(Subject::moment(&link), "This moment".to_owned())];
+    here.extend(own.map(|own| (own, "This lesson".to_owned())));
+    let (lessons, demos) =
+        (LocalResource::new(catalog::lessons), LocalResource::new(catalog::demonstrations));
+    let groups = Memo::new(move |_| {
+        let scene =
+            |scene: &scenes::Scene| (Subject::Scene(scene.name.to_owned()), scene.title.to_owned());
+        [
+            ("Here", here.clone()),
+            ("Lessons", listed(lessons.get())),
+            ("Scenes", scenes::ALL.iter().map(scene).collect()),
+            ("Demonstrations", listed(demos.get())),
+        ]
+    });
+    let choices = move || groups.get().into_iter().flat_map(|(_, choices)| choices);
+    let theme = RwSignal::new(String::new());
+    let panels = RwSignal::new(DrawerTab::ALL.to_vec());
+    let is_element = RwSignal::new(false);
+    let embed = Memo::new(move |_| {
+        let (subject, panels) = (subject.get(), panels.get());
+        let is_named = !matches!(subject, Subject::Linked { .. });
+        let title =
+            choices().find(|(other, _)| is_named && *other == subject).map(|(_, title)| title);
+        Embed {
+            theme: Some(theme.get()).filter(|theme| !theme.is_empty()),
+            panels: (panels != DrawerTab::ALL).then(|| panels.iter().map(|tab| tab.id()).collect()),
+            ..Embed::new(subject, title.as_deref().unwrap_or("a simulation"))
+        }
+    });
+    let address = Memo::new(move |_| embed.read().address(""));
+    let html = Signal::derive(move || match is_element.get() {
+        true => embed.read().element(&site_url()),
+        false => embed.read().iframe(&site_url()),
+    });
+    let choose = move |event: web_sys::Event| {
+        let place = event_target::<web_sys::HtmlSelectElement>(&event).selected_index();
+        if let Some((chosen, _)) =
+            usize::try_from(place).ok().and_then(|place| choices().nth(place))
+        {
+            subject.set(chosen);
+        }
+    };
+    let group = move |(label, choices): (&'static str, Vec<Choice>)| {
+        let option = |(own, title): Choice| {
+            view! { <option prop:selected={own == subject.get_untracked()}>{title}</option> }
+        };
+        view! { <optgroup label=label>{choices.into_iter().map(option).collect_view()}</optgroup> }
+    };
+    let frame = |address: String| view! { <iframe class="embed-preview" title="Preview" src=address></iframe> };
+    view! {
+        <div class="embed-options">
+            <label>
+                "Show"
+                <select on:change=choose>{move || groups.get().into_iter().map(group).collect_view()}</select>
+            </label>
+            <label>
+                "Theme"
+                <select on:change=move |event| theme.set(event_target_value(&event))>
+                    <option value="">"Automatic"</option>
+                    <option value="light">"Light"</option>
+                    <option value="dark">"Dark"</option>
+                </select>
+            </label>
+            <label>
+                "As"
+                <select on:change=move |event| is_element.set(event_target_value(&event) == "element")>
+                    <option value="iframe">"<iframe>: works nearly everywhere"</option>
+                    <option value="element">"<wind-tunnel>: sets its height, ticks off lessons"</option>
+                </select>
+            </label>
+            <fieldset>
+                <legend>"Panels"</legend>
+                {DrawerTab::ALL.iter().map(|&tab| panel_checkbox(tab, panels)).collect_view()}
+            </fieldset>
+        </div>
+        {move || is_cut().then(|| view! { <p>{ONLY_CODE}</p> })}
+        <CopyField text=html label="The HTML for your page" rows=3/>
+        // A new frame each time: a new address for the old one would add to the history.
+        <For each=move || [address.get()] key=String::clone children=frame/>
+    }
+    .into_any()
+}
+
+/// Returns the lessons of a list, once it has loaded.
+fn listed(list: Option<Result<Vec<Entry>, String>>) -> Vec<Choice> {
+    let entries = list.and_then(Result::ok).unwrap_or_default();
+    entries.into_iter().map(|entry| (Subject::Lesson(entry.file), entry.title)).collect()
+}
+
+fn panel_checkbox(tab: DrawerTab, offered: RwSignal<Vec<DrawerTab>>) -> impl IntoView {
+    let toggle = move |_| {
+        let before = offered.get_untracked();
+        let stays = |other: &DrawerTab| before.contains(other) != (*other == tab);
+        offered.set(DrawerTab::ALL.iter().copied().filter(stays).collect());
+    };
+    view! { <label class="check"><input type="checkbox" checked=true on:change=toggle/>{tab.name()}</label> }
+}

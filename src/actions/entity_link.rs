@@ -1,0 +1,32 @@
+//! Names in texts: pointing at one highlights the thing that it stands for, and a click selects it.
+
+use leptos::prelude::*;
+
+use windtunnel_view::{Entity, PlayerCommand};
+
+use crate::state::handle::PlayerHandle;
+
+/// Returns the name of a thing as a button with these classes.
+pub(crate) fn entity_link(
+    player: PlayerHandle,
+    entity: Entity,
+    text: String,
+    class: String,
+) -> AnyView {
+    let (pointed, focused) = (entity.clone(), entity.clone());
+    let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));
+    view! {
+        <button
+            type="button"
+            class=class
+            on:pointerenter=move |_| hover(Some(pointed.clone()))
+            on:pointerleave=move |_| hover(None)
+            on:focus=move |_| hover(Some(focused.clone()))
+            on:blur=move |_| hover(None)
+            on:click=move |_| player.select(Some(entity.clone()))
+        >
+            {text}
+        </button>
+    }
+    .into_any()
+}

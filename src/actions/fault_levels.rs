@@ -1,0 +1,67 @@
+//! The faults of the selected thing that have a value: for each a row of values, as buttons in the inspector
+//! and as items in the menu of the stage.
+//!
+//! The elements stay when the value changes, so that the pressed one keeps the focus. A value that is
+//! impossible can be pressed all the same: then the page says why.
+
+use leptos::prelude::*;
+
+use windtunnel_view::model::{FaultLevel, FaultLevels};
+
+use crate::state::handle::PlayerHandle;
+use crate::state::overlays::Overlays;
+use crate::widgets::icon::{Icon, IconView};
+
+/// Returns the rows. A press in a menu closes it.
+pub(crate) fn fault_levels(player: PlayerHandle, menu: Option<Overlays>) -> impl IntoView {
+    let in_menu = menu.is_some();
+    let now = Memo::new(move |_| player.model.read().faults.levels.clone());
+    // The choices, without the parts that change by themselves.
+    let offered = Memo::new(move |_| {
+        let mut rows = now.get();
+        for choice in rows.iter_mut().flat_map(|levels| &mut levels.choices) {
+            (choice.on, choice.refused) = (false, None);
+        }
+        rows
+    });
+    let state = move |levels: usize, choice: usize| {
+        let choice = |rows: &Vec<FaultLevels>| rows.get(levels)?.choices.get(choice).cloned();
+        now.with(choice).map_or((false, None), |choice| (choice.on, choice.refused))
+    };
+    let row = move |(r, levels): (usize, FaultLevels)| {
+        let value = |(c, FaultLevel { text, fault, input, .. }): (usize, FaultLevel)| {
+            let label = format!("{} {text}", levels.name);
+            let state = Memo::new(move |_| state(r, c));
+            let on = move |here: bool| here.then(|| state.with(|(on, _)| on.to_string()));
+            let refused = move || state.with(|(_, why)| why.clone());
+            view! {
+                <button
+                    type="button"
+                    class="dial__value"
+                    class:danger=fault
+                    role=in_menu.then_some("menuitemradio")
+                    tabindex=in_menu.then_some("-1")
+                    aria-label=label
+                    aria-checked=move || on(in_menu)
+                    aria-pressed=move || on(!in_menu)
+                    aria-disabled=move || refused().is_some().to_string()
+                    title=refused
+                    on:click=move |_| match menu {
+                        Some(overlays) => overlays.apply_input(player, input.clone()),
+                        None => player.apply_input(input.clone()),
+                    }
+                >
+                    {text}
+                </button>
+            }
+        };
+        let values = levels.choices.into_iter().enumerate().map(value).collect_view();
+        view! {
+            <div class="dial" role="group" aria-label=levels.name>
+                <p class="dial__name" aria-hidden="true">{Icon::of_action(levels.kind).view()} {levels.name}</p>
+                <div class="dial__values">{values}</div>
+            </div>
+        }
+    };
+    move || offered.get().into_iter().enumerate().map(row).collect_view()
+}

@@ -1,0 +1,256 @@
+//! The menu *Faults*: what is broken, the usual faults, those of the selected thing, and partitions, chosen
+//! from a list or drawn over the stage.
+
+use leptos::prelude::*;
+
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::partition;
+use windtunnel_view::Entity;
+use windtunnel_view::actions::quick_faults::quick_faults;
+use windtunnel_view::model::{Action, ActiveFault};
+
+use crate::state::handle::PlayerHandle;
+use crate::state::overlays::Overlays;
+use crate::widgets::dialog::checkbox;
+use crate::widgets::icon::{Icon, IconView};
+use crate::widgets::popover::Popover;
+
+/// The button with the number of active faults, and its menu. It closes after use, so that the effect is
+/// visible.
+#[component]
+pub(crate) fn FaultsMenu() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let count = Memo::new(move |_| player.model.read().faults.active.len());
+    let (open, done) = (RwSignal::new(false), Trigger::new());
+    let button = view! {
+        <span>"Faults"</span>
+        {move || {
+            let count = count.get();
+            (count > 0).then(|| view! { <span class="fault-list__count">{count}<span class="unseen">" active"</span></span> })
+        }}
+    };
+    view! {
+        <Popover class="menu-button fault-list" button=button.into_any() open done>
+            <Show when=move || open.get()>
+                <div class="fault-list__column">
+                    <Active done/>
+                    <Usual done/>
+                    <OfSelection done/>
+                </div>
+                <Partition done/>
+            </Show>
+        </Popover>
+    }
+    .into_any()
+}
+
+/// The active faults, if there are any.
+#[component]
+fn Active(done: Trigger) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let active = Memo::new(move |_| player.model.read().faults.active.clone());
+    let heal_all = move |_| {
+        player.apply_input(Input::HealAll);
+        done.notify();
+    };
+    view! {
+        <section class="fault-list__part" data-testid="broken" hidden=move || active.with(Vec::is_empty)>
+            <h2 class="kick">"Active faults"</h2>
+            {move || list(player, active.get(), done)}
+            <button type="button" class="btn" on:click=heal_all>{Icon::Plus.view()}<span>"Heal all"</span></button>
+        </section>
+    }
+}
+
+/// The faults that need no selection.
+#[component]
+fn Usual(done: Trigger) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let actions = Memo::new(move |_| quick_faults(&player.model.read().stage));
+    view! {
+        <section class="fault-list__part" hidden=move || actions.with(Vec::is_empty)>
+            <h2 class="kick">"Break something"</h2>
+            {buttons(player, actions, done)}
+        </section>
+    }
+}
+
+/// The faults of the selected thing, and what ends them. The menu covers the stage, so it has a list to
+/// select from.
+#[component]
+fn OfSelection(done: Trigger) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let selected = Memo::new(move |_| player.model.read().selection.as_ref().map(Entity::id));
+    let things = Memo::new(move |_| {
+        let model = player.model.read();
+        let stage = &model.stage;
+        let servers = stage.servers.iter().map(|one| (one.entity.id(), one.full_name.to_string()));
+        let apps = stage.apps.iter().map(|one| (one.entity.id(), one.name.text.clone()));
+        let regions =
+            stage.clusters.iter().map(|one| (one.entity.id(), format!("all of {}", one.name.text)));
+        let mut all: Vec<(String, String)> = regions.chain(servers).chain(apps).collect();
+        let selected = model.inspection.as_ref().map(|of| (of.entity.id(), of.title.clone()));
+        all.extend(selected.filter(|(id, _)| all.iter().all(|(other, _)| other != id)));
+        all
+    });
+    let actions = Memo::new(move |_| {
+        let model = player.model.read();
+        let all = model.inspection.iter().flat_map(|of| &of.actions);
+        let usual = all.filter(|one| one.fault || one.kind.heals());
+        usual.chain(&model.faults.more).cloned().collect::<Vec<_>>()
+    });
+    let option = move |(id, name): (String, String)| {
+        let value = id.clone();
+        view! { <option value=value prop:selected=move || selected.read().as_ref() == Some(&id)>{name}</option> }
+    };
+    view! {
+        <section class="fault-list__part">
+            <label class="kick" for="fault-target">"Break one thing"</label>
+            <select id="fault-target" on:change=move |event| player.select(Entity::from_id(&event_target_value(&event)))>
+                <option value="">"Choose a region, server or app…"</option>
+                {move || things.get().into_iter().map(option).collect_view()}
+            </select>
+            {buttons(player, actions, done)}
+        </section>
+    }
+}
+
+/// Returns a button for each action.
+fn buttons(player: PlayerHandle, actions: Memo<Vec<Action>>, done: Trigger) -> impl IntoView {
+    let button = move |Action { label, fault, kind, input }: Action| {
+        let apply = move |_| {
+            player.apply_input(input.clone());
+            done.notify();
+        };
+        view! {
+            <button type="button" class="btn" class:danger=fault on:click=apply>
+                {Icon::of_action(kind).view()}
+                <span>{label}</span>
+            </button>
+        }
+    };
+    view! { <div class="fault-list__row">{move || actions.get().into_iter().map(button).collect_view()}</div> }
+}
+
+/// The two ways to a partition.
+#[component]
+fn Partition(done: Trigger) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let overlays = expect_context::<Overlays>();
+    let parties = Memo::new(move |_| player.model.read().faults.parties.clone());
+    let ticked = RwSignal::new(Vec::<String>::new());
+    let isolate = move |_| {
+        let (one, other): (Vec<String>, Vec<String>) = parties
+            .get_untracked()
+            .into_iter()
+            .partition(|name| ticked.with_untracked(|ticked| ticked.contains(name)));
+        if !one.is_empty() && !other.is_empty() {
+            let silent = overlays.silent.get_untracked();
+            player.apply_input(Input::Fault(partition(&[one, other], silent)));
+            done.notify();
+        }
+    };
+    let draw = move |_| {
+        overlays.cutting.set(true);
+        done.notify();
+    };
+    let idle = move || {
+        let count = ticked.with(Vec::len);
+        count == 0 || parties.with(|all| count >= all.len())
+    };
+    view! {
+        <section class="fault-list__part" data-testid="partition">
+            <h2 class="kick">"Partition"</h2>
+            <fieldset class="fault-list__sides">
+                <legend>"Isolate from the others"</legend>
+                {move || parties.get().into_iter().map(|name| side_checkbox(ticked, name)).collect_view()}
+            </fieldset>
+            {checkbox(overlays.silent, "Drop silently (no TCP reset)")}
+            <div class="fault-list__row">
+                <button type="button" class="btn danger" aria-disabled=move || idle().to_string() on:click=isolate>
+                    {Icon::Scissors.view()}
+                    <span>"Isolate selected"</span>
+                </button>
+                <button type="button" class="btn danger" on:click=draw>
+                    {Icon::Scissors.view()}
+                    <span>"Draw a line to cut"</span>
+                </button>
+            </div>
+        </section>
+    }
+}
+
+/// Returns the active faults. The panel closes when one is selected or the last one is healed; until then,
+/// the next one can be healed.
+fn list(player: PlayerHandle, active: Vec<ActiveFault>, done: Trigger) -> AnyView {
+    let is_last = active.len() == 1;
+    let rows = active.into_iter().map(|ActiveFault { text, entity, heal_inputs }| {
+        let label = format!("Heal: {text}");
+        let show = move |_| {
+            player.select(Some(entity.clone()));
+            done.notify();
+        };
+        view! {
+            <li>
+                <button type="button" class="entity" on:click=show>{text}</button>
+                {(!heal_inputs.is_empty())
+                    .then(|| {
+                        let heal = move |_| {
+                            heal_inputs.iter().for_each(|input| player.apply_input(input.clone()));
+                            if is_last {
+                                done.notify();
+                            }
+                        };
+                        view! {
+                            <button type="button" class="btn ghost" aria-label=label on:click=heal>
+                                {Icon::Plus.view()}
+                                <span>"Heal"</span>
+                            </button>
+                        }
+                    })}
+            </li>
+        }
+    });
+    view! { <ul class="fault-list__list">{rows.collect_view()}</ul> }.into_any()
+}
+
+/// Returns a checkbox for a process to isolate.
+fn side_checkbox(ticked: RwSignal<Vec<String>>, name: String) -> impl IntoView {
+    let (own, shown) = (name.clone(), name.clone());
+    view! {
+        <label class="check">
+            <input
+                type="checkbox"
+                prop:checked=move || ticked.with(|all| all.contains(&own))
+                on:change=move |event| {
+                    let on = event_target_checked(&event);
+                    ticked.update(|all| {
+                        all.retain(|other| *other != name);
+                        if on {
+                            all.push(name.clone());
+                        }
+                    });
+                }
+            />
+            {shown}
+        </label>
+    }
+}
+
+/// The note over the stage while a cut is drawn, with a button that cancels it.
+#[component]
+pub(crate) fn CutHint() -> impl IntoView {
+    let overlays = expect_context::<Overlays>();
+    move || {
+        overlays.cutting.get().then(|| {
+            let what = if overlays.silent.get() { "block" } else { "cut" };
+            view! {
+                <p class="cut-note" role="status">
+                    {Icon::Scissors.view()}
+                    <span>{format!("Draw a line across the links you want to {what}.")}</span>
+                    <button type="button" class="btn ghost" on:click=move |_| overlays.cutting.set(false)>"Cancel (Esc)"</button>
+                </p>
+            }
+        })
+    }
+}

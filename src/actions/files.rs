@@ -1,0 +1,328 @@
+//! The user's own files: dropped on the selected object store or chosen with a button, and downloaded again.
+//!
+//! They never leave the browser. In the store, all copies of a file's chunks share one piece of memory.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use windtunnel_engine::client::object::{Content, File};
+use windtunnel_engine::client::{Call, OpId};
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::Input;
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::query::files::{FilePanel, get, put};
+
+use crate::browser::download::save;
+use crate::browser::read_file::read_file;
+use crate::state::handle::PlayerHandle;
+
+/// The largest file, in bytes, whose chunks are shown on their way; a larger one is stored as fast as
+/// possible.
+const WATCHED: u64 = 1 << 20;
+
+/// The progress of the page with a file: reading it, or saving it through the browser.
+#[derive(Clone, PartialEq)]
+struct FileProgress {
+    what: String,
+    done: u64,
+    all: u64,
+}
+
+/// The shared state of the panel's parts.
+#[derive(Clone, Copy)]
+struct FileState {
+    player: PlayerHandle,
+    work: RwSignal<Option<FileProgress>>,
+    /// The reason why a file was refused, or why a download failed.
+    note: RwSignal<Option<String>>,
+    /// The download to be saved when it ends.
+    wanted: RwSignal<Option<(ProcId, OpId)>>,
+}
+
+/// The uploads and downloads of the selected store; nothing if none is selected.
+#[component]
+pub(crate) fn Files() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let files = FileState {
+        player,
+        work: RwSignal::new(None),
+        note: RwSignal::new(None),
+        wanted: RwSignal::new(None),
+    };
+    let panel = Memo::new(move |_| {
+        player.model.track();
+        player.files()
+    });
+    let store = Memo::new(move |_| {
+        panel.with(|panel| {
+            panel.as_ref().map(|panel| (panel.bucket.clone(), panel.sealed, panel.client.clone()))
+        })
+    });
+    let objects =
+        Memo::new(move |_| panel.with(|panel| panel.as_ref().map(|panel| panel.objects.clone())));
+    Effect::new(move |_| {
+        player.model.track();
+        files.save_finished_download();
+    });
+    // Files that were dropped on a store on the stage.
+    Effect::new(move |_| {
+        let Some((store, list)) = player.dropped_files.get() else { return };
+        player.dropped_files.set(None);
+        if let Some(FilePanel { bucket, client: Some(client), .. }) = player.files_of(&store) {
+            player.select(Some(store));
+            files.upload(Some(list), &bucket, &client);
+        }
+    });
+    view! {
+        {move || {
+            store
+                .get()
+                .map(|(bucket, sealed, client)| {
+                    let (Some(client), false) = (client, sealed) else {
+                        let why = if sealed { "This store is sealed: you cannot add files." } else { "No app here can upload files." };
+                        return view! { <p class="drop__note">{why}</p> }.into_any();
+                    };
+                    target(files, bucket, client).into_any()
+                })
+        }}
+        {progress(files, panel)}
+        {move || {
+            let (_, _, client) = store.get()?;
+            let objects = objects.get().filter(|objects| !objects.is_empty())?;
+            Some(downloads(files, client?, store.get()?.0, objects))
+        }}
+    }
+}
+
+/// Returns the place to drop files on, which is also a button.
+fn target(files: FileState, bucket: String, client: (ProcId, String)) -> impl IntoView {
+    let over = RwSignal::new(false);
+    let label = format!("Choose a file for {bucket}");
+    let take = {
+        let (bucket, client) = (bucket.clone(), client.clone());
+        move |list: Option<web_sys::FileList>| files.upload(list, &bucket, &client)
+    };
+    let dropped = take.clone();
+    view! {
+        <label
+            class="drop"
+            class:over=move || over.get()
+            data-testid="drop"
+            on:dragover=move |event: web_sys::DragEvent| {
+                event.prevent_default();
+                over.set(true);
+            }
+            on:dragleave=move |_| over.set(false)
+            on:drop=move |event: web_sys::DragEvent| {
+                event.prevent_default();
+                over.set(false);
+                dropped(event.data_transfer().and_then(|data| data.files()));
+            }
+        >
+            <input
+                type="file"
+                class="unseen"
+                aria-label=label
+                on:change=move |event| {
+                    let input: web_sys::HtmlInputElement = event_target(&event);
+                    take(input.files());
+                    // The same file can be chosen again.
+                    input.set_value("");
+                }
+            />
+            <span>{format!("Drop a file on {bucket}, or choose one")}</span>
+            <span class="quiet">{format!("{} uploads it. The file never leaves your browser.", client.1)}</span>
+        </label>
+    }
+}
+
+/// Returns the progress of files, and errors. A bar is not drawn anew while its number goes up, so its button
+/// stays under the finger.
+fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
+    let work =
+        Memo::new(move |_| files.work.with(|work| work.as_ref().map(|work| work.what.clone())));
+    let transfers = Memo::new(move |_| {
+        panel.with(|panel| {
+            let panel = panel.as_ref()?;
+            let client = panel.client.as_ref()?.1.clone();
+            let transfers = panel.transfers.iter().map(|it| (it.op, it.what.clone()));
+            Some((client, transfers.collect::<Vec<_>>()))
+        })
+    });
+    view! {
+        {move || {
+            work.get()
+                .map(|what| {
+                    let far = Signal::derive(move || {
+                        files.work.with(|work| work.as_ref().map_or((0, 1), |work| (work.done, work.all)))
+                    });
+                    bar(what, far, move |_| files.work.set(None))
+                })
+        }}
+        {move || {
+            transfers
+                .get()
+                .map(|(client, transfers)| {
+                    transfers
+                        .into_iter()
+                        .map(|(op, what)| {
+                            let client = client.clone();
+                            let far = Signal::derive(move || {
+                                panel.with(|panel| {
+                                    let mut known = panel.iter().flat_map(|panel| &panel.transfers);
+                                    let this = known.find(|it| it.op == op);
+                                    this.map_or((1, 1), |it| (it.done, it.all))
+                                })
+                            });
+                            bar(what, far, move |_| files.cancel(&client, op))
+                        })
+                        .collect_view()
+                })
+        }}
+        {move || files.note.get().map(|note| view! { <p class="drop__note" role="alert">{note}</p> })}
+    }
+}
+
+/// Returns a progress bar with a button that cancels.
+fn bar(
+    what: String,
+    far: Signal<(u64, u64)>,
+    stop: impl FnMut(leptos::ev::MouseEvent) + 'static,
+) -> impl IntoView {
+    let percent = move || {
+        let (done, all) = far.get();
+        done * 100 / all.max(1)
+    };
+    view! {
+        <div class="drop__note" data-testid="upload">
+            <span>{what.clone()} " " {move || format!("{} %", percent())}</span>
+            <progress
+                class="drop__bar"
+                aria-label=what.clone()
+                max="100"
+                value=move || percent().to_string()
+            ></progress>
+            <button type="button" class="btn" aria-label=format!("Cancel: {what}") on:click=stop>
+                "Cancel"
+            </button>
+        </div>
+    }
+}
+
+/// Returns the buttons that download objects.
+fn downloads(
+    files: FileState,
+    client: (ProcId, String),
+    bucket: String,
+    objects: Vec<(String, u64, String)>,
+) -> impl IntoView {
+    view! {
+        <ul class="drop__note" aria-label="Download">
+            {objects
+                .into_iter()
+                .map(|(name, _, size)| {
+                    let (client, bucket) = (client.clone(), bucket.clone());
+                    let text = format!("Download {name} ({size})");
+                    let fetch = move |_| files.fetch(&client, &bucket, &name);
+                    view! {
+                        <li>
+                            <button type="button" class="btn" on:click=fetch>
+                                {text}
+                            </button>
+                        </li>
+                    }
+                })
+                .collect_view()}
+        </ul>
+    }
+}
+
+impl FileState {
+    /// Reads the first of some files and uploads it to a store.
+    fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &(ProcId, String)) {
+        let Some(list) = list else { return };
+        // A dragged folder or text is no file.
+        let Some(file) = list.get(0) else { return };
+        let name = file.name();
+        let more = list.length() > 1;
+        self.note.set(more.then(|| format!("One file at a time: only {name} is uploaded.")));
+        let (bucket, client, what) = (bucket.to_owned(), client.clone(), format!("Reading {name}"));
+        self.begin(what.clone(), file.size() as u64);
+        spawn_local(async move {
+            match read_file(&file, |done| self.report_progress(&what, done)).await {
+                Some(Ok(file)) => {
+                    self.work.set(None);
+                    self.store(Arc::new(file), &bucket, client);
+                }
+                Some(Err(why)) => {
+                    self.work.set(None);
+                    self.note.set(Some(why));
+                }
+                None => {}
+            }
+        });
+    }
+
+    /// Starts to show the page's work on a file.
+    fn begin(self, what: String, all: u64) {
+        self.work.set(Some(FileProgress { what, done: 0, all }));
+    }
+
+    /// Sets the number of finished bytes. Returns false if the user has cancelled the work.
+    fn report_progress(self, what: &str, done: u64) -> bool {
+        let is_same = |work: &FileProgress| work.what == what;
+        if !self.work.with_untracked(|work| work.as_ref().is_some_and(is_same)) {
+            return false;
+        }
+        self.work.update(|work| work.iter_mut().for_each(|work| work.done = done));
+        true
+    }
+
+    fn store(self, file: Arc<File>, bucket: &str, (process, client): (ProcId, String)) {
+        let (name, size) = (file.name.clone(), file.size);
+        self.player.add_file(Arc::clone(&file));
+        let input = put(&client, bucket, Content::File(file), &name);
+        self.player.dispatch(match size > WATCHED {
+            true => PlayerCommand::RunOperation(process, input),
+            false => PlayerCommand::ApplyInput(input),
+        });
+    }
+
+    /// Cancels a transfer. The chunks of a cancelled upload stay in the stream as orphans.
+    fn cancel(self, client: &str, op: OpId) {
+        self.wanted.set(None);
+        self.player
+            .apply_input(Input::Call { client: client.to_owned(), call: Call::Cancel { op } });
+    }
+
+    fn fetch(self, client: &(ProcId, String), bucket: &str, name: &str) {
+        self.note.set(None);
+        let (process, client) = client;
+        if let Some(op) = self.player.run_operation(*process, get(client, bucket, name)) {
+            self.wanted.set(Some((*process, op)));
+        }
+    }
+
+    /// Saves the requested object, once it is there.
+    fn save_finished_download(self) {
+        let Some((client, op)) = self.wanted.get_untracked() else { return };
+        let Some(download) = self.player.download_result(client, op) else { return };
+        self.wanted.set(None);
+        match download {
+            Ok((name, chunks)) => {
+                let what = format!("Saving {name}");
+                self.begin(what.clone(), chunks.iter().map(|chunk| chunk.len() as u64).sum());
+                spawn_local(async move {
+                    save(name, chunks, |done| self.report_progress(&what, done)).await;
+                    // Unless something else was begun meanwhile.
+                    if self.report_progress(&what, 0) {
+                        self.work.set(None);
+                    }
+                });
+            }
+            Err(why) => self.note.set(Some(why)),
+        }
+    }
+}

@@ -1,0 +1,408 @@
+//! The form of an action. It writes a line, and the console runs it.
+
+use std::cell::RefCell;
+
+use leptos::html::Dialog;
+use leptos::prelude::*;
+use leptos::tachys::dom::event_target_value;
+
+use windtunnel_console::form::{Control, Field, step};
+use windtunnel_console::{Form, LineKind, Output, State};
+use windtunnel_engine::world::Consequence;
+
+use super::command_link::with_command_links;
+use crate::browser::dom::query;
+use crate::browser::screen::Screen;
+use crate::state::handle::PlayerHandle;
+use crate::state::overlays::{Overlays, focus_stage};
+use crate::widgets::drag_number::drag_number;
+use crate::widgets::icon::{Icon, IconView};
+
+/// A form that is being filled in.
+#[derive(Clone, Copy)]
+struct FormState {
+    form: RwSignal<Option<Form>>,
+    /// True once it was sent: then empty fields are wrong, too.
+    tried: RwSignal<bool>,
+    /// The line that was run last.
+    line: RwSignal<String>,
+    /// The number of equal lines before it, if it was run.
+    sent: RwSignal<Option<usize>>,
+    /// The output of that line.
+    answer: Memo<Option<Output>>,
+    /// The field that the server's error is about, or none for one that is about no field; nothing while
+    /// there is no error.
+    rejected: Memo<Option<Option<usize>>>,
+}
+
+impl FormState {
+    /// Returns the line that the form writes.
+    fn command_line(self) -> String {
+        self.form.with(|form| form.as_ref().map(Form::line)).unwrap_or_default()
+    }
+
+    /// Returns a part of a field.
+    fn read<T>(self, n: usize, part: impl FnOnce(&Field) -> T) -> Option<T> {
+        self.form.with(|form| form.as_ref()?.fields.get(n).map(part))
+    }
+
+    /// Returns the server's error about a field, or one that is about none.
+    fn server_error(self, player: PlayerHandle, about: Option<usize>) -> Option<impl IntoView> {
+        (self.rejected.get()? == about).then(|| server_error(player, self.answer.get()))
+    }
+
+    /// Sets the value of a field.
+    fn set(self, n: usize, to: String) {
+        self.form.update(|form| {
+            if let Some(form) = form {
+                form.set(n, to);
+            }
+        });
+    }
+}
+
+/// The open form, if there is one.
+#[component]
+pub(crate) fn ActionForm() -> impl IntoView {
+    let screen = expect_context::<Screen>();
+    let player = expect_context::<PlayerHandle>();
+    let overlays = expect_context::<Overlays>();
+    let dialog = NodeRef::<Dialog>::new();
+    Effect::new(move |_| {
+        let Some(dialog) = dialog.get() else { return };
+        match (overlays.form.with(Option::is_some), dialog.open()) {
+            (true, false) => {
+                dialog.show();
+                // On a small screen, the keyboard would cover the form.
+                if !screen.is_narrow() {
+                    focus(".form__row :is(input, select, textarea), .form__foot button");
+                }
+            }
+            (false, true) => dialog.close(),
+            _ => {}
+        }
+    });
+    let closed = move |_| {
+        overlays.form.set(None);
+        // The button that opened it has the focus again, if it still exists.
+        if document().active_element().is_none_or(|element| element.tag_name() == "BODY") {
+            focus_stage();
+        }
+    };
+    // The elements stay while the form is filled in.
+    let title =
+        Memo::new(move |_| overlays.form.with(|form| form.as_ref().map(|form| form.title.clone())));
+    let note = move || {
+        overlays
+            .form
+            .with(|form| form.as_ref().filter(|form| !form.note.is_empty()).map(|_| "form-note"))
+    };
+    // It is not modal, so that the stage, the caption and the playback bar stay in reach.
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Escape" {
+            overlays.form.set(None);
+        }
+    };
+    view! {
+        <dialog class="form" node_ref=dialog aria-labelledby="form-title" aria-describedby=note data-testid="form" on:close=closed on:keydown=on_key>
+            {move || title.get().map(|title| contents(player, overlays, title))}
+        </dialog>
+    }
+}
+
+/// Puts the focus on the first element that matches a selector.
+fn focus(selector: &str) {
+    let Some(field) = query::<web_sys::HtmlElement>(selector) else { return };
+    // Fields that are not shown can't have the focus.
+    if let Ok(Some(hidden)) = field.closest("details") {
+        let _ = hidden.set_attribute("open", "");
+    }
+    let _ = field.focus();
+}
+
+fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl IntoView {
+    let (line, sent) = (RwSignal::new(String::new()), RwSignal::new(None));
+    let answer = Memo::new(move |_| {
+        let (line, before) = (line.get(), sent.get()?);
+        player.console_version.track();
+        player.outputs(&line).into_iter().nth(before)
+    });
+    let rejected = Memo::new(move |_| {
+        let answer = answer.get().filter(|answer| answer.state == State::Failed)?;
+        let form = overlays.form.get_untracked()?;
+        Some(answer.err_code.and_then(|err_code| form.rejected_field(err_code)))
+    });
+    let tried = RwSignal::new(false);
+    let form_state = FormState { form: overlays.form, tried, line, sent, answer, rejected };
+    let form = overlays.form.get_untracked();
+    let (fields, note) = form.map(|form| (form.fields, form.note)).unwrap_or_default();
+    let count = fields.len();
+    let (mut first, mut more) = (Vec::new(), Vec::new());
+    for (n, field) in fields.into_iter().enumerate().filter(|(_, field)| !field.is_fixed) {
+        let rows = if field.is_first { &mut first } else { &mut more };
+        rows.push(row(player, form_state, n, field));
+    }
+    let state = move || answer.with(|answer| answer.as_ref().map(|answer| answer.state));
+    Effect::new(move |_| {
+        if matches!(state(), Some(State::Done | State::Listening)) {
+            let created = overlays.form.with_untracked(|form| form.as_ref()?.creates());
+            overlays.form.set(None);
+            // The next actions are about it.
+            if let Some(name) = created {
+                player.select_stream(&name);
+            }
+        } else if let Some(Some(n)) = form_state.rejected.get() {
+            focus(&format!("#field-{n}"));
+        }
+    });
+    let waits = move || form_state.sent.with(Option::is_some) && state() != Some(State::Failed);
+    // A sandboxed frame gets no submit event. It does get this click, also from Enter in a field.
+    let submit = move |event: web_sys::MouseEvent| {
+        event.prevent_default();
+        if untrack(waits) {
+            return;
+        }
+        form_state.tried.set(true);
+        let is_wrong = |n: &usize| {
+            untrack(|| form_state.read(*n, |field| field.error().is_some())) == Some(true)
+        };
+        if let Some(n) = (0..count).find(is_wrong) {
+            return focus(&format!("#field-{n}"));
+        }
+        let line = untrack(|| form_state.command_line());
+        form_state.line.set(line.clone());
+        form_state.sent.set(Some(player.outputs(&line).len()));
+        player.run_line(&line);
+    };
+    view! {
+        <form novalidate>
+            <div class="help__head">
+                <h2 id="form-title">{title}</h2>
+                <button type="button" class="btn ghost" aria-label="Close" on:click=move |_| overlays.form.set(None)>
+                    {Icon::Close.view()}
+                </button>
+            </div>
+            <div class="form__fields">
+                {(!note.is_empty()).then(|| view! { <p id="form-note" class="form__note">{note}</p> })}
+                {first}
+                {(!more.is_empty())
+                    .then(|| {
+                        view! {
+                            <details on:toggle=show_opened>
+                                <summary>"More settings"</summary>
+                                {more}
+                            </details>
+                        }
+                    })}
+            </div>
+            {consequences(player, form_state)}
+            {move || form_state.server_error(player, None)}
+            <div class="form__foot">
+                <code aria-label="Command">{move || words(&form_state.command_line())}</code>
+                <button
+                    type="submit"
+                    class="btn pri"
+                    aria-describedby="form-consequences"
+                    aria-disabled=move || waits().to_string()
+                    on:click=submit
+                >
+                    {move || if waits() { "Waiting…" } else { "Run" }}
+                </button>
+            </div>
+        </form>
+    }
+}
+
+/// Returns what the form's line would do besides what it says, to be read before it is run.
+fn consequences(player: PlayerHandle, form_state: FormState) -> impl IntoView {
+    let all = Memo::new(move |_| {
+        player.console_version.track();
+        player.consequences(&form_state.command_line())
+    });
+    let paragraph = |one: Consequence| view! { <p class:loss=one.loses_data>{one.text}</p> };
+    view! {
+        <div id="form-consequences" class="form__consequences" role="status" data-testid="form-consequences">
+            {move || all.get().into_iter().map(paragraph).collect_view()}
+        </div>
+    }
+}
+
+/// Scrolls to the fields that were just revealed, unless one of them has the focus and is in view already.
+fn show_opened(event: web_sys::Event) {
+    let details = event_target::<web_sys::Element>(&event);
+    if details.has_attribute("open")
+        && query::<web_sys::Element>(".form details .form__row :focus").is_none()
+    {
+        details.scroll_into_view();
+    }
+}
+
+/// Returns a line in pieces, so that it wraps between its words and not after the dashes of a flag.
+fn words(line: &str) -> impl IntoView + use<> {
+    line.split(' ').map(|word| view! { <span>{word.to_owned()}</span>" " }).collect_view()
+}
+
+/// Returns the server's error in its own words, and the story of it.
+fn server_error(player: PlayerHandle, answer: Option<Output>) -> impl IntoView {
+    let (mut real, mut hints) = (Vec::new(), Vec::new());
+    for line in answer.into_iter().flat_map(|answer| answer.lines) {
+        match line.kind {
+            LineKind::Error => real.push(line.text),
+            LineKind::Hint => hints.push(view! { <p>{with_command_links(player, &line.text)}</p> }),
+            _ => {}
+        }
+    }
+    // If the line sent nothing, no time has passed, and the caption is about something else.
+    let typed = player.console_lines().last().map(|(entry, _)| entry.at);
+    let plain = player.model.with_untracked(|model| {
+        (typed != Some(model.status.now)).then(|| view! { <p>{model.caption.text()}</p> })
+    });
+    view! {
+        <div class="form__error" role="alert" data-testid="form-error">
+            {plain}
+            {hints}
+            <p class="mono">{real.join("\n")}</p>
+        </div>
+    }
+}
+
+/// Returns a field with its label, its help and its error.
+fn row(player: PlayerHandle, form_state: FormState, n: usize, first: Field) -> impl IntoView {
+    let id = format!("field-{n}");
+    let (about, label) = (format!("{id}-about"), first.label());
+    let value = move || form_state.read(n, |field| field.value.clone()).unwrap_or_default();
+    let error = Memo::new(move |_| {
+        let error = form_state.read(n, Field::error)??;
+        let is_empty = value().is_empty();
+        (!is_empty || form_state.tried.get()).then(|| match error.hint() {
+            Some(hint) if !is_empty => format!("{error}. {hint}"),
+            _ => error.to_string(),
+        })
+    });
+    let help = first.flag.help;
+    let field = id.clone();
+    Effect::new(move |_| {
+        let is_refused = form_state.rejected.get() == Some(Some(n));
+        let is_wrong = is_refused || error.with(Option::is_some);
+        if let Some(field) = document().get_element_by_id(&field) {
+            let _ = field.set_attribute("aria-invalid", if is_wrong { "true" } else { "false" });
+        }
+    });
+    let control = control(form_state, n, first, id.clone(), &label);
+    view! {
+        <div class="form__row">
+            <label for=id>{label}</label>
+            {control}
+            <div id=about class="form__about">
+                {move || form_state.server_error(player, Some(n))}
+                {move || error.get().map(|error| view! { <strong>{error}". "</strong> })}
+                {help}
+            </div>
+        </div>
+    }
+}
+
+/// Returns the element for a field's value.
+fn control(form_state: FormState, n: usize, field: Field, id: String, label: &str) -> AnyView {
+    let about = format!("{id}-about");
+    // It changes only with the value of this field.
+    let value =
+        Memo::new(move |_| form_state.read(n, |field| field.value.clone()).unwrap_or_default());
+    let text = move || value.get();
+    let control = field.control();
+    let typed = move |event: web_sys::Event| {
+        let to = match control {
+            Control::Switch => event_target_checked(&event).to_string(),
+            _ => event_target_value(&event),
+        };
+        form_state.set(n, to);
+    };
+    let kind = field.flag.kind;
+    match control {
+        Control::Switch => view! {
+            <input
+                type="checkbox"
+                id=id
+                aria-describedby=about
+                prop:checked=move || value.get() == "true"
+                on:change=typed
+            />
+        }.into_any(),
+        Control::Choice => {
+            let mut options = field.options.clone();
+            if !options.contains(&field.value) {
+                options.insert(0, field.value.clone());
+            }
+            if !options.iter().any(String::is_empty) && !field.is_required() {
+                options.insert(0, String::new());
+            }
+            let items = options.into_iter().map(|option| {
+                let shown = if option.is_empty() { "default".to_owned() } else { option.clone() };
+                let selected = option == field.value;
+                view! { <option value=option selected=selected>{shown}</option> }
+            });
+            view! { <select id=id aria-describedby=about on:change=typed>{items.collect_view()}</select> }.into_any()
+        }
+        Control::Lines => view! {
+            <textarea id=id aria-describedby=about rows="2" spellcheck="false" placeholder="One per line" prop:value=text on:input=typed></textarea>
+        }.into_any(),
+        Control::Text | Control::Steps => {
+            let (default, placeholder) = (field.flag.default, field.placeholder());
+            let by = move |from: &str, steps: i32| {
+                let to = step(kind, if from.is_empty() { default } else { from }, steps);
+                to.map(|to| form_state.set(n, to)).is_some()
+            };
+            let list = format!("{id}-list");
+            let option = |option: String| view! { <option value=option></option> };
+            // They depend on the region.
+            let known = Memo::new(move |_| form_state.read(n, |field| field.options.clone()));
+            let options = move || known.get().into_iter().flatten().map(option).collect_view();
+            let input = view! {
+                <input
+                    type="text"
+                    id=id
+                    aria-describedby=about
+                    list=(control == Control::Text).then(|| list.clone())
+                    autocomplete="off"
+                    autocapitalize="off"
+                    spellcheck="false"
+                    placeholder=placeholder
+                    prop:value=text
+                    on:input=typed
+                    on:keydown=move |event| {
+                        let steps = match event.key().as_str() {
+                            "ArrowUp" => 1,
+                            "ArrowDown" => -1,
+                            _ => return,
+                        };
+                        if by(&value.get_untracked(), steps) {
+                            event.prevent_default();
+                        }
+                    }
+                />
+            };
+            if control == Control::Text {
+                return view! { {input} <datalist id=list>{options}</datalist> }.into_any();
+            }
+            let button = |name: &str, sign: &'static str, steps: i32| {
+                let name = format!("{name}: {label}");
+                let step = move |_| {
+                    by(&value.get_untracked(), steps);
+                };
+                view! { <button type="button" class="btn" aria-label=name on:click=step>{sign}</button> }
+            };
+            // The value when a drag begins.
+            let held = RefCell::new(None::<String>);
+            let drag = move |steps: i32, ended: bool| {
+                let from = held.take().unwrap_or_else(|| value.get_untracked());
+                by(&from, steps);
+                held.replace((!ended).then_some(from));
+            };
+            view! {
+                <div class="form__steps">
+                    {button("Less", "−", -1)} {drag_number(input, drag)} {button("More", "+", 1)}
+                </div>
+            }.into_any()
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! The sliders of the selected link: all four in the inspector; on the stage, the latency beside the link,
+//! and the others on request.
+//!
+//! Their elements stay while the world goes on, so that a slider can be held.
+
+use leptos::prelude::*;
+use leptos::tachys::dom::event_target_value;
+
+use windtunnel_view::base::format::px;
+use windtunnel_view::model::{LinkProperty, LinkSliders as Picture, SLIDERS};
+
+use crate::state::handle::PlayerHandle;
+use crate::widgets::drag_number::drag_number;
+
+/// The height of the sliders on the stage when all are shown.
+const HEIGHT: f64 = 152.0;
+
+/// The sliders in the inspector; nothing unless a link is selected.
+#[component]
+pub(crate) fn LinkSliders() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let sliders = current(player);
+    let title = title(sliders);
+    view! {
+        {move || {
+            title
+                .get()
+                .map(|title| {
+                    let name = format!("Link settings: {title}");
+                    view! {
+                        <section class="knobs tuner" data-testid="tuner" aria-label=name>
+                            <h3 class="kick">{title}</h3>
+                            {LinkProperty::ALL.map(|property| slider(player, sliders, property, "link")).collect_view()}
+                            {reset(player, sliders)}
+                        </section>
+                    }
+                })
+        }}
+    }
+}
+
+/// The sliders on the stage, at the link.
+#[component]
+pub(crate) fn StageLinkSliders() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let sliders = current(player);
+    let title = title(sliders);
+    let drawn = Memo::new(move |_| sliders.with(|t| t.as_ref().is_some_and(|t| t.place.is_some())));
+    let corner =
+        Memo::new(move |_| sliders.with(|t| t.as_ref().and_then(|t| t.place)).unwrap_or_default());
+    view! {
+        {move || {
+            title
+                .get()
+                .filter(|_| drawn.get())
+                .map(|title| {
+                    let [first, rest @ ..] = LinkProperty::ALL;
+                    let name = title.clone();
+                    view! {
+                        <foreignObject
+                            class="stage__tuner"
+                            x=move || px(corner.get().x).to_string()
+                            y=move || px(corner.get().y).to_string()
+                            width=px(SLIDERS.0).to_string()
+                            height=px(HEIGHT).to_string()
+                            on:click=move |event| event.stop_propagation()
+                            on:keydown=move |event| {
+                                if event.key() != "Escape" {
+                                    event.stop_propagation();
+                                }
+                            }
+                        >
+                            <div class="tuner tuner--stage" role="group" aria-label=name data-testid="stage-tuner">
+                                {slider(player, sliders, first, "stage")}
+                                <details>
+                                    <summary>
+                                        <span class="tuner__title">{title}</span>
+                                        <span class="tuner__more">"More"</span>
+                                    </summary>
+                                    {rest.map(|property| slider(player, sliders, property, "stage")).collect_view()}
+                                </details>
+                            </div>
+                        </foreignObject>
+                    }
+                })
+        }}
+    }
+}
+
+type Current = Memo<Option<std::sync::Arc<Picture>>>;
+
+fn current(player: PlayerHandle) -> Current {
+    Memo::new(move |_| player.model.read().sliders.clone())
+}
+
+/// Returns the title: the elements stay as long as it does not change.
+fn title(sliders: Current) -> Memo<Option<String>> {
+    Memo::new(move |_| {
+        sliders.with(|sliders| sliders.as_ref().map(|sliders| sliders.title.clone()))
+    })
+}
+
+/// Returns a slider: each step is one input.
+fn slider(
+    player: PlayerHandle,
+    sliders: Current,
+    property: LinkProperty,
+    place: &'static str,
+) -> impl IntoView {
+    let steps = move || {
+        sliders.with(|sliders| sliders.as_ref().map(|t| t.steps(property))).unwrap_or_default()
+    };
+    let at =
+        Memo::new(move |_| sliders.with(|sliders| sliders.as_ref().map_or(0, |t| t.at(property))));
+    let last = Memo::new(move |_| steps().len().saturating_sub(1));
+    // The step while the slider is held, before it is released.
+    let held = RwSignal::new(None::<usize>);
+    let text = Memo::new(move |_| {
+        let step = held.get().unwrap_or(at.get());
+        steps().get(step).map(|spec| property.text(spec)).unwrap_or_default()
+    });
+    let step_of = |event: &web_sys::Event| event_target_value(event).parse::<usize>().ok();
+    let set_step = move |step: usize| {
+        let input = sliders.with_untracked(|sliders| sliders.as_ref()?.turn(property, step));
+        input.into_iter().for_each(|input| player.apply_input(input));
+    };
+    let drag = move |by: i32, ended: bool| {
+        let step = at.get_untracked().saturating_add_signed(by as isize).min(last.get_untracked());
+        held.set((!ended).then_some(step));
+        if ended && by != 0 {
+            set_step(step);
+        }
+    };
+    let id = format!("{place}-{}", property.label().to_ascii_lowercase());
+    let help = format!("{id}-help");
+    view! {
+        <div class="knob knob--slides" title=property.help()>
+            <label for=id.clone()>{property.label()}</label>
+            <input
+                type="range"
+                id=id
+                min="0"
+                max=move || last.get().to_string()
+                step="1"
+                aria-valuetext=move || text.get()
+                aria-describedby=help.clone()
+                prop:value=move || at.get().to_string()
+                on:input=move |event| held.set(step_of(&event))
+                on:change=move |event| {
+                    held.set(None);
+                    step_of(&event).into_iter().for_each(set_step);
+                }
+            />
+            {drag_number(
+                view! { <output class="knob__value" aria-hidden="true">{move || text.get()}</output> },
+                drag,
+            )}
+            <span class="unseen" id=help>{property.help()}</span>
+        </div>
+    }
+}
+
+/// Returns the button that restores the link's settings in the topology.
+fn reset(player: PlayerHandle, sliders: Current) -> impl IntoView {
+    let back = move || sliders.with(|sliders| sliders.as_ref().and_then(|sliders| sliders.reset()));
+    let none = Memo::new(move |_| back().is_none());
+    view! {
+        <button
+            type="button"
+            class="btn tuner__reset"
+            aria-disabled=move || none.get().to_string()
+            on:click=move |_| {
+                if let Some(input) = untrack(back) {
+                    player.apply_input(input);
+                }
+            }
+        >
+            "Reset"
+        </button>
+    }
+}

@@ -1,0 +1,67 @@
+//! The mode for talks: stage, caption and playback bar fill the screen, and everything grows with it. The
+//! lesson's text and the inspector open with a key each.
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+
+use crate::state::handle::PlayerHandle;
+
+/// Enters the mode or leaves it. If the address or a reload began it, the screen is filled first.
+pub(crate) fn toggle(player: PlayerHandle) {
+    if !request_fullscreen(player) {
+        set_presenting(player, !player.presenting.get_untracked());
+    }
+}
+
+/// Begins or ends the mode. A reload keeps it.
+pub(crate) fn set_presenting(player: PlayerHandle, on: bool) {
+    player.presenting.set(on);
+    if on {
+        // The inspector opens with its key.
+        player.select(None);
+    }
+    player.asked_for_fullscreen.set(false);
+    if let Ok(history) = window().history() {
+        let _ = history.replace_state(&on.into(), "");
+    }
+    if !request_fullscreen(player) && document().fullscreen_element().is_some() {
+        document().exit_fullscreen();
+    }
+}
+
+/// Fills the screen, once in each talk; returns false if that was done before. It needs a key or a click: an
+/// address can only ask for the mode.
+pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
+    if !player.presenting.get_untracked() || player.asked_for_fullscreen.get_untracked() {
+        return false;
+    }
+    player.asked_for_fullscreen.set(true);
+    if let Some(root) = document().document_element() {
+        let _ = root.request_fullscreen();
+    }
+    true
+}
+
+/// The button that enters and leaves the mode.
+#[component]
+pub(crate) fn PresentButton() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let _ = use_event_listener(window(), ev::click, move |_| _ = request_fullscreen(player));
+    // The browser's own key leaves only the full screen.
+    let _ = use_event_listener(document(), ev::fullscreenchange, move |_| {
+        if document().fullscreen_element().is_none() {
+            set_presenting(player, false);
+        }
+    });
+    view! {
+        <button
+            type="button"
+            class="btn ghost header__present"
+            title="Fill the screen for a talk, or leave it (P)"
+            on:click=move |_| set_presenting(player, !player.presenting.get_untracked())
+        >
+            {move || if player.presenting.get() { "Stop presenting" } else { "Present" }}
+        </button>
+    }
+}

@@ -1,0 +1,22 @@
+//! Finds elements of the document by CSS selector.
+
+use leptos::prelude::document;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event};
+
+use windtunnel_view::Entity;
+
+/// Returns the first element that matches a selector, if it is of this type.
+pub(crate) fn query<T: JsCast>(selector: &str) -> Option<T> {
+    document().query_selector(selector).ok()??.dyn_into().ok()
+}
+
+/// Returns the target of an event if it matches a selector, else its nearest ancestor that does.
+pub(crate) fn closest(event: &Event, selector: &str) -> Option<Element> {
+    event.target()?.dyn_into::<Element>().ok()?.closest(selector).ok()?
+}
+
+/// Returns the thing that an element of a drawing stands for.
+pub(crate) fn entity_of(element: &Element) -> Option<Entity> {
+    Entity::from_id(&element.get_attribute("data-entity")?)
+}

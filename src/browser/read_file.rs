@@ -1,0 +1,48 @@
+//! Reads a file of the user. It is read and hashed in slices, so that the page stays responsive.
+
+use bytes::Bytes;
+use wasm_bindgen_futures::JsFuture;
+
+use windtunnel_engine::client::object::{File, Hasher};
+use windtunnel_view::query::files::too_large;
+
+/// The number of bytes that are read and hashed at a time.
+const SLICE: u32 = 1 << 20;
+
+/// Reads a whole file. `goes_on` gets the number of bytes read so far; if it returns false, the result is
+/// none. The error is a sentence: the file is too large, or cannot be read.
+pub(crate) async fn read_file(
+    file: &web_sys::File,
+    goes_on: impl Fn(u64) -> bool,
+) -> Option<Result<File, String>> {
+    let name = file.name();
+    if let Some(why) = too_large(&name, file.size() as u64) {
+        return Some(Err(why));
+    }
+    let all = file.size() as u32;
+    let unreadable = || Some(Err(format!("{name} cannot be read.")));
+    let mut bytes = vec![0; all as usize];
+    let mut hasher = Hasher::default();
+    let mut done = 0;
+    while done < all {
+        let end = all.min(done + SLICE);
+        let Ok(slice) = file.slice_with_i32_and_i32(done as i32, end as i32) else {
+            return unreadable();
+        };
+        let Ok(buffer) = JsFuture::from(slice.array_buffer()).await else {
+            return unreadable();
+        };
+        let part = &mut bytes[done as usize..end as usize];
+        let read = js_sys::Uint8Array::new(&buffer);
+        if read.length() as usize != part.len() {
+            return unreadable();
+        }
+        read.copy_to(part);
+        hasher.update(part);
+        done = end;
+        if !goes_on(done.into()) {
+            return None;
+        }
+    }
+    Some(Ok(File::new(&name, Bytes::from(bytes), hasher.finish())))
+}

@@ -1,0 +1,78 @@
+//! The theme, light or dark: the system's choice, the host page's, or the user's.
+
+use std::fmt::{self, Display};
+use std::str::FromStr;
+
+use codee::string::FromToStringCodec;
+use leptos::prelude::*;
+use leptos_use_storage::use_local_storage;
+
+/// The value is a plain word, which `src/js/boot.js` reads too.
+const KEY: &str = "windtunnel.theme";
+
+/// A choice of theme.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(crate) enum Theme {
+    /// The system's theme.
+    #[default]
+    Auto,
+    /// Dark.
+    Dark,
+    /// Light.
+    Light,
+}
+
+impl Theme {
+    /// Returns the next one, for a button that cycles through them.
+    pub(crate) const fn next(self) -> Self {
+        match self {
+            Self::Auto => Self::Dark,
+            Self::Dark => Self::Light,
+            Self::Light => Self::Auto,
+        }
+    }
+
+    /// Applies it to the page.
+    fn apply(self) {
+        let Some(root) = document().document_element() else { return };
+        let _ = match self {
+            Self::Auto => root.remove_attribute("data-theme"),
+            Self::Dark | Self::Light => root.set_attribute("data-theme", &self.to_string()),
+        };
+    }
+}
+
+impl Display for Theme {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Auto => "auto",
+            Self::Dark => "dark",
+            Self::Light => "light",
+        })
+    }
+}
+
+impl FromStr for Theme {
+    type Err = ();
+
+    fn from_str(name: &str) -> Result<Self, ()> {
+        [Self::Auto, Self::Dark, Self::Light]
+            .into_iter()
+            .find(|theme| theme.to_string() == name)
+            .ok_or(())
+    }
+}
+
+/// Returns the theme of the page: at first the host page's choice, else the stored one. Only later changes,
+/// which are the user's, are stored.
+pub(crate) fn use_theme(of_host: Option<Theme>) -> RwSignal<Theme> {
+    let (stored, store, _) = use_local_storage::<Theme, FromToStringCodec>(KEY);
+    let theme = RwSignal::new(of_host.unwrap_or(stored.get_untracked()));
+    // `src/js/boot.js` has applied the first one, and a host may have changed it since.
+    let change = move |theme: &Theme, _: Option<&Theme>, _| {
+        theme.apply();
+        store.set(*theme);
+    };
+    Effect::watch(move || theme.get(), change, false);
+    theme
+}

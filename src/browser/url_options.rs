@@ -1,0 +1,134 @@
+//! The options in the address: `?write`, `?panels=wire,console`, `?tab=program`,
+//! `?scene=NAME`, `?lesson=FILE`, `?embed=1`, `?theme=dark|light|auto`,
+//! `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as `#s=…` (or `?s=…`, for hosts
+//! that drop fragments), or a third-party lesson as `#md=…`.
+//!
+//! The page of a lesson or a scene names it in `<html data-opens>`, which counts unless the address names
+//! something else.
+
+use leptos::prelude::{document, window};
+use web_sys::PerformanceNavigation;
+
+use windtunnel_lesson::third_party::link;
+
+use super::theme::Theme;
+
+/// The options of this page view.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(crate) struct UrlOptions {
+    /// True if only stage, caption and playback bar are shown, for a frame in another page.
+    pub(crate) embed: bool,
+    /// True if it opens in the mode for talks.
+    pub(crate) present: bool,
+    /// True if failed conditions of a lesson are shown, for its author.
+    pub(crate) author: bool,
+    /// True for the page *Write a lesson*.
+    pub(crate) write: bool,
+    /// The names of the drawer's tabs that are offered, with commas between them; none for all.
+    pub(crate) panels: Option<String>,
+    /// The name of the drawer's tab that is open at first.
+    pub(crate) tab: Option<String>,
+    /// The theme that the host page wants.
+    pub(crate) theme: Option<Theme>,
+    /// True if motion is reduced whatever the system prefers.
+    pub(crate) reduce_motion: bool,
+    /// The name of the requested scene.
+    pub(crate) scene: Option<String>,
+    /// The file name of the requested lesson, with or without `.md`.
+    pub(crate) lesson: Option<String>,
+    /// The requested shared session, as the text of its link.
+    pub(crate) state: Option<String>,
+    /// The fragment, if it holds a third-party lesson.
+    pub(crate) markdown: Option<String>,
+    /// True if the last session of this browser is to be continued.
+    pub(crate) resume: bool,
+}
+
+impl UrlOptions {
+    /// Returns whether the address leads to the start page.
+    pub(crate) const fn is_start(&self) -> bool {
+        !self.embed && !self.present && !self.names_something()
+    }
+
+    const fn names_something(&self) -> bool {
+        self.scene.is_some()
+            || self.lesson.is_some()
+            || self.state.is_some()
+            || self.markdown.is_some()
+            || self.resume
+    }
+
+    /// Reads them. Invalid options count as absent.
+    pub(crate) fn read() -> Self {
+        let query = window().location().search().unwrap_or_default();
+        let params = web_sys::UrlSearchParams::new_with_str(&query).ok();
+        let get = |name: &str| params.as_ref().and_then(|params| params.get(name));
+        let fragment = window().location().hash().unwrap_or_default();
+        let mut options = Self {
+            embed: get("embed").is_some_and(|value| value != "0"),
+            present: get("present").is_some_and(|value| value != "0"),
+            author: get("author").is_some(),
+            write: get("write").is_some(),
+            panels: get("panels"),
+            tab: get("tab"),
+            theme: get("theme").and_then(|theme| theme.parse().ok()),
+            reduce_motion: get("motion").is_some_and(|value| value == "reduce"),
+            scene: get("scene"),
+            lesson: get("lesson").filter(|name| !name.is_empty()),
+            markdown: fragment.starts_with(link::PREFIX).then(|| fragment.clone()),
+            resume: get("resume").is_some(),
+            state: fragment.strip_prefix("#s=").map(str::to_owned).or_else(|| get("s")),
+        };
+        if !options.names_something() {
+            (options.scene, options.lesson) = (page_opens("scene"), page_opens("lesson"));
+        }
+        options
+    }
+}
+
+/// Returns the name of the scene or the lesson for which this page was written.
+fn page_opens(kind: &str) -> Option<String> {
+    let opens = document().document_element()?.get_attribute("data-opens")?;
+    Some(opens.strip_prefix(kind)?.strip_prefix('=')?.to_owned())
+}
+
+/// Returns whether the mode for talks was on before the page was reloaded; none if it was not changed.
+pub(crate) fn was_presenting() -> Option<bool> {
+    window().history().ok()?.state().ok()?.as_bool()
+}
+
+/// Returns the address of this page without its options.
+pub(crate) fn base_url() -> String {
+    let location = window().location();
+    [location.origin(), location.pathname()].map(Result::unwrap_or_default).concat()
+}
+
+/// Returns the address of the folder with all pages, with a slash at its end.
+pub(crate) fn site_url() -> String {
+    let mut url = base_url();
+    url.truncate(url.rfind('/').map_or(0, |slash| slash + 1));
+    url
+}
+
+/// Returns the path and the query of this page, which tell what it stores from what other pages store.
+pub(crate) fn path_and_query() -> String {
+    let location = window().location();
+    [location.pathname(), location.search()].map(Result::unwrap_or_default).concat()
+}
+
+/// Returns whether this page was reloaded or returned to.
+pub(crate) fn is_revisit() -> bool {
+    matches!(
+        window().performance().map(|of| of.navigation().type_()),
+        Some(PerformanceNavigation::TYPE_RELOAD | PerformanceNavigation::TYPE_BACK_FORWARD)
+    )
+}
+
+/// Returns whether this page is shown in a frame of another one.
+pub(crate) fn is_framed() -> bool {
+    // The window of another origin cannot be read; then this certainly is a frame.
+    match window().top() {
+        Ok(Some(top)) => top != window(),
+        _ => true,
+    }
+}

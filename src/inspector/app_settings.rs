@@ -1,0 +1,209 @@
+//! The settings of the selected application's behaviour.
+//!
+//! They are separate from the inspector's text, which is drawn anew at every moment: they stay, so that a
+//! slider can be held and a field keeps its focus while the world goes on.
+
+use leptos::prelude::*;
+use leptos::tachys::dom::event_target_value;
+
+use windtunnel_engine::client::behaviour::KnobKind;
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::model::{KnobPanel, KnobRow};
+
+use crate::state::handle::PlayerHandle;
+use crate::widgets::drag_number::drag_number;
+
+/// The settings of the selected application; nothing if it has none.
+#[component]
+pub(crate) fn AppSettings() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let panel = Memo::new(move |_| {
+        let model = player.model.read();
+        model.inspection.as_ref().and_then(|inspection| inspection.knobs.clone())
+    });
+    let layout_key = Memo::new(move |_| panel.with(|panel| panel.as_ref().map(layout_key)));
+    view! {
+        {move || {
+            layout_key
+                .get()
+                .map(|(client, kind, names)| {
+                    let rows = names
+                        .into_iter()
+                        .map(|name| {
+                            let row = Memo::new(move |_| {
+                                panel.with(|panel| {
+                                    let rows = panel.as_ref().map(|panel| panel.knobs.as_slice());
+                                    rows.unwrap_or_default().iter().find(|row| row.knob.name == name).cloned()
+                                })
+                            });
+                            view! { <Row client=client.clone() row=row/> }
+                        })
+                        .collect_view();
+                    view! {
+                        <section class="knobs" data-testid="knobs" aria-label=format!("Settings of the {kind} {client}")>
+                            <h3 class="kick">"Settings"</h3>
+                            {rows}
+                        </section>
+                    }
+                })
+        }}
+    }
+}
+
+/// Returns the parts that must not change for the elements to stay: the application, and the names of its
+/// settings.
+fn layout_key(panel: &KnobPanel) -> (String, &'static str, Vec<&'static str>) {
+    (panel.client.clone(), panel.kind, panel.knobs.iter().map(|row| row.knob.name).collect())
+}
+
+#[component]
+fn Row(client: String, row: Memo<Option<KnobRow>>) -> impl IntoView {
+    let first = row.get_untracked()?;
+    let player = expect_context::<PlayerHandle>();
+    let knob = first.knob;
+    let id = format!("knob-{}", knob.name);
+    let value = move || row.get().map(|row| row.value).unwrap_or_default();
+    let error = RwSignal::new(None::<String>);
+    let set_value = move |to: String| set_value(player, &client, row, error, &to);
+    let help = format!("{id}-help");
+    let control = match knob.kind {
+        KnobKind::Switch => {
+            let on = move || value() == "on";
+            view! {
+                <input
+                    type="checkbox"
+                    role="switch"
+                    id=id.clone()
+                    aria-describedby=help.clone()
+                    prop:checked=on
+                    on:change=move |event| {
+                        let to = if event_target_checked(&event) { "on" } else { "off" };
+                        set_value(to.to_owned());
+                    }
+                />
+            }.into_any()
+        }
+        KnobKind::Choice(words) => view! {
+            <select
+                id=id.clone()
+                aria-describedby=help.clone()
+                prop:value=value
+                on:change=move |event| {
+                    set_value(event_target_value(&event));
+                }
+            >
+                {words
+                    .iter()
+                    .map(|word| view! { <option value=*word selected=*word == first.value>{*word}</option> })
+                    .collect_view()}
+            </select>
+        }.into_any(),
+        KnobKind::Text | KnobKind::List => field(id.clone(), None, help.clone(), value, set_value).into_any(),
+        KnobKind::Duration(steps) | KnobKind::Chance(steps) | KnobKind::Number(steps) => {
+            let at = move || row.get().map(|row| row.step().to_string()).unwrap_or_default();
+            let slide = {
+                let set_value = set_value.clone();
+                move |event: web_sys::Event| {
+                    let step = event_target_value(&event).parse::<usize>().ok();
+                    if let Some(to) = step.and_then(|step| steps.get(step)) {
+                        set_value((*to).to_owned());
+                    }
+                }
+            };
+            // The value while the number is dragged.
+            let held = RwSignal::new(None::<String>);
+            let shown = move || held.get().unwrap_or_else(value);
+            let drag = {
+                let set_value = set_value.clone();
+                move |by: i32, ended: bool| {
+                    let at = row.with_untracked(|row| row.as_ref().map_or(0, KnobRow::step));
+                    let at =
+                        at.saturating_add_signed(by as isize).min(steps.len().saturating_sub(1));
+                    let to = steps.get(at).map(|step| (*step).to_owned());
+                    held.set(to.clone().filter(|_| !ended));
+                    if let Some(to) = to.filter(|_| ended && by != 0) {
+                        set_value(to);
+                    }
+                }
+            };
+            view! {
+                <input
+                    type="range"
+                    id=id.clone()
+                    min="0"
+                    max=steps.len().saturating_sub(1).to_string()
+                    step="1"
+                    aria-valuetext=value
+                    aria-describedby=help.clone()
+                    prop:value=at
+                    on:change=slide
+                />
+                {drag_number(
+                    field(format!("{id}-value"), Some(format!("{}, exact value", knob.label)), String::new(), shown, set_value),
+                    drag,
+                )}
+            }.into_any()
+        }
+    };
+    // The name of a switch does not say what happens without it.
+    let help_class = if matches!(knob.kind, KnobKind::Switch) { "knob__help" } else { "unseen" };
+    Some(view! {
+        <div class="knob" class:knob--slides=!knob.kind.steps().is_empty() title=knob.help>
+            <label for=id>{knob.label}</label>
+            {control}
+            <span class=help_class id=help>{knob.help}</span>
+            {move || error.get().map(|why| view! { <p class="knob__error" role="alert">{why}</p> })}
+        </div>
+    })
+}
+
+/// Returns a text field for a value.
+fn field(
+    id: String,
+    label: Option<String>,
+    help: String,
+    value: impl Fn() -> String + Send + Sync + 'static,
+    set_value: impl Fn(String) -> Option<String> + Send + Sync + 'static,
+) -> impl IntoView {
+    view! {
+        <input
+            type="text"
+            class="knob__value"
+            id=id
+            aria-label=label
+            aria-describedby=(!help.is_empty()).then_some(help)
+            autocomplete="off"
+            spellcheck="false"
+            prop:value=value
+            on:change=move |event| {
+                // A refused value does not stay in the field.
+                if let Some(old) = set_value(event_target_value(&event)) {
+                    let target: web_sys::HtmlInputElement = event_target(&event);
+                    target.set_value(&old);
+                }
+            }
+        />
+    }
+}
+
+/// Changes a setting. If the value is refused, returns the old one, and shows the reason below the field.
+fn set_value(
+    player: PlayerHandle,
+    client: &str,
+    row: Memo<Option<KnobRow>>,
+    error: RwSignal<Option<String>>,
+    to: &str,
+) -> Option<String> {
+    let before = row.get_untracked()?;
+    if before.value != to {
+        player.apply_input(before.turn(client, to));
+    }
+    let now = row.get_untracked()?.value;
+    let notice = player.model.with_untracked(|model| model.notice.clone());
+    let refusal = notice.filter(|_| now == before.value);
+    if refusal.is_some() {
+        player.dispatch(PlayerCommand::DismissNotice);
+    }
+    error.set(refusal);
+    (now == before.value).then_some(now)
+}

@@ -1,0 +1,140 @@
+//! Keys with their revisions and objects with their chunks, as the inspector lists them, and the switch to
+//! the plain stream.
+
+use leptos::prelude::*;
+
+use windtunnel_view::base::format::px;
+use windtunnel_view::model::{CellKind, EntryCell, ShownAs, StoredEntry};
+use windtunnel_view::{Entity, PlayerCommand};
+
+use crate::actions::buttons::action_buttons;
+use crate::state::handle::PlayerHandle;
+
+/// Returns the switch between a bucket or store and its plain stream.
+pub(crate) fn view_switch(player: PlayerHandle, stream: Entity, shown: ShownAs) -> impl IntoView {
+    let words = shown.words.into_iter().enumerate();
+    view! {
+        <div class="shown-as" role="group" aria-label="Shown as">
+            {words
+                .map(|(n, word)| {
+                    let on = (n == 1) == shown.plain;
+                    let stream = stream.clone();
+                    let press = move |_| {
+                        if !on {
+                            player.dispatch(PlayerCommand::SwitchView(stream.clone()));
+                        }
+                    };
+                    view! {
+                        <button type="button" class:on=on aria-pressed=on.to_string() on:click=press>
+                            {word}
+                        </button>
+                    }
+                })
+                .collect_view()}
+        </div>
+    }
+}
+
+/// Returns the list.
+pub(crate) fn entries(
+    player: PlayerHandle,
+    objects: bool,
+    rows: Vec<StoredEntry>,
+    more: usize,
+    empty: &'static str,
+) -> impl IntoView {
+    let none = rows.is_empty();
+    view! {
+        <section class="holdings" class:objects=objects data-testid="holdings">
+            {none.then(|| view! { <p class="quiet">{empty}</p> })}
+            <ul hidden=none>{rows.into_iter().map(|row| entry(player, row)).collect_view()}</ul>
+            {(more > 0)
+                .then(|| {
+                    view! {
+                        <button type="button" class="btn log__more" on:click=move |_| player.dispatch(PlayerCommand::MoreRows)>
+                            {format!("Show more ({more} left)")}
+                        </button>
+                    }
+                })}
+        </section>
+    }
+}
+
+fn entry(player: PlayerHandle, row: StoredEntry) -> impl IntoView {
+    let left_out = row.left_out;
+    // A key or object is known by its newest message.
+    let newest = row.cells.last().filter(|cell| cell.kind != CellKind::Orphan);
+    let newest = newest.map(|cell| cell.entity.clone());
+    let state = row.state.map(|state| {
+        view! { <span class="badge" style:color=state.tone.var()>{state.text}</span> }
+    });
+    let left = row.left.map(|(share, words)| {
+        view! {
+            <p class="holding__left">
+                <span class="holding__bar" aria-hidden="true">
+                    <i style:width=format!("{}%", px(share * 100.0))></i>
+                </span>
+                {words}
+            </p>
+        }
+    });
+    view! {
+        <li class:changed=row.changed>
+            <h3>{row.name} {state}</h3>
+            {row.age.map(|age| view! { <span class="holding__age">{age}</span> })}
+            <div class="strip__cells">
+                {row.cells.into_iter().map(|one| cell(player, one)).collect_view()}
+                {(left_out > 0).then(|| view! { <span class="quiet">{format!("+{left_out} more")}</span> })}
+            </div>
+            {row.value.map(|value| view! { <p class="holding__value">{value}</p> })}
+            {left}
+            {newest.map(|entity| action_buttons(player, &entity))}
+            {row.copies.into_iter().map(|(name, has)| replica_row(name, has)).collect_view()}
+            <dl>
+                {row
+                    .facts
+                    .into_iter()
+                    .map(|fact| view! { <div><dt>{fact.name}</dt><dd>{fact.value}</dd></div> })
+                    .collect_view()}
+            </dl>
+        </li>
+    }
+}
+
+fn cell(player: PlayerHandle, cell: EntryCell) -> impl IntoView {
+    let class = match cell.kind {
+        CellKind::Live | CellKind::Unflushed | CellKind::Retained | CellKind::Damaged => {
+            "strip__cell hold live"
+        }
+        CellKind::Old => "strip__cell hold",
+        CellKind::Tombstone => "strip__cell hold tombstone",
+        CellKind::Orphan => "strip__cell hold orphan",
+        CellKind::Gap | CellKind::Appended | CellKind::Lost => "strip__cell other",
+    };
+    let EntryCell { entity, text, a11y, .. } = cell;
+    view! {
+        <button
+            type="button"
+            class=class
+            title=a11y.clone()
+            aria-label=a11y
+            on:click=move |_| player.select(Some(entity.clone()))
+        >
+            {text}
+        </button>
+    }
+}
+
+/// Returns the number of the messages above that a server has.
+fn replica_row(name: String, has: Vec<bool>) -> impl IntoView {
+    let (all, there) = (has.len(), has.iter().filter(|has| **has).count());
+    view! {
+        <p class="holding__copy">
+            <span>{name}</span>
+            <span class="holding__marks" aria-hidden="true">
+                {has.into_iter().map(|has| view! { <i class:has=has></i> }).collect_view()}
+            </span>
+            <span>{format!("{there} of {all}")}</span>
+        </p>
+    }
+}

@@ -1,0 +1,248 @@
+//! The inspector: everything about the selected thing.
+
+pub(crate) mod app_settings;
+pub(crate) mod entries;
+pub(crate) mod raft_log;
+pub(crate) mod sections;
+pub(crate) mod side_panel;
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use windtunnel_view::model::{Action, Badge, Inspection, Stat};
+
+use super::actions::buttons::action_buttons;
+use super::actions::fault_levels::fault_levels;
+use super::actions::files::Files;
+use super::actions::link_sliders::LinkSliders;
+use super::panels::code::CodeSection;
+use super::state::handle::PlayerHandle;
+use super::widgets::icon::{Icon, IconView};
+use app_settings::AppSettings;
+use entries::view_switch;
+use sections::draw;
+
+/// The inspector panel.
+#[component]
+pub(crate) fn Inspector() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let inspection = Memo::new(move |_| player.model.read().inspection.clone());
+    // The name of the tab, so that it stays when another thing of the same kind is selected.
+    let tab = RwSignal::new(String::new());
+    let current = move |inspection: &Inspection| {
+        let wanted = tab.get();
+        inspection.tabs.iter().position(|tab| tab.name == wanted).unwrap_or(0)
+    };
+    // Each part is drawn anew only when it changes: a button must not vanish under the finger, nor a field
+    // under the cursor, because a number somewhere else went up.
+    fn part<T: Clone + PartialEq + Send + Sync + 'static>(
+        inspection: Memo<Option<Arc<Inspection>>>,
+        of: impl Fn(&Inspection) -> T + Send + Sync + 'static,
+    ) -> Memo<Option<T>> {
+        Memo::new(move |_| inspection.with(|inspection| inspection.as_deref().map(&of)))
+    }
+    // Another thing is shown from its beginning.
+    let entity = part(inspection, |of| of.entity.clone());
+    Effect::new(move |_| {
+        entity.with(|_| ());
+        if let Ok(Some(side)) = document().query_selector(".inspector") {
+            side.set_scroll_top(0);
+        }
+    });
+    let head = part(inspection, |of| Head {
+        title: of.title.clone(),
+        place: of.place.clone(),
+        kind: of.kind,
+        badges: of.badges.clone(),
+    });
+    let switch = part(inspection, |of| Some((of.entity.clone(), of.shown_as?)));
+    let stats = part(inspection, |of| of.stats.clone());
+    let actions = part(inspection, |of| of.actions.clone());
+    let more = Memo::new(move |_| player.model.read().faults.more.clone());
+    let any = Memo::new(move |_| !more.with(Vec::is_empty));
+    let names =
+        part(inspection, |of| of.tabs.iter().map(|tab| tab.name).collect::<Vec<&'static str>>());
+    let chosen = Memo::new(move |_| inspection.with(|of| of.as_deref().map_or(0, current)));
+    let sections = Memo::new(move |_| {
+        inspection.with(|of| Some(of.as_ref()?.tabs.get(chosen.get())?.sections.clone()))
+    });
+    let named = part(inspection, |of| (of.entity.clone(), of.title.clone()));
+    // They are drawn anew when one of them says something else, not when a number changes.
+    let labelled_actions = Memo::new(move |_| {
+        player.console_version.track();
+        let (entity, mut shown) = named.get()?;
+        player.menu_actions(&entity).iter().for_each(|(label, _)| shown.push_str(label));
+        Some((entity, shown))
+    });
+    view! {
+        <div class="insp__top">
+            {move || head.get().map(header)}
+            {move || switch.get().flatten().map(|(stream, shown)| view_switch(player, stream, shown))}
+        </div>
+        {move || stats.get().map(stat_list)}
+        {move || actions.get().map(|actions| action_group(player, actions))}
+        {move || labelled_actions.get().map(|(entity, _)| action_buttons(player, &entity))}
+        <AppSettings/>
+        <LinkSliders/>
+        <Files/>
+        {move || {
+            names
+                .get()
+                .map(|names| {
+                    let chosen = chosen.get();
+                    tab_list(tab, names, chosen)
+                })
+        }}
+        {move || {
+            sections
+                .get()
+                .map(|sections| {
+                    view! {
+                        <div class="insp__body" role="tabpanel" tabindex="0">
+                            {sections.into_iter().map(|section| draw(player, section)).collect_view()}
+                        </div>
+                    }
+                })
+        }}
+        {move || any.get().then(|| more_faults(player, more))}
+        <CodeSection/>
+    }.into_any()
+}
+
+/// The title and the badges of the thing.
+#[derive(Clone, PartialEq)]
+struct Head {
+    title: String,
+    place: String,
+    kind: &'static str,
+    badges: Vec<Badge>,
+}
+
+fn header(head: Head) -> impl IntoView {
+    view! {
+        <div class="insp__head" data-testid="inspector">
+            <h2>
+                {head.title}
+                <span class="insp__place">{format!(" {}", head.place)}</span>
+            </h2>
+            <p class="unseen">{head.kind}</p>
+            <div class="badges">
+                {head
+                    .badges
+                    .into_iter()
+                    .map(|badge| view! { <span class="badge" style:color=badge.tone.var()>{badge.text}</span> })
+                    .collect_view()}
+            </div>
+        </div>
+    }
+}
+
+fn stat_list(stats: Vec<Stat>) -> impl IntoView {
+    view! {
+        <dl class="stats">
+            {stats
+                .into_iter()
+                .map(|stat| {
+                    let changed = stat.was.is_some();
+                    view! {
+                        <div class:changed=changed>
+                            <dt>{stat.name}</dt>
+                            <dd>{stat.value}</dd>
+                            <dd class="stats__was">{stat.was.map(|was| format!("was {was}"))}</dd>
+                        </div>
+                    }
+                })
+                .collect_view()}
+        </dl>
+    }
+}
+
+fn action_group(player: PlayerHandle, actions: Vec<Action>) -> impl IntoView {
+    view! {
+        <div class="insp__actions" role="group" aria-label="Actions">
+            {buttons(player, actions)}
+        </div>
+    }
+}
+
+/// Returns the less usual actions.
+fn more_faults(player: PlayerHandle, actions: Memo<Vec<Action>>) -> impl IntoView {
+    view! {
+        <details class="insp__more">
+            <summary>"More faults"</summary>
+            <div class="insp__faults" role="group" aria-label="More faults">
+                {move || buttons(player, actions.get())}
+            </div>
+            {fault_levels(player, None)}
+        </details>
+    }
+}
+
+fn buttons(player: PlayerHandle, actions: Vec<Action>) -> impl IntoView {
+    actions
+        .into_iter()
+        .map(|action| {
+            let icon = Icon::of_action(action.kind);
+            let input = action.input;
+            view! {
+                <button
+                    type="button"
+                    class="btn"
+                    class:danger=action.fault
+                    data-acts=""
+                    on:click=move |_| player.apply_input(input.clone())
+                >
+                    {icon.view()}
+                    <span>{action.label}</span>
+                </button>
+            }
+        })
+        .collect_view()
+}
+
+fn tab_list(tab: RwSignal<String>, names: Vec<&'static str>, chosen: usize) -> impl IntoView {
+    view! {
+        <div class="tabs" role="tablist" aria-label="Inspector">
+            {names
+                .into_iter()
+                .enumerate()
+                .map(|(n, name)| {
+                    let on = n == chosen;
+                    view! {
+                        <button
+                            type="button"
+                            role="tab"
+                            class:on=on
+                            aria-selected=on.to_string()
+                            tabindex=if on { "0" } else { "-1" }
+                            on:click=move |_| tab.set(name.to_owned())
+                            on:keydown=move |event| move_tab(&event)
+                        >
+                            {name}
+                        </button>
+                    }
+                })
+                .collect_view()}
+        </div>
+    }
+}
+
+/// Moves between tabs with the arrow keys.
+fn move_tab(event: &web_sys::KeyboardEvent) {
+    use wasm_bindgen::JsCast;
+    let Some(tab) = event.target().and_then(|t| t.dyn_into::<web_sys::HtmlElement>().ok()) else {
+        return;
+    };
+    let next = match event.key().as_str() {
+        "ArrowRight" => tab.next_element_sibling(),
+        "ArrowLeft" => tab.previous_element_sibling(),
+        _ => return,
+    };
+    event.prevent_default();
+    event.stop_propagation();
+    if let Some(next) = next.and_then(|next| next.dyn_into::<web_sys::HtmlElement>().ok()) {
+        next.click();
+        let _ = next.focus();
+    }
+}

@@ -1,0 +1,208 @@
+//! The sections of the inspector: facts, tables, logs, code, reasons.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use windtunnel_view::model::{Fact, Reason, Row, Section, StripCell, StripState};
+use windtunnel_view::{Entity, Token};
+
+use super::entries::entries;
+use super::raft_log::raft_log;
+use crate::actions::command_link::with_command_links;
+use crate::browser::clipboard;
+use crate::state::handle::PlayerHandle;
+use crate::widgets::icon::{Icon, IconView};
+
+/// The length in characters from which a text in a table may wrap.
+const LONG: usize = 14;
+
+/// Draws a section.
+pub(crate) fn draw(player: PlayerHandle, section: Section) -> AnyView {
+    match section {
+        Section::Facts { title, facts } => draw_facts(player, title, facts).into_any(),
+        Section::Table { title, columns, rows, truncated, empty } => {
+            let remark = if rows.is_empty() { Some(empty.to_owned()) } else { truncated };
+            draw_table(player, title, remark, columns, rows).into_any()
+        }
+        Section::Entries { objects, rows, more, empty } => {
+            entries(player, objects, rows, more, empty).into_any()
+        }
+        Section::Log { members, rows, more, compacted } => {
+            raft_log(player, members, rows, more, compacted).into_any()
+        }
+        Section::Strip { cells, note } => draw_strip(player, cells, note).into_any(),
+        Section::Code { title, text, .. } => draw_code(title, text).into_any(),
+        Section::Why(reasons) => draw_why(player, reasons).into_any(),
+        Section::Note(text) => {
+            view! { <p class="quiet note">{with_command_links(player, &text)}</p> }.into_any()
+        }
+    }
+}
+
+fn draw_facts(player: PlayerHandle, heading: Option<String>, facts: Vec<Fact>) -> impl IntoView {
+    view! {
+        <section class="facts">
+            {title(heading)}
+            <dl>
+                {facts
+                    .into_iter()
+                    .map(|Fact { name, value: text, was, entity }| {
+                        let changed = was.is_some();
+                        view! {
+                            <div class:changed=changed>
+                                <dt>{name}</dt>
+                                <dd>
+                                    {was.map(|was| view! { <s class="was">{was}</s> " → " })}
+                                    {value(player, text, entity)}
+                                </dd>
+                            </div>
+                        }
+                    })
+                    .collect_view()}
+            </dl>
+        </section>
+    }
+}
+
+fn draw_table(
+    player: PlayerHandle,
+    heading: Option<String>,
+    remark: Option<String>,
+    columns: Vec<&'static str>,
+    rows: Vec<Row>,
+) -> impl IntoView {
+    let none = rows.is_empty();
+    view! {
+        <section class="table">
+            {title(heading)}
+            {remark.map(|text| view! { <p class="quiet">{text}</p> })}
+            <table hidden=none>
+                <thead>
+                    <tr>{columns.into_iter().map(|name| view! { <th scope="col">{name}</th> }).collect_view()}</tr>
+                </thead>
+                <tbody>
+                    {rows
+                        .into_iter()
+                        .map(|row| {
+                            let tone = row.tone.unwrap_or(Token::Text).var();
+                            let entity = row.entity.clone();
+                            view! {
+                                <tr class:changed=row.changed>
+                                    {row
+                                        .cells
+                                        .into_iter()
+                                        .enumerate()
+                                        .map(|(n, cell)| {
+                                            let hint = cell.clone();
+                                            let long = cell.len() > LONG;
+                                            if n == 0 {
+                                                view! { <td class:long=long style:color=tone.clone() title=hint>{value(player, cell, entity.clone())}</td> }.into_any()
+                                            } else {
+                                                view! { <td class:long=long title=hint><span class="cell-text">{cell}</span></td> }.into_any()
+                                            }
+                                        })
+                                        .collect_view()}
+                                </tr>
+                            }
+                        })
+                        .collect_view()}
+                </tbody>
+            </table>
+        </section>
+    }
+}
+
+fn draw_strip(player: PlayerHandle, cells: Vec<StripCell>, note: String) -> impl IntoView {
+    view! {
+        <section class="strip">
+            <div class="strip__cells">
+                {cells
+                    .into_iter()
+                    .map(|cell| {
+                        let (class, state) = match cell.state {
+                            StripState::Done => ("strip__cell done", "done"),
+                            StripState::Out => ("strip__cell out", "ack pending"),
+                            StripState::Again => ("strip__cell again", "will be delivered again"),
+                            StripState::Next => ("strip__cell", "not delivered yet"),
+                            StripState::Other => ("strip__cell other", "filtered out"),
+                        };
+                        let name = format!("sequence {}, {state}", cell.seq);
+                        view! {
+                            <button
+                                type="button"
+                                class=class
+                                title=name.clone()
+                                aria-label=name
+                                on:click=move |_| player.select(Some(cell.entity.clone()))
+                            >
+                                {cell.seq}
+                            </button>
+                        }
+                    })
+                    .collect_view()}
+            </div>
+            <p class="strip__note">{note}</p>
+        </section>
+    }
+}
+
+fn draw_code(heading: Option<String>, text: String) -> impl IntoView {
+    let copied = text.clone();
+    view! {
+        <section class="code">
+            {title(heading)}
+            <button type="button" class="btn ghost code__copy" on:click=move |_| copy(&copied)>
+                {Icon::Copy.view()}
+                <span>"Copy"</span>
+            </button>
+            <pre tabindex="0">{text}</pre>
+        </section>
+    }
+}
+
+/// Draws the causes of an event, back to the first one.
+fn draw_why(player: PlayerHandle, reasons: Vec<Reason>) -> impl IntoView {
+    view! {
+        <section class="why" data-testid="why">
+            <h3 class="kick">"Why?"</h3>
+            <ol>
+                {reasons
+                    .into_iter()
+                    .map(|reason| {
+                        let tone = reason.class.map_or(Token::Muted, |class| class.token()).var();
+                        let entity = reason.entity.clone();
+                        view! {
+                            <li>
+                                <span class="why__at">{reason.at}</span>
+                                <button type="button" class="why__what" on:click=move |_| player.select(Some(entity.clone()))>
+                                    <i class="why__dot" style:background=tone></i>
+                                    {reason.text}
+                                </button>
+                            </li>
+                        }
+                    })
+                    .collect_view()}
+            </ol>
+        </section>
+    }
+}
+
+fn title(title: Option<String>) -> impl IntoView {
+    title.map(|title| view! { <h3 class="kick">{title}</h3> })
+}
+
+/// Draws a value, with a link if it stands for a thing.
+fn value(player: PlayerHandle, text: String, entity: Option<Entity>) -> AnyView {
+    match entity {
+        None => view! { <span>{text}</span> }.into_any(),
+        Some(entity) => view! {
+            <button type="button" class="entity" on:click=move |_| player.select(Some(entity.clone()))>{text}</button>
+        }.into_any(),
+    }
+}
+
+/// Copies a text to the clipboard, if the page may.
+fn copy(text: &str) {
+    let copying = clipboard::copy(text.to_owned());
+    spawn_local(async { _ = copying.await });
+}

@@ -1,0 +1,320 @@
+// Decides when the engine loads, shows how much of it has come or why it cannot, and lets it replace
+// the static page, #still. A file of its own because the page's content security policy allows no inline
+// script; no module, because a sandboxed frame gets modules only from a host that sends CORS headers.
+//
+// The build describes the engine's files in #engine (see Trunk.toml). Other scripts ask for the engine with
+// the event `windtunnel:load` on the window, and hear `windtunnel:started` or `windtunnel:failed` there.
+
+"use strict";
+{
+  /** The milliseconds without a byte after which a download counts as stalled. */
+  const PATIENCE = 20_000;
+  /** The milliseconds in which the still gives way to the live page. */
+  const FADE = 150;
+  /** The scene that the engine opens if the address names none. */
+  const FIRST_SCENE = "one-order";
+  /** What the live page shows while it fetches a lesson. */
+  const UNFINISHED = ".workspace.loading";
+  /** What the start button of a scene's page stands for, the better one first. */
+  const FIRST_ACTIONS = [".first-step .btn", '.page:not(.in-lesson) [data-testid="play"][aria-label="Play"]'];
+
+  const root = document.documentElement;
+  const engine = document.getElementById("engine");
+  const options = new URLSearchParams(location.search);
+  const isOn = (name) => options.has(name) && options.get(name) !== "0";
+  const [isEmbed, isFramed] = [isOn("embed"), top !== self];
+  const byId = (id) => document.getElementById(id);
+  const firstOf = (selectors) => selectors.map((one) => document.querySelector(one)).find(Boolean);
+  const address = (relative) => new URL(relative, document.baseURI).href;
+  const parsed = new Promise((resolve) => addEventListener("DOMContentLoaded", resolve));
+
+  /** The last button of the still that was pressed, and the last element that had the focus. */
+  let pressed, focused;
+  /** True once the policy of the page's host has refused a request. */
+  let isRefused = false;
+  let stallTimer;
+
+  // The first paint
+
+  /** Shows the theme that was asked for or chosen, before `src/browser/theme.rs` is here to do it. */
+  function showTheme() {
+    let theme = options.get("theme");
+    try {
+      theme ??= localStorage.getItem("windtunnel.theme");
+    } catch {
+      // A sandboxed frame has no storage.
+    }
+    if (theme === "dark" || theme === "light") root.dataset.theme = theme;
+  }
+
+  /** Returns the page with the right still, if this is index.html and the address names something else. */
+  function otherPage() {
+    const pages = engine.dataset.pages.split(" ");
+    const [lesson, scene] = [options.get("lesson"), options.get("scene")];
+    const isOwn = /^#(s|md)=/.test(location.hash) || ["s", "resume", "write"].some((it) => options.has(it));
+    if (!(lesson || scene !== null || isOwn || isEmbed || isFramed || isOn("present"))) return undefined;
+    const name = lesson
+      ? `lesson-${lesson}`.replace(/^lesson-demos\//, "demo-").replace(/\.md$/, "")
+      : `scene-${scene ?? (isOwn ? "" : FIRST_SCENE)}`;
+    return [name, "embed"].find((page) => pages.includes(page))?.concat(".html");
+  }
+
+  /** Shows the still of another page in place of the start page. The address stays as it is. */
+  async function borrowStill(page) {
+    root.dataset.elsewhere = "";
+    const html = await (await fetch(page)).text();
+    const other = new DOMParser().parseFromString(html, "text/html");
+    const still = other.getElementById("still");
+    still.dataset.opens = other.documentElement.dataset.opens ?? "";
+    await parsed;
+    byId("still")?.replaceWith(still);
+  }
+
+  // Loading
+
+  /** An error whose message tells the reader what is wrong and what to change. */
+  class Obstacle extends Error {}
+
+  /** Fails before the download if its result could not run. */
+  function checkBrowser() {
+    if (location.protocol === "file:") {
+      throw new Obstacle("It was opened as a file. Put its folder on a web server, and open it from there.");
+    }
+    if (!("WebAssembly" in globalThis)) {
+      throw new Obstacle("This browser has no WebAssembly. Turn it on, or use another browser.");
+    }
+    try {
+      // The empty module.
+      new WebAssembly.Module(Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0));
+    } catch {
+      throw new Obstacle(
+        "The host's content security policy forbids WebAssembly. Add 'wasm-unsafe-eval' to its script-src.",
+      );
+    }
+  }
+
+  /** Reports a stall unless it is called again in time. Loading goes on, and may still succeed. */
+  function expectProgress() {
+    clearTimeout(stallTimer);
+    const stalled = new Obstacle("The download has stalled. Check your connection.");
+    stallTimer = setTimeout(() => showFailure(stalled), PATIENCE);
+  }
+
+  /** Moves the progress bar while the module arrives. Reads a copy, so the browser can cache the module. */
+  async function showProgress(response) {
+    const reader = response.clone().body.getReader();
+    await parsed;
+    for (let received = 0, part; !(part = await reader.read()).done; ) {
+      if ("failed" in root.dataset) return;
+      received += part.value.length;
+      byId("loaded").value = received / Number(engine.dataset.size);
+      byId("loading").hidden = false;
+      byId("panic").hidden = true;
+      expectProgress();
+    }
+    // What is left is work for the processor, however slow that is.
+    clearTimeout(stallTimer);
+  }
+
+  async function download() {
+    // Together, but the module's answer first: only that one tells what is wrong.
+    const script = import(address(engine.dataset.js));
+    script.catch(() => {});
+    const response = await fetch(address(engine.content));
+    if (!response.ok) {
+      throw new Obstacle(
+        `The host answers ${response.status} for ${engine.content.replace("./", "")}. ` +
+          "If that stays so, the site's owner must upload all its files again.",
+      );
+    }
+    const progress = showProgress(response);
+    const started = script.then(({ default: start }) => start({ module_or_path: response }));
+    await Promise.all([progress, started]);
+  }
+
+  async function load() {
+    if ("loading" in root.dataset) return;
+    root.dataset.loading = "";
+    parsed.then(() => (byId("loading").hidden = "failed" in root.dataset));
+    try {
+      checkBrowser();
+      expectProgress();
+      // The engine draws into the body, which a cached module could otherwise overtake.
+      await parsed;
+      await download();
+      await drawn();
+      await fadeOut();
+    } catch (error) {
+      root.dataset.failed = "";
+      // Leaving the page cancels the download, too. Such a page is gone before it has the reason.
+      const reason = await explain(error);
+      console.error("Windtunnel could not start:", error);
+      return showFailure(reason);
+    } finally {
+      clearTimeout(stallTimer);
+    }
+    takeOver();
+    dispatchEvent(new Event("windtunnel:started"));
+    keepForOffline();
+  }
+
+  // Failures
+
+  const isPanic = (error) => "WebAssembly" in globalThis && error instanceof WebAssembly.RuntimeError;
+
+  /** Finds out what is behind an error. Browsers give the same one for most failed requests. */
+  async function explain(error) {
+    if (error instanceof Obstacle) return error;
+    if (isPanic(error)) return new Obstacle("It met an internal error.");
+    if (error instanceof WebAssembly.CompileError) {
+      return new Obstacle("Its file is damaged, or this browser is too old for it.");
+    }
+    const probe = { method: "HEAD", signal: AbortSignal.timeout(PATIENCE / 4) };
+    const answers = (mode) => fetch(address(engine.content), { ...probe, mode }).then(Boolean, () => false);
+    const [withCors, without] = await Promise.all([answers("cors"), answers("no-cors")]);
+    // A violation of the policy is reported after the request has failed.
+    if (!isRefused) await new Promise((resolve) => setTimeout(resolve, 1000));
+    if (isRefused) {
+      return new Obstacle("The host's content security policy blocks it. Add 'self' to its connect-src.");
+    }
+    if (without && !withCors) {
+      return new Obstacle(
+        "This frame's sandbox blocks the download. Add allow-same-origin to the sandbox, or let the host " +
+          "send the header Access-Control-Allow-Origin: *.",
+      );
+    }
+    return new Obstacle("The download failed. Check your connection.");
+  }
+
+  async function showFailure({ message }) {
+    await parsed;
+    const again = Object.assign(document.createElement("button"), { className: "btn", onclick: tryAgain });
+    again.append("Try again");
+    byId("loading").hidden = true;
+    byId("panic").replaceChildren(`Windtunnel could not start. ${message} `, again);
+    byId("panic").hidden = false;
+    dispatchEvent(new CustomEvent("windtunnel:failed", { detail: message }));
+  }
+
+  /** Loads the page again, because browsers remember a failed import. */
+  function tryAgain() {
+    if (!isEmbed || options.get("start") === "auto") return location.reload();
+    options.set("start", "auto");
+    location.replace(`?${options}${location.hash}`);
+  }
+
+  function showPanic(error) {
+    if (!isPanic(error)) return;
+    clearTimeout(stallTimer);
+    if (byId("loading")) byId("loading").hidden = true;
+    byId("panic").textContent =
+      "Windtunnel has stopped because of an internal error. Reload the page to start again.";
+    byId("panic").hidden = false;
+  }
+
+  // Taking over
+
+  /** Waits for the next frame; in a hidden tab or frame, which gets none, for a moment. */
+  function nextFrame() {
+    return new Promise((resolve) => {
+      requestAnimationFrame(resolve);
+      setTimeout(resolve, 100);
+    });
+  }
+
+  /** Waits until the live page, which lies under the still, has its text and has measured its stage. */
+  async function drawn() {
+    do await nextFrame();
+    while (document.querySelector(UNFINISHED));
+    await nextFrame();
+    await nextFrame();
+  }
+
+  /** Lets the still fade, because the live picture is laid out for the real size and so differs a little. */
+  async function fadeOut() {
+    if (!byId("still") || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
+    const fade = byId("still").animate({ opacity: 0 }, { duration: FADE, fill: "forwards" });
+    await new Promise((resolve) => setTimeout(resolve, FADE));
+    fade.cancel();
+  }
+
+  /**
+   * Removes the still, and hands on its focus and its pressed button. The start page stays: the engine has
+   * taken its id, and replaced its buttons by live ones with the same ids.
+   */
+  function takeOver() {
+    for (const id of ["still", "loading"]) byId(id)?.remove();
+    byId("panic").hidden = true;
+    root.dataset.started = "";
+
+    // The reader of an embed may have gone on in the page around it.
+    if (focused?.id && !focused.isConnected && document.hasFocus()) {
+      const next = focused.id === "start" ? firstOf([".read", "#stage"]) : byId(focused.id);
+      next?.focus({ preventScroll: true });
+    }
+    pressed?.removeAttribute("aria-busy");
+    // A lesson starts by itself, and in an embed the start button only asks for the engine.
+    if (pressed?.id === "start" && !isEmbed) firstOf(FIRST_ACTIONS)?.click();
+    else if (pressed) byId(pressed.id)?.click();
+  }
+
+  function onClick({ target }) {
+    if (!target.closest?.("#still")) return;
+    // A click on a picture means its button.
+    const isPicture = target.closest(".still__picture, .stage");
+    const button = isPicture ? firstOf(["#start", "#hero-play"]) : target.closest("button[id]");
+    if (!button) return;
+    pressed?.removeAttribute("aria-busy");
+    pressed = button;
+    pressed.setAttribute("aria-busy", "true");
+    if (!isEmbed) byId("loaded").labels[0].textContent = "Your click waits for the simulator…";
+    load();
+  }
+
+  // Around the engine
+
+  /** Registers the service worker, which only published builds have. The page works without it. */
+  function keepForOffline() {
+    const { worker, reload } = engine.dataset;
+    if (!worker || isEmbed || isFramed || reload.startsWith("/")) return;
+    navigator.serviceWorker?.register(worker).catch((error) => console.info("Not kept for offline:", error));
+  }
+
+  /** Reloads the page when `trunk serve` has rebuilt it. Other hosts do not fill in `data-reload`. */
+  function reloadAfterBuilds() {
+    const base = engine.dataset.reload;
+    if (!base.startsWith("/")) return;
+    new WebSocket(`ws://${location.host}${base}.well-known/trunk/ws`).onmessage = (event) => {
+      const { type, data } = JSON.parse(event.data);
+      if (type === "reload") location.reload();
+      else console.error("The build failed:", data.reason);
+    };
+  }
+
+  root.dataset.scripted = "";
+  if (isEmbed) root.dataset.embed = "";
+  showTheme();
+  const page = otherPage();
+  if (page && isEmbed) {
+    // A sandboxed frame may be unable to fetch the still, but it can go there.
+    root.dataset.elsewhere = root.dataset.leaving = "";
+    location.replace(page + location.search + location.hash);
+  } else {
+    // Without that still, the progress bar is alone.
+    if (page) borrowStill(page).catch(() => {});
+    reloadAfterBuilds();
+    addEventListener("error", (event) => showPanic(event.error));
+    addEventListener("unhandledrejection", (event) => showPanic(event.reason));
+    addEventListener("click", onClick);
+    addEventListener("focusin", ({ target }) => (focused = target));
+    addEventListener("windtunnel:load", load);
+    addEventListener("securitypolicyviolation", (event) => {
+      isRefused ||= event.effectiveDirective === "connect-src";
+    });
+    // Another shared session changes only the fragment of the address, for which browsers load no page.
+    // An embed opens another third-party lesson in place, as the author's preview needs.
+    const needsReload = isEmbed ? /^#s=/ : /^#(s|md)=/;
+    addEventListener("hashchange", () => needsReload.test(location.hash) && location.reload());
+    if (!isEmbed || options.get("start") === "auto") load();
+  }
+}

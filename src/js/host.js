@@ -1,0 +1,209 @@
+// The frame's end of the protocol with the page around it (docs/embedding.md). It listens from the first
+// moment, checks the form of each message, answers what a still can answer, and keeps the rest for the
+// engine, which takes them one at a time (src/browser/host.rs). crates/view/src/host has their meaning.
+// A deferred classic script, because a sandboxed frame runs no module from a host without CORS headers.
+
+(() => {
+  const VERSION = 1;
+  const root = document.documentElement;
+  // Where src/js/boot.js is on its way to another page, that one will speak.
+  if (parent === window || "leaving" in root.dataset) return;
+
+  const text = { is: (value) => typeof value === "string", means: "a string" };
+  const count = { is: (value) => Number.isInteger(value) && value >= 1, means: "a whole number from 1" };
+  const theme = { is: (value) => ["light", "dark", "auto"].includes(value), means: "light, dark or auto" };
+
+  /**
+   * The messages in. Each has one of its `fields`, or none if that is `optional`. `inStill` handles it
+   * before the engine runs, and returns whether that is enough.
+   */
+  const MESSAGES = {
+    play: {},
+    pause: { inStill: () => true },
+    step: { fields: { step: count }, optional: true },
+    open: {
+      fields: { lesson: text, scene: text, demo: text, link: text, markdown: text },
+      inStill: announce,
+    },
+    theme: { fields: { theme } },
+    getState: { inStill: sendKept },
+    setState: { fields: { state: text }, inStill: forgetKept },
+  };
+
+  /** The messages that wait for the engine, and the one that it works on. */
+  const waiting = [];
+  let current;
+  /** "still", "loading", "failed" or "running". */
+  let engine = "still";
+  let failure;
+  /** Wakes the engine when a message comes. */
+  let wake;
+
+  /** Sends a message, as the reply to another if one is given. Any page may embed us, so any may hear it. */
+  function send(message, { id } = {}) {
+    parent.postMessage({ windtunnel: VERSION, ...message, ...(id !== undefined && { id }) }, "*");
+  }
+
+  const refuse = (message, why) => send({ type: "error", message: why }, message);
+
+  /** Returns what is wrong with the form of a message, if anything is. */
+  function flaw({ windtunnel, type, id: _, ...given }) {
+    if (windtunnel !== VERSION) return `This frame speaks version ${VERSION}: send windtunnel: ${VERSION}.`;
+    if (!text.is(type) || !Object.hasOwn(MESSAGES, type)) {
+      return `The type must be one of these: ${Object.keys(MESSAGES).join(", ")}.`;
+    }
+    const { fields = {}, optional } = MESSAGES[type];
+    const known = Object.keys(fields);
+    const names = Object.keys(given).filter((name) => given[name] !== undefined);
+    const unknown = names.find((name) => !known.includes(name));
+    if (unknown) return `${type} has no field "${unknown}". Its fields: ${known.join(", ") || "none"}.`;
+    if (names.length > 1 || (names.length === 0 && known.length > 0 && !optional)) {
+      return `${type} needs exactly one field: ${known.join(" or ")}.`;
+    }
+    const wrong = names.find((name) => !fields[name].is(given[name]));
+    return wrong && `The field "${wrong}" of ${type} must be ${fields[wrong].means}.`;
+  }
+
+  function receive({ source, data: message }) {
+    if (source !== parent || message?.windtunnel === undefined) return;
+    const why = flaw(message);
+    if (why) return refuse(message, why);
+    if (message.type === "theme") return showTheme(message.theme);
+    if (engine === "failed") return refuse(message, failure);
+    if (engine === "still" && MESSAGES[message.type].inStill?.(message)) return;
+    waiting.push(message);
+    if (engine === "still") load();
+    wake?.();
+  }
+
+  function showTheme(theme) {
+    if (theme === "auto") delete root.dataset.theme;
+    else root.dataset.theme = theme;
+  }
+
+  /** Lets a neutral still stand for a lesson in Markdown, which opens when the reader starts it. */
+  function announce(message) {
+    if (message.markdown === undefined || "opens" in root.dataset) return false;
+    waiting.push(message);
+    const value = (key) => new RegExp(`^${key}:[ \\t]*(.+)`, "m").exec(message.markdown)?.[1].slice(0, 200);
+    const heading = document.querySelector("#still h1");
+    if (heading) heading.textContent = value("title") ?? heading.textContent;
+    const summary = document.createElement("p");
+    summary.className = "still__summary";
+    summary.textContent = `${value("summary") ?? ""}\nA third-party lesson, played by Windtunnel.`;
+    document.querySelector(".still__summary")?.remove();
+    document.querySelector("#still .still__picture")?.append(summary);
+    return true;
+  }
+
+  function load() {
+    engine = "loading";
+    dispatchEvent(new Event("windtunnel:load"));
+  }
+
+  function fail({ detail }) {
+    const why = `Windtunnel could not start. ${detail ?? ""}`.trim();
+    // A stalled download may still end, so the messages go on waiting.
+    if (!("failed" in root.dataset)) return refuse({}, why);
+    [engine, failure] = ["failed", why];
+    for (const message of waiting.length > 0 ? waiting.splice(0) : [{}]) refuse(message, why);
+  }
+
+  // An embed with a name keeps its step for as long as the tab lives. One without cannot tell a reload from
+  // its twin on another page, so it keeps the step in its own entry of the history, for Back and Forward.
+  const options = new URLSearchParams(location.search);
+  const isEmbed = (options.get("embed") ?? "0") !== "0";
+  for (const option of ["theme", "start"]) options.delete(option);
+  const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
+  const store = window.name
+    ? { read: () => sessionStorage.getItem(key), write: (state) => sessionStorage.setItem(key, state) }
+    : { read: () => history.state?.[key], write: (state) => history.replaceState({ [key]: state }, "") };
+
+  /** Reads or writes the store, if there is one to use. */
+  function withStore(use) {
+    try {
+      return isEmbed ? use() : undefined;
+    } catch {
+      // The storage is full, or the frame is sandboxed and has none.
+      return undefined;
+    }
+  }
+
+  const keep = (state) => withStore(() => store.write(state));
+
+  /** The state from an earlier visit, until it is restored or replaced. */
+  let kept = withStore(store.read) ?? "";
+  /** True if the engine has not yet tried that state on what it shows. */
+  let isUntried = true;
+
+  function sendKept(request) {
+    send({ type: "state", state: kept }, request);
+    return true;
+  }
+
+  /** Begins anew if the state is empty. Any other needs the engine. */
+  function forgetKept({ state }) {
+    if (state !== "") return false;
+    kept = "";
+    keep(kept);
+    return true;
+  }
+
+  /** Returns the next message for the engine. The kept state comes once its lesson can be open. */
+  function next() {
+    if (!kept || !isUntried || waiting[0]?.type === "open") return waiting.shift();
+    isUntried = false;
+    return { type: "setState", state: kept };
+  }
+
+  /** Settles when the frame is on the screen again; none while it is. */
+  let offScreen;
+  let comeBack;
+  new IntersectionObserver((entries) => {
+    if (entries.at(-1).isIntersecting) {
+      comeBack?.();
+      offScreen = undefined;
+    } else {
+      offScreen ??= new Promise((resolve) => (comeBack = resolve));
+    }
+  }).observe(root);
+
+  // What the engine calls. Messages cross as JSON.
+  globalThis.windtunnelHost = {
+    connect() {
+      engine = "running";
+      send({ type: "ready", started: true });
+    },
+    take() {
+      current = next();
+      return current && JSON.stringify({ ...current, windtunnel: undefined, id: undefined });
+    },
+    finish(json) {
+      const reply = json && JSON.parse(json);
+      if (reply?.type !== "error") {
+        if (current.type === "setState") kept = "";
+        if (current.type === "open") isUntried = true;
+      }
+      // The host has not sent the kept state, and gets no reply to it.
+      if (reply && current.windtunnel) send(reply, current);
+    },
+    report(json) {
+      const message = JSON.parse(json);
+      if (message.type === "state") keep(message.state);
+      send(message);
+    },
+    arrival: () => new Promise((resolve) => (wake = resolve)),
+    offScreen: () => offScreen,
+  };
+
+  // The height depends on the width alone, and never grows with it. So it cannot feed itself, not even
+  // through a scroll bar that it brings to the host.
+  const narrow = matchMedia("(width <= 600px)");
+  const sendHeight = () => send({ type: "height", height: narrow.matches ? 640 : 520 });
+
+  addEventListener("message", receive);
+  addEventListener("windtunnel:failed", fail);
+  narrow.addEventListener("change", sendHeight);
+  send({ type: "ready", started: false });
+  sendHeight();
+})();

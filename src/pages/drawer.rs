@@ -1,0 +1,240 @@
+//! The drawer below the playback bar. Only its open tab exists in the document, so the others cost nothing.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+
+use crate::browser::dom::query;
+use crate::browser::screen::Screen;
+use crate::panels::console::Console;
+use crate::panels::diagram::Diagram;
+use crate::panels::legend::Legend;
+use crate::panels::program::ProgramTab;
+use crate::panels::wire::Wire;
+use crate::results::ResultsTab;
+use crate::state::drafts::Drafts;
+use crate::state::handle::PlayerHandle;
+use crate::state::panels::{DrawerTab, Panels};
+use crate::what_if::WhatIfSummary;
+use crate::widgets::icon::{Icon, IconView};
+
+/// The least and the greatest height of a tab's contents, in percent of the window's.
+const HEIGHTS: (u8, u8) = (12, 70);
+/// The height until the user changes it.
+const USUAL_HEIGHT: u8 = 30;
+/// The same where there is little room: in a small window, or beside a lesson.
+const LOW_HEIGHT: u8 = 23;
+/// The same with the answer to a what-if above the results.
+const TALL_HEIGHT: u8 = 36;
+/// The same for code and its output.
+const PROGRAM_HEIGHT: u8 = 38;
+/// The change of the height by an arrow key.
+const KEY_STEP: f64 = 5.0;
+
+/// The row of tabs, and the contents of the open one.
+#[component]
+pub(super) fn Drawer(
+    /// The element around the sequence diagram, which is laid out for its size.
+    diagram: NodeRef<Div>,
+) -> impl IntoView {
+    let screen = expect_context::<Screen>();
+    let player = expect_context::<PlayerHandle>();
+    let panels = expect_context::<Panels>();
+    let open = Memo::new(move |_| panels.tab.get());
+    Effect::new(move |_| {
+        if player.prompt.with(Option::is_some) {
+            panels.show_tab(DrawerTab::Console);
+        }
+    });
+    let in_lesson = Memo::new(move |_| player.model.read().lesson.is_some());
+    let is_about_output =
+        Memo::new(move |_| player.model.read().lesson.as_ref().is_some_and(|it| it.panels.output));
+    let has_answer = Memo::new(move |_| player.what_if.read().has_answer());
+    let height = Memo::new(move |_| {
+        let beside_task = in_lesson.get() && open.get() == Some(DrawerTab::Console);
+        let usual = match open.get() {
+            Some(DrawerTab::Console) if is_about_output.get() && screen.is_small() => USUAL_HEIGHT,
+            Some(DrawerTab::Program) => PROGRAM_HEIGHT,
+            _ if screen.is_small() || beside_task => LOW_HEIGHT,
+            Some(DrawerTab::Results) if has_answer.get() => TALL_HEIGHT,
+            _ => USUAL_HEIGHT,
+        };
+        panels.height.get().unwrap_or(usual)
+    });
+    let contents = move |tab| match tab {
+        DrawerTab::Results => view! { <WhatIfSummary/><ResultsTab/> }.into_any(),
+        DrawerTab::Sequence => {
+            view! { <div class="diagram" node_ref=diagram><Diagram/></div> }.into_any()
+        }
+        DrawerTab::Wire => view! { <Wire/> }.into_any(),
+        DrawerTab::Console => view! { <Console/> }.into_any(),
+        DrawerTab::Program => view! { <ProgramTab/> }.into_any(),
+        DrawerTab::Legend => view! { <Legend/> }.into_any(),
+    };
+    // A task that is done at the console needs it, whatever the host has chosen.
+    let tabs = Memo::new(move |_| {
+        let needs_console =
+            player.model.read().lesson.as_ref().is_some_and(|view| view.panels.console);
+        let is_needed =
+            |tab| open.get() == Some(tab) || (needs_console && tab == DrawerTab::Console);
+        DrawerTab::ALL
+            .iter()
+            .copied()
+            .filter(|&tab| panels.offers(tab) || is_needed(tab))
+            .collect::<Vec<_>>()
+    });
+    let is_open = Memo::new(move |_| open.get().is_some());
+    let close = move |_| {
+        open.get_untracked().into_iter().for_each(focus_tab);
+        panels.tab.set(None);
+    };
+    view! {
+        <section class="drawer" aria-label="Drawer" hidden=move || tabs.read().is_empty()>
+            {move || is_open.get().then(|| view! { <Splitter height/> })}
+            <div class="drawer__row">
+                <div class="drawer__tabs" role="tablist" aria-label="Drawer">
+                    <For each=move || tabs.get() key=|tab| tab.name() children=move |tab| view! { <Tab tab tabs/> }/>
+                </div>
+                <button
+                    type="button"
+                    class="btn ghost"
+                    aria-label="Close the drawer"
+                    title="Close the drawer"
+                    hidden=move || !is_open.get()
+                    on:click=close
+                >
+                    {Icon::Close.view()}
+                </button>
+            </div>
+            {move || {
+                let tab = open.get()?;
+                Some(view! {
+                    <div
+                        class="drawer__panel"
+                        role="tabpanel"
+                        tabindex="0"
+                        aria-labelledby=tab_id(tab)
+                        style:height=move || format!("{}vh", height.get())
+                    >
+                        {contents(tab)}
+                    </div>
+                })
+            }}
+        </section>
+    }
+    .into_any()
+}
+
+fn tab_id(tab: DrawerTab) -> String {
+    format!("tab-{}", tab.id())
+}
+
+fn focus_tab(tab: DrawerTab) {
+    if let Some(button) = query::<web_sys::HtmlElement>(&format!("#{}", tab_id(tab))) {
+        let _ = button.focus();
+    }
+}
+
+/// A tab. A press opens it, or closes the drawer; the arrow keys lead to its neighbours.
+#[component]
+fn Tab(tab: DrawerTab, tabs: Memo<Vec<DrawerTab>>) -> impl IntoView {
+    let screen = expect_context::<Screen>();
+    let player = expect_context::<PlayerHandle>();
+    let panels = expect_context::<Panels>();
+    let drafts = expect_context::<Drafts>();
+    let is_stop = move || panels.tab.get().or_else(|| tabs.read().first().copied()) == Some(tab);
+    let press = move |_| {
+        panels.toggle_tab(tab);
+        // Elsewhere, letters are shortcuts. On a phone, the keyboard would cover the output.
+        match panels.tab.get_untracked().filter(|_| !screen.is_phone()) {
+            Some(DrawerTab::Console) => player.prompt.set(Some(String::new())),
+            Some(DrawerTab::Program) => drafts.wants_focus.set(true),
+            _ => {}
+        }
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        let tabs = tabs.get_untracked();
+        let by = match event.key().as_str() {
+            "ArrowRight" => 1,
+            "ArrowLeft" => tabs.len() - 1,
+            _ => return,
+        };
+        event.prevent_default();
+        let from_here = tabs.iter().cycle().skip_while(|other| **other != tab);
+        from_here.copied().nth(by).into_iter().for_each(focus_tab);
+    };
+    view! {
+        <button
+            type="button"
+            role="tab"
+            id=tab_id(tab)
+            aria-selected=move || (panels.tab.get() == Some(tab)).to_string()
+            tabindex=move || if is_stop() { "0" } else { "-1" }
+            on:click=press
+            on:keydown=on_key
+        >
+            {tab.name()}
+        </button>
+    }
+}
+
+fn percent_of_window(pixels: i32) -> f64 {
+    let window = document().document_element().map_or(1, |page| page.client_height().max(1));
+    100.0 * f64::from(pixels) / f64::from(window)
+}
+
+/// Returns the height of the open tab in percent. It is less than the chosen one if the stage has no more
+/// room to give.
+fn shown_height() -> f64 {
+    let panel = query::<web_sys::Element>(".drawer__panel");
+    percent_of_window(panel.map_or(0, |panel| panel.client_height()))
+}
+
+/// The upper edge of the drawer, which is dragged or moved with the arrow keys.
+#[component]
+fn Splitter(
+    /// The height of the open tab, in percent of the window's.
+    height: Memo<u8>,
+) -> impl IntoView {
+    let panels = expect_context::<Panels>();
+    let resize = move |percent: f64| {
+        panels.height.set(Some(percent.round().clamp(HEIGHTS.0.into(), HEIGHTS.1.into()) as u8));
+    };
+    // The pointer's place and the height when the drag began.
+    let held = StoredValue::new(None::<(i32, f64)>);
+    let begin = move |event: web_sys::PointerEvent| {
+        held.set_value(Some((event.client_y(), shown_height())));
+        let _ = event_target::<web_sys::Element>(&event).set_pointer_capture(event.pointer_id());
+    };
+    let drag = move |event: web_sys::PointerEvent| {
+        if let Some((y, before)) = held.get_value() {
+            resize(before + percent_of_window(y - event.client_y()));
+        }
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        let now = shown_height();
+        resize(match event.key().as_str() {
+            "ArrowUp" => now + KEY_STEP,
+            "ArrowDown" => now - KEY_STEP,
+            "Home" => HEIGHTS.0.into(),
+            "End" => HEIGHTS.1.into(),
+            _ => return,
+        });
+        event.prevent_default();
+    };
+    view! {
+        <div
+            class="drawer__splitter"
+            role="separator"
+            tabindex="0"
+            aria-label="Height of the drawer"
+            aria-valuemin=HEIGHTS.0.to_string()
+            aria-valuemax=HEIGHTS.1.to_string()
+            aria-valuenow=move || height.get().to_string()
+            on:pointerdown=begin
+            on:pointermove=drag
+            on:pointerup=move |_| held.set_value(None)
+            on:pointercancel=move |_| held.set_value(None)
+            on:keydown=on_key
+        ></div>
+    }
+}

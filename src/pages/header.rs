@@ -1,0 +1,200 @@
+//! The header: where the user is, the menus that change the world, and the buttons for the whole page.
+
+use leptos::prelude::*;
+use leptos_use_media_query::use_media_query;
+
+use windtunnel_engine::world::scenes;
+use windtunnel_lesson::page;
+use windtunnel_view::shapes::LOGO;
+
+use super::about_scene::AboutScene;
+use super::lesson::Steps;
+use super::scene_menu::SceneMenu;
+use crate::actions::add_menu::AddMenu;
+use crate::actions::faults::FaultsMenu;
+use crate::actions::present::PresentButton;
+use crate::actions::save_svg;
+use crate::actions::share;
+use crate::browser::theme::Theme;
+use crate::state::handle::PlayerHandle;
+use crate::state::lesson_loader::LessonLoader;
+use crate::state::panels::Panels;
+use crate::what_if::{RunSwitch, WhatIfMenu};
+use crate::widgets::icon::{Icon, IconView};
+use crate::widgets::popover::Popover;
+
+/// The header of sandbox, lesson, talk and embed.
+#[component]
+pub(crate) fn Header(
+    /// True if the page is embedded: then its host decides what is shown.
+    embed: bool,
+    /// The current theme.
+    theme: RwSignal<Theme>,
+) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let panels = expect_context::<Panels>();
+    let LessonLoader { lesson, in_lesson, .. } = expect_context::<LessonLoader>();
+    let is_comparing = Memo::new(move |_| player.what_if.read().has_other_run());
+    let title = Memo::new(move |before: Option<&String>| match in_lesson.get() {
+        // The runs of a what-if have the title of the one that they repeat.
+        _ if is_comparing.get() && before.is_some() => before.cloned().unwrap_or_default(),
+        true => lesson.get().map_or_else(|| "Lesson".to_owned(), |view| view.title.clone()),
+        false => {
+            player.opened.track();
+            player.scene().map_or("Custom clusters", |scene| scene.title).to_owned()
+        }
+    });
+    let has_scene_menu =
+        move || !embed && !in_lesson.get() && !player.presenting.get() && !is_comparing.get();
+    let page_buttons = match embed {
+        true => sandbox_link(player).into_any(),
+        false => view! {
+            <PresentButton/>
+            {dialog_button("Share", "btn ghost header__share", panels.share)}
+            <MoreMenu theme/>
+        }
+        .into_any(),
+    };
+    view! {
+        <header class="header workbar" class:comparing=is_comparing>
+            <div class="header__place">
+                {(!embed).then(|| view! { <Brand/> })}
+                <h1 class:unseen=has_scene_menu>{title}</h1>
+                {move || has_scene_menu().then(|| view! { <SceneMenu/> })}
+            </div>
+            <div class="header__about">
+                {move || match in_lesson.get() {
+                    _ if is_comparing.get() => view! { <RunSwitch/> }.into_any(),
+                    true => view! { <Steps lesson/> }.into_any(),
+                    false => {
+                        player.opened.track();
+                        view! { <AboutScene/> }.into_any()
+                    }
+                }}
+            </div>
+            <div class="header__menus">
+                <AddMenu/>
+                <FaultsMenu/>
+                <WhatIfMenu/>
+            </div>
+            <div class="header__page">{page_buttons}</div>
+        </header>
+    }
+    .into_any()
+}
+
+/// The menu with what is seldom needed.
+#[component]
+fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let panels = expect_context::<Panels>();
+    let in_lesson = expect_context::<LessonLoader>().in_lesson;
+    let reduced = player.reduced_motion;
+    let done = Trigger::new();
+    // The menu's button has the focus before a dialog opens, and gets it back afterwards.
+    let dialog_item = move |name: &'static str, open: RwSignal<bool>| {
+        let show = move |_| {
+            done.notify();
+            request_animation_frame(move || open.set(true));
+        };
+        view! { <button type="button" class="btn ghost" aria-haspopup="dialog" on:click=show>{name}</button> }
+    };
+    let restart = move |_| {
+        player.restart();
+        done.notify();
+    };
+    let prefers_dark = use_media_query("(prefers-color-scheme: dark)");
+    let save = move |_| {
+        save_svg::save(player, theme.get_untracked(), prefers_dark.get_untracked());
+        done.notify();
+    };
+    view! {
+        <Popover class="more" button=Icon::More.view().into_any() name=Some("More".to_owned()) done>
+            {dialog_item("Lessons", panels.lessons)}
+            {move || match in_lesson.get() {
+                // Another page, so the state of this one stays in the browser's history.
+                true => view! {
+                    <a class="btn ghost" href=page::of_scene(scenes::ALL[0].name)>"Sandbox"</a>
+                }
+                .into_any(),
+                false => view! {
+                    <button type="button" class="btn ghost" on:click=restart>"Restart this scene"</button>
+                }
+                .into_any(),
+            }}
+            <button type="button" class="btn ghost" on:click=save>"Save the stage as SVG"</button>
+            {dialog_item("Keys", panels.help)}
+            <ThemeButton theme/>
+            <label class="check">
+                <input
+                    type="checkbox"
+                    prop:checked=move || reduced.get()
+                    on:change=move |event| player.set_reduced_motion(event_target_checked(&event))
+                />
+                "Less motion"
+            </label>
+        </Popover>
+    }
+}
+
+/// Returns a button that opens a dialog.
+fn dialog_button(name: &'static str, class: &'static str, open: RwSignal<bool>) -> impl IntoView {
+    let show = move |_| open.set(true);
+    view! { <button type="button" class=class aria-haspopup="dialog" on:click=show>{name}</button> }
+}
+
+/// Returns the link from a frame to the current moment on a page of its own. Its address is computed when it
+/// is about to be used.
+fn sandbox_link(player: PlayerHandle) -> impl IntoView {
+    let address = RwSignal::new("./".to_owned());
+    let look = move || address.set(share::address("", &player.share_link()));
+    view! {
+        <a
+            class="btn ghost"
+            href=address
+            target="_blank"
+            rel="noopener"
+            aria-label="Open in the sandbox"
+            title="Open in the sandbox"
+            on:pointerenter=move |_| look()
+            on:focus=move |_| look()
+            on:click=move |_| look()
+        >
+            <span class="wide-word">"Open in the sandbox"</span>
+            {Icon::Share.view()}
+        </a>
+    }
+}
+
+/// The name, with a link to the start page.
+#[component]
+pub(crate) fn Brand() -> impl IntoView {
+    view! {
+        <a class="brand" href="./" aria-label="Windtunnel" title="All lessons and scenes">
+            <svg width="24" height="24" viewBox="0 0 24 24" aria-hidden="true" class="brand__mark">
+                {LOGO.map(|(class, d)| view! { <path class=class d=d></path> })}
+            </svg>
+            <span>"Windtunnel"</span>
+        </a>
+    }
+}
+
+/// The button for the theme: light, dark or the system's.
+#[component]
+pub(crate) fn ThemeButton(
+    /// The current theme.
+    theme: RwSignal<Theme>,
+) -> impl IntoView {
+    view! {
+        <button
+            type="button"
+            id="theme"
+            class="btn ghost theme"
+            aria-label=move || format!("Theme: {}. Change it.", theme.get())
+            on:click=move |_| theme.update(|theme| *theme = theme.next())
+        >
+            {Icon::Theme.view()}
+            <span class="wide-word">{move || format!("Theme: {}", theme.get())}</span>
+        </button>
+    }
+}

@@ -1,0 +1,52 @@
+//! The help: all keys, from the table that binds them, and the simplifications.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+
+use crate::state::keys::{BINDINGS, STAGE_KEYS};
+use crate::widgets::dialog::{Dialog, checkbox};
+
+/// The help dialog.
+#[component]
+pub(crate) fn HelpDialog(
+    /// True if it is shown.
+    open: RwSignal<bool>,
+    /// True if single characters are shortcuts; none on a page without keys.
+    #[prop(optional)]
+    characters: Option<RwSignal<bool>>,
+) -> impl IntoView {
+    // The list is plain prose, so it is written in the page's HTML.
+    let place = NodeRef::<Div>::new();
+    Effect::new(move |_| {
+        if let Some((place, list)) = place.get().zip(document().get_element_by_id("simplified")) {
+            let _ = place.append_child(&list);
+            let _ = list.remove_attribute("hidden");
+        }
+    });
+    let title = if characters.is_some() { "Keys" } else { "What is simplified" };
+    view! {
+        <Dialog open id="help-title" title class="help">
+            {characters.map(keys)}
+            <div node_ref=place></div>
+        </Dialog>
+    }
+}
+
+/// Returns the list of keys, and the switch for single characters.
+fn keys(characters: RwSignal<bool>) -> impl IntoView {
+    let row = |(label, description): (&'static str, &'static str)| {
+        view! { <tr><th scope="row"><kbd>{label}</kbd></th><td>{description}</td></tr> }
+    };
+    let everywhere = BINDINGS.iter().map(|binding| (binding.label, binding.description));
+    view! {
+        <table class="help__keys">
+            <tbody>{everywhere.map(row).collect_view()}</tbody>
+            <tbody>
+                <tr><th scope="rowgroup" colspan="2">"On the stage"</th></tr>
+                {STAGE_KEYS.iter().copied().map(row).collect_view()}
+            </tbody>
+        </table>
+        {checkbox(characters, "Single letters and signs are shortcuts")}
+        <h2>"What is simplified"</h2>
+    }
+}

@@ -1,0 +1,98 @@
+//! A task that is done in the tab *Program*, with the result of its test.
+
+use std::mem::discriminant;
+
+use leptos::prelude::*;
+
+use windtunnel_view::model::lesson::{GoalView, TestState};
+use windtunnel_view::{LessonCommand, PlayerCommand};
+
+use super::inline::words;
+use super::text::show_open_part;
+use crate::state::drafts::Drafts;
+use crate::state::handle::PlayerHandle;
+use crate::state::panels::{DrawerTab, Panels};
+
+/// Draws the task. It stays when it is done, so that the learner can still run the solution.
+pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
+    let GoalView { task, hint, reached, .. } = goal;
+    let (drafts, panels) = (expect_context::<Drafts>(), expect_context::<Panels>());
+    let state = Memo::new(move |_| {
+        let model = player.model.read();
+        model.lesson.as_ref().map(|view| view.test.clone()).unwrap_or_default()
+    });
+    let has_passed = move || matches!(*state.read(), TestState::Passed(_));
+    // While the test is computed, it stays at 0, and the stage shows the progress.
+    let percent = move || match *state.read() {
+        TestState::Running(percent @ 1..) => Some(percent),
+        _ => None,
+    };
+    // Progress alone must not scroll the text, nor make a screen reader repeat it.
+    let kind = Memo::new(move |_| discriminant(&*state.read()));
+    let verdict = move || match kind.with(|_| state.get_untracked()) {
+        TestState::None => ().into_any(),
+        TestState::Running(_) => "The test is running.".into_any(),
+        TestState::Failed(why) => view! { <b>"Not yet. "</b>{words(player, why)} }.into_any(),
+        TestState::Passed(why) => {
+            view! { <b class="goal__passed">"✓ Passed. "</b>{words(player, why)} }.into_any()
+        }
+    };
+    Effect::new(move |_| {
+        if kind.get() != discriminant(&TestState::None) {
+            request_animation_frame(|| _ = show_open_part());
+        }
+    });
+    let open = move |code: Option<String>| {
+        drafts.open_exercise(code);
+        panels.show_tab(DrawerTab::Program);
+    };
+    let is_in_view =
+        move || panels.tab.get() == Some(DrawerTab::Program) && drafts.is_for_exercise();
+    let has_solution = move || {
+        let exercise = drafts.exercise.read();
+        exercise.as_ref().is_some_and(|exercise| exercise.solution == drafts.draft.read().code)
+    };
+    let switch = move |_| {
+        let exercise = drafts.exercise.get();
+        open(exercise.map(|it| if has_solution() { it.start } else { it.solution }));
+    };
+    let (shows_hint, has_hint) = (RwSignal::new(false), hint.is_some());
+    let toggle_hint = move |_| {
+        shows_hint.update(|shown| *shown = !*shown);
+        request_animation_frame(|| _ = show_open_part());
+    };
+    let skip = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
+    view! {
+        <div class="sheet goal" class:open=!reached role="group" aria-label="Your turn" data-testid="goal">
+            <p class="your-turn">{move || if reached || has_passed() { "Done" } else { "Your turn" }}</p>
+            <h3>{words(player, task)}</h3>
+            <p class="goal__missed" role="status" data-testid="test-result">{verdict}</p>
+            <progress max="100" value=percent hidden=move || percent().is_none() aria-label="The test"></progress>
+            <div class="goal__help goal__help--wraps">
+                <button type="button" class="btn pri" hidden=is_in_view on:click=move |_| open(None)>
+                    "Open the code"
+                </button>
+                <button
+                    type="button"
+                    class="btn"
+                    hidden=!has_hint
+                    aria-expanded=move || shows_hint.get().to_string()
+                    on:click=toggle_hint
+                >
+                    "Hint"
+                </button>
+                <button type="button" class="btn" on:click=switch>
+                    {move || if has_solution() { "Show the first code" } else { "Show a solution" }}
+                </button>
+                <button type="button" class="btn ghost" hidden=move || reached || has_passed() on:click=skip>
+                    "Skip"
+                </button>
+            </div>
+            {move || {
+                let hint = hint.clone().filter(|_| shows_hint.get());
+                hint.map(|text| view! { <p class="hint">{words(player, text)}</p> })
+            }}
+        </div>
+    }
+    .into_any()
+}

@@ -1,0 +1,83 @@
+//! The words of a lesson. Words that stand for a thing highlight it, and a click on a command runs it.
+
+use leptos::prelude::*;
+
+use windtunnel_view::model::lesson::WordsView;
+
+use crate::actions::command_link::command;
+use crate::actions::entity_link::entity_link;
+use crate::state::handle::PlayerHandle;
+
+/// The beginning of a console command in a text.
+const COMMAND: &str = "nats ";
+
+/// Draws the words of a text.
+pub(super) fn words(player: PlayerHandle, mut words: Vec<WordsView>) -> impl IntoView {
+    let mut drawn = Vec::new();
+    for n in 0..words.len() {
+        // A full stop never stands alone on a line: it stays with the name before it.
+        let mark = match words.get_mut(n + 1) {
+            Some(next) if next.entity.is_none() && !next.code => {
+                let is_mark =
+                    |letter: char| matches!(letter, '.' | ',' | ':' | ';' | '?' | '!' | ')' | '’');
+                let rest = next.text.trim_start_matches(is_mark).len();
+                let rest = next.text.split_off(next.text.len() - rest);
+                std::mem::replace(&mut next.text, rest)
+            }
+            _ => String::new(),
+        };
+        let Some(word) = words.get_mut(n).map(std::mem::take) else { continue };
+        let is_name = word.entity.is_some() || word.code;
+        let one = styled_span(player, word);
+        drawn.push(match (mark.as_str(), is_name) {
+            ("", _) => one,
+            (_, true) => view! { <span class="whole">{one}{mark}</span> }.into_any(),
+            (_, false) => view! { {one}{mark} }.into_any(),
+        });
+    }
+    drawn
+}
+
+/// Draws words inside a button: they are no buttons themselves.
+pub(super) fn plain(words: Vec<WordsView>) -> impl IntoView {
+    let plain = |words: WordsView| styled(style(&words), words.text);
+    words.into_iter().map(plain).collect_view()
+}
+
+fn styled_span(player: PlayerHandle, words: WordsView) -> AnyView {
+    let class = style(&words);
+    let WordsView { text, entity, url, .. } = words;
+    match (entity, url) {
+        (Some(entity), _) => entity_link(player, entity, text, format!("word {class}")),
+        (None, Some(url)) => {
+            view! { <a href=url target="_blank" rel="noopener noreferrer" class=class>{text}</a> }
+                .into_any()
+        }
+        (None, None) if class == "code" && is_command(&text) => command(player, text).into_any(),
+        (None, None) => styled(class, text),
+    }
+}
+
+/// Returns whether a text is a console command: `nats …`, or `web> nats …`.
+fn is_command(text: &str) -> bool {
+    let line = text.split_once("> ").map_or(text, |(_, line)| line);
+    line.starts_with(COMMAND)
+}
+
+fn style(words: &WordsView) -> &'static str {
+    match (words.strong, words.emphasis, words.code) {
+        (true, ..) => "strong",
+        (_, true, _) => "em",
+        (.., true) => "code",
+        _ => "",
+    }
+}
+
+fn styled(class: &'static str, text: String) -> AnyView {
+    match class {
+        "strong" => view! { <strong>{text}</strong> }.into_any(),
+        "em" => view! { <em>{text}</em> }.into_any(),
+        "code" => view! { <code>{text}</code> }.into_any(),
+        _ => text.into_any(),
+    }
+}

@@ -1,0 +1,205 @@
+//! The buttons that lead through a lesson: back, next, again, and from its end to the next lesson.
+
+use leptos::prelude::*;
+
+use windtunnel_lesson::index::{Entry, LAST_LESSON};
+use windtunnel_view::model::lesson::NextStep;
+use windtunnel_view::{LessonCommand, PlayerCommand};
+
+use super::text::go_to_open_part;
+use super::{CurrentLesson, is_at_rest};
+use crate::browser::dom::query;
+use crate::browser::url_options::{UrlOptions, is_framed};
+use crate::state::catalog;
+use crate::state::handle::PlayerHandle;
+use crate::state::lesson_loader::LessonLoader;
+use crate::state::progress::{LessonProgress, ProgressStore};
+
+/// The bar below the text.
+#[component]
+pub(super) fn Navigation(
+    /// The lesson.
+    lesson: CurrentLesson,
+) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let store = expect_context::<ProgressStore>();
+    let playing = Memo::new(move |_| player.model.read().playback.playing);
+    let is_free =
+        Memo::new(move |_| lesson.with(|view| view.as_ref().is_some_and(|view| view.is_free)));
+    let is_end = Memo::new(move |_| at_end(lesson));
+    // None while the list is loading.
+    let following = RwSignal::new(None::<Option<Entry>>);
+    Effect::new(move |_| {
+        let Some(view) = lesson.get().filter(|view| !view.is_third_party) else { return };
+        let reached = view.steps.iter().filter(|step| step.entered).count();
+        let progress = match view.next {
+            NextStep::End => LessonProgress::Done,
+            _ => LessonProgress::Reached { step: reached, of: view.steps.len() },
+        };
+        store.record(view.order, progress);
+    });
+    // Loaded when it is needed: a reader who stops before the end needs no list.
+    Effect::new(move |_| {
+        // An embed stays on the lesson that its author chose.
+        if !is_end.get() || UrlOptions::read().embed {
+            return;
+        }
+        // A third-party lesson has no place among ours.
+        let ours = lesson.get_untracked().filter(|view| !view.is_third_party);
+        let Some(order) = ours.map(|view| view.order) else { return following.set(Some(None)) };
+        leptos::task::spawn_local(async move {
+            let _ = following.try_set(Some(catalog::after(order).await));
+        });
+    });
+    view! {
+        <div class="way" class:free=move || is_free.get() class:onward=move || is_end.get()>
+            {move || match (is_free.get(), is_end.get()) {
+                (true, at_end) => {
+                    let next_lesson = at_end.then(|| next_lesson_link(following.get()));
+                    exploring_bar(player, next_lesson).into_any()
+                }
+                (false, true) => end_bar(player, following.get()).into_any(),
+                (false, false) => step_bar(player, lesson, playing).into_any(),
+            }}
+        </div>
+    }
+}
+
+fn at_end(lesson: CurrentLesson) -> bool {
+    lesson.with(|view| view.as_ref().is_some_and(|view| view.next == NextStep::End))
+}
+
+fn button(
+    player: PlayerHandle,
+    text: &'static str,
+    class: &'static str,
+    command: LessonCommand,
+) -> impl IntoView {
+    let send = move |_| player.dispatch(PlayerCommand::Lesson(command));
+    view! { <button type="button" class=class on:click=send>{text}</button> }
+}
+
+/// Returns the bar while the learner tries something out: a button leads back, and after the end another
+/// leads on.
+fn exploring_bar(player: PlayerHandle, onward: Option<AnyView>) -> impl IntoView {
+    let class = if onward.is_some() { "btn" } else { "btn pri" };
+    view! {
+        <p role="status">"You are trying something out."</p>
+        {button(player, "Back to the lesson", class, LessonCommand::Return)}
+        {onward}
+    }
+}
+
+fn step_bar(player: PlayerHandle, lesson: CurrentLesson, playing: Memo<bool>) -> impl IntoView {
+    let state =
+        Memo::new(move |_| lesson.with(|view| view.as_ref().map(|view| (view.step, view.next))));
+    let is_first = move || state.get().is_none_or(|(step, _)| step == 0);
+    let next = move || state.get().map_or(NextStep::Engine, |(_, next)| next);
+    // Events are shown first; the reader can skip them with the button beside the moments.
+    let can_go = move || !playing.get() && matches!(next(), NextStep::Next | NextStep::Engine);
+    let go = move |_| {
+        let next = state.get_untracked().map(|(_, next)| next);
+        match next {
+            _ if playing.get_untracked() => {}
+            Some(NextStep::Next) => player.dispatch(PlayerCommand::Lesson(LessonCommand::Next)),
+            Some(NextStep::Engine) => player.dispatch(PlayerCommand::Play),
+            _ => go_to_open_part(),
+        }
+    };
+    let why = move || match next() {
+        NextStep::Choose => Some("Answer the question first"),
+        NextStep::Do => Some("Do the task first"),
+        _ => None,
+    };
+    view! {
+        <button
+            type="button"
+            class="btn"
+            aria-disabled=move || is_first().to_string()
+            on:click=move |_| {
+                if state.get_untracked().is_some_and(|(step, _)| step > 0) {
+                    player.dispatch(PlayerCommand::Lesson(LessonCommand::Back));
+                }
+            }
+        >
+            "Back"
+        </button>
+        <button
+            type="button"
+            class="btn way__next"
+            class:pri=can_go
+            aria-disabled=move || (!can_go()).to_string()
+            title=why
+            data-testid="lesson-next"
+            on:click=go
+        >
+            "Next"
+        </button>
+        <span class="spacer"></span>
+        {button(player, "Take this step again", "btn ghost", LessonCommand::Again)}
+    }
+}
+
+fn end_bar(player: PlayerHandle, following: Option<Option<Entry>>) -> impl IntoView {
+    view! {
+        {button(player, "Back", "btn", LessonCommand::Back)}
+        {next_lesson_link(following)}
+    }
+}
+
+/// Follows the link to the next lesson, if this one is over. Returns whether it does.
+pub(crate) fn go_to_next_lesson(player: PlayerHandle) -> bool {
+    let link = query::<web_sys::HtmlElement>("[data-testid=next-lesson]");
+    link.filter(|_| is_at_rest(&player.model.read_untracked())).map(|link| link.click()).is_some()
+}
+
+/// Returns the link to the next lesson, once it is known.
+fn next_lesson_link(following: Option<Option<Entry>>) -> AnyView {
+    match following {
+        None => ().into_any(),
+        Some(Some(next)) => {
+            let name = match next.order {
+                ..=LAST_LESSON => format!("Next: {}. {}", next.order, next.title),
+                _ => format!("Next: {}", next.title),
+            };
+            let (player, loader) =
+                (expect_context::<PlayerHandle>(), expect_context::<LessonLoader>());
+            let address = catalog::address(&next.file);
+            let follow = move |event: web_sys::MouseEvent| {
+                if player.presenting.get_untracked() {
+                    event.prevent_default();
+                    loader.go_on(next.file.clone());
+                }
+            };
+            view! { <a class="btn pri" data-testid="next-lesson" href=address on:click=follow>{name}</a> }.into_any()
+        }
+        // In a frame, the host page decides what comes next.
+        Some(None) if is_framed() => ().into_any(),
+        Some(None) => view! { <a class="btn pri" href="./#lessons">"All lessons"</a> }.into_any(),
+    }
+}
+
+/// The takeaway at the end of the lesson.
+#[component]
+pub(super) fn Ending(
+    /// The lesson.
+    lesson: CurrentLesson,
+) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let learnt = Memo::new(move |_| {
+        at_end(lesson)
+            .then(|| lesson.with(|view| view.as_ref().map(|view| view.takeaway.clone())))
+            .flatten()
+    });
+    move || {
+        learnt.get().map(|learnt| {
+            view! {
+                <div class="sheet ending" role="status">
+                    <p class="your-turn">"What you have learnt"</p>
+                    <p>{learnt}</p>
+                    {button(player, "Take this step again", "btn ghost", LessonCommand::Again)}
+                </div>
+            }
+        })
+    }
+}

@@ -1,0 +1,211 @@
+//! The parts of a step: text, the lesson's own actions, questions and tasks. Finished ones take little room.
+
+use leptos::prelude::*;
+
+use windtunnel_view::model::lesson::{
+    ActionText, AskView, ChoiceView, GoalView, LessonItem, Verdict,
+};
+use windtunnel_view::{LessonCommand, PlayerCommand};
+
+use super::exercise::exercise;
+use super::inline::{plain, words};
+use super::text::show_open_part;
+use crate::actions::command_link::whole_words;
+use crate::state::handle::PlayerHandle;
+use crate::widgets::icon::{Icon, IconView};
+
+/// The length in characters from which a command is folded.
+const LONG_COMMAND: usize = 110;
+/// The length of the longest list of actions that is not folded.
+const LONGEST_LIST: usize = 2;
+
+/// Draws a part of a step. `is_old` is true if another question or task has come since.
+pub(super) fn draw(player: PlayerHandle, item: LessonItem, is_old: bool) -> AnyView {
+    match item {
+        LessonItem::Paragraph(text) => view! { <p>{words(player, text)}</p> }.into_any(),
+        LessonItem::List(points) => view! {
+            <ul class="points">{points.into_iter().map(|text| view! { <li>{words(player, text)}</li> }).collect_view()}</ul>
+        }.into_any(),
+        LessonItem::Actions(actions) => done_by_lesson(player, actions),
+        LessonItem::Ask(asked) => ask(player, asked, is_old),
+        LessonItem::Goal(set) if set.is_exercise => exercise(player, set),
+        LessonItem::Goal(set) => goal(player, set),
+    }
+}
+
+/// Returns the lesson's own actions. Each command can be put into the console, to try it in another way.
+fn done_by_lesson(player: PlayerHandle, actions: Vec<ActionText>) -> AnyView {
+    let count = actions.len();
+    let rows = actions.into_iter().map(|doing| match doing {
+        ActionText::Typed(line) => {
+            let shown = whole_words(&line);
+            let begins = line.char_indices().nth(LONG_COMMAND).map(|_| beginning(&line));
+            let take = move |_| player.prompt.set(Some(line.clone()));
+            let title = "Put this command into the console";
+            let button = view! { <button type="button" class="typed" title=title on:click=take>{shown}</button> };
+            match begins {
+                Some(begins) => view! { <li><details class="long"><summary>{begins}</summary>{button}</details></li> }.into_any(),
+                None => view! { <li>{button}</li> }.into_any(),
+            }
+        }
+        ActionText::Described(text) => view! { <li>{text}</li> }.into_any(),
+        ActionText::Fault(text) => view! { <li class="fault">{Icon::Bolt.view()}{text}</li> }.into_any(),
+    });
+    let list = view! { <ul class="does" aria-label="What happens">{rows.collect_view()}</ul> };
+    if count <= LONGEST_LIST {
+        return list.into_any();
+    }
+    view! {
+        <details class="fold">
+            <summary>{format!("What the lesson does here: {count} actions")}</summary>
+            {list}
+        </details>
+    }
+    .into_any()
+}
+
+/// Returns the first words of a command that is too long.
+fn beginning(line: &str) -> String {
+    let options = line.find(" --").unwrap_or(line.len());
+    format!("{} …", line.get(..options).unwrap_or(line))
+}
+
+fn ask(player: PlayerHandle, asked: AskView, is_old: bool) -> AnyView {
+    let AskView { item, question, choices, is_open, declined, verdict } = asked;
+    if verdict.is_some() && is_old {
+        // After a wrong answer, both the answer and the truth are shown.
+        let (wrong, right): (Vec<ChoiceView>, Vec<ChoiceView>) = choices
+            .into_iter()
+            .filter(|choice| choice.right == Some(true) || choice.chosen)
+            .partition(|choice| choice.right != Some(true));
+        let said = |choice: ChoiceView| {
+            view! { <span class="said">"You said: "<s>{plain(choice.label)}</s></span> }
+        };
+        let wrong = wrong.into_iter().map(said).collect_view();
+        let right = right.into_iter().map(|choice| plain(choice.label)).collect_view();
+        return view! {
+            <div class="settled">
+                <p>{words(player, question)}{wrong}<b><span class="tick" aria-hidden="true">"✓ "</span>{right}</b></p>
+            </div>
+        }.into_any();
+    }
+    let name = format!("question-{item}");
+    let labelled = name.clone();
+    let waits = is_open && !declined && choices.iter().all(|choice| !choice.chosen);
+    let decline =
+        move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(item, None)));
+    let choices = choices.into_iter().enumerate();
+    let choices =
+        choices.map(|(n, choice)| choice_button(player, item, n, choice, waits)).collect_view();
+    view! {
+        <div class="sheet ask" class:open=waits role="group" aria-labelledby=labelled data-testid="ask">
+            <h3 id=name>{words(player, question)}</h3>
+            {choices}
+            {waits
+                .then(|| view! { <button type="button" class="btn ghost" on:click=decline>"Just show me"</button> })}
+            {verdict
+                .map(|verdict| {
+                    let sentence = match verdict {
+                        Verdict::Right => "That's right.",
+                        Verdict::Wrong => "Not quite. Here is what happened.",
+                        Verdict::Seen => "Here is what happened.",
+                    };
+                    view! { <p class="verdict" role="status">{sentence}</p> }
+                })}
+        </div>
+    }.into_any()
+}
+
+fn choice_button(
+    player: PlayerHandle,
+    item: usize,
+    n: usize,
+    choice: ChoiceView,
+    waits: bool,
+) -> impl IntoView {
+    let ChoiceView { label, chosen, right } = choice;
+    let is_right = right == Some(true);
+    let choose =
+        move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Choose(item, Some(n))));
+    view! {
+        <button
+            type="button"
+            class="choice"
+            class:chosen=chosen
+            class:right=is_right
+            class:wrong=chosen && right == Some(false)
+            aria-pressed=chosen.to_string()
+            aria-disabled=(!waits).to_string()
+            on:click=move |event| if waits { choose(event) }
+        >
+            <b aria-hidden="true">{if is_right { "✓" } else { "" }}</b>
+            <span>{plain(label)}</span>
+            {is_right.then(|| view! { <span class="unseen">"This is what happened."</span> })}
+        </button>
+    }
+}
+
+fn goal(player: PlayerHandle, set: GoalView) -> AnyView {
+    let GoalView { task, hint, reached, is_being_done, .. } = set;
+    if reached {
+        return view! {
+            <p class="settled" data-testid="goal" role="status">
+                <span class="tick" aria-hidden="true">"✓"</span>
+                <span><span class="unseen">"Done: "</span>{words(player, task)}</span>
+            </p>
+        }
+        .into_any();
+    }
+    let shown = RwSignal::new(false);
+    let can_hint = hint.is_some();
+    // Shown once everything that was tried has been played: the reason for the miss, if one is known.
+    let missed = Memo::new(move |_| {
+        let model = player.model.read();
+        let view = model.lesson.as_ref().filter(|_| !model.playback.playing && !is_being_done)?;
+        (view.has_tried || view.miss.is_some()).then(|| view.miss.clone())
+    });
+    let is_dead_end = move || missed.get().flatten().is_some_and(|miss| miss.is_dead_end);
+    let again = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::Again));
+    let do_it = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
+    view! {
+        <div class="sheet goal" class:open=!is_being_done role="group" aria-label="Your turn" data-testid="goal">
+            <p class="your-turn">"Your turn"</p>
+            <h3>{words(player, task)}</h3>
+            <p class="goal__missed" role="status">
+                {move || {
+                    missed.get().map(|miss| match miss {
+                        Some(miss) => words(player, miss.reason).into_any(),
+                        None => "The task is still open.".into_any(),
+                    })
+                }}
+            </p>
+            <div class="goal__help" hidden=is_being_done>
+                <Show when=is_dead_end>
+                    <button type="button" class="btn pri" on:click=again>"Take this step again"</button>
+                </Show>
+                {can_hint
+                    .then(|| {
+                        view! {
+                            <button
+                                type="button"
+                                class="btn"
+                                aria-expanded=move || shown.get().to_string()
+                                on:click=move |_| {
+                                    shown.update(|shown| *shown = !*shown);
+                                    // The hint should be in view.
+                                    request_animation_frame(|| _ = show_open_part());
+                                }
+                            >
+                                "Hint"
+                            </button>
+                        }
+                    })}
+                <button type="button" class="btn ghost" on:click=do_it>"Do it for me"</button>
+            </div>
+            {move || {
+                let hint = hint.clone().filter(|_| shown.get());
+                hint.map(|text| view! { <p class="hint">{words(player, text)}</p> })
+            }}
+        </div>
+    }.into_any()
+}

@@ -1,0 +1,350 @@
+//! The column of text. Old text stays; new text is scrolled to gently, and the part that belongs to the
+//! moment on the stage is marked.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use leptos_use_resize_observer::use_resize_observer;
+use wasm_bindgen::JsCast;
+
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep};
+
+use super::code::CodePanel;
+use super::navigation::Ending;
+use super::reminder::task_words;
+use super::third_party::ThirdPartyNotes;
+use super::{CurrentLesson, parts};
+use crate::browser::dom::{closest, query};
+use crate::state::handle::PlayerHandle;
+
+/// The distance between a part that is scrolled to and the edge, in pixels.
+const MARGIN: f64 = 18.0;
+/// The least height of the text that stays in view above a pinned question, in pixels: three lines.
+const ABOVE_QUESTION: f64 = 62.0;
+
+/// The text of the step.
+#[component]
+pub(super) fn Text(
+    /// The lesson.
+    lesson: CurrentLesson,
+    /// True if failed conditions are shown, for the lesson's author.
+    author: bool,
+) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let column = NodeRef::<Div>::new();
+    let below = RwSignal::new(None::<Below>);
+    let pinned = RwSignal::new(None::<f64>);
+    let look = move || {
+        if let Some(column) = column.try_get_untracked().flatten() {
+            pinned.set(pinned_height(&column));
+            below.set(Below::of(&column));
+        }
+    };
+    use_resize_observer(column, move |_, _| request_animation_frame(look));
+    // Pinning moves the question, and with it what is below the edge.
+    let is_pinned = Memo::new(move |_| pinned.get().is_some());
+    Effect::watch(move || is_pinned.get(), move |_, _, _| request_animation_frame(look), false);
+    let has_more = Memo::new(move |_| below.get().is_some());
+    let hides_task = Memo::new(move |_| below.get() == Some(Below::Task));
+    let page_down =
+        move |_| column.get_untracked().iter().for_each(|column| scroll_page_down(column));
+    let heading = Memo::new(move |_| {
+        let view = lesson.get()?;
+        let title = view.steps.get(view.step)?.title.clone();
+        Some((view.step, view.steps.len(), title))
+    });
+    let count = Memo::new(move |_| lesson.get().map_or(0, |view| view.items.len()));
+    let parts = move || {
+        let step = heading.get().map(|(n, ..)| n);
+        (0..count.get()).map(move |n| (step, n))
+    };
+    let here = Memo::new(move |_| lesson.get()?.here);
+    let changed = Memo::new(move |_| lesson.get().and_then(|view| view.changed_world.clone()));
+    let trouble = Memo::new(move |_| {
+        lesson
+            .get()
+            .filter(|view| author || !view.has_learner_acted)
+            .map(|view| view.trouble.clone())
+            .unwrap_or_default()
+    });
+    let state = Memo::new(move |_| lesson.get().map(|view| ScrollState::of(&view)));
+    Effect::new(move |before: Option<Option<ScrollState>>| {
+        let before = before.flatten();
+        let state = state.get().map(|state| state.after(before));
+        if let (Some(state), Some(column)) = (state, column.get()) {
+            // After the new parts have been drawn.
+            request_animation_frame(move || {
+                state.show(before, &column);
+                look();
+            });
+        }
+        state
+    });
+    view! {
+        <section
+            class="text"
+            class:pinned=is_pinned
+            style=("--question", move || format!("{}px", pinned.get().unwrap_or(0.0)))
+            aria-label="Lesson"
+        >
+            // Above the column, so that it is in view wherever the reader is.
+            {move || changed.get().map(|why| changed_world(player, why))}
+            <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
+                <ThirdPartyNotes/>
+                {move || {
+                    let waiting = heading.with(Option::is_none);
+                    waiting.then(|| view! { <p class="quiet" role="status">"Loading the lesson…"</p> })
+                }}
+                <h2>{move || heading.get().map(|(_, _, title)| title)}</h2>
+                <p class="unseen" role="status" aria-live="polite">
+                    {move || heading.get().map(|(n, of, title)| format!("Step {} of {of}: {title}", n + 1))}
+                </p>
+                // Keyed, so that a new part does not replace the others and take the focus with them.
+                <For each=parts key=|part| *part children=move |(step, n)| part(player, lesson, here, step, n)/>
+                {move || {
+                    let all = trouble.get().into_iter();
+                    all.map(|why| view! { <p class="trouble">"The lesson is wrong here: "{why}</p> }).collect_view()
+                }}
+                <Ending lesson=lesson/>
+                <CodePanel lesson=lesson/>
+            </div>
+            <Show when=move || has_more.get()>
+                <button
+                    type="button"
+                    class="below"
+                    class:task=hides_task
+                    data-testid="below"
+                    on:click=page_down
+                >
+                    {move || if below.get() == Some(Below::Text) { "More ↓" } else { "Your turn ↓ " }}
+                    {move || hides_task.get().then(|| task_words(lesson))}
+                </button>
+            </Show>
+        </section>
+    }.into_any()
+}
+
+/// Returns the note that the lesson has switched to its own cluster.
+fn changed_world(player: PlayerHandle, why: String) -> impl IntoView {
+    let back = move |_| player.dispatch(PlayerCommand::Undo);
+    view! {
+        <p class="own-cluster" role="status" data-testid="changed">
+            {why}" "
+            <button type="button" class="word" on:click=back>"Bring them back"</button>
+        </p>
+    }
+}
+
+/// Draws a part of the step. It is drawn anew when it changes, not when another one does.
+fn part(
+    player: PlayerHandle,
+    lesson: CurrentLesson,
+    here: Memo<Option<usize>>,
+    step: Option<usize>,
+    n: usize,
+) -> impl IntoView {
+    let item = Memo::new(move |_| {
+        let view = lesson.get().filter(|view| Some(view.step) == step)?;
+        let wants = |item: &LessonItem| matches!(item, LessonItem::Ask(_) | LessonItem::Goal(_));
+        let is_old = view.items.iter().skip(n + 1).any(wants);
+        Some((view.items.get(n)?.clone(), is_old))
+    });
+    // An answer replaces the buttons of a question or a task; the part around them stays and takes the focus.
+    let keep_focus = move |event: web_sys::MouseEvent| {
+        let part =
+            closest(&event, ".choice, .sheet .btn.ghost").and_then(|_| closest(&event, ".part"));
+        if let Some(part) = part.and_then(|part| part.dyn_into::<web_sys::HtmlElement>().ok()) {
+            let options = web_sys::FocusOptions::new();
+            options.set_prevent_scroll(true);
+            let _ = part.focus_with_options(&options);
+        }
+    };
+    view! {
+        <div class="part" class:here=move || here.get() == Some(n) tabindex="-1" on:click:capture=keep_focus>
+            {move || item.get().map(|(item, is_old)| parts::draw(player, item, is_old))}
+        </div>
+    }
+}
+
+/// The state of the text that decides what to scroll to.
+#[derive(Debug, Clone, Copy, PartialEq)]
+struct ScrollState {
+    step: usize,
+    items: usize,
+    answered: usize,
+    attend: Option<usize>,
+    here: Option<usize>,
+    is_end: bool,
+    /// True if the lesson waits for the reader.
+    waits: bool,
+    /// True if it waits for an answer.
+    asks: bool,
+    /// The first item that the reader has not read yet.
+    unread: usize,
+}
+
+impl ScrollState {
+    fn of(view: &LessonView) -> Self {
+        let answered =
+            |item: &&LessonItem| matches!(item, LessonItem::Ask(ask) if ask.verdict.is_some());
+        Self {
+            step: view.step,
+            items: view.items.len(),
+            answered: view.items.iter().filter(answered).count(),
+            attend: view.attend,
+            here: view.here,
+            is_end: view.next == NextStep::End,
+            waits: view.next != NextStep::Engine,
+            asks: view.next == NextStep::Choose,
+            unread: 0,
+        }
+    }
+
+    /// Returns it with the first unread item, given the state before.
+    fn after(self, before: Option<Self>) -> Self {
+        let unread = match before.filter(|before| before.step == self.step) {
+            // The reader's last action, and its result.
+            Some(before) if before.waits && (before.items < self.items || !self.waits) => {
+                before.items.saturating_sub(1)
+            }
+            Some(before) => before.unread.min(self.items),
+            None => 0,
+        };
+        Self { unread, ..self }
+    }
+
+    /// Scrolls to the new parts, as little as is needed. If they do not fit, their beginning is shown.
+    fn show(self, before: Option<Self>, column: &web_sys::HtmlElement) {
+        let same_step = before.filter(|before| before.step == self.step);
+        let Some(before) = same_step else {
+            return column.set_scroll_top(0);
+        };
+        let (first, last) = if self.items > before.items || self.is_end != before.is_end {
+            (self.unread, self.attend.unwrap_or(self.items))
+        } else if before.asks && !self.asks {
+            // The question is no longer pinned, and its own place may be out of view.
+            let question = before.items.saturating_sub(1);
+            (question, question)
+        } else if self.here != before.here {
+            let here = self.here.unwrap_or(0);
+            (here, here)
+        } else {
+            return;
+        };
+        // The step's heading belongs to its first part.
+        let heading = column.query_selector("h2").ok().flatten().filter(|_| first.min(last) == 0);
+        let first = part_at(column, first.min(last));
+        // For an answered question, scroll to the answer.
+        let verdict =
+            first.as_ref().and_then(|part| part.query_selector(".verdict").ok().flatten());
+        let first = verdict.or(heading).or(first);
+        let last = if self.is_end {
+            column.query_selector(".ending").ok().flatten()
+        } else {
+            part_at(column, last)
+        };
+        if let (Some(first), Some(last)) = (first, last) {
+            scroll_to(column, &first, &last);
+        }
+    }
+}
+
+fn part_at(column: &web_sys::HtmlElement, n: usize) -> Option<web_sys::Element> {
+    let found = column.query_selector_all(".part").ok()?.get(u32::try_from(n).ok()?)?;
+    found.dyn_into().ok()
+}
+
+/// Scrolls to the range between two elements; the first is visible in any case.
+fn scroll_to(column: &web_sys::HtmlElement, first: &web_sys::Element, last: &web_sys::Element) {
+    let edge = column.get_bounding_client_rect();
+    let now = f64::from(column.scroll_top());
+    let top = first.get_bounding_client_rect().top() - edge.top() + now - MARGIN;
+    // An open question ends the text, wherever it is pinned.
+    let bottom = match last.matches(".ask.open, :has(> .ask.open)") {
+        Ok(true) => f64::from(column.scroll_height()),
+        _ => last.get_bounding_client_rect().bottom() - edge.top() + now + MARGIN,
+    };
+    let wanted = now.max(bottom - edge.height()).min(top).max(0.0);
+    if (wanted - now).abs() >= 1.0 {
+        column.set_scroll_top(wanted.round() as i32);
+    }
+}
+
+/// The content below the edge of the column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Below {
+    /// Words of the open question or task. The button that leads there repeats them.
+    Task,
+    /// Only its buttons.
+    Buttons,
+    /// Something to read.
+    Text,
+}
+
+impl Below {
+    fn of(column: &web_sys::HtmlElement) -> Option<Self> {
+        if pinned_height(column).is_some() {
+            let covered = column.scroll_height() - column.client_height() - column.scroll_top();
+            return (f64::from(covered) > MARGIN / 2.0).then_some(Self::Text);
+        }
+        let edge = column.get_bounding_client_rect().bottom();
+        let beyond = |part: &web_sys::Element| part.get_bounding_client_rect().bottom() - edge;
+        if let Some(open) = open_part(column) {
+            if open.query_selector("h3").ok().flatten().is_some_and(|words| beyond(&words) > 0.0) {
+                return Some(Self::Task);
+            }
+            // The frame around a question may be cut off.
+            return (beyond(&open) > MARGIN).then_some(Self::Buttons);
+        }
+        let parts = column.query_selector_all(".part, .ending, .code-card:not([hidden])").ok()?;
+        let last = parts.get(parts.length().checked_sub(1)?)?.dyn_into().ok()?;
+        (beyond(&last) > MARGIN).then_some(Self::Text)
+    }
+}
+
+/// Returns the open question or task.
+fn open_part(column: &web_sys::HtmlElement) -> Option<web_sys::Element> {
+    column.query_selector(".sheet.open").ok().flatten()
+}
+
+/// Returns the height of the open question if it stays at the column's lower edge, as it does wherever that
+/// leaves room to read the text before it.
+fn pinned_height(column: &web_sys::HtmlElement) -> Option<f64> {
+    let height = column.query_selector(".ask.open").ok()??.get_bounding_client_rect().height();
+    // Not the column's own height: the button below it takes room only while nothing is pinned.
+    let end = column.parent_element()?.get_bounding_client_rect().bottom();
+    let room = end - column.get_bounding_client_rect().top();
+    (height + ABOVE_QUESTION <= room).then_some(height)
+}
+
+/// Scrolls down by one page, but not past the beginning of the open question or task.
+fn scroll_page_down(column: &web_sys::HtmlElement) {
+    let edge = column.get_bounding_client_rect();
+    let by = if let Some(question) = pinned_height(column) {
+        edge.height() - question - 1.5 * MARGIN
+    } else {
+        let page = edge.height() - 2.0 * MARGIN;
+        let to_task =
+            open_part(column).map(|open| open.get_bounding_client_rect().top() - edge.top());
+        to_task.filter(|by| *by > MARGIN).map_or(page, |by| by.min(page))
+    };
+    column.set_scroll_top(column.scroll_top() + by as i32);
+}
+
+/// Scrolls to the open question or task, and returns it.
+pub(super) fn show_open_part() -> Option<web_sys::Element> {
+    let column = query(".read")?;
+    let open = open_part(&column)?;
+    let hint = open.query_selector(".hint").ok().flatten();
+    scroll_to(&column, hint.as_ref().unwrap_or(&open), &open);
+    Some(open)
+}
+
+/// Scrolls to the open question or task, and puts the focus on it.
+pub(super) fn go_to_open_part() {
+    let Some(open) = show_open_part() else { return };
+    let button = open.query_selector(".choice, .btn").ok().flatten();
+    if let Some(button) = button.and_then(|b| b.dyn_into::<web_sys::HtmlElement>().ok()) {
+        let _ = button.focus();
+    }
+}

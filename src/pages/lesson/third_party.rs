@@ -1,0 +1,33 @@
+//! The notice that marks a third-party lesson, and warns of its errors.
+
+use leptos::prelude::*;
+
+use crate::state::lesson_loader::LessonLoader;
+
+/// The progress of the check, the mark of such a lesson, and a warning if the check has found errors.
+#[component]
+pub(super) fn ThirdPartyNotes() -> impl IntoView {
+    let loader = expect_context::<LessonLoader>();
+    let errors = Memo::new(move |_| loader.shown_third_party().map(|lesson| lesson.errors));
+    let mark = move || {
+        errors.read().is_some().then(|| {
+            view! { <p class="third-party"><b>"Third-party lesson"</b>", played by Windtunnel"</p> }
+        })
+    };
+    let warning = move || {
+        let errors = errors.get()?;
+        let count = match errors.len() {
+            0 => return None,
+            1 => "an error".to_owned(),
+            count => format!("{count} errors"),
+        };
+        let lines = errors.into_iter().map(|error| format!("Line {}: {}", error.line, error.what));
+        Some(view! {
+            <details class="lesson-errors">
+                <summary>{format!("This lesson has {count}. Its text may be false.")}</summary>
+                <ul>{lines.map(|line| view! { <li>{line}</li> }).collect_view()}</ul>
+            </details>
+        })
+    };
+    view! { {loader.reviewer.view()} {mark} {warning} }
+}

@@ -1,0 +1,93 @@
+//! The lessons as cards with the learner's progress, in a dialog. The start page has the same as static HTML.
+
+use leptos::prelude::*;
+
+use windtunnel_lesson::index::{self, Entry};
+use windtunnel_lesson::page;
+
+use crate::state::catalog;
+use crate::state::progress::{LessonProgress, Progress, ProgressStore};
+use crate::widgets::dialog::Dialog;
+
+/// The lessons as cards with links. A card shows the lesson's streams with the most messages they have.
+#[component]
+fn LessonCards() -> impl IntoView {
+    let store = expect_context::<ProgressStore>();
+    let list = LocalResource::new(catalog::lessons);
+    move || match list.get() {
+        None => view! { <p class="quiet cards__room" role="status">"Loading…"</p> }.into_any(),
+        Some(Err(why)) => view! {
+            <p class="lessons__trouble" role="alert">{why}</p>
+            <button type="button" class="btn" on:click=move |_| list.refetch()>"Try again"</button>
+        }
+        .into_any(),
+        Some(Ok(entries)) => (groups(&entries, &store.progress.read()), ClearProgress()).into_any(),
+    }
+}
+
+/// The button that clears the progress, while there is any.
+#[component]
+pub(super) fn ClearProgress() -> impl IntoView {
+    let store = expect_context::<ProgressStore>();
+    view! {
+        <Show when=move || !store.progress.read().lessons.is_empty()>
+            <button type="button" class="btn ghost cards__clear" on:click=move |_| store.clear()>
+                "Clear my progress"
+            </button>
+        </Show>
+    }
+}
+
+/// Returns the cards, grouped by subject.
+fn groups(entries: &[Entry], progress: &Progress) -> impl IntoView + use<> {
+    let group = |(subject, entries): (&'static str, Vec<&Entry>)| {
+        let cards = entries.into_iter().map(|entry| card(entry, progress.of(entry.order)));
+        let cards = cards.collect_view();
+        view! {
+            <h3 class="cards__about">{subject}</h3>
+            <ol class="cards">{cards}</ol>
+        }
+    };
+    index::by_subject(entries).into_iter().map(group).collect_view()
+}
+
+/// Returns the words about the progress that come before a card's minutes.
+pub(super) fn progress_text(progress: Option<LessonProgress>) -> String {
+    match progress {
+        Some(LessonProgress::Done) => "✓ done · ".to_owned(),
+        Some(LessonProgress::Reached { step, of }) => format!("step {step} of {of} · "),
+        None => String::new(),
+    }
+}
+
+fn card(entry: &Entry, progress: Option<LessonProgress>) -> impl IntoView + use<> {
+    let tapes = entry.cells().map(|(kind, cells)| {
+        let cells = cells.map(|is_filled| view! { <i class:gap=!is_filled></i> }).collect_view();
+        view! { <span class=format!("card__tape {kind}")>{cells}</span> }
+    });
+    let tapes = tapes.collect_view();
+    let is_done = progress == Some(LessonProgress::Done);
+    view! {
+        <li>
+            <a class="card" class:done=is_done href=page::of_lesson(&entry.file)>
+                <span class="card__tapes" aria-hidden="true">{tapes}</span>
+                <b>{format!("{}. {}", entry.order, entry.title)}</b>
+                <span>{entry.summary.clone()}</span>
+                <small>{format!("{}{} min", progress_text(progress), entry.minutes)}</small>
+            </a>
+        </li>
+    }
+}
+
+/// The dialog with all lessons.
+#[component]
+pub(crate) fn LessonsDialog(
+    /// True if it is shown.
+    open: RwSignal<bool>,
+) -> impl IntoView {
+    view! {
+        <Dialog open id="lessons-title" title="Lessons" class="help lessons">
+            {move || open.get().then(|| view! { <LessonCards/> })}
+        </Dialog>
+    }
+}

@@ -1,0 +1,30 @@
+//! Printing a lesson. The screen shows one step, but paper should have all of them: so the static page that
+//! the engine has replaced comes back for the printer. `style/print.css` hides the rest.
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+use web_sys::Element;
+
+use crate::browser::dom::query;
+use crate::state::lesson_loader::LessonLoader;
+
+/// Keeps the static page of a lesson, and shows it while the browser prints.
+pub(super) fn show_whole_lesson(loader: LessonLoader) {
+    let Some(still) = query::<Element>("main#still") else { return };
+    // At an old address, the still is borrowed from the lesson's page, and has the attribute itself.
+    let opens = query::<Element>("[data-opens]").and_then(|it| it.get_attribute("data-opens"));
+    let Some(name) = opens.as_deref().and_then(|opens| opens.strip_prefix("lesson=")) else {
+        return;
+    };
+    let file = format!("{name}.md");
+    let shown = still.clone();
+    let _ = use_event_listener(window(), ev::beforeprint, move |_| {
+        // A talk may have gone on to another demonstration.
+        if let Some(body) = document().body().filter(|_| loader.shows(&file)) {
+            // First, so that its patterns are found before those of the hidden stage.
+            let _ = body.prepend_with_node_1(&shown);
+        }
+    });
+    let _ = use_event_listener(window(), ev::afterprint, move |_| still.remove());
+}

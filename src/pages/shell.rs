@@ -1,0 +1,228 @@
+//! The choice of the page: the start page or the workspace; and the keys that work everywhere.
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+use leptos_use_media_query::use_media_query;
+use wasm_bindgen::JsCast;
+
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::what_if::WhatIf;
+
+use super::header::Header;
+use super::help::HelpDialog;
+use super::lesson::go_to_next_lesson;
+use super::lesson_cards::LessonsDialog;
+use super::print;
+use super::start::Start;
+use super::workspace::Workspace;
+use super::write::WritePage;
+use crate::actions::blocked::BlockedDialog;
+use crate::actions::present;
+use crate::actions::share::ShareDialog;
+use crate::browser::dom::query;
+use crate::browser::focus;
+use crate::browser::screen::Screen;
+use crate::browser::theme::{Theme, use_theme};
+use crate::browser::url_options::{UrlOptions, is_framed, is_revisit};
+use crate::state::autosave;
+use crate::state::drafts::Drafts;
+use crate::state::handle::PlayerHandle;
+use crate::state::host;
+use crate::state::keys::{KeyAction, action_of};
+use crate::state::language::CodeLanguage;
+use crate::state::lesson_loader::LessonLoader;
+use crate::state::overlays::Overlays;
+use crate::state::panels::{DrawerTab, OpenPanels, Panels};
+use crate::state::progress::ProgressStore;
+use crate::state::session::SessionStore;
+use crate::widgets::popover;
+
+/// The whole page.
+#[component]
+pub(crate) fn Shell() -> impl IntoView {
+    let options = UrlOptions::read();
+    let theme = use_theme(options.theme);
+    if options.write && !options.embed {
+        return view! { <WritePage theme/> }.into_any();
+    }
+    // In a frame, the host page chooses what is shown.
+    let sessions = (!is_framed()).then(SessionStore::new);
+    let saved = sessions.and_then(|store| store.to_restore(&options, is_revisit()));
+    let player = match PlayerHandle::new(&options, saved.as_ref()) {
+        Ok(player) => player,
+        Err(error) => {
+            let text = format!("The scene cannot be shown: {error}.");
+            return view! { <p class="broken" role="alert">{text}</p> }.into_any();
+        }
+    };
+    provide_context(player);
+    provide_context(Screen::new());
+    provide_context(CodeLanguage::new());
+    provide_context(if options.embed { ProgressStore::unsaved() } else { ProgressStore::new() });
+    let prefers_less_motion = use_media_query("(prefers-reduced-motion: reduce)");
+    Effect::new(move || {
+        if prefers_less_motion.get() {
+            player.set_reduced_motion(true);
+        }
+    });
+    if let Some(page) = query(".start").filter(|_| options.is_start() && !is_framed()) {
+        let can_resume = sessions.is_some_and(SessionStore::has_last);
+        return view! { <Start page theme can_resume/> }.into_any();
+    }
+    let tab = options.tab.as_deref().and_then(DrawerTab::from_id);
+    let open = saved.map_or(OpenPanels { tab, height: None }, |saved| saved.panels);
+    let panels = Panels::new(open, player.drawer_tab, options.panels.as_deref());
+    provide_context(panels);
+    let drafts = Drafts::new(player);
+    // A reader who comes with code can paste it at once.
+    drafts.wants_focus.set(tab == Some(DrawerTab::Program) && !is_framed() && !is_revisit());
+    provide_context(drafts);
+    if let Some(store) = sessions {
+        autosave::session(player, panels, store);
+    }
+    view! { <Page options theme panels/> }.into_any()
+}
+
+/// A lesson or the sandbox.
+#[component]
+fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let overlays = Overlays::new();
+    provide_context(overlays);
+    let (embed, author) = (options.embed, options.author);
+
+    let loader = LessonLoader::new(player, &options);
+    provide_context(loader);
+    if is_framed() {
+        host::serve(player, loader, &options);
+    }
+    let characters = RwSignal::new(true);
+    focus::watch();
+    print::show_whole_lesson(loader);
+
+    // A talk begins with the stage alone.
+    Effect::new(move |before: Option<bool>| {
+        let presenting = player.presenting.get();
+        if presenting && before == Some(false) {
+            panels.text.set(false);
+            panels.inspector.set(false);
+            panels.tab.set(None);
+        }
+        presenting
+    });
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
+            return;
+        }
+        // In a frame, keys count only while the focus is inside.
+        if is_framed() && !document().has_focus().unwrap_or(true) {
+            return;
+        }
+        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+        let Some(action) = action_of(&event.key(), event.shift_key(), characters.get_untracked())
+        else {
+            return;
+        };
+        if let Some(target) = &target
+            && is_typing(target, &event.key())
+        {
+            return;
+        }
+        match action {
+            // A remote control has no other way out of a comparison.
+            KeyAction::Command(PlayerCommand::NextPart)
+                if player.presenting.get_untracked()
+                    && untrack(|| player.what_if_answer()).is_some() =>
+            {
+                player.command_what_if(WhatIf::end);
+            }
+            // At the end of a demonstration, a remote control leads to the next one.
+            KeyAction::Command(PlayerCommand::NextPart)
+                if player.presenting.get_untracked() && go_to_next_lesson(player) => {}
+            KeyAction::Command(PlayerCommand::PreviousPart)
+                if player.presenting.get_untracked() && loader.go_back() => {}
+            KeyAction::Command(command) => {
+                overlays.menu.set(None);
+                player.dispatch(command);
+            }
+            KeyAction::Help => panels.help.update(|open| *open = !*open),
+            KeyAction::Console if !panels.offers(DrawerTab::Console) => return,
+            KeyAction::Tab(tab) if !panels.offers(tab) => return,
+            KeyAction::Console => player.prompt.set(Some(String::new())),
+            KeyAction::Present => present::toggle(player),
+            KeyAction::Text if loader.in_lesson.get_untracked() => {
+                panels.text.update(|open| *open = !*open);
+            }
+            KeyAction::Text => popover::toggle("about"),
+            KeyAction::Inspector => panels.inspector.update(|open| *open = !*open),
+            KeyAction::Tab(tab) => panels.toggle_tab(tab),
+            KeyAction::Actions => focus_first_action(),
+            KeyAction::SwitchRun if player.what_if.read_untracked().pair.is_some() => {
+                player.command_what_if(WhatIf::switch);
+            }
+            KeyAction::SwitchRun => popover::toggle("what-if"),
+            KeyAction::Menu(class) => popover::toggle(class),
+            KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
+            KeyAction::Escape if player.presenting.get_untracked() => {
+                present::set_presenting(player, false)
+            }
+            KeyAction::Escape if player.selection().is_some() => player.select(None),
+            KeyAction::Escape => panels.tab.set(None),
+        }
+        present::request_fullscreen(player);
+        event.prevent_default();
+    };
+    let _ = use_event_listener(window(), ev::keydown, on_key);
+    // Following the link would add to the history, which a frame shares with its host.
+    let skip = |event: web_sys::MouseEvent| {
+        event.prevent_default();
+        focus::to_stage();
+    };
+    view! {
+        <div class="page" class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting>
+            <a class="skip" href="#stage" on:click=skip>"Skip to the play area"</a>
+            <Header embed theme/>
+            <Workspace author/>
+            {is_framed().then(|| view! { <BlockedDialog/> })}
+            {(!embed)
+                .then(|| {
+                    view! {
+                        <HelpDialog open=panels.help characters=characters/>
+                        <ShareDialog open=panels.share/>
+                        <LessonsDialog open=panels.lessons/>
+                    }
+                })}
+        </div>
+    }
+}
+
+/// Returns whether the key belongs to the focused element: text fields take all keys, sliders and lists the
+/// arrows, buttons the space bar.
+fn is_typing(target: &web_sys::Element, key: &str) -> bool {
+    let tag = target.tag_name().to_ascii_lowercase();
+    let kind = target.get_attribute("type").unwrap_or_default();
+    if target.closest("dialog[open]").ok().flatten().is_some() {
+        return key != "?";
+    }
+    // The keys of a remote control step wherever the focus is.
+    if matches!(key, "PageDown" | "PageUp") {
+        return false;
+    }
+    match tag.as_str() {
+        "textarea" => true,
+        "input" if kind == "range" || kind == "checkbox" => key != "Escape" && key != "?",
+        "input" => true,
+        "select" => key != "Escape",
+        "button" | "a" | "summary" => key == " " || key == "Enter",
+        _ => false,
+    }
+}
+
+fn focus_first_action() {
+    if let Some(button) =
+        query::<web_sys::HtmlElement>(".inspector :is(.insp__actions, .offers) button")
+    {
+        let _ = button.focus();
+    }
+}

@@ -1,0 +1,144 @@
+//! The live parts of the start page. The page itself is static HTML, written by `bin/site/start.rs`: it stays
+//! as it is when the engine starts, so the reader keeps their place and their focus.
+
+use leptos::ev;
+use leptos::html::Div;
+use leptos::mount::mount_to;
+use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+use web_sys::{Element, HtmlElement};
+
+use windtunnel_lesson::index::LAST_LESSON;
+use windtunnel_view::PlayerCommand;
+
+use super::header::ThemeButton;
+use super::help::HelpDialog;
+use super::lesson_cards::{ClearProgress, progress_text};
+use crate::actions::context_menu::ContextMenu;
+use crate::browser::dom::query;
+use crate::browser::theme::Theme;
+use crate::browser::url_options::site_url;
+use crate::playback::Caption;
+use crate::stage::Stage;
+use crate::state::handle::PlayerHandle;
+use crate::state::overlays::Overlays;
+use crate::state::progress::{LessonProgress, ProgressStore};
+use crate::widgets::icon::{Icon, IconView};
+
+/// Brings the start page to life.
+#[component]
+pub(crate) fn Start(
+    /// The static page.
+    page: Element,
+    /// True if there is a last session to continue.
+    can_resume: bool,
+    /// The current theme.
+    theme: RwSignal<Theme>,
+) -> impl IntoView {
+    // It is no still from now on, so `boot.js` leaves it in place.
+    let _ = page.remove_attribute("id");
+    // The live scene can be broken here, by the menu of its parts.
+    provide_context(Overlays::new());
+    fill("#hero-scene", Hero);
+    fill("#theme-place", move || view! { <ThemeButton theme/> });
+    fill("#clear-progress", ClearProgress);
+    fill("#site-url", site_url);
+    if let Some(link) = query::<HtmlElement>("#resume") {
+        link.set_hidden(!can_resume);
+    }
+    show_progress();
+    let help = RwSignal::new(false);
+    if let Some(button) = query::<Element>("#simplified-button") {
+        let _ = use_event_listener(button, ev::click, move |_| help.set(true));
+    }
+    view! { <HelpDialog open=help/> }
+}
+
+/// Replaces the content of a static element with a view. If the focus was in it, the element with the same id
+/// gets it.
+fn fill<V: IntoView + 'static>(selector: &str, view: impl FnOnce() -> V + 'static) {
+    let Some(place) = query::<HtmlElement>(selector) else { return };
+    let focused = query::<Element>(&format!("{selector} [id]:focus")).map(|part| part.id());
+    place.set_text_content(None);
+    mount_to(place, view).forget();
+    if let Some(twin) = focused.and_then(|id| query::<HtmlElement>(&format!("#{id}"))) {
+        let _ = twin.focus();
+    }
+}
+
+/// Shows the learner's progress on the cards, and lets the first button continue where they stopped.
+fn show_progress() {
+    let progress = expect_context::<ProgressStore>().progress;
+    let card = |order: u32| query::<Element>(&format!(".card[data-order='{order}']"));
+    let part = |card: &Element, selector: &str| card.query_selector(selector).ok().flatten();
+    let Some(button) = query::<Element>("#next-lesson") else { return };
+    let first = (button.text_content(), button.get_attribute("href"));
+    Effect::new(move || {
+        let progress = progress.read();
+        for (order, card) in (1..=LAST_LESSON).filter_map(|order| Some((order, card(order)?))) {
+            let is_done = progress.of(order) == Some(LessonProgress::Done);
+            card.set_class_name(if is_done { "card done" } else { "card" });
+            if let Some(so_far) = part(&card, ".card__progress") {
+                so_far.set_text_content(Some(&progress_text(progress.of(order))));
+            }
+        }
+        let next = progress.next().and_then(card).map(|card| {
+            let title = part(&card, "b").and_then(|title| title.text_content());
+            (title.map(|title| format!("Go on: {title}")), card.get_attribute("href"))
+        });
+        let (text, address) = next.unwrap_or_else(|| first.clone());
+        button.set_text_content(text.as_deref());
+        let _ = button.set_attribute("href", &address.unwrap_or_default());
+    });
+}
+
+/// The first scene, small, with one button.
+#[component]
+fn Hero() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let stage = NodeRef::<Div>::new();
+    crate::state::viewport::watch(player, stage, NodeRef::new());
+    let playback = Memo::new(move |_| {
+        let model = player.model.read();
+        let playback = &model.playback;
+        let nothing_to_come = playback.hop == 0 || playback.at_rest;
+        (playback.playing, playback.at_head && nothing_to_come, playback.hop)
+    });
+    let publisher = move || {
+        player
+            .model
+            .read_untracked()
+            .stage
+            .apps
+            .iter()
+            .find(|app| app.button.is_some())
+            .map(|app| app.process)
+    };
+    let word = move || match playback.get() {
+        (true, ..) => "Pause",
+        (_, true, _) => "Publish an order, and watch it",
+        _ => "Play",
+    };
+    let press = move |_| {
+        let (playing, over, _) = playback.get_untracked();
+        match publisher() {
+            Some(process) if over && !playing => player.dispatch(PlayerCommand::Press(process)),
+            _ => player.dispatch(PlayerCommand::Toggle),
+        }
+    };
+    view! {
+        <div class="stage" node_ref=stage>
+            <Stage files=false/>
+            <ContextMenu/>
+        </div>
+        <div class="hero__play">
+            <button type="button" id="hero-play" class="round play" aria-label=word title=word on:click=press>
+                {move || {
+                    if playback.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
+                }}
+            </button>
+            <Caption/>
+            <span class="hero__hops">{move || format!("hop {}", playback.get().2)}</span>
+        </div>
+    }
+}

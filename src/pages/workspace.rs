@@ -1,0 +1,55 @@
+//! The one layout of sandbox, lesson, talk and embed: stage, caption, playback bar and drawer, one below the
+//! other. A lesson adds its column of text; a talk and an embed differ only in the style sheet.
+
+use leptos::prelude::*;
+
+use super::about_scene::FirstStepHint;
+use super::drawer::Drawer;
+use super::lesson::{LessonColumn, TaskReminder};
+use crate::inspector::side_panel::SidePanel;
+use crate::playback::{Caption, PlaybackBar};
+use crate::stage::live_region::LiveRegion;
+use crate::stage::play_area::PlayArea;
+use crate::state::handle::PlayerHandle;
+use crate::state::lesson_loader::LessonLoader;
+use crate::state::panels::Panels;
+use crate::state::viewport;
+
+/// Everything below the header.
+#[component]
+pub(super) fn Workspace(
+    /// True if failed conditions of a lesson are shown, for its author.
+    author: bool,
+) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let loader = expect_context::<LessonLoader>();
+    let panels = expect_context::<Panels>();
+    let (stage, diagram) = (NodeRef::new(), NodeRef::new());
+    viewport::watch(player, stage, diagram);
+    let lesson = loader.lesson;
+    // Each lesson gets a new column.
+    let column = Memo::new(move |_| {
+        loader.in_lesson.get().then(|| lesson.with(|view| view.as_ref().map(|view| view.order)))
+    });
+    let is_loading = move || column.get() == Some(None);
+    // The place for a new stream suggests a command, which would distract from most steps.
+    let is_guided = Memo::new(move |_| {
+        lesson.with(|view| view.as_ref().is_some_and(|view| !view.panels.console))
+    });
+    view! {
+        <main class="workspace" class:guided=is_guided class:loading=is_loading class:reading=panels.text>
+            <LiveRegion/>
+            {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
+            <PlayArea stage error=loader.error/>
+            {move || {
+                player.opened.track();
+                view! { <FirstStepHint/> }
+            }}
+            <SidePanel><TaskReminder lesson/></SidePanel>
+            <div class="work__caption"><Caption/></div>
+            <div class="work__bar"><PlaybackBar/></div>
+            <Drawer diagram/>
+        </main>
+    }
+    .into_any()
+}

@@ -1,0 +1,94 @@
+//! The text area with its line numbers, and the checker's findings, which lead to their lines.
+
+use leptos::html::Textarea;
+use leptos::prelude::*;
+
+use windtunnel_lesson::third_party::{Finding, Severity, Verdict};
+use windtunnel_view::write;
+
+use super::drafts::DraftStore;
+use crate::browser::dom::query;
+use crate::state::review::Reviewer;
+
+/// The editor. The numbers belong to an invisible copy of the text behind it, so they stay beside their lines
+/// when those wrap.
+#[component]
+pub(super) fn Editor(
+    store: DraftStore,
+    field: NodeRef<Textarea>,
+    verdict: RwSignal<Option<Verdict>>,
+) -> impl IntoView {
+    let lines = move || {
+        let verdict = verdict.read();
+        let wrong: Vec<u32> =
+            verdict.iter().flat_map(Verdict::errors).map(|error| error.line).collect();
+        let line = |(text, number): (&str, u32)| {
+            view! { <div class:wrong=wrong.contains(&number)>{text.to_owned()}</div> }
+        };
+        write::lines(&store.text.read()).zip(1..).map(line).collect_view()
+    };
+    view! {
+        <div class="editor">
+            <div class="editor__sheet">
+                <div class="editor__lines" aria-hidden="true">{lines}</div>
+                <textarea
+                    aria-label="Your lesson, in Markdown"
+                    spellcheck="false"
+                    autocapitalize="off"
+                    node_ref=field
+                    prop:value=move || store.text.get()
+                    on:input=move |event| store.edit(event_target_value(&event))
+                    on:paste=move |event| store.take_pasted(&event)
+                ></textarea>
+            </div>
+        </div>
+    }
+    .into_any()
+}
+
+/// The state of the check, and its findings.
+#[component]
+pub(super) fn Findings(
+    field: NodeRef<Textarea>,
+    verdict: RwSignal<Option<Verdict>>,
+    reviewer: Reviewer,
+) -> impl IntoView {
+    let summary = move || match verdict.read().as_ref() {
+        Some(verdict) => write::summary(verdict),
+        None => "Not checked. The check begins when you change the text.".to_owned(),
+    };
+    let row = move |Finding { severity, line, what }: Finding| {
+        let is_error = severity == Severity::Error;
+        let place = format!("{} in line {line}:", if is_error { "Error" } else { "Advice" });
+        view! {
+            <li>
+                <button type="button" class:wrong=is_error on:click=move |_| go_to_line(field, line)>
+                    <b>{place}</b>" "{what}
+                </button>
+            </li>
+        }
+    };
+    let rows = move || {
+        let findings = verdict.get().map(|verdict| verdict.findings).unwrap_or_default();
+        findings.into_iter().map(row).collect_view()
+    };
+    view! {
+        <section class="findings" aria-label="Errors and advice">
+            <div class="findings__state"><p role="status">{summary}</p>{reviewer.view()}</div>
+            <ul>{rows}</ul>
+        </section>
+    }
+    .into_any()
+}
+
+/// Selects a line, and scrolls it to the middle of the editor.
+fn go_to_line(field: NodeRef<Textarea>, line: u32) {
+    let Some(field) = field.get_untracked() else { return };
+    let (start, end) = write::range_of_line(&field.value(), line);
+    let _ = field.set_selection_range(start, end);
+    let _ = field.focus();
+    let row = query::<web_sys::HtmlElement>(&format!(".editor__lines > div:nth-of-type({line})"));
+    if let (Some(row), Some(editor)) = (row, query::<web_sys::Element>(".editor")) {
+        editor.set_scroll_top(row.offset_top() - editor.client_height() / 2);
+    }
+}

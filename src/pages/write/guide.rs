@@ -1,0 +1,28 @@
+//! The guide to the format of lessons: the short reference, and the full one on request.
+
+use leptos::html::custom;
+use leptos::prelude::*;
+
+use windtunnel_view::write::guide::{self, Node};
+
+/// The guide.
+#[component]
+pub(super) fn Guide() -> impl IntoView {
+    let [short, full] = guide::parts();
+    view! {
+        {draw(short)}
+        <details>
+            <summary>"The full guide: all blocks, apps, faults and conditions"</summary>
+            {draw(full)}
+        </details>
+    }
+    .into_any()
+}
+
+fn draw(nodes: Vec<Node>) -> Vec<AnyView> {
+    let one = |node| match node {
+        Node::Element(name, children) => custom(name).child(draw(children)).into_any(),
+        Node::Text(text) => text.into_any(),
+    };
+    nodes.into_iter().map(one).collect()
+}

@@ -1,0 +1,51 @@
+//! The ways to publish a lesson: in the author's own page, or as a link.
+
+use leptos::prelude::*;
+
+use windtunnel_lesson::third_party::{Verdict, link};
+use windtunnel_view::embed::{self, Source};
+use windtunnel_view::write;
+
+use super::drafts::DraftStore;
+use crate::browser::url_options::site_url;
+use crate::widgets::copy_field::CopyField;
+use crate::widgets::dialog::checkbox;
+
+/// The contents of the tab *Publish*.
+#[component]
+pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> impl IntoView {
+    let text = store.text;
+    let file = Memo::new(move |_| write::file_name(&text.read()));
+    let is_inline = RwSignal::new(false);
+    let html = Signal::derive(move || {
+        let (text, file) = (text.get(), file.get());
+        let source = if is_inline.get() { Source::Text(&text) } else { Source::File(&file) };
+        embed::own_lesson(source, &site_url())
+    });
+    let address =
+        Signal::derive(move || format!("{}{}", site_url(), link::encode(&text.read(), 0)));
+    let is_fine = move || verdict.read().iter().flat_map(Verdict::errors).next().is_none();
+    view! {
+        <p class="lesson-errors" hidden=is_fine>"Your lesson has errors. Correct them before you publish it."</p>
+        <section aria-labelledby="own-page">
+            <h2 id="own-page">"In your own page"</h2>
+            <p hidden=move || is_inline.get()>
+                <button type="button" class="btn" on:click=move |_| store.download()>"Download "{file}</button>
+                " and put it beside your page."
+            </p>
+            <p>"Copy this HTML into your page. It shows a tick when a learner completes the lesson, and their browser remembers it."</p>
+            <CopyField text=html label="The HTML for your page" rows=4/>
+            <p hidden=move || is_inline.get()>
+                "A page can load the file only from a web server. To try it on your computer, run "
+                <code>"python3 -m http.server"</code>" in its folder, and open "<code>"localhost:8000"</code>". Or:"
+            </p>
+            {checkbox(is_inline, "Put the lesson into the HTML, so that it needs no file and no server")}
+        </section>
+        <section aria-labelledby="as-link">
+            <h2 id="as-link">"As a link"</h2>
+            <p>"The link contains the whole lesson. Nothing is stored on a server. After a change, copy it again."</p>
+            <CopyField text=address label="The link"/>
+        </section>
+    }
+    .into_any()
+}

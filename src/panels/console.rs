@@ -1,0 +1,276 @@
+//! The console: a prompt for the `nats` command language.
+
+use std::sync::Arc;
+
+use leptos::html::{Div, Textarea};
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use windtunnel_console::{LineKind, State};
+use windtunnel_engine::client::object::File;
+
+use crate::actions::command_link::with_command_links;
+use crate::browser::download::save;
+use crate::browser::focus;
+use crate::state::handle::PlayerHandle;
+
+use super::console_question::{give_files, question, waiting};
+
+/// The most lines of a pasted block that the input shows at once.
+const MOST_ROWS: usize = 5;
+
+/// The console panel.
+#[component]
+pub(crate) fn Console() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let line = RwSignal::new(String::new());
+    let options = RwSignal::new(Vec::<String>::new());
+    let (output, input) = (NodeRef::<Div>::new(), NodeRef::<Textarea>::new());
+    let printed = Memo::new(move |_| {
+        player.console_version.track();
+        player
+            .console_lines()
+            .into_iter()
+            .map(|(entry, output)| {
+                let running = matches!(output.state, State::Running | State::Listening);
+                let lines: Vec<(LineKind, String)> =
+                    output.lines.into_iter().map(|line| (line.kind, line.text)).collect();
+                // A downloaded object can be saved.
+                let download =
+                    (!running).then(|| player.download_of_line(entry.position)).flatten();
+                let download = download.map(|(name, _)| (entry.position, name));
+                let (client, typed) = entry.prompt();
+                let prompt = if entry.is_answer { "?".to_owned() } else { format!("{client}>") };
+                (prompt, typed.to_owned(), lines, running, download, entry.written.clone())
+            })
+            .collect::<Vec<_>>()
+    });
+    let asked = Memo::new(move |_| {
+        player.console_version.track();
+        player.console_question()
+    });
+    let is_asking = move || asked.with_untracked(Option::is_some);
+    // The line that a lesson is about is marked and scrolled to.
+    let wanted = Memo::new(move |_| player.model.read().lesson.as_ref()?.line.clone());
+    let is_wanted =
+        move |text: &str| wanted.with(|wanted| wanted.as_ref().is_some_and(|it| text.contains(it)));
+    Effect::new(move |_| {
+        printed.track();
+        wanted.track();
+        asked.track();
+        if let Some(output) = output.get() {
+            request_animation_frame(move || show_last(&output));
+        }
+    });
+    Effect::new(move |_| {
+        let Some(text) = player.prompt.get() else { return };
+        player.prompt.set(None);
+        // An empty text only puts the cursor there.
+        if !text.is_empty() {
+            line.set(text);
+        }
+        // The console may become visible only now.
+        request_animation_frame(move || {
+            if let Some(input) = input.try_get_untracked().flatten() {
+                let _ = input.focus();
+            }
+        });
+    });
+    let console_client = Memo::new(move |_| {
+        player.console_version.track();
+        player.model.track();
+        player.console_client()
+    });
+    let submit = move || {
+        let text = line.get_untracked();
+        options.set(Vec::new());
+        // An empty answer takes the default.
+        if !text.trim().is_empty() || is_asking() {
+            line.set(String::new());
+            player.type_text(&text);
+        }
+    };
+    let complete = move || {
+        let text = line.get_untracked();
+        let (start, found, common) = player.complete(&text);
+        if !common.is_empty() && start <= text.len() {
+            line.set(format!("{}{common}", &text[..start]));
+        }
+        options.set(if found.len() > 1 { found } else { Vec::new() });
+    };
+    // In a block, the arrow keys move between its lines first.
+    let is_at_edge = move |is_top: bool| {
+        let caret = input.get_untracked().and_then(|input| input.selection_start().ok().flatten());
+        let text: Vec<u16> = line.get_untracked().encode_utf16().collect();
+        let (before, after) = text.split_at(text.len().min(caret.unwrap_or(0) as usize));
+        let beyond = if is_top { before } else { after };
+        !beyond.contains(&u16::from(b'\n'))
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
+        "Enter" if !event.shift_key() && !line.get_untracked().ends_with(" \\") => {
+            event.prevent_default();
+            submit();
+        }
+        "Tab" if !event.shift_key() && !line.get_untracked().is_empty() && !is_asking() => {
+            event.prevent_default();
+            complete();
+        }
+        "ArrowUp" | "ArrowDown" if is_at_edge(event.key() == "ArrowUp") => {
+            event.prevent_default();
+            let older = event.key() == "ArrowUp";
+            if let Some(found) = player.recall(&line.get_untracked(), older) {
+                line.set(found);
+            }
+        }
+        "c" if event.ctrl_key() => player.interrupt(),
+        "Escape" if is_asking() => player.interrupt(),
+        "Escape" => {
+            options.set(Vec::new());
+            focus::to_stage();
+        }
+        _ => {}
+    };
+    let placeholder = move || match asked.get().map(|asked| asked.default.unwrap_or_default()) {
+        None => "stream ls   (help lists all commands, Tab completes)".to_owned(),
+        Some(default) if default.is_empty() => "Type your answer".to_owned(),
+        Some(default) => format!("Type your answer, or press Enter for {default}"),
+    };
+    let has_files = |event: &web_sys::DragEvent| {
+        event.data_transfer().is_some_and(|data| data.types().includes(&"Files".into(), 0))
+    };
+    view! {
+        <div
+            class="console"
+            on:dragover=move |event: web_sys::DragEvent| {
+                if has_files(&event) {
+                    event.prevent_default();
+                }
+            }
+            on:drop=move |event: web_sys::DragEvent| {
+                if has_files(&event) {
+                    event.prevent_default();
+                    give_files(player, event.data_transfer().and_then(|data| data.files()));
+                }
+            }
+        >
+            <div
+                class="console__out"
+                node_ref=output
+                data-testid="console-output"
+                role="log"
+                tabindex="0"
+                aria-label="Console output"
+            >
+                <p class="console__line hint" hidden=move || !printed.with(Vec::is_empty)>
+                    "The nats command line. Try: stream ls · help · or paste commands from a tutorial"
+                </p>
+                {move || {
+                    printed
+                        .get()
+                        .into_iter()
+                        .map(|(prompt, typed, lines, running, download, written)| {
+                            let is_remark = typed.is_empty();
+                            view! {
+                                <div class="console__entry">
+                                    <div class="console__typed" hidden=is_remark>
+                                        <span class="console__prompt">{prompt}</span>
+                                        {typed}
+                                    </div>
+                                    {lines
+                                        .into_iter()
+                                        .map(|(kind, text)| {
+                                            let class = match kind {
+                                                LineKind::Plain => "console__line",
+                                                LineKind::Error => "console__line error",
+                                                LineKind::Hint => "console__line hint",
+                                            };
+                                            let marked = is_wanted(&text);
+                                            let text = match kind {
+                                                LineKind::Hint => {
+                                                    with_command_links(player, &text).into_any()
+                                                }
+                                                _ => text.into_any(),
+                                            };
+                                            view! { <div class=class class:marked=marked>{text}</div> }
+                                        })
+                                        .collect_view()}
+                                    {download.map(|(position, name)| save_button(player, position, &name))}
+                                    {written.map(file_button)}
+                                    {running.then(|| view! { <div class="console__line hint">"…"</div> })}
+                                </div>
+                            }
+                        })
+                        .collect_view()
+                }}
+            </div>
+            <div class="console__options" hidden=move || options.with(Vec::is_empty)>
+                {move || options.get().into_iter().map(|option| view! { <span>{option}</span> }).collect_view()}
+            </div>
+            {question(player, asked)}
+            {waiting(player, asked)}
+            <div class="console__row">
+                <label class="console__label" for="console-input">
+                    <span class="console__client">{move || format!("{}> ", console_client.get())}</span>
+                    {move || if asked.with(Option::is_some) { "answer" } else { "nats" }}
+                </label>
+                <textarea
+                    id="console-input"
+                    class="console__input"
+                    rows=move || line.with(|text| text.split('\n').count().min(MOST_ROWS))
+                    wrap="off"
+                    enterkeyhint="send"
+                    aria-describedby="console-question"
+                    autocomplete="off"
+                    autocapitalize="off"
+                    spellcheck="false"
+                    placeholder=placeholder
+                    node_ref=input
+                    prop:value=move || line.get()
+                    on:input=move |event| {
+                        options.set(Vec::new());
+                        line.set(event_target_value(&event));
+                    }
+                    on:keydown=on_key
+                ></textarea>
+            </div>
+        </div>
+    }.into_any()
+}
+
+/// Scrolls to the last command: to its end, or to its beginning if not all of it fits, or to the marked line
+/// in it.
+fn show_last(output: &web_sys::HtmlElement) {
+    let find = |what: &str| output.query_selector(what).ok().flatten();
+    let end = output.scroll_height() - output.client_height();
+    let top = |element: web_sys::Element| {
+        let edge = output.get_bounding_client_rect().top();
+        output.scroll_top() + (element.get_bounding_client_rect().top() - edge) as i32
+    };
+    let marked = find(".console__entry:last-child .marked").map(top);
+    let marked = marked.map(|top| top - output.client_height() / 2);
+    let begins = marked.or_else(|| find(".console__entry:last-child").map(|last| top(last) - 6));
+    output.set_scroll_top(begins.map_or(end, |begins| begins.min(end)));
+}
+
+/// Returns the button that saves the object downloaded by a line.
+fn save_button(player: PlayerHandle, position: u64, name: &str) -> impl IntoView + use<> {
+    let download = move |_| {
+        if let Some((name, chunks)) = player.download_of_line(position) {
+            spawn_local(save(name, chunks, |_| true));
+        }
+    };
+    view! {
+        <button type="button" class="btn" data-testid="console-save" on:click=download>
+            {format!("Download {name}")}
+        </button>
+    }
+}
+
+/// Returns the button that saves a file that a line wrote.
+fn file_button(file: Arc<File>) -> impl IntoView {
+    let label = format!("Download {}", file.name);
+    let download = move |_| {
+        spawn_local(save(file.name.clone(), file.bytes.iter().cloned().collect(), |_| true));
+    };
+    view! { <button type="button" class="btn" on:click=download>{label}</button> }
+}

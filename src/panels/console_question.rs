@@ -1,0 +1,110 @@
+//! The console's open question with its answers, the commands that wait, and files for the console.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use windtunnel_console::Question;
+use windtunnel_view::PlayerCommand;
+
+use crate::browser::read_file::read_file;
+use crate::state::handle::PlayerHandle;
+
+/// Draws the open question, if there is one. A click answers it as typing does.
+pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> impl IntoView {
+    // The button goes away with its question, so the cursor returns to the prompt.
+    let to_prompt = move || player.prompt.set(Some(String::new()));
+    let cancel = move || {
+        player.interrupt();
+        to_prompt();
+    };
+    let button = move |label: String, answer: String| {
+        let press = move |_| {
+            player.type_text(&answer);
+            to_prompt();
+        };
+        view! { <button type="button" class="btn" on:click=press>{label}</button> }
+    };
+    let chooser = move || {
+        let chosen = move |event| {
+            give_files(player, event_target::<web_sys::HtmlInputElement>(&event).files());
+            to_prompt();
+        };
+        view! {
+            <label class="btn">
+                <input type="file" class="unseen" on:change=chosen />
+                "Choose a file"
+            </label>
+        }
+    };
+    let draw = move |asked: Question| {
+        let (wants_file, is_free) = (asked.wants_file(), asked.choices.is_empty());
+        let default = asked.default.filter(|_| is_free).map(|default| match default.as_str() {
+            "" => button("Leave empty".to_owned(), String::new()),
+            _ => button(format!("Use {default}"), String::new()),
+        });
+        let choices = asked.choices.into_iter().map(|choice| button(choice.clone(), choice));
+        view! {
+            <div
+                class="console__question"
+                data-testid="console-question"
+                on:keydown=move |event| {
+                    if event.key() == "Escape" {
+                        event.stop_propagation();
+                        cancel();
+                    }
+                }
+            >
+                <span><span class="console__prompt">"?"</span>{asked.text}</span>
+                {wants_file.then(chooser)}
+                {choices.collect_view()}
+                {default}
+                <button type="button" class="btn" on:click=move |_| cancel()>"Cancel"</button>
+            </div>
+        }
+    };
+    view! {
+        <div class="console__asked" id="console-question" aria-live="polite">
+            {move || asked.get().map(draw)}
+        </div>
+    }
+}
+
+/// Draws the number of a block's commands that wait for the one before, unless that one asks.
+pub(super) fn waiting(player: PlayerHandle, asked: Memo<Option<Question>>) -> impl IntoView {
+    let count = Memo::new(move |_| {
+        player.console_version.track();
+        player.waiting_commands()
+    });
+    let text = move || match count.get() {
+        1 => "One more command runs after this one has been played.".to_owned(),
+        count => format!("{count} more commands run after this one has been played."),
+    };
+    let is_shown = Memo::new(move |_| count.get() > 0 && asked.with(Option::is_none));
+    move || {
+        is_shown.get().then(|| {
+            view! {
+                <div class="console__question" data-testid="console-waiting">
+                    <span class="quiet">{text}</span>
+                    <button type="button" class="btn" on:click=move |_| player.interrupt()>"Cancel"</button>
+                </div>
+            }
+        })
+    }
+}
+
+/// Reads files, and gives them to the console.
+pub(super) fn give_files(player: PlayerHandle, list: Option<web_sys::FileList>) {
+    let Some(list) = list else { return };
+    let files: Vec<web_sys::File> = (0..list.length()).filter_map(|at| list.get(at)).collect();
+    spawn_local(async move {
+        for file in files {
+            match read_file(&file, |_| true).await {
+                Some(Ok(file)) => player.give_file(&Arc::new(file)),
+                Some(Err(why)) => player.dispatch(PlayerCommand::ShowNotice(why)),
+                None => {}
+            }
+        }
+    });
+}

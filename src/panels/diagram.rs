@@ -1,0 +1,87 @@
+//! The sequence diagram, locked to the same moment as the stage.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use windtunnel_view::base::format::rounded;
+use windtunnel_view::model::{Diagram as Picture, FoldHead};
+use windtunnel_view::shapes::{diagram, view_box};
+use windtunnel_view::{Entity, PlayerCommand};
+
+use crate::browser::dom::{closest, entity_of};
+use crate::state::handle::PlayerHandle;
+use crate::widgets::svg::Drawing;
+
+/// The diagram.
+#[component]
+pub(crate) fn Diagram() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let picture = Memo::new(move |_| player.model.read().diagram.clone());
+    let hit = |event: &web_sys::Event| entity_of(&closest(event, "[data-entity]")?);
+    view! {
+        <svg
+            class="diagram__svg"
+            role="img"
+            aria-label=move || {
+                picture.with(|picture| match picture.a11y.as_str() {
+                    // It is not drawn while it is hidden.
+                    "" => "Sequence diagram".to_owned(),
+                    said => said.to_owned(),
+                })
+            }
+            viewBox=move || picture.with(|picture| view_box(picture.view))
+            on:click=move |event| {
+                if let Some(entity) = hit(&event) {
+                    if let Entity::Event(id) = entity {
+                        player.dispatch(PlayerCommand::SeekEvent(id));
+                    }
+                    player.select(Some(entity));
+                }
+            }
+            on:pointerover=move |event| player.dispatch(PlayerCommand::Hover(hit(&event)))
+            on:pointerleave=move |_| player.dispatch(PlayerCommand::Hover(None))
+        >
+            <Drawing shapes=move || picture.with(|picture| diagram(picture))/>
+        </svg>
+        {heads(player, picture)}
+        {move || {
+            picture.with(|p| p.truncated.clone()).map(|text| view! { <p class="diagram__left-out">{text}</p> })
+        }}
+    }
+}
+
+/// Returns the buttons that fold the lanes of clusters. The drawing is one picture to a screen reader, so
+/// they are beside it.
+fn heads(player: PlayerHandle, picture: Memo<Arc<Picture>>) -> impl IntoView {
+    let heads = Memo::new(move |_| picture.with(|picture| picture.folds.clone()));
+    let clusters = Memo::new(move |_| heads.with(Vec::len));
+    let one = move |n: usize| {
+        let head = Memo::new(move |_| heads.with(|heads| heads.get(n).cloned()));
+        let folded = Memo::new(move |_| head.get().is_some_and(|head| head.folded));
+        let pixels = move |of: fn(&FoldHead) -> f64| {
+            head.get().map(|head| format!("{}px", rounded(of(&head), 0))).unwrap_or_default()
+        };
+        view! {
+            <button
+                type="button"
+                class="lanes-fold"
+                aria-expanded=move || (!folded.get()).to_string()
+                aria-label=move || head.get().map(|head| head.a11y).unwrap_or_default()
+                title=move || if folded.get() { "Show all lanes" } else { "Fold into one lane" }
+                style:top=move || pixels(|head| head.y)
+                style:height=move || pixels(|head| head.h)
+                on:click=move |_| {
+                    if let Some(head) = head.get_untracked() {
+                        player.dispatch(PlayerCommand::FoldLanes(head.cluster, !head.folded));
+                    }
+                }
+            ></button>
+        }
+    };
+    view! {
+        <div class="lanes-folds" role="group" aria-label="Lanes by cluster" data-testid="folds">
+            {move || (0..clusters.get()).map(one).collect_view()}
+        </div>
+    }
+}

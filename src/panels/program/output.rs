@@ -1,0 +1,202 @@
+//! The state of the program in the editor, and its output up to the moment that is shown.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+
+use windtunnel_engine::client::program::{Fragment, Hint, Language, Piece, Source, Stream};
+use windtunnel_view::editing::{example, line_at};
+use windtunnel_view::model::{ProgramState, ProgramView};
+
+use crate::state::drafts::{Drafts, NEW};
+use crate::state::handle::PlayerHandle;
+
+/// The distance from the end of the output, in pixels, within which it follows new lines.
+const NEAR_END: i32 = 30;
+
+/// A line that says what the program does, and what *Run* would do.
+#[component]
+pub(super) fn StateLine(
+    /// Its line that sent the selected message.
+    sender: Memo<Option<Source>>,
+) -> impl IntoView {
+    let (player, drafts) = (expect_context::<PlayerHandle>(), expect_context::<Drafts>());
+    let progress = player.runtime_progress;
+    let sentence = Memo::new(move |_| {
+        if let Some(rerun) = player.model.with(|model| model.programs.rerun.clone()) {
+            return rerun;
+        }
+        let (name, draft) = (drafts.name.read(), drafts.draft.read());
+        match (progress.get(), &*drafts.program.read()) {
+            (Some(share), _) if share < 1.0 => format!("Loading {}…", draft.language.label()),
+            (Some(_), _) => format!("Starting {}…", draft.language.label()),
+            (None, _) if drafts.is_for_exercise() => {
+                format!("Run starts {} afresh, and tests it.", *name)
+            }
+            (None, Some(program)) if !draft.suits(program) => {
+                format!("Run starts a new program, beside {}.", *name)
+            }
+            (None, Some(program)) => state(program, player.model.read().playback.playing),
+            (None, None) if *name == NEW => String::new(),
+            (None, None) => format!("{} has not started at this moment.", *name),
+        }
+    });
+    // Without a value, the bar shows that something goes on.
+    let share = move || progress.get().filter(|share| *share < 1.0).map(|share| share.to_string());
+    let sent = Memo::new(move |_| {
+        let source = sender.get()?;
+        Some((source.line, line_at(drafts.program.read().as_ref()?, source)?.to_owned()))
+    });
+    view! {
+        <p class="program__state" hidden=move || sentence.read().is_empty()>
+            <span role="status" data-testid="program-state">{sentence}</span>
+            <progress aria-label="Loading" max="1" value=share hidden=move || progress.read().is_none()></progress>
+        </p>
+        {move || {
+            let (line, text) = sent.get()?;
+            Some(view! {
+                <p class="program__state" data-testid="program-sender">
+                    <span>{format!("Line {line} sent the selected message: ")} <code>{text}</code></span>
+                </p>
+            })
+        }}
+    }
+    .into_any()
+}
+
+fn state(program: &ProgramView, is_playing: bool) -> String {
+    let globals = match program.language {
+        Language::Python => "The next code that you run can use its globals.",
+        Language::JavaScript => "The next code can use its globals, but not after Stop or an exit.",
+    };
+    let state = match program.state {
+        ProgramState::Dormant => "waits for you. Read its code, then press Run.",
+        ProgramState::Running if is_playing => "is running.",
+        ProgramState::Running => "is running, but time stands still. Press Play to go on.",
+        ProgramState::Stopping => "is interrupted. Press Stop again to end it.",
+        ProgramState::Finished => &format!("has finished. {globals}"),
+        ProgramState::Failed => &format!("has failed. {globals}"),
+        ProgramState::Paused => "is frozen.",
+        ProgramState::Killed => "was killed. Run starts it again.",
+        ProgramState::Stopped => "has ended. Run starts it again.",
+    };
+    format!("{} {state}", program.name)
+}
+
+/// The output, with the error and the hint of the last fragment. Before the first run, an introduction.
+#[component]
+pub(super) fn ProgramOutput(
+    /// The result of the last drop of files.
+    about_files: RwSignal<Option<String>>,
+) -> impl IntoView {
+    let drafts = expect_context::<Drafts>();
+    let program = drafts.program;
+    let output =
+        Memo::new(move |_| program.read().as_ref().map(|it| it.output.clone()).unwrap_or_default());
+    let fragments = Memo::new(move |_| {
+        program.read().as_ref().map(|it| it.fragments.clone()).unwrap_or_default()
+    });
+    let error = Memo::new(move |_| Some(fragments.read().last()?.error.as_ref()?.text.clone()));
+    let hint = Memo::new(move |_| fragments.read().last()?.hint.clone());
+    let earlier = Memo::new(move |_| {
+        let shown = drafts.draft.read();
+        let mut earlier = fragments.get();
+        earlier.pop_if(|last| *last.code == *shown.code);
+        earlier
+    });
+    let is_new = Memo::new(move |_| *drafts.name.read() == NEW);
+
+    let element = NodeRef::<Div>::new();
+    let follows = StoredValue::new(true);
+    let on_scroll = move |event| {
+        let out = event_target::<web_sys::Element>(&event);
+        follows.set_value(out.scroll_height() - out.scroll_top() - out.client_height() < NEAR_END);
+    };
+    Effect::new(move |before: Option<usize>| {
+        output.track();
+        about_files.track();
+        let count = fragments.read().len();
+        if !is_new.get() && (before != Some(count) || follows.get_value()) {
+            request_animation_frame(move || {
+                if let Some(out) = element.try_get_untracked().flatten() {
+                    out.set_scroll_top(out.scroll_height());
+                }
+            });
+        }
+        count
+    });
+    view! {
+        <div
+            class="program__out"
+            role="log"
+            tabindex="0"
+            aria-label="Output of the program"
+            node_ref=element
+            on:scroll=on_scroll
+        >
+            {move || about_files.get().map(|text| view! { <p class="note">{text}</p> })}
+            {move || is_new.get().then(|| introduction(drafts))}
+            <details hidden=move || earlier.read().is_empty()>
+                <summary>"Code that it ran before"</summary>
+                {move || earlier.get().into_iter().map(earlier_fragment).collect_view()}
+            </details>
+            <p class="note" hidden=move || !output.read().is_cut()>"Older output is not kept."</p>
+            <pre data-testid="program-output">
+                <For
+                    each=move || output.with(|output| output.pieces().cloned().collect::<Vec<_>>())
+                    key=|piece| (piece.number, piece.stream as u8, piece.text.clone(), piece.begins)
+                    children=printed
+                />
+            </pre>
+            {move || error.get().map(|text| view! { <pre class="error" data-testid="program-error">{text}</pre> })}
+            {move || hint.get().map(|hint| advice(drafts, &hint))}
+        </div>
+    }
+    .into_any()
+}
+
+fn earlier_fragment(fragment: Fragment) -> impl IntoView {
+    let error = fragment.error.map(|error| view! { <pre class="error">{error.text}</pre> });
+    view! { <pre>{fragment.code}</pre>{error} }
+}
+
+fn printed(piece: Piece) -> AnyView {
+    let Piece { stream, text, begins, .. } = piece;
+    if let Some(number) = begins {
+        let label = format!("Fragment {number}");
+        return view! { <span class="program__fragment" role="separator" aria-label=label></span> }
+            .into_any();
+    }
+    view! { <span class:error=stream == Stream::Stderr class:note=stream == Stream::Note>{text}</span> }
+        .into_any()
+}
+
+/// Returns a hint, with a button that puts its correction into the editor.
+fn advice(drafts: Drafts, hint: &Hint) -> impl IntoView + use<> {
+    let button = hint.correction.clone().map(|code| {
+        let apply = move |_| {
+            drafts.edit(|draft| draft.code = code.to_string());
+            drafts.wants_focus.set(true);
+        };
+        view! { <button type="button" class="btn" on:click=apply>"Correct the code"</button> }
+    });
+    view! { <div class="program__hint" data-testid="program-hint"><p>{hint.text.to_string()}</p>{button}</div> }
+}
+
+fn introduction(drafts: Drafts) -> impl IntoView {
+    let show_example = move |_| {
+        drafts.edit(|draft| draft.code = example(draft.language).to_owned());
+        drafts.wants_focus.set(true);
+    };
+    view! {
+        <div class="program__intro">
+            <p>
+                "Paste code from an article, and press Run. A fragment can use " <code>"nc"</code> " and "
+                <code>"js"</code> " at once. Any address leads to " {move || drafts.draft.read().region.clone()}
+                " on the stage. Drop a file here, and your code can open it."
+            </p>
+            <button type="button" class="btn" hidden=move || !drafts.draft.read().code.is_empty() on:click=show_example>
+                "Show an example"
+            </button>
+        </div>
+    }
+}

@@ -1,0 +1,122 @@
+//! The playback bar: back, play, forward, the timeline, the speed, and a menu for everything else.
+
+use leptos::prelude::*;
+
+use windtunnel_view::model::PlaybackView;
+use windtunnel_view::{Pace, PlayerCommand};
+
+use super::menu::PlaybackMenu;
+use super::timeline::Timeline;
+use crate::state::handle::PlayerHandle;
+use crate::widgets::icon::{Icon, IconView};
+
+/// The speeds at which only the moments that matter take time: value, name and pace.
+const SPEEDS: [(&str, &str, Pace); 5] = [
+    ("speed-0.25", "¼×", Pace::Highlights { speed: 0.25 }),
+    ("speed-0.5", "½×", Pace::Highlights { speed: 0.5 }),
+    ("speed-1", "1×", Pace::Highlights { speed: 1.0 }),
+    ("speed-2", "2×", Pace::Highlights { speed: 2.0 }),
+    ("speed-4", "4×", Pace::Highlights { speed: 4.0 }),
+];
+
+/// The speeds at which the clock runs evenly.
+const CLOCKS: [(&str, &str, Pace); 4] = [
+    ("clock-1", "Real time", Pace::Clock { factor: 1.0 }),
+    ("clock-0.1", "10× slower", Pace::Clock { factor: 0.1 }),
+    ("clock-0.01", "100× slower", Pace::Clock { factor: 0.01 }),
+    ("clock-0.001", "1000× slower", Pace::Clock { factor: 0.001 }),
+];
+
+/// The playback bar.
+#[component]
+pub(crate) fn PlaybackBar() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let flag =
+        move |of: fn(&PlaybackView) -> bool| Memo::new(move |_| of(&player.model.read().playback));
+    let playing = flag(|bar| bar.playing);
+    let (can_play, repeats) = (flag(PlaybackView::can_play), flag(PlaybackView::repeats));
+    let can_forward = flag(|bar| !bar.at_rest);
+    let play = move || match (playing.get(), repeats.get()) {
+        (true, _) => ("Pause", Icon::Pause),
+        (_, true) => ("Show again", Icon::Restart),
+        _ => ("Play", Icon::Play),
+    };
+    let is_busy = flag(|bar| bar.playing || bar.busy.is_some());
+    let clock = Memo::new(move |_| player.model.read().playback.clock.clone());
+    let can_back = flag(|bar| bar.can_back);
+    view! {
+        <div class="playback" role="group" aria-label="Playback" data-testid="playback" data-busy=is_busy>
+            <div class="playback__row">
+                <div class="playback__buttons">
+                    {step(player, Icon::Back, "One moment back", can_back, PlayerCommand::StepBack)}
+                    <button
+                        type="button"
+                        class="round play"
+                        data-testid="play"
+                        aria-label=move || play().0
+                        title=move || play().0
+                        aria-disabled=move || (!can_play.get()).to_string()
+                        on:click=move |_| player.dispatch(PlayerCommand::Toggle)
+                    >
+                        {move || play().1.view()}
+                    </button>
+                    {step(player, Icon::Forward, "One moment forward", can_forward, PlayerCommand::StepForward)}
+                </div>
+                <Timeline/>
+                <span class="playback__clock" data-testid="clock" title="Simulated time">{clock}</span>
+                <Speed/>
+                <PlaybackMenu/>
+            </div>
+        </div>
+    }
+    .into_any()
+}
+
+/// Returns a button with an icon that gives a command while it is enabled.
+fn step(
+    player: PlayerHandle,
+    icon: Icon,
+    name: &'static str,
+    enabled: Memo<bool>,
+    command: PlayerCommand,
+) -> impl IntoView {
+    view! {
+        <button
+            type="button"
+            class="round"
+            aria-label=name
+            title=name
+            // Not `disabled`, because that would take the focus away while stepping.
+            aria-disabled=move || (!enabled.get()).to_string()
+            on:click=move |_| {
+                if enabled.get_untracked() {
+                    player.dispatch(command.clone());
+                }
+            }
+        >
+            {icon.view()}
+        </button>
+    }
+}
+
+#[component]
+fn Speed() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let current = Memo::new(move |_| player.model.read().playback.pace);
+    let option = move |(value, name, pace): (&'static str, &'static str, Pace)| {
+        view! { <option value=value prop:selected=move || current.get() == pace>{name}</option> }
+    };
+    let choose = move |event| {
+        let chosen = event_target_value(&event);
+        if let Some((.., pace)) = SPEEDS.iter().chain(&CLOCKS).find(|(value, ..)| *value == chosen)
+        {
+            player.dispatch(PlayerCommand::SetPace(*pace));
+        }
+    };
+    view! {
+        <select class="playback__speed" aria-label="Speed" title="Speed" data-testid="pace" on:change=choose>
+            <optgroup label="Skip the waiting">{SPEEDS.map(option).into_iter().collect_view()}</optgroup>
+            <optgroup label="Let the clock run">{CLOCKS.map(option).into_iter().collect_view()}</optgroup>
+        </select>
+    }
+}

@@ -1,0 +1,93 @@
+//! The caption: one sentence about what just happened, and below it the exact sentence or what is still under
+//! way. Names in it highlight the things they stand for.
+
+use leptos::prelude::*;
+
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::model::lesson::{LessonView, NextStep};
+use windtunnel_view::model::{Caption as CaptionModel, CaptionSpan};
+
+use crate::actions::entity_link::entity_link;
+use crate::state::handle::PlayerHandle;
+use crate::state::panels::{DrawerTab, Panels};
+use crate::widgets::icon::{Icon, IconView};
+
+/// The caption.
+#[component]
+pub(crate) fn Caption() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let story = Memo::new(move |_| player.model.read().caption.clone());
+    let exact = Memo::new(move |_| player.model.read().details.clone().unwrap_or_default());
+    let has_details = Memo::new(move |_| exact.with(|exact| !exact.spans.is_empty()));
+    let outlook = Memo::new(move |_| player.model.read().playback.outlook.clone());
+    let can_skip = Memo::new(move |_| player.model.read().playback.can_skip);
+    let opening = Memo::new(move |_| {
+        let model = player.model.read();
+        model.lesson.as_deref().filter(|_| model.caption.spans.is_empty()).map(opening)
+    });
+    // At the end of a run that is compared, the answer to the what-if matters more than the last event.
+    let answer = Memo::new(move |_| player.what_if_answer());
+    // The audience of a talk sees the output of the speaker's commands.
+    let panels = use_context::<Panels>();
+    let shows_output = Memo::new(move |_| player.model.read().playback.shows_output);
+    Effect::new(move |_| {
+        if let Some(panels) = panels.filter(|_| shows_output.get()) {
+            panels.show_tab(DrawerTab::Console);
+        }
+    });
+    view! {
+        <div class="caption" data-testid="caption">
+            {move || answer.get().map(|text| view! { <p class="caption__lines">{text}</p> })}
+            <div class="caption__lines" hidden=move || answer.read().is_some()>
+                {move || opening.get().map(|text| view! { <p class="quiet">{text}</p> })}
+                <p class="caption__text">{sentence(player, story)}</p>
+                <Show when=move || has_details.get()>
+                    <p class="caption__more" data-testid="details">{sentence(player, exact)}</p>
+                </Show>
+                {move || {
+                    let text = outlook.get()?;
+                    Some(view! { <p class="caption__more" data-testid="outlook">{text}</p> })
+                }}
+            </div>
+            <button
+                type="button"
+                class="btn ghost caption__skip"
+                class:absent=move || !can_skip.get()
+                aria-label="Skip ahead"
+                on:click=move |_| player.dispatch(PlayerCommand::Skip)
+            >
+                <span>"Skip ahead"</span>
+                {Icon::Skip.view()}
+            </button>
+        </div>
+    }
+    .into_any()
+}
+
+/// Returns the text in the caption's place until something has happened in a step.
+fn opening(lesson: &LessonView) -> String {
+    let text = match lesson.next {
+        _ if lesson.step == 0 => Some(&*lesson.summary),
+        NextStep::Choose => Some("Answer the question to see what happens."),
+        NextStep::Do => Some("It's your turn. The result will appear here."),
+        _ => lesson.steps.get(lesson.step).map(|step| &*step.title),
+    };
+    text.unwrap_or_default().to_owned()
+}
+
+/// Returns the words of a caption; names in it highlight the things they stand for.
+fn sentence(player: PlayerHandle, caption: Memo<CaptionModel>) -> impl IntoView {
+    move || {
+        caption.with(|caption| caption.spans.iter().map(|span| part(player, span)).collect_view())
+    }
+}
+
+fn part(player: PlayerHandle, span: &CaptionSpan) -> AnyView {
+    match span {
+        CaptionSpan::Text(text) => view! { <span>{text.clone()}</span> }.into_any(),
+        CaptionSpan::Code(text) => view! { <code>{text.clone()}</code> }.into_any(),
+        CaptionSpan::Entity { entity, text } => {
+            entity_link(player, entity.clone(), text.clone(), "entity".to_owned())
+        }
+    }
+}

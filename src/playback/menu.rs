@@ -1,0 +1,131 @@
+//! The menu of the playback bar: hops, *Run until*, undo, the other runs, details and the seed.
+
+use leptos::prelude::*;
+
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::base::format::{grouped, seconds};
+use windtunnel_view::model::BranchInfo;
+
+use crate::state::handle::PlayerHandle;
+use crate::widgets::icon::{Icon, IconView};
+use crate::widgets::popover::Popover;
+
+/// The button, and the menu that it opens.
+#[component]
+pub(super) fn PlaybackMenu() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let (open, done) = (RwSignal::new(false), Trigger::new());
+    let button = Icon::More.view().into_any();
+    let name = Signal::stored(Some("More playback controls".to_owned()));
+    view! {
+        <Popover class="playback__menu" button=button name=name done=done open=open>
+            <Show when=move || open.get()>
+                {steps(player)} {until(player, done)} {runs(player, done)} {details(player)}
+            </Show>
+        </Popover>
+    }
+    .into_any()
+}
+
+fn steps(player: PlayerHandle) -> impl IntoView {
+    let item = move |name: &'static str, command: PlayerCommand| {
+        let press = move |_| player.dispatch(command.clone());
+        view! { <button type="button" class="btn" on:click=press>{name}</button> }
+    };
+    view! {
+        <p class="kick">"Follow every hop of a message"</p>
+        <div class="playback__pair">
+            {item("One hop back", PlayerCommand::HopBack)}
+            {item("One hop forward", PlayerCommand::HopForward)}
+        </div>
+    }
+}
+
+/// Returns the conditions to run to. A chosen one is typed at the console, where others can be typed, too.
+fn until(player: PlayerHandle, done: Trigger) -> impl IntoView {
+    let run = move |name: &'static str, command: PlayerCommand| {
+        let press = move |_| {
+            done.notify();
+            player.dispatch(command.clone());
+        };
+        view! { <button type="button" class="menu__item" on:click=press>{name}</button> }
+    };
+    let conditions = player.run_until_suggestions().into_iter().map(move |found| {
+        let line = format!("until {}", found.condition);
+        let hint = line.clone();
+        let press = move |_| {
+            done.notify();
+            player.enter_line(&line);
+        };
+        view! { <button type="button" class="menu__item" title=hint on:click=press>{found.label}</button> }
+    });
+    view! {
+        <div class="playback__list" role="group" aria-label="Run until" data-testid="until">
+            <p class="kick">"Run until"</p>
+            {run("the next request is answered", PlayerCommand::StepOver)}
+            {run("every request is answered", PlayerCommand::RunToIdle)}
+            {conditions.collect_view()}
+        </div>
+    }
+}
+
+/// Returns undo, and the branches: an action in the past begins a new one, and the old future stays.
+fn runs(player: PlayerHandle, done: Trigger) -> impl IntoView {
+    let can_undo = Memo::new(move |_| player.model.read().playback.can_undo);
+    let branches = Memo::new(move |_| player.model.read().playback.branches.clone());
+    let item = move |BranchInfo { id, name, from, current }| {
+        let press = move |_| {
+            done.notify();
+            player.dispatch(PlayerCommand::SwitchBranch(id));
+        };
+        let text = match from {
+            Some(at) => format!("Instead, at {}: {name}", seconds(at, false)),
+            None => name,
+        };
+        view! {
+            <button type="button" class="menu__item" aria-current=current.then_some("true") on:click=press>
+                {text}
+            </button>
+        }
+    };
+    view! {
+        <div class="playback__list" role="group" aria-label="Runs" data-testid="branches">
+            <p class="kick">"Try something else"</p>
+            <button
+                type="button"
+                class="menu__item"
+                aria-disabled=move || (!can_undo.get()).to_string()
+                on:click=move |_| player.dispatch(PlayerCommand::Undo)
+            >
+                "Undo the last thing done"
+            </button>
+            {move || match branches.get() {
+                all if all.len() > 1 => all.into_iter().map(item).collect_view().into_any(),
+                _ => view! { <p class="quiet">"Step back and act differently. Both runs are kept here."</p> }
+                    .into_any(),
+            }}
+        </div>
+    }
+}
+
+fn details(player: PlayerHandle) -> impl IntoView {
+    let shown = Memo::new(move |_| player.model.read().shows_details);
+    let status = Memo::new(move |_| {
+        let status = &player.model.read().status;
+        format!(
+            "Seed {}: the same actions always give the same run. Its {} events so far have the checksum {}.",
+            status.seed,
+            grouped(status.events),
+            status.digest
+        )
+    });
+    let toggle =
+        move |event| player.dispatch(PlayerCommand::ShowDetails(event_target_checked(&event)));
+    view! {
+        <label class="check">
+            <input type="checkbox" prop:checked=shown on:change=toggle/>
+            "Details: the exact sentence for each hop"
+        </label>
+        <p class="quiet" data-testid="status">{status}</p>
+    }
+}

@@ -1,0 +1,86 @@
+//! The timeline: a slider over the whole run, with a mark for each moment and labels where there is room.
+
+use leptos::ev::KeyboardEvent;
+use leptos::prelude::*;
+
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::base::format::rounded;
+use windtunnel_view::model::TimelineEvent;
+
+use crate::state::handle::PlayerHandle;
+
+/// The number of steps of the slider.
+const STEPS: f64 = 1_000.0;
+
+/// The timeline.
+#[component]
+pub(super) fn Timeline() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let events = Memo::new(move |_| player.model.read().playback.events.clone());
+    let value = Memo::new(move |_| (player.model.read().playback.fraction * STEPS).round());
+    let now = Memo::new(move |_| {
+        events.with(|events| events.iter().find(|event| event.now)?.caption.clone())
+    });
+    let seek = move |event| {
+        let range: web_sys::HtmlInputElement = event_target(&event);
+        player.dispatch(PlayerCommand::SeekFraction(range.value_as_number() / STEPS));
+    };
+    // The arrows go from moment to moment, not by a thousandth.
+    let step = move |event: KeyboardEvent| {
+        let command = match (event.key().as_str(), event.shift_key()) {
+            ("ArrowLeft" | "ArrowDown", false) => PlayerCommand::StepBack,
+            ("ArrowRight" | "ArrowUp", false) => PlayerCommand::StepForward,
+            ("ArrowLeft" | "ArrowDown", true) => PlayerCommand::HopBack,
+            ("ArrowRight" | "ArrowUp", true) => PlayerCommand::HopForward,
+            _ => return,
+        };
+        event.prevent_default();
+        event.stop_propagation();
+        player.dispatch(command);
+    };
+    view! {
+        <div class="timeline">
+            <div class="timeline__track">
+                <div class="timeline__past" style:scale=move || format!("{} 1", value.get() / STEPS)></div>
+            </div>
+            <input
+                type="range"
+                aria-label="Timeline"
+                data-testid="scrub"
+                min="0"
+                max=STEPS.to_string()
+                prop:value=value
+                aria-valuetext=move || now.get().unwrap_or_else(|| "The beginning".to_owned())
+                on:input=seek
+                on:keydown=step
+            />
+            // The slider's keys lead to the same moments, so the marks are only for the eye and the pointer.
+            <div class="timeline__events" data-testid="film" aria-hidden="true">
+                {move || events.get().iter().map(|event| mark(player, event.clone())).collect_view()}
+            </div>
+        </div>
+    }
+    .into_any()
+}
+
+fn mark(player: PlayerHandle, event: TimelineEvent) -> impl IntoView {
+    let TimelineEvent { place, position, label, caption, fault, past, now } = event;
+    let percent = |place: f64| format!("{}%", rounded(place * 100.0, 2));
+    let label = label.map(|(text, middle)| {
+        view! {
+            <span
+                class="timeline__label"
+                class:now=now
+                style:left=percent(middle)
+                title=caption
+                on:click=move |_| player.dispatch(PlayerCommand::SeekPosition(position))
+            >
+                {text}
+            </span>
+        }
+    });
+    view! {
+        <i class="timeline__mark" class:fault=fault class:past=past class:now=now style:left=percent(place)></i>
+        {label}
+    }
+}

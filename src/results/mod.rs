@@ -1,0 +1,202 @@
+//! The tab *Results*: the counts, the charts, and the listing that takes their place after a click.
+
+mod chart;
+mod listing;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use windtunnel_engine::world::results::{Count, Moment};
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::base::format::clock;
+use windtunnel_view::results::{Listing, Runs, SAME_MESSAGE, Target, column_head};
+
+use crate::browser::dom::query;
+use crate::state::handle::PlayerHandle;
+use chart::Charts;
+use listing::ListingPanel;
+
+/// The time between two updates. Numbers that change faster cannot be read.
+const UPDATE: Duration = Duration::from_millis(250);
+
+/// The shared state of the tab's parts.
+#[derive(Clone, Copy)]
+struct Tab {
+    player: PlayerHandle,
+    runs: RwSignal<Arc<Runs>>,
+    /// The open listing, with the ID of the button that opened it. It stays as it is while the cursor visits
+    /// its moments.
+    listing: RwSignal<Option<(Listing, String)>>,
+    /// The run and the moment at which the user was before such a visit.
+    origin: RwSignal<Option<(usize, Moment)>>,
+}
+
+impl Tab {
+    fn open(self, listing: Option<Listing>, opener: String) {
+        self.listing.set(listing.map(|listing| (listing, opener)));
+    }
+
+    fn close(self) {
+        let Some((_, opener)) = self.listing.try_update(Option::take).flatten() else { return };
+        // A chart's button is there again only after the page has changed.
+        request_animation_frame(move || focus(&format!("#{opener}")));
+    }
+
+    /// Goes to a moment of a run, and remembers the way back.
+    fn visit(self, run: usize, target: Target) {
+        if self.origin.get_untracked().is_none() {
+            let model = self.player.model.get_untracked();
+            let here = Moment { at: model.playback.now, position: model.playback.position };
+            self.origin.set(Some((self.runs.read_untracked().on_stage, here)));
+        }
+        self.go(run, target);
+    }
+
+    fn go_back(self) {
+        if let Some((run, moment)) = self.origin.try_update(Option::take).flatten() {
+            self.go(run, Target::Position(moment.position));
+            focus(".drawer__panel");
+        }
+    }
+
+    fn go(self, run: usize, target: Target) {
+        self.player.show_run(run);
+        self.player.dispatch(match target {
+            Target::Position(position) => PlayerCommand::SeekPosition(position),
+            Target::Time(at) => PlayerCommand::SeekTime(at),
+        });
+    }
+}
+
+fn focus(selector: &str) {
+    if let Some(element) = query::<web_sys::HtmlElement>(selector) {
+        let _ = element.focus();
+    }
+}
+
+/// The results up to the cursor, or those of the two runs that are compared.
+#[component]
+pub(crate) fn ResultsTab() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let runs = RwSignal::new(Arc::new(player.results()));
+    let tab = Tab { player, runs, listing: RwSignal::new(None), origin: RwSignal::new(None) };
+    let shown = StoredValue::new(player.results_version());
+    let update = move || {
+        let version = player.results_version();
+        if shown.with_value(|shown| *shown != version) {
+            shown.set_value(version);
+            runs.set(Arc::new(player.results()));
+        }
+    };
+    if let Ok(timer) = set_interval_with_handle(update, UPDATE) {
+        on_cleanup(move || timer.clear());
+    }
+    let names = Memo::new(move |_| runs.read().names());
+    // In another run, or on another branch, the moments of a listing are not the same.
+    let course = Memo::new(move |_| {
+        let model = player.model.read();
+        let lesson = model.lesson.as_ref().map(|lesson| lesson.order);
+        (names.get(), lesson, model.playback.start, model.playback.branches.len())
+    });
+    Effect::watch(
+        move || course.get(),
+        move |_, _, _| {
+            tab.listing.set(None);
+            tab.origin.set(None);
+        },
+        false,
+    );
+    let counts = Memo::new(move |_| runs.read().tables());
+    let tables = move || {
+        let names = names.get();
+        let tables = counts.get().into_iter();
+        tables.map(|(title, counts)| table(tab, title, &counts, &names)).collect_view()
+    };
+    let beside = move || match tab.listing.get() {
+        Some((listing, _)) => view! { <ListingPanel tab listing/> }.into_any(),
+        None => view! { <Charts tab/> }.into_any(),
+    };
+    let back = move || {
+        let label = format!("Back to {}", clock(tab.origin.get()?.1.at));
+        Some(view! {
+            <div class="results__back">
+                <button type="button" class="btn pri" on:click=move |_| tab.go_back()>{label}</button>
+            </div>
+        })
+    };
+    view! {
+        <div class="results" data-testid="results">
+            <div class="results__counts">
+                {tables}
+                <p class="results__foot">{SAME_MESSAGE}</p>
+            </div>
+            {beside}
+            {back}
+        </div>
+    }
+    .into_any()
+}
+
+/// Returns a table of counts, with a column for each run.
+fn table(tab: Tab, title: &'static str, counts: &[Count], names: &[String]) -> AnyView {
+    let is_pair = names.len() > 1;
+    let head = |(run, name): (usize, &String)| match is_pair {
+        true => {
+            let head = column_head(run, name).to_owned();
+            view! { <th scope="col" title=name.clone()>{head}{sample(run, 0)}</th> }.into_any()
+        }
+        false => view! { <td></td> }.into_any(),
+    };
+    let row = |&count: &Count| {
+        let row = Memo::new(move |_| tab.runs.read().row(count));
+        let cell = |(run, name): (usize, &String)| {
+            let cell = Memo::new(move |_| row.read().cells.get(run).cloned().unwrap_or_default());
+            let id = format!("count-{}-{run}", count as usize);
+            let name = if is_pair {
+                format!("{}, {name}", count.label())
+            } else {
+                count.label().to_owned()
+            };
+            let opener = id.clone();
+            let open =
+                move |_| tab.open(tab.runs.get_untracked().list_count(run, count), opener.clone());
+            view! {
+                <td>
+                    <button
+                        type="button"
+                        id=id
+                        class:is-trouble=move || cell.read().is_trouble
+                        aria-label=move || format!("{name}: {}", cell.read().text)
+                        on:click=open
+                    >
+                        {move || cell.read().text.clone()}
+                    </button>
+                </td>
+            }
+        };
+        view! {
+            <tr title=count.meaning() class:differs=move || row.read().differs>
+                <th scope="row">{count.label()}</th>
+                {names.iter().enumerate().map(cell).collect_view()}
+            </tr>
+        }
+    };
+    view! {
+        <table class="counts" class:pair=is_pair aria-label=title>
+            <thead>
+                <tr><th scope="col">{title}</th>{names.iter().enumerate().map(head).collect_view()}</tr>
+            </thead>
+            <tbody>{counts.iter().map(row).collect_view()}</tbody>
+        </table>
+    }
+    .into_any()
+}
+
+/// Returns a piece of the line that the charts draw for a measure of a run.
+fn sample(run: usize, measure: usize) -> AnyView {
+    let class = format!("chart-line run-{run} measure-{measure}");
+    let line = view! { <path class=class d="M1 4H17"></path> };
+    view! { <svg class="chart-sample" aria-hidden="true">{line}</svg> }.into_any()
+}

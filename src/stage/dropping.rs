@@ -1,0 +1,83 @@
+//! Files that are dragged over the page: the streams that accept them, and the drop.
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos_use_event_listener::use_event_listener;
+
+use crate::browser::dom::closest;
+use crate::state::handle::PlayerHandle;
+use windtunnel_view::Entity;
+
+/// The state of a drag.
+#[derive(Clone, Copy)]
+pub(super) struct Dropping {
+    /// True while files are dragged over the page: then the stage shows where they can be dropped.
+    pub(super) files: RwSignal<bool>,
+    /// The id of the store under the pointer.
+    pub(super) over: RwSignal<String>,
+}
+
+impl Dropping {
+    /// Listens to drags over the page, as long as the calling component lives.
+    pub(super) fn watch(player: PlayerHandle) -> Self {
+        let dropping = Self { files: RwSignal::new(false), over: RwSignal::new(String::new()) };
+        let moved = move |event: web_sys::DragEvent| dropping.moved(&event);
+        let left = move |event: web_sys::DragEvent| {
+            // Moving between elements of the page does not leave it.
+            if event.related_target().is_none() {
+                dropping.ended();
+            }
+        };
+        let dropped = move |event: web_sys::DragEvent| dropping.dropped(player, &event);
+        let _ = use_event_listener(window(), ev::dragover, moved);
+        let _ = use_event_listener(window(), ev::dragleave, left);
+        let _ = use_event_listener(window(), ev::drop, dropped);
+        dropping
+    }
+
+    fn ended(self) {
+        if self.files.get_untracked() {
+            self.files.set(false);
+            self.over.set(String::new());
+        }
+    }
+
+    fn moved(self, event: &web_sys::DragEvent) {
+        let Some(data) = event.data_transfer().filter(has_files) else { return };
+        if !self.files.get_untracked() {
+            self.files.set(true);
+        }
+        let store = store_under(event).unwrap_or_default();
+        // By default, a browser would leave the page and show the file. Other drop targets on the page have
+        // already prevented that.
+        if !event.default_prevented() {
+            data.set_drop_effect(if store.is_empty() { "none" } else { "copy" });
+            event.prevent_default();
+        }
+        if self.over.with_untracked(|over| *over != store) {
+            self.over.set(store);
+        }
+    }
+
+    fn dropped(self, player: PlayerHandle, event: &web_sys::DragEvent) {
+        self.ended();
+        if event.default_prevented() {
+            return;
+        }
+        let Some(data) = event.data_transfer().filter(has_files) else { return };
+        event.prevent_default();
+        let store = store_under(event).and_then(|id| Entity::from_id(&id));
+        if let (Some(store), Some(files)) = (store, data.files()) {
+            player.dropped_files.set(Some((store, files)));
+        }
+    }
+}
+
+fn has_files(data: &web_sys::DataTransfer) -> bool {
+    data.types().includes(&"Files".into(), 0)
+}
+
+/// Returns the id of the store under the pointer, if it accepts files.
+fn store_under(event: &web_sys::DragEvent) -> Option<String> {
+    closest(event, "[data-takes]")?.get_attribute("data-entity")
+}

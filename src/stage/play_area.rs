@@ -1,0 +1,66 @@
+//! The stage with everything above it: the menu of a thing, notices, and work in progress.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::base::format::rounded;
+
+use super::Stage;
+use crate::actions::context_menu::ContextMenu;
+use crate::actions::faults::CutHint;
+use crate::state::handle::PlayerHandle;
+use crate::widgets::icon::{Icon, IconView};
+
+/// The stage and its notices.
+#[component]
+pub(crate) fn PlayArea(
+    /// Its element.
+    stage: NodeRef<Div>,
+    /// An error of the page itself.
+    error: RwSignal<Option<String>>,
+) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let notice = Memo::new(move |_| player.model.read().notice.clone());
+    let busy = Memo::new(move |_| player.model.read().playback.busy.clone());
+    let passing = Memo::new(move |_| player.model.read().playback.passing.clone());
+    view! {
+        <div class="stage" id="stage" tabindex="-1" node_ref=stage>
+            <Stage files=true/>
+            <CutHint/>
+            <ContextMenu/>
+            <div class="notices" role="alert" data-testid="notice">
+                {move || error.get().map(|text| note(text, move || error.set(None)))}
+                {move || {
+                    notice.get().map(|text| note(text, move || player.dispatch(PlayerCommand::DismissNotice)))
+                }}
+            </div>
+            {move || {
+                passing
+                    .get()
+                    .map(|time| view! { <p class="passing">{Icon::Skip.view()}{time}</p> })
+            }}
+            {move || {
+                busy.get()
+                    .map(|busy| {
+                        view! {
+                            <p class="busy" role="status">
+                                <span>{busy.what}</span>
+                                <progress max="1" value=busy.done.map(|done| rounded(done, 3).to_string())></progress>
+                                <button type="button" class="btn" on:click=move |_| player.dispatch(PlayerCommand::Cancel)>"Stop"</button>
+                            </p>
+                        }
+                    })
+            }}
+        </div>
+    }.into_any()
+}
+
+fn note(text: String, dismiss: impl Fn() + 'static) -> impl IntoView {
+    view! {
+        <p class="notice">
+            <span>{text}</span>
+            <button type="button" class="btn ghost" on:click=move |_| dismiss()>"Dismiss"</button>
+        </p>
+    }
+}

@@ -1,0 +1,163 @@
+//! The zoom of the stage: its state, its three buttons, and following the caption.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::svg::Svg;
+
+use crate::state::handle::PlayerHandle;
+use crate::widgets::icon::{Icon, IconView};
+use windtunnel_view::Entity;
+use windtunnel_view::base::format::{px, rounded};
+use windtunnel_view::camera::{Camera, Viewport};
+use windtunnel_view::model::{Point, Rect, Stage as Picture};
+
+/// The part of the picture that is in view.
+#[derive(Clone, Copy)]
+pub(super) struct Zoom {
+    /// The stage's drawing.
+    pub(super) svg: NodeRef<Svg>,
+    /// The visible part of the picture.
+    pub(super) viewport: Memo<Viewport>,
+    /// True if the last change is animated.
+    pub(super) glides: RwSignal<bool>,
+    camera: RwSignal<Camera>,
+    picture: Memo<Arc<Picture>>,
+    /// True if the user has moved the picture since playback last started or stopped.
+    held: StoredValue<bool>,
+}
+
+impl Zoom {
+    /// Creates the zoom of a picture. It follows the caption, a lesson's task and the selection.
+    pub(super) fn new(player: PlayerHandle, picture: Memo<Arc<Picture>>) -> Self {
+        let camera = RwSignal::new(Camera::default());
+        let viewport = Memo::new(move |_| camera.get().on(&picture.read()));
+        let (svg, glides, held) = (NodeRef::new(), RwSignal::new(false), StoredValue::new(false));
+        let zoom = Self { svg, viewport, glides, camera, picture, held };
+        let playing = Memo::new(move |_| player.model.read().playback.playing);
+        Effect::new(move |_| {
+            playing.track();
+            held.set_value(false);
+        });
+        let caption = Memo::new(move |_| player.model.read().caption.clone());
+        let wanted = Memo::new(move |_| player.model.read().entities_to_show());
+        Effect::new(move |_| {
+            caption.track();
+            let wanted = wanted.get();
+            if !(held.get_value() && playing.get_untracked()) {
+                zoom.show(&zoom.places(wanted.iter()));
+            }
+        });
+        // They stay in view when the drawer takes room from the stage.
+        let window = Memo::new(move |_| picture.read().window);
+        Effect::new(move |_| {
+            window.track();
+            if !held.get_value() && untrack(|| player.selection()).is_none() {
+                zoom.show(&zoom.places(wanted.get_untracked().iter()));
+            }
+        });
+        // A thing that is selected in a text comes into view. One that can be clicked stays where it is.
+        let selection = Memo::new(move |_| player.model.read().selection.clone());
+        Effect::new(move |_| {
+            let mut places = zoom.places(selection.get().iter());
+            places.retain(|place| !place.overlaps(&viewport.get_untracked().visible));
+            zoom.show(&places);
+        });
+        zoom
+    }
+
+    /// Returns the factor by which the user has enlarged the picture.
+    pub(super) fn factor(self) -> f64 {
+        self.viewport.get_untracked().zoom
+    }
+
+    /// Returns the CSS transform of the picture.
+    pub(super) fn transform(self) -> String {
+        let Viewport { zoom, visible, .. } = self.viewport.get();
+        format!("scale({}) translate({}px, {}px)", rounded(zoom, 4), px(-visible.x), px(-visible.y))
+    }
+
+    /// Returns the point of the window at a point of the page, in the picture's units.
+    fn in_window(self, x: f64, y: f64) -> Option<Point> {
+        let shown = self.svg.get_untracked()?.get_bounding_client_rect();
+        let scale = self.viewport.get_untracked().window.w / shown.width().max(1.0);
+        Some(Point::new((x - shown.x()) * scale, (y - shown.y()) * scale))
+    }
+
+    /// Returns the point of the window under the pointer.
+    pub(super) fn pointer(self, event: &web_sys::MouseEvent) -> Option<Point> {
+        self.in_window(f64::from(event.client_x()), f64::from(event.client_y()))
+    }
+
+    /// Returns the point of the picture under the pointer.
+    pub(super) fn place(self, event: &web_sys::MouseEvent) -> Option<Point> {
+        Some(self.viewport.get_untracked().to_picture(self.pointer(event)?))
+    }
+
+    /// Moves the picture as the user asks. It glides unless it follows a hand.
+    pub(super) fn change(self, glides: bool, to: impl FnOnce(&Viewport) -> Camera) {
+        self.held.set_value(true);
+        self.glides.set(glides);
+        self.camera.set(to(&self.viewport.get_untracked()));
+    }
+
+    /// Brings a cluster into view.
+    pub(super) fn show_cluster(self, cluster: usize) {
+        let panel =
+            self.picture.with_untracked(|picture| Some(picture.clusters.get(cluster)?.rect));
+        self.show(panel.as_slice());
+    }
+
+    /// Brings a thing into view.
+    pub(super) fn show_thing(self, thing: &Entity) {
+        self.show(&self.places(std::iter::once(thing)));
+    }
+
+    fn places<'a>(self, things: impl Iterator<Item = &'a Entity>) -> Vec<Rect> {
+        self.picture
+            .with_untracked(|picture| things.filter_map(|thing| picture.place_of(thing)).collect())
+    }
+
+    fn show(self, places: &[Rect]) {
+        if let Some(camera) = self.viewport.get_untracked().showing(places) {
+            self.glides.set(true);
+            self.camera.set(camera);
+        }
+    }
+}
+
+/// The buttons that zoom, and a sign at each edge beyond which there is more.
+#[component]
+pub(super) fn ZoomControls(zoom: Zoom) -> impl IntoView {
+    let viewport = zoom.viewport;
+    let edges = ["left", "right", "top", "bottom"].into_iter().enumerate().map(|(n, side)| {
+        let class = format!("stage__more stage__more--{side}");
+        view! { <i class=class hidden=move || !viewport.read().more()[n] aria-hidden="true"></i> }
+    });
+    let button = move |name: &'static str,
+                       key: &str,
+                       icon: Icon,
+                       done: fn(&Viewport) -> bool,
+                       to: fn(&Viewport) -> Camera| {
+        view! {
+            <button
+                type="button"
+                aria-label=name
+                title=format!("{name} ({key})")
+                aria-disabled=move || done(&viewport.read()).to_string()
+                on:click=move |_| zoom.change(true, to)
+            >
+                {icon.view()}
+            </button>
+        }
+    };
+    view! {
+        {edges.collect_view()}
+        <div class="stage__zoom" role="group" aria-label="Zoom">
+            {button("Zoom to fit", "0", Icon::Fit, Viewport::shows_all, |_| Camera::FIT)}
+            {button("Zoom out", "-", Icon::ZoomOut, Viewport::shows_all, |view| view.stepped(false))}
+            {button("Zoom in", "+", Icon::ZoomIn, Viewport::is_closest, |view| view.stepped(true))}
+        </div>
+    }
+    .into_any()
+}

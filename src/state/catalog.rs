@@ -1,0 +1,55 @@
+//! The list of lessons and their texts: static files beside the page, fetched when they are needed.
+
+use leptos::prelude::*;
+
+use windtunnel_lesson::index::{self, Entry};
+use windtunnel_lesson::{Lesson, page};
+
+use crate::browser::fetch::fetch_text;
+
+/// Fetches a lesson, a demonstration or a list of them. Fails with a reason.
+async fn fetch(file: &str) -> Result<String, String> {
+    fetch_text(&index::path(file)).await
+}
+
+/// Fetches a lesson or a demonstration.
+pub(crate) async fn lesson(file: &str) -> Result<Lesson, String> {
+    if !index::is_file_name(file) {
+        return Err(format!(
+            "{file:?} is no lesson: a name such as 1-everything-is-a-stream.md is."
+        ));
+    }
+    let text = fetch(file).await?;
+    Lesson::parse(file, &text).map_err(|why| format!("{why}."))
+}
+
+/// Returns all lessons, in their order.
+pub(crate) async fn lessons() -> Result<Vec<Entry>, String> {
+    index::read(&fetch("index.json").await?)
+}
+
+/// Returns all demonstrations, in their order.
+pub(crate) async fn demonstrations() -> Result<Vec<Entry>, String> {
+    index::read(&fetch(&format!("{}index.json", index::DEMOS)).await?)
+}
+
+/// Returns the lesson or demonstration after the one with this place.
+pub(crate) async fn after(order: u32) -> Option<Entry> {
+    let all = if order > index::LAST_LESSON { demonstrations().await } else { lessons().await };
+    all.ok()?.into_iter().find(|next| next.order > order)
+}
+
+/// Returns the address of a lesson, with the other options of this page: in a frame, the next lesson should
+/// look the same.
+pub(crate) fn address(file: &str) -> String {
+    let search = window().location().search().unwrap_or_default();
+    let page = page::of_lesson(file);
+    let Ok(params) = web_sys::UrlSearchParams::new_with_str(&search) else { return page };
+    for name in ["s", "scene", "lesson"] {
+        params.delete(name);
+    }
+    match String::from(params.to_string()).as_str() {
+        "" => page,
+        options => format!("{page}?{options}"),
+    }
+}

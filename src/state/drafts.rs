@@ -1,0 +1,256 @@
+//! The code in the tab *Program*: a draft for each program, and one for a new program.
+//!
+//! Drafts are no part of the world, so going back in time leaves them alone. The browser's tab stores them
+//! with every change, and the one that was changed last comes along to other scenes.
+
+use std::collections::BTreeMap;
+
+use codee::string::JsonSerdeCodec;
+use leptos::prelude::*;
+use leptos_use_storage::{UseStorageOptions, use_local_storage_with_options, use_session_storage};
+use serde::{Deserialize, Serialize};
+
+use windtunnel_engine::client::program::Language;
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::model::lesson::ExerciseView;
+use windtunnel_view::model::{ProgramState, ProgramView, Programs};
+use windtunnel_view::player::command::ProgramCommand;
+
+use super::handle::PlayerHandle;
+use crate::browser::url_options::{is_framed, path_and_query};
+
+/// The key of the last draft. That of a tab's drafts is followed by its address.
+const KEY: &str = "windtunnel.program";
+/// The name of the draft for a new program.
+pub(crate) const NEW: &str = "";
+
+/// Code, and how to run it.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub(crate) struct Draft {
+    /// The code.
+    pub(crate) code: String,
+    /// Its language.
+    pub(crate) language: Language,
+    /// The region in which to run it.
+    pub(crate) region: String,
+    /// True if it is one of the page's samples, unchanged: the next sample may take its place.
+    pub(crate) is_sample: bool,
+}
+
+impl Draft {
+    fn of(program: &ProgramView) -> Self {
+        let code = program.fragments.last().map(|last| last.code.to_string()).unwrap_or_default();
+        Self { code, language: program.language, region: program.region.clone(), is_sample: false }
+    }
+
+    /// Returns whether it can run as the next fragment of a program.
+    pub(crate) fn suits(&self, program: &ProgramView) -> bool {
+        self.language == program.language && self.region == program.region
+    }
+
+    /// Moves it to the first region, unless its own is one of these.
+    fn within(mut self, regions: &[String]) -> Self {
+        if !regions.contains(&self.region) {
+            self.region = regions.first().cloned().unwrap_or_default();
+        }
+        self
+    }
+}
+
+/// The drafts as they are stored, in JSON.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+struct Stored {
+    /// The name of the one in the editor, once the user has chosen or changed one.
+    current: Option<String>,
+    /// The drafts, by the names of their programs.
+    all: BTreeMap<String, Draft>,
+    /// For those of exercises: the code with which they began. Another exercise may have the same name.
+    #[serde(default)]
+    starts: BTreeMap<String, String>,
+}
+
+/// The drafts, as a context.
+#[derive(Clone, Copy)]
+pub(crate) struct Drafts {
+    /// The name of the draft in the editor: that of its program, or [`NEW`].
+    pub(crate) name: Memo<String>,
+    /// That draft.
+    pub(crate) draft: Memo<Draft>,
+    /// Its program, if that exists at this moment.
+    pub(crate) program: Memo<Option<ProgramView>>,
+    /// The exercise of the lesson's step, if it has one.
+    pub(crate) exercise: Memo<Option<ExerciseView>>,
+    /// True if the editor should take the focus.
+    pub(crate) wants_focus: RwSignal<bool>,
+    player: PlayerHandle,
+    stored: Signal<Stored>,
+    store: WriteSignal<Stored>,
+    store_last: WriteSignal<Option<Draft>>,
+}
+
+fn find<'a>(programs: &'a Programs, name: &str) -> Option<&'a ProgramView> {
+    programs.all.iter().find(|program| program.name == name)
+}
+
+impl Drafts {
+    /// Reads the drafts of this tab at this address.
+    pub(crate) fn new(player: PlayerHandle) -> Self {
+        let fragment = window().location().hash().unwrap_or_default();
+        let key = format!("{KEY}{}{fragment}", path_and_query());
+        let (stored, store, _) = use_session_storage::<Stored, JsonSerdeCodec>(key);
+        let (last, store_last) = Self::last();
+        let programs = Memo::new(move |_| player.model.read().programs.clone());
+        // A link's program is shown without being asked for.
+        let name = Memo::new(move |_| {
+            let first = || programs.read().all.first().map(|program| program.name.clone());
+            stored.read().current.clone().or_else(first).unwrap_or_default()
+        });
+        let program = Memo::new(move |_| find(&programs.read(), &name.read()).cloned());
+        let draft = Memo::new(move |_| {
+            let stored = stored.read();
+            let own = stored.all.get(&*name.read()).cloned();
+            let own = own.or_else(|| program.read().as_ref().map(Draft::of));
+            let own = own.or_else(|| last.clone().filter(|_| stored.current.is_none()));
+            own.unwrap_or_default().within(&programs.read().regions)
+        });
+        let wants_focus = RwSignal::new(false);
+        let exercise = Memo::new(move |_| player.model.read().lesson.as_ref()?.exercise.clone());
+        let drafts =
+            Self { name, draft, program, exercise, wants_focus, player, stored, store, store_last };
+        Effect::new(move |_| {
+            exercise.track();
+            untrack(|| drafts.open_exercise(None));
+        });
+        drafts
+    }
+
+    /// Puts the exercise into the editor: this code, else what the learner has made of it so far.
+    pub(crate) fn open_exercise(self, code: Option<String>) {
+        let Some(ExerciseView { program, language, region, start, .. }) = self.exercise.get()
+        else {
+            return;
+        };
+        self.store.update(|stored| {
+            let is_known =
+                stored.starts.insert(program.clone(), start.clone()).as_ref() == Some(&start);
+            if code.is_some() || !is_known || !stored.all.contains_key(&program) {
+                let draft =
+                    Draft { code: code.unwrap_or(start), language, region, is_sample: false };
+                stored.all.insert(program.clone(), draft);
+            }
+            stored.current = Some(program);
+        });
+    }
+
+    /// Returns whether the draft in the editor is that of the exercise.
+    pub(crate) fn is_for_exercise(self) -> bool {
+        self.exercise.read().as_ref().is_some_and(|exercise| exercise.program == *self.name.read())
+    }
+
+    /// Returns the draft that was changed last in this browser, and its store. A frame has none.
+    fn last() -> (Option<Draft>, WriteSignal<Option<Draft>>) {
+        if is_framed() {
+            return (None, signal(None).1);
+        }
+        let options = UseStorageOptions::default().listen_to_storage_changes(false);
+        let (last, store, _) =
+            use_local_storage_with_options::<Option<Draft>, JsonSerdeCodec>(KEY, options);
+        (last.get_untracked(), store)
+    }
+
+    /// Returns the names of all programs and drafts, except [`NEW`].
+    pub(crate) fn names(self) -> Vec<String> {
+        let mut names: Vec<String> = self.stored.read().all.keys().cloned().collect();
+        names.extend(self.player.model.read().programs.all.iter().map(|it| it.name.clone()));
+        names.push(self.name.get());
+        names.retain(|name| name != NEW);
+        names.sort();
+        names.dedup();
+        names
+    }
+
+    /// Puts another draft into the editor. A new one has the language and the region of the one before it.
+    pub(crate) fn choose(self, name: &str) {
+        let (before, draft) = (self.name.get_untracked(), self.draft.get_untracked());
+        let empty = Draft { code: String::new(), is_sample: false, ..draft.clone() };
+        self.store.update(|stored| {
+            stored.all.insert(before, draft);
+            stored.all.entry(NEW.to_owned()).or_insert(empty);
+            stored.current = Some(name.to_owned());
+        });
+    }
+
+    /// Changes the draft in the editor.
+    pub(crate) fn edit(self, change: impl FnOnce(&mut Draft)) {
+        let mut draft = Draft { is_sample: false, ..self.draft.get_untracked() };
+        change(&mut draft);
+        self.store_last.set(Some(draft.clone()));
+        self.put(self.name.get_untracked(), draft);
+    }
+
+    /// Runs the draft in the editor: in the test of its exercise, as the next fragment of its program if that
+    /// is possible, or else as a new program.
+    pub(crate) fn run(self) {
+        let (name, draft) = (self.name.get_untracked(), self.draft.get_untracked());
+        if draft.code.trim().is_empty() {
+            return;
+        }
+        if untrack(|| self.is_for_exercise()) {
+            let test = ProgramCommand::Test { language: draft.language, code: draft.code };
+            return self.player.dispatch(PlayerCommand::Program(test));
+        }
+        let program = self.program.get_untracked().filter(|program| draft.suits(program));
+        if program.is_none() {
+            self.store.update(|stored| _ = stored.all.remove(&name));
+        }
+        self.start(program.as_ref(), draft);
+    }
+
+    /// Runs a sample, and leaves the user's own drafts alone. It continues the program of an earlier sample
+    /// if it can, because a new one takes time and memory.
+    pub(crate) fn run_sample(self, language: Language, region: Option<&str>, code: String) {
+        let programs = self.player.model.read_untracked().programs.clone();
+        let region = region.unwrap_or_default().to_owned();
+        let draft = Draft { code, language, region, is_sample: true }.within(&programs.regions);
+        let stored = self.stored.get_untracked();
+        let free = programs.all.iter().find(|program| {
+            stored.all.get(&program.name).is_some_and(|draft| draft.is_sample)
+                && matches!(program.state, ProgramState::Finished | ProgramState::Failed)
+                && draft.suits(program)
+        });
+        self.choose(NEW);
+        self.start(free, draft);
+    }
+
+    /// Interrupts or ends the program of the draft in the editor.
+    pub(crate) fn stop(self) {
+        let program = self.name.get_untracked();
+        self.player.dispatch(PlayerCommand::Program(ProgramCommand::Stop { program }));
+    }
+
+    fn start(self, program: Option<&ProgramView>, draft: Draft) {
+        let Draft { code, language, region, .. } = draft.clone();
+        let name = program.map(|program| program.name.clone());
+        let name = name.unwrap_or_else(|| self.player.new_program_name(language));
+        let is_under_way = |program: &ProgramView| {
+            program.fragments.last().is_some_and(|last| !last.is_done && *last.code == *code)
+        };
+        let command = match program {
+            Some(program) if program.state == ProgramState::Dormant && is_under_way(program) => {
+                ProgramCommand::Continue { program: name.clone() }
+            }
+            Some(_) => ProgramCommand::Run { program: name.clone(), code },
+            None => ProgramCommand::New { language, region, code },
+        };
+        self.put(name, draft);
+        self.player.dispatch(PlayerCommand::Program(command));
+    }
+
+    /// Stores a draft, and puts it into the editor.
+    fn put(self, name: String, draft: Draft) {
+        self.store.update(|stored| {
+            stored.all.insert(name.clone(), draft);
+            stored.current = Some(name);
+        });
+    }
+}

@@ -1,0 +1,106 @@
+//! Keeps the view model up to date: after each command, in each animation frame while something moves, and
+//! with work ahead while nothing does.
+
+use std::sync::Arc;
+
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use windtunnel_view::Prepared;
+
+use super::{PlayerHandle, PlayerState};
+use crate::browser::host::request_visible_frame;
+
+/// The pause between two slices of background work, in milliseconds, so that the page stays responsive.
+const PREPARE_EVERY_MS: u32 = 25;
+/// The number of engine steps in such a slice.
+const PREPARE_STEPS: u32 = 200;
+/// The longest time between two pictures that is played, in milliseconds. After a longer gap, the page was
+/// hidden.
+const LONGEST_GAP_MS: f64 = 100.0;
+/// The time between two updates of the console's output while something moves, in milliseconds. All of it
+/// is printed anew each time.
+const CONSOLE_EVERY_MS: f64 = 100.0;
+
+impl PlayerHandle {
+    /// Puts the wire view into the model for as long as the calling component lives.
+    pub(crate) fn watch_wire(self) {
+        Effect::new(move |_| {
+            self.state.update_value(|state| state.wire_views += 1);
+            untrack(|| self.refresh());
+            on_cleanup(move || {
+                self.state.try_update_value(|state| state.wire_views -= 1);
+            });
+        });
+    }
+
+    fn publish(self, state: &mut PlayerState) {
+        state.player.show_wire(state.wire_views > 0);
+        self.model.set(Arc::new(state.player.view_model()));
+    }
+
+    /// Publishes the player's state, and starts the animation loop if there is something to play.
+    pub(super) fn refresh(self) {
+        self.refresh_what_if();
+        self.command_workers();
+        let mut start = false;
+        self.state.update_value(|state| {
+            self.publish(state);
+            if state.player.is_active() && !state.looping {
+                state.looping = true;
+                state.last_ms = None;
+                start = true;
+            }
+        });
+        self.console_version.update(|count| *count += 1);
+        if start {
+            request_visible_frame(move || self.tick());
+        }
+        self.prepare(false);
+    }
+
+    /// Lets the player work ahead while nothing moves, one slice at a time.
+    fn prepare(self, again: bool) {
+        let (mut more, mut changed) = (false, false);
+        self.state.try_update_value(|state| {
+            if again || !state.preparing {
+                Prepared { more, changed } = state.player.prepare(PREPARE_STEPS);
+                state.preparing = more;
+            }
+        });
+        // The lesson has moved to its own cluster.
+        if changed {
+            self.refresh();
+        }
+        self.command_workers();
+        if more {
+            spawn_local(async move {
+                TimeoutFuture::new(PREPARE_EVERY_MS).await;
+                self.prepare(true);
+            });
+        }
+    }
+
+    /// Plays one picture of the animation.
+    fn tick(self) {
+        let now = window().performance().map_or(0.0, |clock| clock.now());
+        let (mut more, mut prints) = (false, false);
+        self.state.try_update_value(|state| {
+            let gap = state.last_ms.map_or(16.0, |last| now - last);
+            state.last_ms = Some(now);
+            prints = now % CONSOLE_EVERY_MS < gap;
+            state.player.tick(gap.clamp(0.0, LONGEST_GAP_MS));
+            more = state.player.is_active();
+            state.looping = more;
+            self.publish(state);
+        });
+        self.command_workers();
+        if prints || !more {
+            self.console_version.update(|count| *count += 1);
+        }
+        if more {
+            request_visible_frame(move || self.tick());
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! The player's console: runs lines, completes and recalls them, and reads their output.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use leptos::prelude::*;
+
+use windtunnel_console::{Entry, Output, Question, consequences};
+use windtunnel_engine::client::object::File;
+use windtunnel_engine::world::Consequence;
+use windtunnel_view::actions::table::is_query;
+use windtunnel_view::{Entity, PlayerCommand};
+
+use super::PlayerHandle;
+use crate::state::panels::DrawerTab;
+
+impl PlayerHandle {
+    /// Takes a text that the user has typed or pasted: commands, or an answer.
+    pub(crate) fn type_text(self, text: &str) {
+        self.state.update_value(|state| state.player.type_text(text));
+        self.refresh();
+    }
+
+    /// Takes a file that the user has given to the console.
+    pub(crate) fn give_file(self, file: &Arc<File>) {
+        // The page may have changed while the file was read.
+        if self.state.try_update_value(|state| state.player.give_file(file)).is_some() {
+            self.refresh();
+        }
+    }
+
+    /// Returns the question of a typed command that waits for an answer.
+    pub(crate) fn console_question(self) -> Option<Question> {
+        self.state.with_value(|state| state.player.terminal().question().cloned())
+    }
+
+    /// Returns the number of typed commands that have not started.
+    pub(crate) fn waiting_commands(self) -> usize {
+        self.state.with_value(|state| state.player.terminal().waiting())
+    }
+
+    /// Runs a complete line of the console, which asks no questions.
+    pub(crate) fn enter_line(self, line: &str) {
+        self.state.update_value(|state| state.player.enter(line));
+        self.refresh();
+    }
+
+    /// Runs a line that was not typed, and opens the console if the line is run for its output.
+    pub(crate) fn run_line(self, line: &str) {
+        if is_query(line) {
+            self.drawer_tab.set(Some(DrawerTab::Console));
+        }
+        self.enter_line(line);
+    }
+
+    /// Returns what a line would do besides what it says.
+    pub(crate) fn consequences(self, line: &str) -> Vec<Consequence> {
+        self.state.with_value(|state| consequences(line, state.player.world()))
+    }
+
+    /// Interrupts the console's latest line.
+    pub(crate) fn interrupt(self) {
+        self.dispatch(PlayerCommand::Interrupt);
+    }
+
+    /// Returns the completions of a console line: the start of the word, the options, and their common
+    /// beginning.
+    pub(crate) fn complete(self, line: &str) -> (usize, Vec<String>, String) {
+        self.state.with_value(|state| {
+            let completion = state.player.complete(line);
+            let common = completion.common().to_owned();
+            (completion.start, completion.options, common)
+        })
+    }
+
+    /// Returns the console line before or after the one shown.
+    pub(crate) fn recall(self, current: &str, older: bool) -> Option<String> {
+        let mut line = None;
+        self.state.update_value(|state| line = state.player.recall(current, older));
+        line
+    }
+
+    /// Returns the console's lines with their output at this moment.
+    pub(crate) fn console_lines(self) -> Vec<(Entry, Output)> {
+        self.state.with_value(|state| state.player.console_output())
+    }
+
+    /// Returns the output of every console line with this text at this moment, oldest first.
+    pub(crate) fn outputs(self, line: &str) -> Vec<Output> {
+        let lines = self.console_lines().into_iter();
+        lines.filter(|(entry, _)| entry.line == line).map(|(_, output)| output).collect()
+    }
+
+    /// Returns the object that was downloaded by the console line typed at this position: its name and its
+    /// chunks.
+    pub(crate) fn download_of_line(self, position: u64) -> Option<(String, Vec<Bytes>)> {
+        self.state.with_value(|state| {
+            let object = state.player.console_download(position)?;
+            Some((object.info.name.clone(), object.chunks.clone()))
+        })
+    }
+
+    /// Returns the client whose connection the console uses by default.
+    pub(crate) fn console_client(self) -> String {
+        self.state.with_value(|state| state.player.console_client().to_owned())
+    }
+
+    /// Returns whether this is the client at whose console lines are typed.
+    pub(crate) fn is_console_client(self, entity: &Entity) -> bool {
+        self.state.with_value(|state| state.player.is_console_client(entity))
+    }
+}

@@ -1,0 +1,278 @@
+//! The only place that controls the player: commands go in, view models come out.
+
+mod animation;
+mod console;
+mod lesson;
+mod results;
+mod what_if;
+mod workers;
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use windtunnel_console::Form;
+use windtunnel_engine::client::OpId;
+use windtunnel_engine::client::object::File;
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::scenes::{self, Scene};
+use windtunnel_engine::world::{Input, TopologyError};
+use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_view::actions::run_until;
+use windtunnel_view::actions::table::MenuAction;
+use windtunnel_view::query::calls::Calls;
+use windtunnel_view::query::files::{self, FilePanel};
+use windtunnel_view::what_if::{WhatIf, WhatIfModel};
+use windtunnel_view::{Entity, Player, PlayerCommand, ViewModel};
+
+use super::initial_world::InitialWorld;
+use super::panels::DrawerTab;
+use super::session::SavedSession;
+use crate::browser::url_options::{UrlOptions, was_presenting};
+use workers::Workers;
+
+/// The player, and the scene it began in.
+struct PlayerState {
+    /// The scene in which the session began.
+    scene: SceneRef,
+    player: Player,
+    /// The time of the last animation frame, in milliseconds.
+    last_ms: Option<f64>,
+    /// True while the next animation frame is requested.
+    looping: bool,
+    /// True while it works ahead because nothing moves.
+    preparing: bool,
+    /// The number of wire views on the page.
+    wire_views: u32,
+    /// The runs that are not on the stage.
+    what_if: WhatIf,
+    /// True while a run is being repeated.
+    working: bool,
+    /// The workers of the user's programs.
+    workers: Workers,
+}
+
+/// A handle to the player, for every component.
+#[derive(Clone, Copy)]
+pub(crate) struct PlayerHandle {
+    /// The view model to draw.
+    pub(crate) model: RwSignal<Arc<ViewModel>>,
+    /// The state of *What if…*.
+    pub(crate) what_if: RwSignal<WhatIfModel>,
+    /// The number of changes of the console's output.
+    pub(crate) console_version: RwSignal<u64>,
+    /// True if motion is reduced.
+    pub(crate) reduced_motion: RwSignal<bool>,
+    /// True in the mode for talks.
+    pub(crate) presenting: RwSignal<bool>,
+    /// True if that mode has asked for the full screen.
+    pub(crate) asked_for_fullscreen: RwSignal<bool>,
+    /// A command that was started elsewhere on the page, to be completed in the console.
+    pub(crate) prompt: RwSignal<Option<String>>,
+    /// The open tab of the drawer, so that a command can show its output.
+    pub(crate) drawer_tab: RwSignal<Option<DrawerTab>>,
+    /// Files that were dropped on a store on the stage, for the panel of that store.
+    pub(crate) dropped_files: RwSignal<Option<(Entity, web_sys::FileList)>, LocalStorage>,
+    /// The share of its files that a starting worker has, from 0 to 1; none if no worker starts.
+    pub(crate) runtime_progress: RwSignal<Option<f64>>,
+    /// Notifies when the host of a frame has put another world on the stage.
+    pub(crate) opened: Trigger,
+    state: StoredValue<PlayerState, LocalStorage>,
+}
+
+impl PlayerHandle {
+    /// Opens a saved session, or else the scene or session in the page's address.
+    pub(crate) fn new(
+        options: &UrlOptions,
+        saved: Option<&SavedSession>,
+    ) -> Result<Self, TopologyError> {
+        let InitialWorld { mut player, scene } = InitialWorld::new(options, saved)?;
+        let reduced_motion = options.reduce_motion;
+        player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
+        let model = RwSignal::new(Arc::new(player.view_model()));
+        let (last_ms, looping, preparing) = (None, false, false);
+        let (what_if, working) = (WhatIf::default(), false);
+        let state = PlayerState {
+            scene,
+            player,
+            last_ms,
+            looping,
+            preparing,
+            wire_views: 0,
+            what_if,
+            working,
+            workers: Workers::default(),
+        };
+        Ok(Self {
+            model,
+            what_if: RwSignal::default(),
+            console_version: RwSignal::new(0),
+            reduced_motion: RwSignal::new(reduced_motion),
+            presenting: RwSignal::new(was_presenting().unwrap_or(options.present)),
+            asked_for_fullscreen: RwSignal::new(false),
+            prompt: RwSignal::new(None),
+            drawer_tab: RwSignal::new(None),
+            dropped_files: RwSignal::new_local(None),
+            runtime_progress: RwSignal::new(None),
+            opened: Trigger::new(),
+            state: StoredValue::new_local(state),
+        })
+    }
+
+    /// Returns the built-in scene it began in, if it is one.
+    pub(crate) fn scene(self) -> Option<&'static Scene> {
+        self.state.with_value(|state| match &state.scene {
+            SceneRef::Named(name) => scenes::find(name),
+            SceneRef::Own(_) => None,
+        })
+    }
+
+    fn replace_player(self, scene: SceneRef, mut player: Player) {
+        player.dispatch(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
+        self.state.update_value(|state| {
+            player.dispatch(PlayerCommand::SetHints(state.player.hints()));
+            state.what_if = WhatIf::default();
+            state.workers.terminate_all();
+            state.scene = scene;
+            state.player = player;
+        });
+        self.refresh();
+    }
+
+    /// Shows another player, which began in this scene.
+    pub(crate) fn open_world(self, scene: SceneRef, player: Player) {
+        self.replace_player(scene, player);
+        self.opened.notify();
+    }
+
+    /// Reads the user's own player and its scene, even while a what-if is on the stage.
+    pub(crate) fn with_own<T>(self, read: impl FnOnce(&SceneRef, &Player) -> T) -> T {
+        self.state.with_value(|state| {
+            let (scene, player) = state.what_if.parked().unwrap_or((&state.scene, &state.player));
+            read(scene, player)
+        })
+    }
+
+    /// Returns the session as a link with everything that follows this moment, and the position of this
+    /// moment. None in a lesson, which is saved by itself.
+    pub(crate) fn session(self) -> Option<(Link, u64)> {
+        self.with_own(|scene, player| player.save(scene.clone()))
+    }
+
+    /// Begins the scene again; nothing of the session is left.
+    pub(crate) fn restart(self) {
+        self.command_what_if(WhatIf::end);
+        if self.model.read_untracked().lesson.is_some() {
+            return;
+        }
+        let link = self.state.with_value(|state| state.player.link(state.scene.clone()));
+        if let Ok(world) = link.world() {
+            self.replace_player(link.scene, Player::new(world));
+        }
+    }
+
+    /// Returns the conditions to run to that make sense for the selected thing.
+    pub(crate) fn run_until_suggestions(self) -> Vec<run_until::Suggestion> {
+        self.state.with_value(|state| state.player.suggested_conditions())
+    }
+
+    /// Returns the text of a link to the current moment.
+    pub(crate) fn share_link(self) -> String {
+        let own = || self.state.with_value(|state| state.player.link(state.scene.clone()));
+        self.pair_link().map_or_else(own, |link| link.or_only_code(Link::decode)).encode()
+    }
+
+    /// Returns the text of a link to the beginning of this branch, with everything that follows; none in a
+    /// lesson, which has an address of its own.
+    pub(crate) fn talk_link(self) -> Option<String> {
+        self.state
+            .with_value(|state| state.player.talk_link(state.scene.clone()))
+            .map(|link| link.encode())
+    }
+
+    /// Dispatches a command to the player.
+    pub(crate) fn dispatch(self, command: PlayerCommand) {
+        self.state.update_value(|state| {
+            state.player.dispatch(command);
+        });
+        self.refresh();
+    }
+
+    /// Reduces motion, or shows all of it again.
+    pub(crate) fn set_reduced_motion(self, reduced: bool) {
+        self.reduced_motion.set(reduced);
+        self.dispatch(PlayerCommand::SetReducedMotion(reduced));
+    }
+
+    /// Applies an input to the world.
+    pub(crate) fn apply_input(self, input: Input) {
+        self.dispatch(PlayerCommand::ApplyInput(input));
+    }
+
+    /// Returns the selected thing, without subscribing to changes.
+    pub(crate) fn selection(self) -> Option<Entity> {
+        self.model.with_untracked(|model| model.selection.clone())
+    }
+
+    /// Returns the input that changes the latency of the selected link by one step: down if `less`, else up.
+    pub(crate) fn latency_step(self, less: bool) -> Option<Input> {
+        self.model.with_untracked(|model| model.sliders.as_ref()?.step(less))
+    }
+
+    /// Selects something.
+    pub(crate) fn select(self, entity: Option<Entity>) {
+        self.dispatch(PlayerCommand::Select(entity));
+    }
+
+    /// Selects the newest stream of this name.
+    pub(crate) fn select_stream(self, name: &str) {
+        self.select(self.state.with_value(|state| state.player.newest_stream(name)));
+    }
+
+    /// Returns the calls to show as code.
+    pub(crate) fn calls(self) -> Calls {
+        self.state.with_value(|state| state.player.calls())
+    }
+
+    /// Returns the file panel of the selected thing.
+    pub(crate) fn files(self) -> Option<FilePanel> {
+        self.state.with_value(|state| state.player.file_panel(None))
+    }
+
+    /// Returns the file panel of a store that need not be selected.
+    pub(crate) fn files_of(self, store: &Entity) -> Option<FilePanel> {
+        self.state.with_value(|state| state.player.file_panel(Some(store)))
+    }
+
+    /// Makes a file available to console commands and programs.
+    pub(crate) fn add_file(self, file: Arc<File>) {
+        self.dispatch(PlayerCommand::AddFile(file));
+    }
+
+    /// Makes a client do something, runs to its end, and returns the number of that operation.
+    pub(crate) fn run_operation(self, client: ProcId, input: Input) -> Option<OpId> {
+        let next = self.state.with_value(|state| state.player.next_op(client));
+        self.dispatch(PlayerCommand::RunOperation(client, input));
+        next
+    }
+
+    /// Returns the result of a client's download, once it has ended.
+    pub(crate) fn download_result(self, client: ProcId, op: OpId) -> Option<files::Download> {
+        self.state.with_value(|state| state.player.download(client, op))
+    }
+
+    /// Returns the actions that a thing offers, with their labels.
+    pub(crate) fn menu_actions(self, entity: &Entity) -> Vec<(String, MenuAction)> {
+        self.state.with_value(|state| state.player.menu_actions(entity))
+    }
+
+    /// Returns the form of an action.
+    pub(crate) fn form(self, action: MenuAction, entity: &Entity) -> Option<Form> {
+        self.state.with_value(|state| state.player.form(action, entity))
+    }
+
+    /// Returns the form that copies a stream to another place.
+    pub(crate) fn copy_form(self, from: &Entity, to: &Entity) -> Option<Form> {
+        self.state.with_value(|state| state.player.copy_form(from, to))
+    }
+}

@@ -1,0 +1,89 @@
+//! The page's side of *What if…*: it passes commands on, and does the work in slices.
+
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use windtunnel_lesson::link::Link;
+use windtunnel_view::what_if::{OnStage, WhatIf, WhatIfMenu};
+
+use super::{PlayerHandle, PlayerState};
+use crate::state::panels::DrawerTab;
+
+/// The time for which it works without a pause, in milliseconds.
+const SLICE_MS: f64 = 20.0;
+/// The number of engine steps between two looks at the clock.
+const STEPS: u32 = 100;
+
+impl PlayerHandle {
+    /// Gives the what-if a command, and lets it work if that needs work.
+    pub(crate) fn command_what_if<T>(
+        self,
+        command: impl FnOnce(&mut WhatIf, &mut OnStage<'_>) -> T,
+    ) -> Option<T> {
+        let result = self.with_stage(command);
+        self.refresh();
+        let has_work = self.what_if.with_untracked(|model| model.progress.is_some());
+        if has_work {
+            self.drawer_tab.set(Some(DrawerTab::Results));
+            let was_working =
+                self.state.try_update_value(|state| std::mem::replace(&mut state.working, true));
+            if was_working == Some(false) {
+                spawn_local(self.work());
+            }
+        }
+        result
+    }
+
+    /// Returns the changes that apply to the run.
+    pub(crate) fn what_if_menu(self) -> WhatIfMenu {
+        self.state.with_value(|state| state.what_if.menu(&state.scene, &state.player))
+    }
+
+    /// Returns a link to the two runs that are compared, if any are.
+    pub(crate) fn pair_link(self) -> Option<Link> {
+        self.state.with_value(|state| state.what_if.link(&state.player))
+    }
+
+    /// Lets the what-if see what the user has done, and publishes its state.
+    pub(super) fn refresh_what_if(self) {
+        let model = self.with_stage(|what_if, stage| {
+            what_if.follow(stage);
+            what_if.model()
+        });
+        if let Some(model) = model.filter(|new| self.what_if.with_untracked(|old| old != new)) {
+            self.what_if.set(model);
+        }
+    }
+
+    async fn work(self) {
+        let now = || window().performance().map_or(f64::INFINITY, |clock| clock.now());
+        loop {
+            TimeoutFuture::new(0).await;
+            let end = now() + SLICE_MS;
+            let has_more = self.with_stage(|what_if, stage| {
+                while what_if.work(stage, STEPS) {
+                    if now() >= end || what_if.waits_for_worker() {
+                        return true;
+                    }
+                }
+                false
+            });
+            if has_more != Some(true) {
+                break;
+            }
+            self.command_workers();
+            self.refresh_what_if();
+            self.command_workers();
+        }
+        self.state.update_value(|state| state.working = false);
+        self.refresh();
+    }
+
+    fn with_stage<T>(self, act: impl FnOnce(&mut WhatIf, &mut OnStage<'_>) -> T) -> Option<T> {
+        let reduced_motion = self.reduced_motion.get_untracked();
+        self.state.try_update_value(|PlayerState { what_if, scene, player, .. }| {
+            act(what_if, &mut OnStage { scene, player, reduced_motion })
+        })
+    }
+}

@@ -1,0 +1,150 @@
+//! Carries out the messages of the page around a frame, one after the other, and reports the learner's
+//! progress to it.
+
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen_futures::JsFuture;
+
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::host::{Opening, Report, Reporter, Request, step_command};
+use windtunnel_view::what_if::WhatIf;
+
+use super::catalog;
+use super::handle::PlayerHandle;
+use super::lesson_loader::LessonLoader;
+use crate::browser::host;
+use crate::browser::url_options::UrlOptions;
+
+/// The time between two looks at a lesson that is being loaded, in milliseconds.
+const LOOK_EVERY_MS: u32 = 20;
+
+/// The engine's end of the protocol.
+#[derive(Clone, Copy)]
+struct Connection {
+    player: PlayerHandle,
+    loader: LessonLoader,
+    reporter: StoredValue<Reporter>,
+    /// True while no message waits. A host that restores a state should hear nothing of the first step.
+    is_idle: RwSignal<bool>,
+    /// True while neither the address nor the host has chosen what to show.
+    is_blank: StoredValue<bool>,
+}
+
+/// Talks to the page around this frame from now on.
+pub(crate) fn serve(player: PlayerHandle, loader: LessonLoader, options: &UrlOptions) {
+    let (reporter, is_idle) = (StoredValue::default(), RwSignal::new(false));
+    let has_world = options.scene.is_some() || options.state.is_some();
+    let is_blank = StoredValue::new(!has_world && !loader.loading.get_untracked());
+    let connection = Connection { player, loader, reporter, is_idle, is_blank };
+    spawn_local(connection.listen());
+    Effect::new(move || {
+        player.model.track();
+        if is_idle.get() {
+            let reports = reporter
+                .try_update_value(|reporter| player.with_own(|_, own| reporter.follow(own)));
+            reports.iter().flatten().for_each(|report| host::report(&to_json(report)));
+        }
+    });
+}
+
+fn to_json(report: &Report) -> String {
+    serde_json::to_string(report).unwrap_or_default()
+}
+
+impl Connection {
+    async fn listen(self) {
+        let loaded = self.loaded().await;
+        if host::connect().is_err() {
+            return;
+        }
+        if let Err(message) = loaded {
+            host::report(&to_json(&Report::Error { message }));
+        }
+        loop {
+            while let Some(json) = host::take() {
+                self.is_idle.set(false);
+                let reply = self.carry_out(&json).await;
+                let reply = reply.unwrap_or_else(|message| Some(Report::Error { message }));
+                host::finish(reply.as_ref().map(to_json));
+            }
+            self.is_idle.set(true);
+            let _ = JsFuture::from(host::arrival()).await;
+        }
+    }
+
+    /// Waits until no lesson is being loaded. Fails if the last one could not be.
+    async fn loaded(self) -> Result<(), String> {
+        while self.loader.loading.get_untracked() {
+            TimeoutFuture::new(LOOK_EVERY_MS).await;
+        }
+        self.loader.error.get_untracked().map_or(Ok(()), Err)
+    }
+
+    /// Carries out a message, and returns its reply if it has one.
+    async fn carry_out(self, json: &str) -> Result<Option<Report>, String> {
+        let Self { player, reporter, .. } = self;
+        match Request::parse(json)? {
+            Request::Play => player.dispatch(PlayerCommand::Play),
+            Request::Pause => player.dispatch(PlayerCommand::Pause),
+            Request::Step { step: None } => player.dispatch(PlayerCommand::StepForward),
+            Request::Step { step: Some(step) } => {
+                let command = player.with_own(|_, own| step_command(own, step))?;
+                player.command_what_if(WhatIf::end);
+                player.dispatch(command);
+            }
+            Request::Open(content) => {
+                self.open(content.prepare()?).await?;
+                self.loader.error.set(None);
+                self.is_blank.set_value(false);
+                reporter.set_value(Reporter::default());
+            }
+            Request::GetState => {
+                let reporter = reporter.read_value();
+                return Ok(Some(player.with_own(|scene, own| reporter.state(scene, own))));
+            }
+            Request::SetState { state } => {
+                let (scene, restored) = player
+                    .with_own(|scene, own| (scene.clone(), Reporter::restore(scene, own, &state)));
+                let (restored, its_reporter) = restored?;
+                reporter.set_value(its_reporter);
+                player.open_world(scene, restored);
+            }
+        }
+        Ok(None)
+    }
+
+    async fn open(self, opening: Opening) -> Result<(), String> {
+        let Self { player, loader, .. } = self;
+        let open_lesson = |lesson, link| {
+            player.open_lesson(lesson, None, link, None).map_err(|why| why.to_string())
+        };
+        match opening {
+            Opening::File(file) => open_lesson(catalog::lesson(&file).await?, None),
+            Opening::Markdown(text, step) => {
+                let before = loader.error.get_untracked();
+                loader.open_third_party(text, step, None);
+                let opened = self.loaded().await;
+                // A frame that has something to show goes on with it. A blank one shows the refusal.
+                if !self.is_blank.get_value() {
+                    loader.error.set(before);
+                }
+                opened
+            }
+            Opening::World(scene, world, link) => {
+                let place = link.as_ref().and_then(|link| link.lesson.as_ref());
+                let lesson = match place {
+                    Some(place) => Some(catalog::lesson(&place.file).await?),
+                    None => None,
+                };
+                player.open_world(scene, *world);
+                let Some(link) = link else { return Ok(()) };
+                if let Some(lesson) = lesson {
+                    open_lesson(lesson, Some((*link).clone()))?;
+                }
+                player.command_what_if(|what_if, stage| what_if.open_link(stage, &link));
+                Ok(())
+            }
+        }
+    }
+}

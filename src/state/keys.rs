@@ -1,0 +1,142 @@
+//! The keyboard: one table that binds the keys and is shown in the help.
+
+use windtunnel_view::PlayerCommand;
+
+use super::panels::DrawerTab;
+use KeyAction::{Command, Menu, Tab};
+
+/// The action of a key.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum KeyAction {
+    /// Gives the player a command.
+    Command(PlayerCommand),
+    /// Shows or hides the help.
+    Help,
+    /// Puts the cursor into the console.
+    Console,
+    /// Puts the focus on the actions for the selected thing.
+    Actions,
+    /// Opens or closes the menu of the header that has this class.
+    Menu(&'static str),
+    /// Enters or leaves the mode for talks.
+    Present,
+    /// Shows or hides the text about the scene, or in a talk that of the lesson.
+    Text,
+    /// Shows or hides the inspector in a talk.
+    Inspector,
+    /// Opens or closes a tab of the drawer.
+    Tab(DrawerTab),
+    /// Puts the other run of a what-if on the stage.
+    SwitchRun,
+    /// Closes what is open, and selects nothing.
+    Escape,
+}
+
+/// A key with its action.
+#[derive(Debug, Clone)]
+pub(crate) struct Binding {
+    /// The browser's name of the key.
+    pub(crate) key: &'static str,
+    /// True if shift is held.
+    pub(crate) shift: bool,
+    /// Its name for people.
+    pub(crate) label: &'static str,
+    /// The action in words.
+    pub(crate) description: &'static str,
+    /// The action.
+    pub(crate) action: KeyAction,
+}
+
+const fn key(
+    key: &'static str,
+    shift: bool,
+    label: &'static str,
+    description: &'static str,
+    action: KeyAction,
+) -> Binding {
+    Binding { key, shift, label, description, action }
+}
+
+/// All keys.
+pub(crate) static BINDINGS: &[Binding] = &[
+    key(" ", false, "Space", "Play or pause", Command(PlayerCommand::Toggle)),
+    key("ArrowRight", false, "→", "One moment forward", Command(PlayerCommand::StepForward)),
+    key("ArrowLeft", false, "←", "One moment back", Command(PlayerCommand::StepBack)),
+    key(
+        "PageDown",
+        false,
+        "Page down",
+        "The next action with its effects; in a lesson, the next part",
+        Command(PlayerCommand::NextPart),
+    ),
+    key(
+        "PageUp",
+        false,
+        "Page up",
+        "Back by one action; in a lesson, by one step",
+        Command(PlayerCommand::PreviousPart),
+    ),
+    key("ArrowRight", true, "Shift →", "One hop forward", Command(PlayerCommand::HopForward)),
+    key("ArrowLeft", true, "Shift ←", "One hop back", Command(PlayerCommand::HopBack)),
+    key(
+        "o",
+        false,
+        "O",
+        "Run until the next request is answered",
+        Command(PlayerCommand::StepOver),
+    ),
+    key("i", false, "I", "Run until every request is answered", Command(PlayerCommand::RunToIdle)),
+    key("Home", false, "Home", "To the beginning", Command(PlayerCommand::First)),
+    key("End", false, "End", "To the end", Command(PlayerCommand::Last)),
+    key(".", false, ".", "Play or pause", Command(PlayerCommand::Toggle)),
+    key(
+        "z",
+        false,
+        "Z",
+        "Undo: back to the moment before the last thing done",
+        Command(PlayerCommand::Undo),
+    ),
+    key("h", false, "H", "Show or hide Raft and heartbeats", Command(PlayerCommand::ToggleInner)),
+    key("m", false, "M", "Actions for what is selected", KeyAction::Actions),
+    key("a", false, "A", "Add something", Menu("add")),
+    key("f", false, "F", "Faults", Menu("fault-list")),
+    key(
+        "w",
+        false,
+        "W",
+        "What if…; while two runs are compared, switch between them",
+        KeyAction::SwitchRun,
+    ),
+    key("p", false, "P", "Present: fill the screen, for a talk", KeyAction::Present),
+    key("1", false, "1", "About this scene; in a talk, the lesson's text", KeyAction::Text),
+    key("2", false, "2", "In a talk: show or hide the inspector", KeyAction::Inspector),
+    key("3", false, "3", "Show or hide the sequence diagram", Tab(DrawerTab::Sequence)),
+    key("4", false, "4", "… the console", Tab(DrawerTab::Console)),
+    key("5", false, "5", "… the wire", Tab(DrawerTab::Wire)),
+    key("6", false, "6", "… the program", Tab(DrawerTab::Program)),
+    key("r", false, "R", "… the results", Tab(DrawerTab::Results)),
+    key("/", false, "/", "Type a command", KeyAction::Console),
+    key("?", true, "?", "Show or hide this help", KeyAction::Help),
+    key("Escape", false, "Esc", "Close, or clear the selection", KeyAction::Escape),
+];
+
+/// The keys that the stage handles itself while it has the focus: their names, and what they do.
+pub(crate) static STAGE_KEYS: &[(&str, &str)] = &[
+    ("Arrows", "To the next thing; Enter selects it"),
+    ("+ −", "Zoom in or out; on a selected link, change its latency"),
+    ("Ctrl wheel", "Zoom at the pointer"),
+    ("0", "Show everything"),
+    ("Shift arrows", "Move the picture while it is zoomed in"),
+];
+
+/// Returns the action of a key press. Single characters have none if they are switched off.
+pub(crate) fn action_of(key: &str, shift: bool, characters: bool) -> Option<KeyAction> {
+    if !characters && key.chars().count() == 1 && key != " " {
+        return None;
+    }
+    let lower = if key.len() == 1 { key.to_ascii_lowercase() } else { key.to_owned() };
+    BINDINGS
+        .iter()
+        .find(|binding| binding.key == lower && (binding.shift == shift || lower == "?"))
+        .map(|binding| binding.action.clone())
+}

@@ -1,0 +1,196 @@
+//! Loads lessons into the page: the one in the address, and in a talk the demonstrations after it. These
+//! replace each other without a new page, because a new page would end the full screen.
+
+use std::sync::Arc;
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use leptos_use_event_listener::use_event_listener;
+
+use windtunnel_lesson::link::Link;
+use windtunnel_lesson::third_party::{self, Audience, Finding};
+use windtunnel_view::{LessonView, SavedLesson};
+
+use super::handle::PlayerHandle;
+use super::progress::{LessonProgress, ProgressStore};
+use super::review::Reviewer;
+use super::{autosave, catalog};
+use crate::browser::url_options::{UrlOptions, is_revisit};
+
+/// The current lesson, for the parts of the page.
+pub(crate) type CurrentLesson = Memo<Option<Arc<LessonView>>>;
+
+/// A third-party lesson that was opened.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct ThirdParty {
+    /// Its text.
+    pub(crate) text: String,
+    /// Its statements that are false.
+    pub(crate) errors: Vec<Finding>,
+}
+
+/// The lesson of the page, as a context.
+#[derive(Clone, Copy)]
+pub(crate) struct LessonLoader {
+    /// The lesson, once it is loaded.
+    pub(crate) lesson: CurrentLesson,
+    /// True if a lesson is shown or being loaded.
+    pub(crate) in_lesson: Memo<bool>,
+    /// The reason why a lesson could not be loaded.
+    pub(crate) error: RwSignal<Option<String>>,
+    /// True while a lesson is being loaded or checked.
+    pub(crate) loading: RwSignal<bool>,
+    /// The check of a third-party lesson.
+    pub(crate) reviewer: Reviewer,
+    /// The third-party lesson that was opened last.
+    third_party: RwSignal<Option<ThirdParty>>,
+    /// The lesson's file.
+    file: RwSignal<Option<String>>,
+    /// The demonstrations that led here, the latest last: each with the state in which it was left.
+    earlier: StoredValue<Vec<(String, Option<SavedLesson>)>>,
+    /// The state in which the next lesson opens, if the talk returns to it.
+    returning: StoredValue<Option<SavedLesson>>,
+    player: PlayerHandle,
+}
+
+impl LessonLoader {
+    /// Begins to load the lesson that the address names, if it names one.
+    pub(crate) fn new(player: PlayerHandle, options: &UrlOptions) -> Self {
+        let store = expect_context::<ProgressStore>();
+        // A link that was made in a lesson leads back into it.
+        let link = options.state.as_deref().and_then(|text| Link::decode(text).ok());
+        let link = link.filter(|link| link.lesson.is_some());
+        let place = link.as_ref().and_then(|link| link.lesson.clone());
+        let name = place.map(|place| place.file).or_else(|| options.lesson.clone());
+        let loading = RwSignal::new(name.is_some());
+        let file = name.map(|name| if name.ends_with(".md") { name } else { format!("{name}.md") });
+        let lesson: CurrentLesson = Memo::new(move |_| player.model.read().lesson.clone());
+        let this = Self {
+            lesson,
+            in_lesson: Memo::new(move |_| loading.get() || lesson.with(Option::is_some)),
+            error: RwSignal::new(None),
+            loading,
+            reviewer: Reviewer::new(),
+            third_party: RwSignal::new(None),
+            file: RwSignal::new(file),
+            earlier: StoredValue::new(Vec::new()),
+            returning: StoredValue::new(None),
+            player,
+        };
+        Effect::new(move |before: Option<()>| {
+            let Some(file) = this.file.get() else { return };
+            let is_first = before.is_none();
+            let saved = untrack(|| autosave::lesson(player));
+            let link = link.clone().filter(|_| is_first);
+            let returning = this.returning.try_update_value(Option::take).flatten();
+            let progress = store.progress.get_untracked();
+            spawn_local(async move {
+                let opened = catalog::lesson(&file).await.and_then(|lesson| {
+                    let progress = progress.of(lesson.order).filter(|_| is_first);
+                    // A link to a finished lesson leads to its beginning.
+                    let unfinished = matches!(progress, Some(LessonProgress::Reached { .. }));
+                    let saved = saved.filter(|_| is_first && (is_revisit() || unfinished));
+                    player
+                        .open_lesson(lesson, returning.or(saved), link, progress)
+                        .map_err(|why| format!("{file}: {why}."))
+                });
+                this.error.set(opened.err());
+                loading.set(false);
+            });
+        });
+        if let Some(fragment) = &options.markdown {
+            this.open_fragment(fragment, autosave::lesson(player).filter(|_| is_revisit()));
+        }
+        // For a link that differs only in its fragment, browsers load no page.
+        let _ = use_event_listener(window(), ev::hashchange, move |_| {
+            let fragment = window().location().hash().unwrap_or_default();
+            if fragment.starts_with(third_party::link::PREFIX) {
+                this.open_fragment(&fragment, None);
+            }
+        });
+        // Two runs that were compared come back in front of the lesson, so they wait for it.
+        let mut pair = autosave::what_if(player, options.state.as_deref());
+        Effect::new(move || {
+            if let Some(link) = pair.take_if(|_| !loading.get()) {
+                untrack(|| {
+                    player.command_what_if(|what_if, stage| what_if.open_link(stage, &link))
+                });
+            }
+        });
+        this
+    }
+
+    /// Returns the lesson that is shown, if it is a third party's.
+    pub(crate) fn shown_third_party(self) -> Option<ThirdParty> {
+        let is_shown =
+            self.lesson.with(|view| view.as_ref().is_some_and(|view| view.is_third_party));
+        is_shown.then(|| self.third_party.get()).flatten()
+    }
+
+    /// Opens the third-party lesson in the fragment of an address.
+    fn open_fragment(self, fragment: &str, saved: Option<SavedLesson>) {
+        match third_party::link::decode(fragment) {
+            Ok((text, step)) => self.open_third_party(text, step, saved),
+            Err(why) => self.error.set(Some(why)),
+        }
+    }
+
+    /// Checks a third-party lesson, then opens it as it was saved, or else at a step. If it cannot be played,
+    /// `error` says why, and the page stays as it is.
+    pub(crate) fn open_third_party(self, text: String, step: usize, saved: Option<SavedLesson>) {
+        self.loading.set(true);
+        self.error.set(None);
+        self.reviewer.start(text.clone(), Audience::Learner, move |verdict| {
+            let stopped = || "You stopped the check, so the lesson was not opened.".to_owned();
+            let opened = verdict.ok_or_else(stopped).and_then(|verdict| {
+                let errors = verdict.errors().cloned().collect();
+                let lesson = Arc::unwrap_or_clone(verdict.lesson?);
+                let of = lesson.steps.len();
+                let progress = LessonProgress::Reached { step: of.min(step + 1), of };
+                let opened = self.player.open_lesson(lesson, saved, None, Some(progress));
+                opened.map_err(|why| format!("This lesson cannot be played: {why}."))?;
+                self.file.set(None);
+                self.third_party.set(Some(ThirdParty { text, errors }));
+                Ok(())
+            });
+            self.error.set(opened.err());
+            self.loading.set(false);
+        });
+    }
+
+    /// Returns whether the page shows the lesson with this file.
+    pub(crate) fn shows(self, file: &str) -> bool {
+        self.file.with_untracked(|own| own.as_deref() == Some(file))
+    }
+
+    /// Goes on to another demonstration.
+    pub(crate) fn go_on(self, file: String) {
+        // A second press comes while it is being loaded.
+        let Some(left) = self.file.get_untracked().filter(|left| *left != file) else { return };
+        self.earlier.update_value(|earlier| earlier.push((left, self.player.save_lesson())));
+        self.show(file);
+    }
+
+    /// Returns to the demonstration before, if this one is at its first step. Returns whether it does.
+    pub(crate) fn go_back(self) -> bool {
+        if self.lesson.with_untracked(|view| view.as_ref().map(|view| view.step)) != Some(0) {
+            return false;
+        }
+        let Some((file, saved)) = self.earlier.try_update_value(Vec::pop).flatten() else {
+            return false;
+        };
+        self.returning.set_value(saved);
+        self.show(file);
+        true
+    }
+
+    /// Loads a lesson, and puts it into the address for a reload.
+    fn show(self, file: String) {
+        if let Ok(history) = window().history() {
+            let state = history.state().unwrap_or_default();
+            let _ = history.replace_state_with_url(&state, "", Some(&catalog::address(&file)));
+        }
+        self.file.set(Some(file));
+    }
+}

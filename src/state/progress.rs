@@ -1,0 +1,148 @@
+//! The learner's progress in each lesson, kept as JSON in the browser's local storage if there is one.
+
+use std::collections::BTreeMap;
+
+use codee::string::{FromToStringCodec, JsonSerdeCodec};
+use leptos::prelude::*;
+use leptos_use_storage::{UseStorageOptions, use_local_storage, use_local_storage_with_options};
+use serde::{Deserialize, Serialize};
+
+use windtunnel_lesson::index::LAST_LESSON;
+
+const KEY: &str = "windtunnel.progress";
+/// The key under which earlier versions kept it: see [`Progress::from_old_format`].
+const OLD_KEY: &str = "windtunnel.done";
+
+/// The progress in a lesson.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum LessonProgress {
+    /// Reached a step, counted from 1, of this many.
+    Reached { step: usize, of: usize },
+    /// Finished.
+    Done,
+}
+
+/// The progress in all lessons that were begun.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub(crate) struct Progress {
+    /// By the lessons' numbers.
+    pub(crate) lessons: BTreeMap<u32, LessonProgress>,
+}
+
+impl Progress {
+    /// Returns the progress in a lesson, if it was begun.
+    pub(crate) fn of(&self, order: u32) -> Option<LessonProgress> {
+        self.lessons.get(&order).copied()
+    }
+
+    /// Returns the lesson that was left in the middle, or else the one after the last finished one; none if
+    /// no lesson was begun.
+    pub(crate) fn next(&self) -> Option<u32> {
+        let left = self.lessons.iter().rfind(|(_, progress)| **progress != LessonProgress::Done);
+        let after_last = || self.lessons.keys().next_back().map(|last| last.saturating_add(1));
+        left.map(|(order, _)| *order).or_else(after_last)
+    }
+
+    /// Records the progress in a lesson, and returns whether it is new. It never goes back, and
+    /// demonstrations have none: they always begin at their beginning.
+    fn record(&mut self, order: u32, progress: LessonProgress) -> bool {
+        use LessonProgress::{Done, Reached};
+        let is_new = order <= LAST_LESSON
+            && match (self.of(order), progress) {
+                (Some(Done), _) => false,
+                (_, Done) => true,
+                (Some(Reached { step: before, .. }), Reached { step, .. }) => step > before,
+                (None, Reached { step, .. }) => step > 1,
+            };
+        if is_new {
+            self.lessons.insert(order, progress);
+        }
+        is_new
+    }
+
+    /// Reads `3,4:2/5`: lesson 3 is finished, and lesson 4 was left in its second step of five. Skips
+    /// invalid entries.
+    fn from_old_format(text: &str) -> Self {
+        let entry = |entry: &str| {
+            let Some((order, place)) = entry.split_once(':') else {
+                return Some((entry.parse().ok()?, LessonProgress::Done));
+            };
+            let (step, of) = place.split_once('/')?;
+            let (step, of) = (step.parse().ok()?, of.parse().ok()?);
+            Some((order.parse().ok()?, LessonProgress::Reached { step, of }))
+        };
+        Self { lessons: text.split(',').filter_map(entry).collect() }
+    }
+}
+
+/// The stored progress, as a context. It follows other tabs and frames, so that none overwrites what
+/// another has recorded.
+#[derive(Clone, Copy)]
+pub(crate) struct ProgressStore {
+    /// The progress.
+    pub(crate) progress: Signal<Progress>,
+    store: WriteSignal<Progress>,
+}
+
+impl ProgressStore {
+    /// Reads the stored progress, or else what an earlier version has left.
+    pub(crate) fn new() -> Self {
+        let (old, ..) = use_local_storage::<String, FromToStringCodec>(OLD_KEY);
+        let old = Progress::from_old_format(&old.read_untracked());
+        let options = UseStorageOptions::default().initial_value(old);
+        let (progress, store, _) =
+            use_local_storage_with_options::<_, JsonSerdeCodec>(KEY, options);
+        Self { progress, store }
+    }
+
+    /// Creates a store that ends with the page: an embed neither reads nor changes the visitor's progress.
+    pub(crate) fn unsaved() -> Self {
+        let (progress, store) = signal(Progress::default());
+        Self { progress: progress.into(), store }
+    }
+
+    /// Stores the progress in a lesson, if it is new.
+    pub(crate) fn record(self, order: u32, progress: LessonProgress) {
+        self.store.maybe_update(|all| all.record(order, progress));
+    }
+
+    /// Clears the progress in all lessons.
+    pub(crate) fn clear(self) {
+        self.store.set(Progress::default());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::LessonProgress::{Done, Reached};
+    use super::*;
+
+    #[test]
+    fn progress_only_goes_forward() {
+        let mut progress = Progress::default();
+        assert!(!progress.record(2, Reached { step: 1, of: 5 }), "only opened");
+        assert!(progress.record(2, Reached { step: 3, of: 5 }));
+        assert!(!progress.record(2, Reached { step: 2, of: 5 }));
+        assert_eq!(progress.of(2), Some(Reached { step: 3, of: 5 }));
+        assert!(progress.record(2, Done));
+        assert!(!progress.record(2, Reached { step: 4, of: 5 }));
+        assert!(!progress.record(LAST_LESSON + 1, Done), "a demonstration");
+        assert_eq!(progress.lessons, [(2, Done)].into());
+    }
+
+    #[test]
+    fn the_stored_form_stays_the_same() {
+        let stored = r#"{"lessons":{"3":"done","4":{"reached":{"step":2,"of":5}}}}"#;
+        let progress = Progress { lessons: [(3, Done), (4, Reached { step: 2, of: 5 })].into() };
+        assert_eq!(serde_json::to_string(&progress).unwrap(), stored);
+        assert_eq!(serde_json::from_str::<Progress>(stored).unwrap(), progress);
+    }
+
+    #[test]
+    fn what_earlier_versions_stored_is_taken_over() {
+        let progress = Progress::from_old_format("3,x,4:2/5,5:1,,6:/");
+        assert_eq!(progress.lessons, [(3, Done), (4, Reached { step: 2, of: 5 })].into());
+        assert_eq!(Progress::from_old_format(""), Progress::default());
+    }
+}

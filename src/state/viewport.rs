@@ -1,0 +1,69 @@
+//! Measures the stage and the diagram, and tells the player how large to lay them out.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use leptos_use_resize_observer::use_resize_observer;
+use wasm_bindgen::JsValue;
+
+use windtunnel_view::{LayoutHints, PlayerCommand};
+
+use super::handle::PlayerHandle;
+
+/// The factor in a talk on a screen of 1920 by 1080, which makes the smallest text 18 px high.
+const TALK: f64 = 1.65;
+
+/// Gives the player the size of stage and diagram, now and whenever it changes.
+pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
+    let last_hints = StoredValue::new_local(None::<LayoutHints>);
+    let measure = move || {
+        let Some(stage) = stage.get_untracked() else { return };
+        let mut hints = LayoutHints {
+            width: f64::from(stage.client_width()),
+            height: f64::from(stage.client_height()),
+            diagram_width: 0.0,
+            diagram_height: 0.0,
+        };
+        if hints.width < 1.0 || hints.height < 1.0 {
+            return;
+        }
+        // Menus end there, so that they do not cover the caption.
+        if let Some(body) = document().body() {
+            let bottom = format!("{}px", stage.get_bounding_client_rect().bottom());
+            let _ = web_sys::HtmlElement::style(&body).set_property("--stage-bottom", &bottom);
+        }
+        if let Some(diagram) = diagram.get_untracked() {
+            hints.diagram_width = f64::from(diagram.client_width());
+            hints.diagram_height = f64::from(diagram.client_height());
+        }
+        let zoom = zoom(player);
+        hints.width /= zoom;
+        hints.height /= zoom;
+        hints.diagram_width /= zoom;
+        hints.diagram_height /= zoom;
+        if last_hints.get_value() != Some(hints) {
+            last_hints.set_value(Some(hints));
+            player.dispatch(PlayerCommand::SetHints(hints));
+        }
+    };
+    Effect::new(move |_| {
+        player.presenting.track();
+        player.drawer_tab.track();
+        request_animation_frame(measure);
+    });
+    for element in [stage, diagram] {
+        // After the layout in which the observer is called, so that it cannot loop.
+        use_resize_observer(element, move |_, _| request_animation_frame(measure));
+    }
+}
+
+/// Returns the factor by which stage and diagram are drawn larger than usual: a talk should be readable from
+/// the last row.
+fn zoom(player: PlayerHandle) -> f64 {
+    if !player.presenting.get_untracked() {
+        return 1.0;
+    }
+    let size = |size: Result<JsValue, JsValue>| size.ok().and_then(|size| size.as_f64());
+    let (wide, high) = (size(window().inner_width()), size(window().inner_height()));
+    let screen = (wide.unwrap_or(1920.0) / 1920.0).min(high.unwrap_or(1080.0) / 1080.0);
+    (TALK * screen).max(1.0)
+}

@@ -1,0 +1,112 @@
+//! The menu *What if…*: a row for each kind of change, with ready values.
+
+use leptos::prelude::*;
+
+use windtunnel_view::what_if::{MenuChoice, MenuRow, MenuTarget, SEEDS, WhatIf};
+
+use crate::state::handle::PlayerHandle;
+use crate::widgets::popover::Popover;
+
+/// The menu. Its rows are computed when it opens.
+#[component]
+pub(crate) fn WhatIfMenu() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let (open, done) = (RwSignal::new(false), Trigger::new());
+    let try_seeds = move |_| {
+        done.notify();
+        player.command_what_if(WhatIf::try_seeds);
+    };
+    let contents = move || {
+        let rows = open.get().then(|| player.what_if_menu().rows)?;
+        if rows.is_empty() {
+            let text =
+                "Nothing has happened yet. Publish a message or kill a server, then come back.";
+            return Some(view! { <p class="quiet" tabindex="0">{text}</p> }.into_any());
+        }
+        let rows = rows.into_iter().map(|row| view! { <Row row done/> }).collect_view();
+        let all = view! {
+            <div class="what-if__head">
+                <p class="quiet">"Repeat the original run with one thing changed."</p>
+                <b>"Was it luck?"</b>
+                <button type="button" class="btn" title="Other leaders, other timing" on:click=try_seeds>
+                    {format!("Try {SEEDS} seeds")}
+                </button>
+            </div>
+            {rows}
+        };
+        Some(all.into_any())
+    };
+    view! {
+        <Popover class="menu-button what-if" button="What if…".into_any() done open>{contents}</Popover>
+    }
+    .into_any()
+}
+
+/// A kind of change: the thing to change, its ready values, and a field for others.
+#[component]
+fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let MenuRow { kind, title, takes_text, targets } = row;
+    let chosen = RwSignal::new(0_usize);
+    let thing = match targets.as_slice() {
+        [only] => view! { <span class="quiet">{only.label.clone()}</span> }.into_any(),
+        all => {
+            let option = |(n, target): (usize, &MenuTarget)| {
+                view! { <option value=n.to_string()>{target.label.clone()}</option> }
+            };
+            let choose = move |event| chosen.set(event_target_value(&event).parse().unwrap_or(0));
+            let options = all.iter().enumerate().map(option).collect_view();
+            view! { <select aria-label=format!("{title}: which") on:change=choose>{options}</select> }
+                .into_any()
+        }
+    };
+    let target = Memo::new(move |_| targets.get(chosen.get()).cloned());
+    let button = move |MenuChoice { label, change }| {
+        let choose = move |_| {
+            done.notify();
+            player.command_what_if(|what_if, stage| what_if.choose(stage, change.clone()));
+        };
+        view! { <button type="button" class="btn" on:click=choose>{label}</button> }
+    };
+    let (text, error) = (RwSignal::new(String::new()), RwSignal::new(None::<String>));
+    // A sandboxed frame gets no submit event.
+    let submit = move |event: web_sys::KeyboardEvent| {
+        if event.key() != "Enter" || event.is_composing() {
+            return;
+        }
+        event.prevent_default();
+        let (Some(target), text) = (target.get_untracked(), text.get_untracked()) else { return };
+        match player.command_what_if(|what_if, stage| {
+            what_if.choose_typed(stage, (kind, &target.id), &text)
+        }) {
+            Some(Err(why)) => error.set(Some(why)),
+            _ => done.notify(),
+        }
+    };
+    let field = takes_text.then(|| {
+        view! {
+            <form on:keydown=submit>
+                <input
+                    type="text"
+                    placeholder="other ↵"
+                    autocomplete="off"
+                    aria-label=format!("{title}: another value")
+                    aria-invalid=move || error.with(Option::is_some).to_string()
+                    on:input=move |event| text.set(event_target_value(&event))
+                />
+            </form>
+        }
+    });
+    view! {
+        <div class="what-if__row" role="group" aria-label=title>
+            <b>{title}</b>
+            {thing}
+            <div class="what-if__values">
+                {move || target.get().into_iter().flat_map(|one| one.choices).map(button).collect_view()}
+                {field}
+            </div>
+            {move || error.get().map(|why| view! { <p class="what-if__error" role="alert">{why}</p> })}
+        </div>
+    }
+    .into_any()
+}

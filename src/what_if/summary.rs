@@ -1,0 +1,96 @@
+//! The answer to a what-if, above the results: the progress of the work, the difference in a sentence, the
+//! actions that went another way, and the outcomes of other seeds.
+
+use leptos::prelude::*;
+
+use windtunnel_view::what_if::{PairModel, SeedOutcome};
+
+use crate::state::handle::PlayerHandle;
+
+/// The number of remarks that are shown without being asked for.
+const REMARKS: usize = 2;
+
+/// The summary; empty unless a what-if was chosen.
+#[component]
+pub(crate) fn WhatIfSummary() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let pair = Memo::new(move |_| player.what_if.read().pair.clone());
+    view! {
+        <div class="what-if-summary">
+            <Work/>
+            <div role="status" data-testid="difference">{move || pair.get().map(difference)}</div>
+            <Seeds/>
+        </div>
+    }
+    .into_any()
+}
+
+fn difference(PairModel { sentence, subject, mut remarks, .. }: PairModel) -> impl IntoView {
+    let items =
+        |texts: Vec<String>| texts.into_iter().map(|text| view! { <li>{text}</li> }).collect_view();
+    let more = remarks.split_off(remarks.len().min(REMARKS));
+    let changed = (!subject.is_empty()).then(|| format!("Changed: {subject}."));
+    view! {
+        <p>
+            <strong>{sentence}</strong>" "
+            <span class="quiet">{changed}" Both runs count to their end."</span>
+        </p>
+        {(!remarks.is_empty()).then(|| view! { <ul>{items(remarks)}</ul> })}
+        {(!more.is_empty()).then(|| {
+            let count = format!("{} more", more.len());
+            view! { <details><summary>{count}</summary><ul>{items(more)}</ul></details> }
+        })}
+    }
+}
+
+/// The work under way, with the button that stops it.
+#[component]
+fn Work() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let what =
+        Memo::new(move |_| player.what_if.read().progress.as_ref().map(|one| one.what.clone()));
+    let percent =
+        move || player.what_if.read().progress.as_ref().map_or(0, |one| one.percent).to_string();
+    let stop = move |_| _ = player.command_what_if(|what_if, _| what_if.stop());
+    move || {
+        what.get().map(|what| {
+            view! {
+                <p class="what-if-summary__work">
+                    <label>{what}<progress max="100" value=percent></progress></label>
+                    <button type="button" class="btn" on:click=stop>"Stop"</button>
+                </p>
+            }
+        })
+    }
+}
+
+/// The count of each outcome, with a way into one such run once the work is over.
+#[component]
+fn Seeds() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let seeds = Memo::new(move |_| player.what_if.read().seeds.clone());
+    let is_working = Memo::new(move |_| player.what_if.read().progress.is_some());
+    let item = move |SeedOutcome { sentence, seed }| {
+        let show =
+            move |_| _ = player.command_what_if(|what_if, stage| what_if.open_seed(stage, seed));
+        let title = format!("Seed {seed}");
+        view! {
+            <li>
+                {sentence}" "
+                <button type="button" class="entity" title=title hidden=is_working on:click=show>
+                    "Show one"
+                </button>
+            </li>
+        }
+    };
+    move || {
+        seeds.get().map(|seeds| {
+            view! {
+                <div class="what-if-summary__seeds" data-testid="seeds">
+                    <strong>{seeds.title}</strong>
+                    <ul>{seeds.outcomes.into_iter().map(item).collect_view()}</ul>
+                </div>
+            }
+        })
+    }
+}

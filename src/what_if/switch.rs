@@ -1,0 +1,56 @@
+//! Says which of two runs is on the stage, switches between them, and leads back to the user's own session.
+
+use leptos::prelude::*;
+
+use windtunnel_view::what_if::WhatIf;
+
+use crate::state::handle::PlayerHandle;
+
+/// The switch between the two runs, and the button that ends the comparison.
+#[component]
+pub(crate) fn RunSwitch() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let pair = Memo::new(move |_| player.what_if.read().pair.clone());
+    let names = Memo::new(move |_| pair.get().map(|pair| pair.names));
+    let button = move |name: String, is_changed: bool| {
+        let is_shown =
+            move || pair.read().as_ref().is_some_and(|pair| pair.shows_changed == is_changed);
+        let show = move |_| {
+            if !is_shown() {
+                player.command_what_if(WhatIf::switch);
+            }
+        };
+        view! {
+            <button
+                type="button"
+                class="btn"
+                title="Switch between the two runs (W)"
+                aria-pressed=move || is_shown().to_string()
+                on:click=show
+            >
+                {name}
+            </button>
+        }
+    };
+    let runs = move || {
+        let [original, changed] = names.get()?;
+        Some(view! {
+            <div class="run-switch__runs" role="group" aria-label="The run on the stage">
+                <span class="quiet">"Showing"</span>
+                {button(original, false)}
+                {button(changed, true)}
+                <kbd aria-hidden="true">"W"</kbd>
+            </div>
+        })
+    };
+    let end = move |_| _ = player.command_what_if(WhatIf::end);
+    view! {
+        <div class="run-switch">
+            {runs}
+            <button type="button" class="btn ghost" on:click=end>
+                {move || if names.read().is_some() { "End comparison" } else { "Back to the original" }}
+            </button>
+        </div>
+    }
+    .into_any()
+}

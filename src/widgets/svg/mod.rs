@@ -1,0 +1,32 @@
+//! Drawings with stable elements: a drawing is computed from data at each moment, and only the differences
+//! are changed in the page. An element that stands for the same thing stays the same element, so that it
+//! keeps the focus, the pointer and the attention of a screen reader, and small changes are cheap. Leptos
+//! views made from lists set every attribute anew each time, which loses the focus.
+
+mod layer;
+
+use leptos::prelude::*;
+use leptos::svg::G;
+
+use layer::Layer;
+
+use windtunnel_view::shapes::Shape;
+
+/// A group that always shows these shapes.
+#[component]
+pub(crate) fn Drawing(
+    /// Returns the shapes; runs again when a signal it reads changes.
+    shapes: impl Fn() -> Vec<Shape> + 'static,
+    /// Its class.
+    #[prop(default = "")]
+    class: &'static str,
+) -> impl IntoView {
+    let group = NodeRef::<G>::new();
+    Effect::new(move |layer: Option<Option<Layer>>| {
+        let root = group.get();
+        let mut layer = layer.flatten().or_else(|| Some(Layer::new(root?.into())))?;
+        layer.show(shapes());
+        Some(layer)
+    });
+    view! { <g class=class node_ref=group></g> }
+}
