@@ -56,7 +56,8 @@ fn a_mistyped_name_fails() {
 fn the_engine_answers_as_the_real_server_did() {
     let only = std::env::var("CASE").unwrap_or_default();
     let mut wrong = Vec::new();
-    let (mut passed, mut waiting) = (0, 0);
+    let mut passed = 0;
+    let mut waiting = 0;
     for (name, text) in cases_matching(&only) {
         let case: Case = Case::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
         match (replay(&case), is_unsupported(&name)) {

@@ -75,7 +75,8 @@ fn a_world_is_the_same_everywhere() {
     let ends = link(&history);
     assert!(ends == END.trim_end(), "the world ends differently:\n{ends}");
     // After going back and forth, and on from there, it is still the same.
-    let (first, last) = (history.start_position(), history.end_position());
+    let first = history.start_position();
+    let last = history.end_position();
     for part in [1, 3, 2, 0, 4, 1] {
         history.seek(first + (last - first) * part / 4);
     }

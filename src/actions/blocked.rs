@@ -24,7 +24,8 @@ const NO_DOWNLOADS: &str = "If no file was saved, the page around this frame blo
 pub(crate) fn BlockedDialog() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let open = RwSignal::new(false);
-    let (reason, address) = (RwSignal::new(""), RwSignal::new(String::new()));
+    let reason = RwSignal::new("");
+    let address = RwSignal::new(String::new());
     let show = move |why, to| {
         reason.set(why);
         address.set(to);

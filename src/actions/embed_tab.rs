@@ -33,8 +33,8 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let is_cut = move || subject.with(|subject| cut.as_ref() == Some(subject));
     let mut here: Vec<Choice> = vec![(Subject::moment(&link), "This moment".to_owned())];
     here.extend(own.map(|own| (own, "This lesson".to_owned())));
-    let (lessons, demos) =
-        (LocalResource::new(catalog::lessons), LocalResource::new(catalog::demonstrations));
+    let lessons = LocalResource::new(catalog::lessons);
+    let demos = LocalResource::new(catalog::demonstrations);
     let groups = Memo::new(move |_| {
         let scene =
             |scene: &scenes::Scene| (Subject::Scene(scene.name.to_owned()), scene.title.to_owned());
@@ -50,7 +50,8 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let panels = RwSignal::new(DrawerTab::ALL.to_vec());
     let is_element = RwSignal::new(false);
     let embed = Memo::new(move |_| {
-        let (subject, panels) = (subject.get(), panels.get());
+        let subject = subject.get();
+        let panels = panels.get();
         let is_named = !matches!(subject, Subject::Linked { .. });
         let title =
             choices().find(|(other, _)| is_named && *other == subject).map(|(_, title)| title);

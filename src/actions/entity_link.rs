@@ -13,7 +13,8 @@ pub(crate) fn entity_link(
     text: String,
     class: String,
 ) -> AnyView {
-    let (pointed, focused) = (entity.clone(), entity.clone());
+    let pointed = entity.clone();
+    let focused = entity.clone();
     let hover = move |entity| player.dispatch(PlayerCommand::Hover(entity));
     view! {
         <button

@@ -21,7 +21,8 @@ use crate::widgets::popover::Popover;
 pub(crate) fn FaultsMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let count = Memo::new(move |_| player.model.read().faults.active.len());
-    let (open, done) = (RwSignal::new(false), Trigger::new());
+    let open = RwSignal::new(false);
+    let done = Trigger::new();
     let button = view! {
         <span>"Faults"</span>
         {move || {
@@ -216,7 +217,8 @@ fn list(player: PlayerHandle, active: Vec<ActiveFault>, done: Trigger) -> AnyVie
 
 /// Returns a checkbox for a process to isolate.
 fn side_checkbox(ticked: RwSignal<Vec<String>>, name: String) -> impl IntoView {
-    let (own, shown) = (name.clone(), name.clone());
+    let own = name.clone();
+    let shown = name.clone();
     view! {
         <label class="check">
             <input

@@ -101,7 +101,8 @@ fn target(files: FileState, bucket: String, client: (ProcId, String)) -> impl In
     let over = RwSignal::new(false);
     let label = format!("Choose a file for {bucket}");
     let take = {
-        let (bucket, client) = (bucket.clone(), client.clone());
+        let bucket = bucket.clone();
+        let client = client.clone();
         move |list: Option<web_sys::FileList>| files.upload(list, &bucket, &client)
     };
     let dropped = take.clone();
@@ -223,7 +224,8 @@ fn downloads(
             {objects
                 .into_iter()
                 .map(|(name, _, size)| {
-                    let (client, bucket) = (client.clone(), bucket.clone());
+                    let client = client.clone();
+                    let bucket = bucket.clone();
                     let text = format!("Download {name} ({size})");
                     let fetch = move |_| files.fetch(&client, &bucket, &name);
                     view! {
@@ -248,7 +250,9 @@ impl FileState {
         let name = file.name();
         let more = list.length() > 1;
         self.note.set(more.then(|| format!("One file at a time: only {name} is uploaded.")));
-        let (bucket, client, what) = (bucket.to_owned(), client.clone(), format!("Reading {name}"));
+        let bucket = bucket.to_owned();
+        let client = client.clone();
+        let what = format!("Reading {name}");
         self.begin(what.clone(), file.size() as u64);
         spawn_local(async move {
             match read_file(&file, |done| self.report_progress(&what, done)).await {
@@ -281,7 +285,8 @@ impl FileState {
     }
 
     fn store(self, file: Arc<File>, bucket: &str, (process, client): (ProcId, String)) {
-        let (name, size) = (file.name.clone(), file.size);
+        let name = file.name.clone();
+        let size = file.size;
         self.player.add_file(Arc::clone(&file));
         let input = put(&client, bucket, Content::File(file), &name);
         self.player.dispatch(match size > WATCHED {

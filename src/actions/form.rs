@@ -121,9 +121,11 @@ fn focus(selector: &str) {
 }
 
 fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl IntoView {
-    let (line, sent) = (RwSignal::new(String::new()), RwSignal::new(None));
+    let line = RwSignal::new(String::new());
+    let sent = RwSignal::new(None);
     let answer = Memo::new(move |_| {
-        let (line, before) = (line.get(), sent.get()?);
+        let line = line.get();
+        let before = sent.get()?;
         player.console_version.track();
         player.outputs(&line).into_iter().nth(before)
     });
@@ -137,7 +139,8 @@ fn contents(player: PlayerHandle, overlays: Overlays, title: String) -> impl Int
     let form = overlays.form.get_untracked();
     let (fields, note) = form.map(|form| (form.fields, form.note)).unwrap_or_default();
     let count = fields.len();
-    let (mut first, mut more) = (Vec::new(), Vec::new());
+    let mut first = Vec::new();
+    let mut more = Vec::new();
     for (n, field) in fields.into_iter().enumerate().filter(|(_, field)| !field.is_fixed) {
         let rows = if field.is_first { &mut first } else { &mut more };
         rows.push(row(player, form_state, n, field));
@@ -244,7 +247,8 @@ fn words(line: &str) -> impl IntoView + use<> {
 
 /// Returns the server's error in its own words, and the story of it.
 fn server_error(player: PlayerHandle, answer: Option<Output>) -> impl IntoView {
-    let (mut real, mut hints) = (Vec::new(), Vec::new());
+    let mut real = Vec::new();
+    let mut hints = Vec::new();
     for line in answer.into_iter().flat_map(|answer| answer.lines) {
         match line.kind {
             LineKind::Error => real.push(line.text),
@@ -269,7 +273,8 @@ fn server_error(player: PlayerHandle, answer: Option<Output>) -> impl IntoView {
 /// Returns a field with its label, its help and its error.
 fn row(player: PlayerHandle, form_state: FormState, n: usize, first: Field) -> impl IntoView {
     let id = format!("field-{n}");
-    let (about, label) = (format!("{id}-about"), first.label());
+    let about = format!("{id}-about");
+    let label = first.label();
     let value = move || form_state.read(n, |field| field.value.clone()).unwrap_or_default();
     let error = Memo::new(move |_| {
         let error = form_state.read(n, Field::error)??;
@@ -347,7 +352,8 @@ fn control(form_state: FormState, n: usize, field: Field, id: String, label: &st
             <textarea id=id aria-describedby=about rows="2" spellcheck="false" placeholder="One per line" prop:value=text on:input=typed></textarea>
         }.into_any(),
         Control::Text | Control::Steps => {
-            let (default, placeholder) = (field.flag.default, field.placeholder());
+            let default = field.flag.default;
+            let placeholder = field.placeholder();
             let by = move |from: &str, steps: i32| {
                 let to = step(kind, if from.is_empty() { default } else { from }, steps);
                 to.map(|to| form_state.set(n, to)).is_some()

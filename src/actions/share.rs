@@ -45,10 +45,11 @@ pub(crate) fn ShareDialog(
 fn LinkTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<LessonLoader>();
-    let (shared, talk) = (player.share_link(), player.talk_link());
+    let shared = player.share_link();
+    let talk = player.talk_link();
     let has_only_code = |text: &str| Link::decode(text).is_ok_and(|link| link.has_only_code);
-    let (is_moment_cut, is_talk_cut) =
-        (has_only_code(&shared), talk.as_deref().is_some_and(has_only_code));
+    let is_moment_cut = has_only_code(&shared);
+    let is_talk_cut = talk.as_deref().is_some_and(has_only_code);
     let moment = address("", &shared);
     // The link to a moment cannot hold a third-party lesson as well.
     let lesson = untrack(|| loader.shown_third_party());

@@ -21,7 +21,8 @@ pub(crate) async fn save(
     mut on_progress: impl FnMut(u64) -> bool,
 ) {
     let portions = portions(&pieces);
-    let (parts, mut done) = (js_sys::Array::new(), 0);
+    let parts = js_sys::Array::new();
+    let mut done = 0;
     for portion in portions {
         let Some(part) = blob(portion) else { return };
         parts.push(&part);

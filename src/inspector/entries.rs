@@ -127,7 +127,8 @@ fn cell(player: PlayerHandle, cell: EntryCell) -> impl IntoView {
 
 /// Returns the number of the messages above that a server has.
 fn replica_row(name: String, has: Vec<bool>) -> impl IntoView {
-    let (all, there) = (has.len(), has.iter().filter(|has| **has).count());
+    let all = has.len();
+    let there = has.iter().filter(|has| **has).count();
     view! {
         <p class="holding__copy">
             <span>{name}</span>

@@ -90,7 +90,8 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
     let player = expect_context::<PlayerHandle>();
     let overlays = Overlays::new();
     provide_context(overlays);
-    let (embed, author) = (options.embed, options.author);
+    let embed = options.embed;
+    let author = options.author;
 
     let loader = LessonLoader::new(player, &options);
     provide_context(loader);

@@ -24,7 +24,8 @@ pub(super) fn Workspace(
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<LessonLoader>();
     let panels = expect_context::<Panels>();
-    let (stage, diagram) = (NodeRef::new(), NodeRef::new());
+    let stage = NodeRef::new();
+    let diagram = NodeRef::new();
     viewport::watch(player, stage, diagram);
     let lesson = loader.lesson;
     // Each lesson gets a new column.

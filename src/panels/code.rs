@@ -62,7 +62,8 @@ fn listing(code: Code, width: usize) -> impl IntoView {
     let copied = RwSignal::new(false);
     let code = Arc::new(code);
     let run = run_button(Arc::clone(&code), language);
-    let (text, program) = (Arc::clone(&code), Arc::clone(&code));
+    let text = Arc::clone(&code);
+    let program = Arc::clone(&code);
     let copy = move |_| {
         let program = program.program(language.get_untracked());
         spawn_local(async move {
@@ -98,7 +99,8 @@ fn listing(code: Code, width: usize) -> impl IntoView {
 
 /// Returns the button that runs a call in the tab *Program*, while its language can run there.
 fn run_button(code: Arc<Code>, language: Signal<Language>) -> impl IntoView {
-    let (drafts, panels) = (expect_context::<Drafts>(), expect_context::<Panels>());
+    let drafts = expect_context::<Drafts>();
+    let panels = expect_context::<Panels>();
     move || {
         let runs_in = runtime_of(language.get()).filter(|_| panels.offers(DrawerTab::Program))?;
         let code = Arc::clone(&code);

@@ -25,7 +25,8 @@ pub(crate) fn Console() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let line = RwSignal::new(String::new());
     let options = RwSignal::new(Vec::<String>::new());
-    let (output, input) = (NodeRef::<Div>::new(), NodeRef::<Textarea>::new());
+    let output = NodeRef::<Div>::new();
+    let input = NodeRef::<Textarea>::new();
     let printed = Memo::new(move |_| {
         player.console_version.track();
         player

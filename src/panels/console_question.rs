@@ -39,7 +39,8 @@ pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> i
         }
     };
     let draw = move |asked: Question| {
-        let (wants_file, is_free) = (asked.wants_file(), asked.choices.is_empty());
+        let wants_file = asked.wants_file();
+        let is_free = asked.choices.is_empty();
         let default = asked.default.filter(|_| is_free).map(|default| match default.as_str() {
             "" => button("Leave empty".to_owned(), String::new()),
             _ => button(format!("Use {default}"), String::new()),

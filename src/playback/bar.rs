@@ -34,7 +34,8 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
     let flag =
         move |of: fn(&PlaybackView) -> bool| Memo::new(move |_| of(&player.model.read().playback));
     let playing = flag(|bar| bar.playing);
-    let (can_play, repeats) = (flag(PlaybackView::can_play), flag(PlaybackView::repeats));
+    let can_play = flag(PlaybackView::can_play);
+    let repeats = flag(PlaybackView::repeats);
     let can_forward = flag(|bar| !bar.at_rest);
     let play = move || match (playing.get(), repeats.get()) {
         (true, _) => ("Pause", Icon::Pause),

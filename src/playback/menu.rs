@@ -14,7 +14,8 @@ use crate::widgets::popover::Popover;
 #[component]
 pub(super) fn PlaybackMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let (open, done) = (RwSignal::new(false), Trigger::new());
+    let open = RwSignal::new(false);
+    let done = Trigger::new();
     let button = Icon::More.view().into_any();
     let name = Signal::stored(Some("More playback controls".to_owned()));
     view! {

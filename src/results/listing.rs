@@ -41,7 +41,8 @@ pub(super) fn ListingPanel(tab: Tab, listing: Listing) -> impl IntoView {
         }
         .into_any()
     };
-    let (name, close) = (title.clone(), move |_| tab.close());
+    let name = title.clone();
+    let close = move |_| tab.close();
     view! {
         <section class="listing" tabindex="-1" aria-label=name node_ref=panel on:keydown=on_key>
             <div class="listing__head">

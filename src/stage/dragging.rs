@@ -79,7 +79,8 @@ pub(super) fn end(
     event: &web_sys::PointerEvent,
     from: &Entity,
 ) {
-    let (x, y) = (event.client_x() as f32, event.client_y() as f32);
+    let x = event.client_x() as f32;
+    let y = event.client_y() as f32;
     let under = document().element_from_point(x, y);
     let under = under.and_then(|under| under.closest("[data-entity]").ok().flatten());
     let to = under.as_ref().and_then(entity_of);

@@ -52,7 +52,8 @@ impl Gestures {
     /// Pans with one pointer, unless it `is_taken` for something else, and zooms with two. Returns whether it
     /// did.
     pub(super) fn on_move(self, event: &PointerEvent, is_taken: bool) -> bool {
-        let (id, before) = (event.pointer_id(), self.pointers.get_value());
+        let id = event.pointer_id();
+        let before = self.pointers.get_value();
         let Some(&(_, from)) = before.iter().find(|(own, _)| *own == id) else { return false };
         let Some(to) = self.zoom.pointer(event).filter(|_| !is_taken) else { return false };
         if let Some(&(_, other)) = before.iter().find(|(own, _)| *own != id) {
@@ -77,7 +78,8 @@ impl Gestures {
     /// unless it is needed to scroll a page.
     pub(super) fn on_wheel(self, event: &WheelEvent) {
         let unit = if event.delta_mode() == WheelEvent::DOM_DELTA_PIXEL { 1.0 } else { LINE };
-        let (x, y) = (-event.delta_x() * unit, -event.delta_y() * unit);
+        let x = -event.delta_x() * unit;
+        let y = -event.delta_y() * unit;
         if event.ctrl_key() || event.meta_key() {
             let Some(at) = self.zoom.pointer(event) else { return };
             self.zoom.change(false, |view| view.zoomed((y.clamp(-TURN, TURN) / 100.0).exp(), at));

@@ -32,7 +32,9 @@ impl Zoom {
     pub(super) fn new(player: PlayerHandle, picture: Memo<Arc<Picture>>) -> Self {
         let camera = RwSignal::new(Camera::default());
         let viewport = Memo::new(move |_| camera.get().on(&picture.read()));
-        let (svg, glides, held) = (NodeRef::new(), RwSignal::new(false), StoredValue::new(false));
+        let svg = NodeRef::new();
+        let glides = RwSignal::new(false);
+        let held = StoredValue::new(false);
         let zoom = Self { svg, viewport, glides, camera, picture, held };
         let playing = Memo::new(move |_| player.model.read().playback.playing);
         Effect::new(move |_| {

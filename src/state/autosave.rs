@@ -55,7 +55,8 @@ pub(crate) fn what_if(player: PlayerHandle, addressed: Option<&str>) -> Option<L
     if is_kept_by_host() {
         return Link::decode(addressed?).ok();
     }
-    let (address, fragment) = (path_and_query(), window().location().hash().unwrap_or_default());
+    let address = path_and_query();
+    let fragment = window().location().hash().unwrap_or_default();
     let key = format!("{WHAT_IF_KEY}{address}{fragment}");
     let (saved, save, _) = use_session_storage::<Option<String>, JsonSerdeCodec>(key);
     // An empty text says that the comparison in the address was ended.

@@ -171,7 +171,8 @@ impl Drafts {
 
     /// Puts another draft into the editor. A new one has the language and the region of the one before it.
     pub(crate) fn choose(self, name: &str) {
-        let (before, draft) = (self.name.get_untracked(), self.draft.get_untracked());
+        let before = self.name.get_untracked();
+        let draft = self.draft.get_untracked();
         let empty = Draft { code: String::new(), is_sample: false, ..draft.clone() };
         self.store.update(|stored| {
             stored.all.insert(before, draft);
@@ -191,7 +192,8 @@ impl Drafts {
     /// Runs the draft in the editor: in the test of its exercise, as the next fragment of its program if that
     /// is possible, or else as a new program.
     pub(crate) fn run(self) {
-        let (name, draft) = (self.name.get_untracked(), self.draft.get_untracked());
+        let name = self.name.get_untracked();
+        let draft = self.draft.get_untracked();
         if draft.code.trim().is_empty() {
             return;
         }

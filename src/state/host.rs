@@ -33,7 +33,8 @@ struct Connection {
 
 /// Talks to the page around this frame from now on.
 pub(crate) fn serve(player: PlayerHandle, loader: LessonLoader, options: &UrlOptions) {
-    let (reporter, is_idle) = (StoredValue::default(), RwSignal::new(false));
+    let reporter = StoredValue::default();
+    let is_idle = RwSignal::new(false);
     let has_world = options.scene.is_some() || options.state.is_some();
     let is_blank = StoredValue::new(!has_world && !loader.loading.get_untracked());
     let connection = Connection { player, loader, reporter, is_idle, is_blank };

@@ -26,7 +26,8 @@ pub(crate) struct Overlays {
 impl Overlays {
     /// Creates the state without a menu, a form or a cut.
     pub(crate) fn new() -> Self {
-        let (cutting, silent) = (RwSignal::new(false), RwSignal::new(false));
+        let cutting = RwSignal::new(false);
+        let silent = RwSignal::new(false);
         Self { cutting, silent, menu: RwSignal::new(None), form: RwSignal::new(None) }
     }
 

@@ -69,7 +69,8 @@ impl Progress {
                 return Some((entry.parse().ok()?, LessonProgress::Done));
             };
             let (step, of) = place.split_once('/')?;
-            let (step, of) = (step.parse().ok()?, of.parse().ok()?);
+            let step = step.parse().ok()?;
+            let of = of.parse().ok()?;
             Some((order.parse().ok()?, LessonProgress::Reached { step, of }))
         };
         Self { lessons: text.split(',').filter_map(entry).collect() }

@@ -37,7 +37,8 @@ impl Reviewer {
         self.percent.set(Some(0));
         spawn_local(async move {
             // Building the world and opening the lesson take longest, so each has a turn of its own.
-            let (mut running, mut is_over) = (None, false);
+            let mut running = None;
+            let mut is_over = false;
             loop {
                 TimeoutFuture::new(0).await;
                 if self.started.try_get_value() != Some(number) {

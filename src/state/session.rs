@@ -62,8 +62,8 @@ pub(crate) struct SessionStore {
 impl SessionStore {
     /// Reads the session of this tab at this address, and the last one of any tab.
     pub(crate) fn new() -> Self {
-        let (address, fragment) =
-            (path_and_query(), window().location().hash().unwrap_or_default());
+        let address = path_and_query();
+        let fragment = window().location().hash().unwrap_or_default();
         let (of_tab, store_of_tab, _) =
             use_session_storage::<_, JsonSerdeCodec>(format!("{KEY}{address}{fragment}"));
         let (last, store_last, _) = use_local_storage::<_, JsonSerdeCodec>(KEY);
@@ -140,8 +140,8 @@ mod tests {
         let restored = |options: &UrlOptions, is_revisit| {
             store.to_restore(options, is_revisit).map(|saved| saved.position)
         };
-        let (plain, resume) =
-            (UrlOptions::default(), UrlOptions { resume: true, ..UrlOptions::default() });
+        let plain = UrlOptions::default();
+        let resume = UrlOptions { resume: true, ..UrlOptions::default() };
         assert_eq!(restored(&plain, false), None);
         assert_eq!(restored(&plain, true), Some(2));
         assert_eq!(restored(&resume, false), Some(1));

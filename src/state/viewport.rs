@@ -63,7 +63,8 @@ fn zoom(player: PlayerHandle) -> f64 {
         return 1.0;
     }
     let size = |size: Result<JsValue, JsValue>| size.ok().and_then(|size| size.as_f64());
-    let (wide, high) = (size(window().inner_width()), size(window().inner_height()));
+    let wide = size(window().inner_width());
+    let high = size(window().inner_height());
     let screen = (wide.unwrap_or(1920.0) / 1920.0).min(high.unwrap_or(1080.0) / 1080.0);
     (TALK * screen).max(1.0)
 }

@@ -11,7 +11,8 @@ use crate::widgets::popover::Popover;
 #[component]
 pub(crate) fn WhatIfMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let (open, done) = (RwSignal::new(false), Trigger::new());
+    let open = RwSignal::new(false);
+    let done = Trigger::new();
     let try_seeds = move |_| {
         done.notify();
         player.command_what_if(WhatIf::try_seeds);
@@ -68,7 +69,8 @@ fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
         };
         view! { <button type="button" class="btn" on:click=choose>{label}</button> }
     };
-    let (text, error) = (RwSignal::new(String::new()), RwSignal::new(None::<String>));
+    let text = RwSignal::new(String::new());
+    let error = RwSignal::new(None::<String>);
     // A sandboxed frame gets no submit event.
     let submit = move |event: web_sys::KeyboardEvent| {
         if event.key() != "Enter" || event.is_composing() {

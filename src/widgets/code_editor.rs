@@ -50,7 +50,8 @@ pub(crate) fn CodeEditor(
         let on_run = Closure::<dyn Fn()>::new(on_run).into_js_value();
         match module {
             Ok(module) => {
-                let (on_change, on_run) = (on_change.unchecked_ref(), on_run.unchecked_ref());
+                let on_change = on_change.unchecked_ref();
+                let on_run = on_run.unchecked_ref();
                 editor.set(Some(module.create_editor(
                     &host,
                     label,

@@ -149,13 +149,16 @@ fn knobs_turned_while_it_runs_give_the_same_world_every_time() {
             ("worker-1", "restart", "500ms"),
         ];
         for (client, knob, value) in turns {
-            let (client, knob, value) = (client.to_owned(), knob.to_owned(), value.to_owned());
+            let client = client.to_owned();
+            let knob = knob.to_owned();
+            let value = value.to_owned();
             history.apply_input(Input::SetKnob { client, knob, value });
             history.run_until(history.cursor().now() + Span::secs(2));
         }
         history
     };
-    let (mut one, two) = (play(), play());
+    let mut one = play();
+    let two = play();
     let end = |history: &History| (history.cursor().position(), history.cursor().digest());
     assert_eq!(end(&one), end(&two));
     // After going back and forth, it is still the same.

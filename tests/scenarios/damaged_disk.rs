@@ -123,7 +123,8 @@ fn a_crash_loses_nothing_if_nothing_was_stored_since_the_index_was_written() {
 fn a_replica_gets_the_dropped_messages_again() {
     let mut cluster = Cluster::seeded(3, 3).stream("S", R3);
     cluster.client("app").publish(10);
-    let (leader, follower) = (cluster.leader("S"), cluster.followers("S").remove(0));
+    let leader = cluster.leader("S");
+    let follower = cluster.followers("S").remove(0);
     cluster.apply_input(&CORRUPT_MESSAGE.of(format!("c/{follower}"), Some("S".to_owned())));
     assert_eq!(cluster.unreadable(10), [0; 0], "the leader has all");
     cluster.lead(&follower);

@@ -86,7 +86,9 @@ fn a_reply_arrives_although_its_interest_is_slower_than_the_request() {
         Cluster::start(regions(&[2, 1])).stream("S", r#""placement":{"cluster":"eu"}"#);
     // The interest of this server reaches eu1 by way of the other one.
     let asker = if peer_of(&cluster, "eu/eu1").unwrap() == "us/us1" { "us/us2" } else { "us/us1" };
-    let (a, b, spec) = ("us/us1".to_owned(), "us/us2".to_owned(), LinkSpec::latency(AWAY));
+    let a = "us/us1".to_owned();
+    let b = "us/us2".to_owned();
+    let spec = LinkSpec::latency(AWAY);
     cluster.apply_input(&Input::Link { a, b, spec });
     let wire = cluster.connect(asker);
     assert_eq!(cluster.wire(wire).request("s.x", "x"), [r#"{"stream":"S","seq":1}"#]);
@@ -161,7 +163,8 @@ fn a_replicated_stream_moves_to_another_cluster_with_its_consumer() {
         assert_eq!(cluster.world.streams().len(), 1, "it is one stream all the way");
     }
     let world = &cluster.world;
-    let (stream, consumer) = (world.stream(0, "S").unwrap(), world.consumer(0, "S", "c").unwrap());
+    let stream = world.stream(0, "S").unwrap();
+    let consumer = world.consumer(0, "S", "c").unwrap();
     let servers = stream
         .replicas
         .iter()

@@ -210,7 +210,8 @@ fn consumers_and_the_list_of_streams_wait_for_disks_too() {
         cluster.pass(Span::secs(2));
         took
     };
-    let (ack, creation) = (time_to_ack(&mut cluster), create(&mut cluster, "T"));
+    let ack = time_to_ack(&mut cluster);
+    let creation = create(&mut cluster, "T");
     let leader = cluster.consumer_leader("S", "c").unwrap();
     cluster.server(&leader).slow_disk(Span::millis(50));
     assert_eq!(time_to_ack(&mut cluster), ack + Span::millis(50));
@@ -218,7 +219,8 @@ fn consumers_and_the_list_of_streams_wait_for_disks_too() {
     assert_eq!(time_to_ack(&mut cluster), ack + Span::millis(100));
     // The meta group's entry, and then the first one of the stream's own group, whose leader may be one hop
     // farther away than that of the other stream.
-    let (slowly, hops) = (create(&mut cluster, "U"), Span::millis(2));
+    let slowly = create(&mut cluster, "U");
+    let hops = Span::millis(2);
     let expected = creation + Span::millis(200);
     assert!(slowly + hops >= expected && slowly <= expected + hops, "{creation} {slowly}");
 }
@@ -239,8 +241,8 @@ fn a_wrong_clock_stamps_messages_and_lets_them_go_too_early() {
     assert!(cluster.world.now().since(at(&cluster, 1)) < Span::secs(1), "the leader stamps it");
     cluster.pass(Span::secs(30));
     for replica in &cluster.world.stream(0, "S").unwrap().replicas {
-        let (server, len) =
-            (cluster.world.short_name(replica.server), replica.stream.store().len());
+        let server = cluster.world.short_name(replica.server);
+        let len = replica.stream.store().len();
         assert_eq!(len, u64::from(server != other), "{server}: each drops it by its own clock");
     }
     cluster.server(&leader).clock_ahead(ahead);
@@ -256,7 +258,8 @@ fn a_wrong_clock_stamps_messages_and_lets_them_go_too_early() {
 #[test]
 fn a_server_asked_to_stop_while_frozen_runs_when_all_is_healed() {
     let process = || "us-east/n2".to_owned();
-    let (pause, stop) = (PAUSE.at(process()), STOP.at(process()));
+    let pause = PAUSE.at(process());
+    let stop = STOP.at(process());
     for faults in [[&pause, &stop], [&stop, &pause]] {
         let mut world = World::new(scenes::one_order()).unwrap();
         for fault in faults {

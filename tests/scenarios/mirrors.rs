@@ -207,7 +207,8 @@ fn a_mirror_may_answer_for_its_origin() {
     cluster.client("app").create_stream(MIRROR);
     assert_eq!(cluster.client("app").stream_info("M")["config"]["mirror_direct"], true);
     cluster.pass(Span::secs(1));
-    let (mut own, mut mirrors) = (0, 0);
+    let mut own = 0;
+    let mut mirrors = 0;
     for _ in 0..40 {
         let get = api("DIRECT.GET.O", r#"{"seq":2}"#);
         let Outcome::Replies(replies) = cluster.client("app").call(get) else { panic!("no reply") };

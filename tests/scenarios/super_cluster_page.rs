@@ -87,7 +87,8 @@ fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
 #[test]
 fn an_order_of_the_scene_gets_into_the_aggregate_and_then_the_page_rests() {
     let mut player = Player::new(World::new(super_cluster()).unwrap());
-    let (shop, before) = (player.world().process("shop-eu").unwrap(), player.world().now());
+    let shop = player.world().process("shop-eu").unwrap();
+    let before = player.world().now();
     player.dispatch(PlayerCommand::Press(shop));
     let said = watch(&mut player);
     assert!(said.contains("ALL-ORDERS") && !said.contains("meta"), "{said}");

@@ -45,12 +45,14 @@ fn two_clusters_are_the_same_world_every_time_and_from_every_moment_on() {
         history.run_until(history.cursor().now() + span);
     };
     wait(&mut history, Span::secs(2));
-    let (a, b) = ("us-east".to_owned(), "eu-west".to_owned());
+    let a = "us-east".to_owned();
+    let b = "eu-west".to_owned();
     history.apply_input(CUT.between(a.clone(), b.clone()));
     wait(&mut history, Span::secs(2));
     history.apply_input(Input::Heal { a, b });
     wait(&mut history, Span::secs(4));
-    let (end, digest) = (history.cursor().position(), history.cursor().digest());
+    let end = history.cursor().position();
+    let digest = history.cursor().digest();
     for position in [end / 2, 3, end - 1, end] {
         history.seek(position);
     }

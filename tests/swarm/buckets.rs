@@ -138,7 +138,8 @@ impl Writers {
 
     /// Starts a random operation on a key, if the writer is idle.
     fn write(&mut self) {
-        let (writer, key) = (self.storm.one_of(&WRITERS), self.storm.one_of(&KEYS));
+        let writer = self.storm.one_of(&WRITERS);
+        let key = self.storm.one_of(&KEYS);
         if self.asked.iter().any(|asked| asked.writer == writer && asked.outcome.is_none()) {
             return;
         }
@@ -199,7 +200,8 @@ impl Writers {
 
     /// Injects or heals a fault.
     fn fault(&mut self) {
-        let (process, other) = (self.storm.server(), self.storm.server());
+        let process = self.storm.server();
+        let other = self.storm.server();
         let leader = self.storm.cluster.world.stream(0, "KV_b").and_then(|view| view.leader());
         let leader = leader.map(|leader| self.storm.cluster.world.name(leader).to_owned());
         let writer = self.storm.one_of(&WRITERS).to_owned();

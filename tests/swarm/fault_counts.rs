@@ -93,7 +93,8 @@ impl FaultCounts {
                 }
                 EventKind::Timer(NodeTimer::Server(Timer::Written)) => self.add("slow write"),
                 EventKind::Note(Note::Server(server::Note::Campaigned { group, term })) => {
-                    let (at, place) = (event.at, event.place);
+                    let at = event.at;
+                    let place = event.place;
                     if let Some((when, of, in_term, by)) = &self.campaign
                         && (*when, of.as_str(), *in_term) == (at, &**group, *term)
                         && *by != place

@@ -74,7 +74,8 @@ impl Storm {
     /// Publishes, crashes or freezes a server, or cuts, blocks or degrades a link.
     pub(crate) fn break_something(&mut self) {
         let process = self.server();
-        let (a, b) = (self.process(), self.server());
+        let a = self.process();
+        let b = self.server();
         let apart = a != b;
         let input = match self.rng.below(20) {
             0..=1 => CRASH.at(process),
@@ -166,7 +167,8 @@ impl Storm {
 
     /// Cuts the power of a server, or of its whole cluster, if no promised data is lost.
     fn cut_power(&mut self) {
-        let (clusters, world) = (&self.plan.topology.clusters, &self.cluster.world);
+        let clusters = &self.plan.topology.clusters;
+        let world = &self.cluster.world;
         let all = clusters.iter().map(|cluster| &cluster.name).chain(&self.servers);
         let runs = |id: &ProcId| world.sim().state(*id) != Some(ProcState::Down);
         let may = |name: &&String| {
@@ -231,7 +233,8 @@ impl Storm {
     /// Separates two sides, sometimes three: either their connections break, or packets are dropped silently.
     /// Some processes are on no side.
     fn partition(&mut self) {
-        let (sides, silent) = (2 + self.rng.below(4) / 3, self.rng.below(2) == 0);
+        let sides = 2 + self.rng.below(4) / 3;
+        let silent = self.rng.below(2) == 0;
         let mut parted = vec![Vec::new(); sides as usize];
         let clients: Vec<String> =
             self.plan.topology.clients.iter().map(|spec| spec.name.clone()).collect();

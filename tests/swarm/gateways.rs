@@ -26,7 +26,8 @@ const DOMAIN: &str = "super";
 
 fn plan(seed: u64) -> Plan {
     let mut rng = Rng::new(seed).fork("gateways");
-    let (joined, leaves) = (2 + rng.below(2) as usize, usize::from(rng.below(3) == 0));
+    let joined = 2 + rng.below(2) as usize;
+    let leaves = usize::from(rng.below(3) == 0);
     let mut topology = Topology { seed, clusters: Vec::new(), ..Topology::single("c", &["n"]) };
     for n in 0..joined + leaves {
         let name = format!("c{}", n + 1);
@@ -74,7 +75,8 @@ fn move_stream(storm: &mut Storm) {
     let clusters =
         storm.plan.topology.clusters.iter().filter(|one| one.domain.as_deref() == Some(DOMAIN));
     let clusters: Vec<String> = clusters.map(|one| one.name.clone()).collect();
-    let (config, cluster) = (storm.one_of(&configs), storm.one_of(&clusters));
+    let config = storm.one_of(&configs);
+    let cluster = storm.one_of(&clusters);
     let client = format!("{}-a", storm.one_of(&clusters));
     let config =
         StreamConfig { placement: Some(Placement { cluster, ..Placement::default() }), ..config };

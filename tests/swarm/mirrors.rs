@@ -86,7 +86,9 @@ fn plan(
     }
     let own = |(client, subject): &(&str, &str)| ((*client).to_owned(), (*subject).to_owned());
     plan.publishes = publishes.iter().map(own).collect();
-    let (streams, disks, rest) = (streams.len(), Vec::new(), Span::secs(150));
+    let streams = streams.len();
+    let disks = Vec::new();
+    let rest = Span::secs(150);
     Plan { streams, disks, rest, act: Storm::break_something, ..plan }
 }
 
@@ -99,7 +101,8 @@ fn run(all: Range<u64>, plan: fn(u64) -> Plan, filled: &[&str]) {
     });
     // Streams without messages would prove nothing, but a single seed is run to see what happens.
     for (n, stream) in filled.iter().enumerate() {
-        let (sum, count) = (copied.iter().map(|all| all[n]).sum::<u64>(), seeds.len() as u64);
+        let sum = copied.iter().map(|all| all[n]).sum::<u64>();
+        let count = seeds.len() as u64;
         assert!(
             count == 1 || sum > 10 * count,
             "only {sum} messages in {stream} of {count} worlds"

@@ -78,7 +78,8 @@ impl Plan {
     pub(crate) fn with_streams(mut rng: Rng, topology: Topology, shape: &str) -> Self {
         let sizes: Vec<usize> =
             topology.clusters.iter().map(|cluster| cluster.servers.len()).collect();
-        let (seed, about) = (topology.seed, format!("{shape} of {sizes:?} servers"));
+        let seed = topology.seed;
+        let about = format!("{shape} of {sizes:?} servers");
         let mut plan = Self::new(topology, about);
         for at in 0..sizes.len() {
             plan.fill(&mut rng, at);
@@ -102,7 +103,8 @@ impl Plan {
     /// cluster has its own subjects, so that no other one stores its messages.
     fn fill(&mut self, rng: &mut Rng, at: usize) {
         let c = self.topology.clusters[at].name.clone();
-        let (a, b) = (format!("{c}-a"), format!("{c}-b"));
+        let a = format!("{c}-a");
+        let b = format!("{c}-b");
         for name in [&a, &b] {
             self.client(&c, name, Role::Publisher, None);
         }
@@ -185,15 +187,16 @@ impl Plan {
             if rng.below(3) > 0 {
                 continue;
             }
-            let (client, subject) =
-                (format!("{c}-b"), format!("{c}.{}", kind.to_ascii_lowercase()));
+            let client = format!("{c}-b");
+            let subject = format!("{c}.{}", kind.to_ascii_lowercase());
             let config = format!(
                 r#""name":"{kind}-{c}","subjects":["{subject}"],"retention":"{retention}""#
             );
             let replicas = self.replicas(rng, at);
             self.stream(&client, config, replicas);
             let to = rng.below(self.topology.clusters.len() as u64) as usize;
-            let (origin, replicas) = (self.origin(kind, at, to, ""), self.replicas(rng, to));
+            let origin = self.origin(kind, at, to, "");
+            let replicas = self.replicas(rng, to);
             let maker = format!("{}-a", self.topology.clusters[to].name);
             self.stream(&maker, format!(r#""name":"{kind}-OF-{c}","mirror":{origin}"#), replicas);
             self.publishes.push((client, subject));
@@ -209,7 +212,8 @@ impl Plan {
         }
         for at in 0..self.topology.clusters.len() {
             let c = self.topology.clusters[at].name.clone();
-            let (client, replicas) = (format!("{c}-a"), self.replicas(rng, at));
+            let client = format!("{c}-a");
+            let replicas = self.replicas(rng, at);
             self.stream(&client, format!(r#""name":"HOME-{c}","subjects":["home.>"]"#), replicas);
             self.publishes.push((client, "home.x".to_owned()));
         }
@@ -261,7 +265,8 @@ impl Plan {
     }
 
     fn client(&mut self, cluster: &str, name: &str, role: Role, behaviour: Option<Behaviour>) {
-        let (name, cluster) = (name.to_owned(), cluster.to_owned());
+        let name = name.to_owned();
+        let cluster = cluster.to_owned();
         let spec = ClientSpec { name, cluster, role, behaviour, ..ClientSpec::default() };
         self.topology.clients.push(spec);
     }
@@ -273,7 +278,8 @@ fn clusters(rng: &mut Rng) -> Vec<Cluster> {
     let cluster = |n| {
         let size = SIZES[rng.below(SIZES.len() as u64) as usize];
         let servers: Vec<String> = (1..=size).map(|n| format!("n{n}")).collect();
-        let (name, domain) = (format!("c{n}"), Some(format!("c{n}")));
+        let name = format!("c{n}");
+        let domain = Some(format!("c{n}"));
         Cluster { name, domain, servers, ..Topology::single("c", &["n"]).clusters[0].clone() }
     };
     (1..=count).map(cluster).collect()

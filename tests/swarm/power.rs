@@ -36,7 +36,8 @@ pub(crate) fn would_forget(world: &World, process: ProcId) -> u64 {
 /// Returns whether a majority of a group's members without this one has its whole log, entries that it has
 /// only confirmed included: they may count as confirmed elsewhere.
 fn others_have_all(world: &World, process: ProcId, group: &str, raft: &GroupRaft) -> bool {
-    let (last, term) = (raft.last_index(), raft.last_term());
+    let last = raft.last_index();
+    let term = raft.last_term();
     let jetstream = world.jetstream_of(process);
     let has = |(other, _, server): &(ProcId, _, &Server)| {
         let mut groups = server.groups().filter(|(name, _)| *name == group);

@@ -171,7 +171,8 @@ fn config(kind: Kind) -> String {
 fn run(kind: Kind) {
     let seeds = seeds(0..40, &[]);
     let settled = run_all(&seeds, |seed| Workers::new(seed, kind), Workers::run);
-    let (sum, count) = (settled.iter().sum::<usize>(), seeds.len());
+    let sum = settled.iter().sum::<usize>();
+    let count = seeds.len();
     // A single seed is run to see what happens.
     assert!(count == 1 || sum > 15 * count, "only {sum} acknowledgements in {count} worlds");
 }

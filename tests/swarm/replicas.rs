@@ -76,7 +76,8 @@ fn run(all: Range<u64>, plan: impl Fn(u64) -> Plan + Sync) {
         Ok(storm.acknowledged())
     });
     // Clients that get nothing through would prove nothing. A single seed is run to see what happens in it.
-    let (sum, count) = (acknowledged.iter().sum::<usize>(), seeds.len());
+    let sum = acknowledged.iter().sum::<usize>();
+    let count = seeds.len();
     assert!(count == 1 || sum > 20 * count, "only {sum} acknowledged in {count} worlds");
 }
 

@@ -35,7 +35,8 @@ pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
 ) -> Vec<T> {
     let next = AtomicUsize::new(0);
     let work = || {
-        let (mut results, mut failed) = (Vec::new(), Vec::new());
+        let mut results = Vec::new();
+        let mut failed = Vec::new();
         while let Some(&seed) = seeds.get(next.fetch_add(1, Ordering::Relaxed)) {
             match run_one(seed, seeds.len() == 1, &begin, &run) {
                 Ok(result) => results.extend(result),
@@ -45,7 +46,8 @@ pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
         (results, failed)
     };
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let (mut results, mut failed) = (Vec::new(), Vec::new());
+    let mut results = Vec::new();
+    let mut failed = Vec::new();
     std::thread::scope(|scope| {
         let handles: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
         for handle in handles {

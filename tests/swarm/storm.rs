@@ -233,7 +233,8 @@ impl Storm {
         let end = self.cluster.world.now() + self.plan.rest;
         loop {
             self.pass(GLANCE)?;
-            let (found, busy) = (self.is_at_rest(), self.is_busy());
+            let found = self.is_at_rest();
+            let busy = self.is_busy();
             if found.is_ok() && busy.is_none() {
                 return found;
             }

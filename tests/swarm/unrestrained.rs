@@ -75,9 +75,12 @@ impl Storm {
             return;
         }
         let (at, config) = self.one_of(&all);
-        let (stream, cluster) = (&config.name, &self.plan.topology.clusters[at]);
-        let (client, servers) = (format!("{}-a", cluster.name), cluster.servers.clone());
-        let (replicas, consumer) = (1 + self.rng.below(4), self.one_of(&["one", "two"]));
+        let stream = &config.name;
+        let cluster = &self.plan.topology.clusters[at];
+        let client = format!("{}-a", cluster.name);
+        let servers = cluster.servers.clone();
+        let replicas = 1 + self.rng.below(4);
+        let consumer = self.one_of(&["one", "two"]);
         let (what, body) = match self.rng.below(12) {
             0..=2 if moves => {
                 let config = StreamConfig { num_replicas: replicas as i64, ..(*config).clone() };

@@ -145,7 +145,8 @@ fn table(real: &[Rate], bridge: &[Rate], in_process: &[Rate]) -> Result<String> 
          |---|---:|---:|---:|---:|---:|\n",
     );
     for (name, what) in TRAFFIC {
-        let (real, bridge) = (median(real, name)?, median(bridge, name)?);
+        let real = median(real, name)?;
+        let bridge = median(bridge, name)?;
         let in_process = median(in_process, name)?;
         table += &format!(
             "| {what} | {} | {} | {:.2} | {} | {:.2} |\n",

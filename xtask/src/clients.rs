@@ -97,7 +97,8 @@ fn compare_servers(
 
 /// Compares a program's output on the real server with that on the bridge.
 fn compare_output(what: &str, real: &str, bridge: &str) -> Result<()> {
-    let (expected, found) = (sections(real), sections(bridge));
+    let expected = sections(real);
+    let found = sections(bridge);
     let mut different = 0;
     for (name, lines) in &expected {
         let own = found.iter().find(|(own, _)| own == name).map_or(&[][..], |(_, lines)| lines);

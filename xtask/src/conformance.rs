@@ -12,7 +12,8 @@ use crate::util::{build_binary, files_ending_in};
 /// Checks the recorded cases against the real server. On a busy machine it is sometimes slower than a case
 /// allows, so it gets three attempts; a wrong recording fails in all of them.
 pub(crate) fn real_server(sh: &Shell) -> Result<()> {
-    let (python, server) = (tools::python(sh)?, tools::nats_server(sh)?);
+    let python = tools::python(sh)?;
+    let server = tools::nats_server(sh)?;
     cmd!(sh, "{python} tests/conformance/check.py --nats-server {server} --jobs 4 --attempts 3")
         .env("ZONEINFO", tools::time_zones(sh)?)
         .run()?;
@@ -22,7 +23,8 @@ pub(crate) fn real_server(sh: &Shell) -> Result<()> {
 /// Plays the recorded cases over the bridge, except those that need missing features. The bridge gets one
 /// attempt: a second could hide a race in it.
 pub(crate) fn bridge(sh: &Shell) -> Result<()> {
-    let (python, bridge) = (tools::python(sh)?, build_binary(sh, "bridge", "test")?);
+    let python = tools::python(sh)?;
+    let bridge = build_binary(sh, "bridge", "test")?;
     let unsupported = sh.read_file("tests/conformance/unsupported.txt")?;
     let mut cases = Vec::new();
     for folder in sh.read_dir("tests/conformance/cases")? {
@@ -79,7 +81,8 @@ pub(crate) fn fixed_histories() -> VersusArgs {
 /// Plays random histories on the real server and on the engine, and fails if they differ.
 pub(crate) fn versus(sh: &Shell, args: &VersusArgs) -> Result<()> {
     require(sh, &[Requirement::Python])?;
-    let (python, server) = (tools::python(sh)?, tools::nats_server(sh)?);
+    let python = tools::python(sh)?;
+    let server = tools::nats_server(sh)?;
     let replay = build_binary(sh, "replay", "test")?;
     cmd!(sh, "{python} tests/conformance/versus.py --nats-server {server} --replay {replay}")
         .arg(format!("--seeds={}", args.seeds))

@@ -102,8 +102,10 @@ pub(crate) fn go(sh: &Shell) -> Result<PathBuf> {
 
 /// Installs MkDocs with its theme Material, and returns the folder for `PYTHONPATH`.
 pub(crate) fn mkdocs(sh: &Shell) -> Result<PathBuf> {
-    let (list, folder) = ("tests/e2e/mkdocs/requirements.txt", folder().join("mkdocs"));
-    let (pins, stamp) = (sh.read_file(list)?, folder.join(".installed-from.txt"));
+    let list = "tests/e2e/mkdocs/requirements.txt";
+    let folder = folder().join("mkdocs");
+    let pins = sh.read_file(list)?;
+    let stamp = folder.join(".installed-from.txt");
     if !sh.read_file(&stamp).is_ok_and(|installed| installed == pins) {
         pip(sh, &folder, &["--no-compile", "--requirement", list])?;
         sh.write_file(stamp, pins)?;

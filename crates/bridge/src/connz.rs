@@ -65,7 +65,8 @@ pub(crate) fn connz(
         }));
     }
     if query.closed {
-        let (name, cluster) = (&server.config().name, &server.config().cluster);
+        let name = &server.config().name;
+        let cluster = &server.config().cluster;
         let here = |closed: &&ClosedConn| {
             *closed.server_name.server == **name && *closed.server_name.cluster == **cluster
         };

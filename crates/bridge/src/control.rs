@@ -211,7 +211,8 @@ async fn start(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
 
 /// Cuts the link between two clusters so that it stays cut, or heals it.
 async fn link(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
-    let (a, b) = (fault.from.clone(), fault.to.clone());
+    let a = fault.from.clone();
+    let b = fault.to.clone();
     let cut = fault.kind == "cut_link";
     bridge.apply_input(&if cut {
         CUT.between(a.clone(), b.clone())

@@ -194,7 +194,8 @@ impl Change {
             Self::AddApp(app) => vec![Input::AddClient(app.spec(world)?)],
             Self::MoveApp(app) => app.inputs(world)?,
             Self::Link { a, b, change } => {
-                let (a, b) = (world.full_name(a)?, world.full_name(b)?);
+                let a = world.full_name(a)?;
+                let b = world.full_name(b)?;
                 let ends = world.between(&a, &b).map_err(|why| why.to_string())?;
                 let mut links = ends.iter().filter_map(|(a, b)| world.sim().link(*a, *b));
                 let now = links.next().map(|link| link.spec).unwrap_or_default();

@@ -22,7 +22,8 @@ pub(crate) fn chart(caption: &str, unit: Unit, values: &[u64], height: usize) ->
     // The line of a value, counted from above.
     let row = |value: u64| height - level(value, most, height);
     for (column, pair) in values.windows(2).enumerate() {
-        let (old, new) = (row(pair[0]), row(pair[1]));
+        let old = row(pair[0]);
+        let new = row(pair[1]);
         if old == new {
             rows[old][column] = '─';
             continue;
@@ -52,7 +53,9 @@ fn level(value: u64, most: u64, height: usize) -> usize {
     if most == 0 {
         return 0;
     }
-    let (value, most, height) = (u128::from(value), u128::from(most), height as u128);
+    let value = u128::from(value);
+    let most = u128::from(most);
+    let height = height as u128;
     usize::try_from((2 * value * height + most) / (2 * most)).unwrap_or(0)
 }
 

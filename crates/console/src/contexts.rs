@@ -106,7 +106,8 @@ impl Contexts {
         console: &mut String,
         world: &World,
     ) -> Result<Vec<Line>, String> {
-        let (all, current) = (self.all(world), self.current(console, world));
+        let all = self.all(world);
+        let current = self.current(console, world);
         let name = line.arg(0).unwrap_or(&current.name);
         let find = |name: &str| {
             let known = || all.keys().map(String::as_str).collect::<Vec<_>>().join(", ");

@@ -126,7 +126,9 @@ pub enum State {
 impl Entry {
     /// Creates the entry of a line that is typed in this state of the world.
     pub(super) fn new(line: &str, client: String, what: EntryKind, world: &World) -> Self {
-        let (line, position, at) = (line.trim().to_owned(), world.position(), world.now());
+        let line = line.trim().to_owned();
+        let position = world.position();
+        let at = world.now();
         Self { line, client, position, at, is_answer: false, written: None, what }
     }
 

@@ -40,7 +40,8 @@ pub fn capitalized(text: &str) -> String {
 /// Formats a size in units of 1024: `512 B`, `1.5 KiB`, `12 MiB`. Below ten units it has one decimal.
 pub(crate) fn ibytes(bytes: u64) -> String {
     const UNITS: [&str; 7] = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
-    let (mut exponent, mut rest) = (0, bytes);
+    let mut exponent = 0;
+    let mut rest = bytes;
     while rest >= 1024 && exponent + 1 < UNITS.len() {
         rest /= 1024;
         exponent += 1;
@@ -55,7 +56,8 @@ pub(crate) fn ibytes(bytes: u64) -> String {
         return format!("{}.{} {name}", tenths / 10, tenths % 10);
     }
     // Go prints the half to the even neighbour.
-    let (whole, part) = (tenths / 10, tenths % 10);
+    let whole = tenths / 10;
+    let part = tenths % 10;
     let up = part > 5 || (part == 5 && whole % 2 == 1);
     format!("{} {name}", whole + u128::from(up))
 }
@@ -71,8 +73,12 @@ pub(crate) fn duration(span: Span) -> String {
         return go_duration(rounded(MILLI));
     }
     let seconds = nanos / SECOND;
-    let (minutes, hours, days) = (seconds / 60, seconds / 3_600, seconds / 86_400);
-    let (s, m, h) = (seconds % 60, minutes % 60, hours % 24);
+    let minutes = seconds / 60;
+    let hours = seconds / 3_600;
+    let days = seconds / 86_400;
+    let s = seconds % 60;
+    let m = minutes % 60;
+    let h = hours % 24;
     match (days / 365, days, hours, minutes) {
         (0, 0, 0, 0) => {
             let hundredths = (nanos + SECOND / 200) / (SECOND / 100);

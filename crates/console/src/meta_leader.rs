@@ -18,7 +18,8 @@ const PAUSE: Span = Span::millis(500);
 pub(super) fn step_down(mut line: Invocation, world: &World) -> (EntryKind, Vec<Input>) {
     match hand_over(&mut line, world) {
         Ok(input) => {
-            let (invocation, ops) = (Box::new(line), Vec::new());
+            let invocation = Box::new(line);
+            let ops = Vec::new();
             (EntryKind::Script { invocation, ops, finished: None, is_echo: false }, vec![input])
         }
         Err(why) => {
@@ -29,8 +30,8 @@ pub(super) fn step_down(mut line: Invocation, world: &World) -> (EntryKind, Vec<
 
 /// Returns the output of a line that began at this time, and the time of its next check, if it needs one.
 pub(super) fn progress(line: &Invocation, began: Time, world: &World) -> (Output, Option<Time>) {
-    let (old, peers) =
-        (line.text("@leader").unwrap_or_default(), line.number("@peers").unwrap_or(0));
+    let old = line.text("@leader").unwrap_or_default();
+    let peers = line.number("@peers").unwrap_or(0);
     let mut lines: Vec<Line> = line.all("@notes").iter().map(Line::hint).collect();
     let request =
         format!("Requesting leader step down of {} in a {peers} peer RAFT group", quoted(old));

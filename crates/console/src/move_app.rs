@@ -52,7 +52,8 @@ impl MoveApp {
         };
         let new = self.fallback.clone().filter(|new| !fallbacks.contains(new));
         fallbacks.extend(new);
-        let (client, cluster) = (self.app.clone(), home.unwrap_or_default());
+        let client = self.app.clone();
+        let cluster = home.unwrap_or_default();
         let moves = Input::MoveClient { client, cluster, fallbacks };
         // Its error lists the names that exist.
         world.check(&moves).map_err(|why| why.to_string())?;

@@ -20,7 +20,8 @@ pub enum Part<'a> {
 /// Splits a text into commands that can be run, other code and everything else, in order.
 pub fn commands_in(text: &str) -> Vec<Part<'_>> {
     let mut parts = Vec::new();
-    let (mut done, mut from) = (0, 0);
+    let mut done = 0;
+    let mut from = 0;
     while let Some(open) = text[from..].find(['\'', '`']).map(|at| from + at) {
         let mark = if text[open..].starts_with('`') { '`' } else { '\'' };
         from = open + 1;

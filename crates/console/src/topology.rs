@@ -220,7 +220,8 @@ fn percent(ratio: Ratio) -> String {
 
 /// Returns the fault of a link, or nothing.
 fn fault(world: &World, a: ProcId, b: ProcId, link: &Link) -> String {
-    let (a, b) = (world.name(a), world.name(b));
+    let a = world.name(a);
+    let b = world.name(b);
     match (link.cut, link.blocked) {
         (true, _) => "cut".to_owned(),
         (_, [true, true]) => "blocked".to_owned(),

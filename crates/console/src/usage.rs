@@ -342,7 +342,8 @@ Flags:
     fn windtunnels_own_lines_stand_apart_and_without_nats() {
         let all = help(&[]);
         let place = |start: &str| all.iter().position(|line| line.starts_with(start));
-        let (commands, own) = (place("Commands:"), place("Windtunnel's own"));
+        let commands = place("Commands:");
+        let own = place("Windtunnel's own");
         assert!(commands < own && own < place("  fault ") && place("  pub ") < own, "{all:?}");
         assert_eq!(help(&["fault", "dark"])[0], "usage: fault dark [<flags>] <cluster>");
         let wrong = crate::parse("fault crsh x").expect_err("no such fault");

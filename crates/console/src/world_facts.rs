@@ -20,12 +20,15 @@ use super::scripts::{Invocation, OpView, Verb};
 
 /// Gathers the facts about a world.
 pub fn facts(world: &World) -> Facts {
-    let (streams, mut consumers) = (world.streams(), world.consumers());
+    let streams = world.streams();
+    let mut consumers = world.consumers();
     // The real server hides the consumers that serve mirrors and sources.
     consumers.retain(|consumer| !consumer.is_hidden());
     let servers = world.servers().map(|(process, state, server)| {
         let mut kept = Vec::new();
-        let (mut messages, mut memory, mut file) = (0, 0, 0);
+        let mut messages = 0;
+        let mut memory = 0;
+        let mut file = 0;
         for view in &streams {
             if let Some(replica) = view.replicas.iter().find(|replica| replica.server == process) {
                 kept.push(format!("{}{}", view.name, if replica.is_leader { "*" } else { "" }));
@@ -321,7 +324,8 @@ pub(super) fn view<'a>(
 /// Returns the time when an operation ended, from the client's note in the trace.
 fn ended(world: &World, process: ProcId, op: u64, started: Time) -> Time {
     let trace = world.sim().trace();
-    let (mut low, mut high) = (trace.first().0, trace.len());
+    let mut low = trace.first().0;
+    let mut high = trace.len();
     while low < high {
         let middle = low + (high - low) / 2;
         match trace.get(windtunnel_engine::kernel::EventId(middle)) {

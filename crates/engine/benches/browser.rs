@@ -39,7 +39,8 @@ fn rate(name: &str, start: &World, messages: u32, act: fn(World) -> World) {
 
 #[wasm_bindgen_test]
 fn publishes() {
-    let (one, three) = (world(&["n1"], 1), world(&["n1", "n2", "n3"], 3));
+    let one = world(&["n1"], 1);
+    let three = world(&["n1", "n2", "n3"], 3);
     rate("publish_r1", &one, MESSAGES, plain);
     rate("publish_r3", &three, MESSAGES, plain);
     rate("publish_acked_r1", &one, MESSAGES, acked);
@@ -86,7 +87,8 @@ fn clones_and_seeks() {
     let mut history = history();
     let clones = quickest(|| (0..MANY).for_each(|_| drop(history.cursor().clone())));
     console_log!("FIGURE clone_world: {:.1} µs", clones / f64::from(MANY) * 1e3);
-    let (start, end) = (history.start_position(), history.end_position());
+    let start = history.start_position();
+    let end = history.end_position();
     let mut rng = Rng::new(1);
     let seeks = quickest(|| (0..MANY).for_each(|_| history.seek(start + rng.below(end - start))));
     console_log!("FIGURE seek: {:.2} ms", seeks / f64::from(MANY));

@@ -133,7 +133,8 @@ fn clone_world(bencher: Bencher<'_, '_>) {
 #[divan::bench]
 fn seek(bencher: Bencher<'_, '_>) {
     let mut history = history();
-    let (start, end) = (history.start_position(), history.end_position());
+    let start = history.start_position();
+    let end = history.end_position();
     let mut rng = Rng::new(1);
     bencher.bench_local(|| history.seek(start + rng.below(end - start)));
 }

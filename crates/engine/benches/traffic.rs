@@ -106,7 +106,8 @@ impl Bench {
                     heard.push((n, message.reply.as_ref().map(ToString::to_string)));
                 }
             }
-            let (client, operations) = (conn.name.clone(), conn.read as u64);
+            let client = conn.name.clone();
+            let operations = conn.read as u64;
             read.push(Input::Read { client, operations });
         }
         read.iter().for_each(|input| self.apply_input(input));

@@ -40,7 +40,9 @@ pub(crate) fn write(folder: &Path, files: &[String]) -> Result<()> {
 impl Programs {
     /// Adds the calls that a lesson shows and, if wanted, the new ones that it makes.
     fn add(&mut self, file: &str, lesson: &Arc<Lesson>, makes: bool) -> Result<()> {
-        let (mut step, mut began, mut before) = (0, None, None);
+        let mut step = 0;
+        let mut began = None;
+        let mut before = None;
         let played = check::play_with(lesson, |world, mark| {
             // A command has begun; its effect belongs to the next part.
             let mut has_begun = false;
@@ -109,7 +111,8 @@ impl Programs {
             fs::create_dir_all(&old)?;
         }
         fs::write(folder.join("snippets.json"), all.to_string())?;
-        let (mut modules, mut arms) = (String::new(), String::new());
+        let mut modules = String::new();
+        let mut arms = String::new();
         for (n, code) in self.codes.iter().enumerate() {
             let go = folder.join(format!("go/p{n}"));
             fs::create_dir_all(&go)?;

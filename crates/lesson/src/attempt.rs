@@ -120,7 +120,8 @@ impl OpenTask<'_> {
     }
 
     fn play_out(&self, actions: &[LessonAction]) -> Try {
-        let (mut tried, mut budget) = (self.begin(actions), Budget::generous());
+        let mut tried = self.begin(actions);
+        let mut budget = Budget::generous();
         while tried.advance(&mut budget) {}
         tried
     }
@@ -129,7 +130,8 @@ impl OpenTask<'_> {
     pub(super) fn begin(&self, actions: &[LessonAction]) -> Try {
         let is_typed = |action: &LessonAction| matches!(action.kind, ActionKind::Type(_));
         let only_commands = !actions.is_empty() && actions.iter().all(is_typed);
-        let (mut learner, mut play) = (self.play.clone(), self.play.clone());
+        let mut learner = self.play.clone();
+        let mut play = self.play.clone();
         learner.start_actions(actions);
         play.record_attempt(self.world);
         Try {
@@ -144,7 +146,8 @@ impl OpenTask<'_> {
     }
 
     fn result(&self, tried: &Try) -> Attempt {
-        let (play, world) = (tried.lesson.play(), tried.lesson.history().cursor());
+        let play = tried.lesson.play();
+        let world = tried.lesson.history().cursor();
         if play.place() == self.play.place() {
             return Attempt::Missed(play.miss(world));
         }

@@ -262,7 +262,8 @@ pub(super) fn check_assets(world: &World) -> Result<(), String> {
 pub(super) fn check_output(session: &Session, world: &World) -> Result<(), String> {
     let outputs = session.entries().iter().map(|entry| weight(&session.render(entry, world)));
     if outputs.sum::<u64>() > MAX_OUTPUT {
-        let (lines, kilobytes) = (MAX_OUTPUT / LINE, MAX_OUTPUT / 1_000);
+        let lines = MAX_OUTPUT / LINE;
+        let kilobytes = MAX_OUTPUT / 1_000;
         return Err(format!("the commands of a lesson can print {lines} lines, or {kilobytes} kB"));
     }
     Ok(())

@@ -167,7 +167,8 @@ impl Checker {
         }
         self.budget.admit_poll(self.autoplay.play(), self.autoplay.history().cursor())?;
         let next = self.autoplay.poll();
-        let (play, world) = (self.autoplay.play(), self.autoplay.history().cursor());
+        let play = self.autoplay.play();
+        let world = self.autoplay.history().cursor();
         for entry in &play.log()[self.digests.len()..] {
             at(world, entry);
         }
@@ -191,7 +192,8 @@ impl Checker {
 
     /// Returns the result of what was played.
     pub(super) fn result(&self) -> CheckedLesson {
-        let (play, history) = (self.play().clone(), self.autoplay.history().clone());
+        let play = self.play().clone();
+        let history = self.autoplay.history().clone();
         let mut failures = self.failures.clone();
         failures.extend(play.failures().map(|(line, what)| (line, what.to_owned())));
         failures.extend(unexpected(&play));
@@ -237,7 +239,9 @@ struct IdleLearner {
 
 impl IdleLearner {
     fn new(play: &Playthrough, world: &World) -> Self {
-        let (line, entries, end) = (line(play), play.log().len(), world.now() + IDLE);
+        let line = line(play);
+        let entries = play.log().len();
+        let end = world.now() + IDLE;
         Self { play: play.clone(), world: world.clone(), line, entries, end }
     }
 

@@ -93,7 +93,8 @@ pub fn read(text: &str) -> Result<Vec<Entry>, String> {
 /// # Errors
 /// Why its world is invalid.
 pub fn tapes(lesson: &Arc<Lesson>) -> Result<Vec<String>, TopologyError> {
-    let (mut most, mut tapes) = (0, Vec::new());
+    let mut most = 0;
+    let mut tapes = Vec::new();
     check::play_with(lesson, |world, _| {
         let now = all(world);
         let held = now.iter().map(|tape| tape.matches('#').count()).sum();

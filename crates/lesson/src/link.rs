@@ -154,9 +154,11 @@ impl Link {
 
     /// Creates the same for a position whose world is not compared.
     pub fn up_to(scene: SceneRef, inputs: &[LoggedInput<Input>], position: u64) -> Self {
-        let (mut before, mut then) = (0, 0);
+        let mut before = 0;
+        let mut then = 0;
         let delta = |logged: &LoggedInput<Input>| {
-            let (steps, span) = (logged.position - before, logged.at.0.saturating_sub(then));
+            let steps = logged.position - before;
+            let span = logged.at.0.saturating_sub(then);
             (before, then) = (logged.position, logged.at.0);
             InputDelta(steps, span, logged.input.clone())
         };
@@ -279,7 +281,8 @@ impl Link {
 
     /// Returns the inputs, in order.
     pub fn inputs(&self) -> Vec<LoggedInput<Input>> {
-        let (mut position, mut at) = (0u64, Time::ZERO);
+        let mut position = 0u64;
+        let mut at = Time::ZERO;
         let logged = |InputDelta(steps, span, input): &InputDelta| {
             position = position.saturating_add(*steps);
             at = Time(at.0.saturating_add(*span));

@@ -166,7 +166,8 @@ mod tests {
         let lesson = Lesson::parse("a.md", &text).unwrap_or_else(|why| panic!("{why}"));
         let played = crate::check::play(&std::sync::Arc::new(lesson));
         let played = played.unwrap_or_else(|why| panic!("{why}"));
-        let (world, lesson) = (played.history.cursor(), played.play.lesson());
+        let world = played.history.cursor();
+        let lesson = played.play.lesson();
         let about = lesson.steps[0].focus_queries();
         let events = world.sim().trace().since(windtunnel_engine::kernel::EventId(0));
         let found = events.filter(|event| about.iter().any(|query| query.matches(world, event)));

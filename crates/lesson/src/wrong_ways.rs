@@ -63,7 +63,8 @@ fn bucket_or_name<'a>(view: &'a StreamView<'_>) -> &'a str {
 
 /// Returns the commands that destroy a stream or a part of it, or write something that no task asks for.
 fn commands(world: &World, cluster: &str, view: &StreamView<'_>) -> Vec<String> {
-    let (stream, bucket) = (&**view.name, bucket_or_name(view));
+    let stream = &**view.name;
+    let bucket = bucket_or_name(view);
     let mut all = vec![
         "pub other.subject other".to_owned(),
         format!("stream rm {stream} -f"),

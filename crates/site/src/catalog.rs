@@ -21,7 +21,8 @@ impl Catalog {
         let list = |file: &str| {
             index::read(&text(folder, file)?).map_err(|why| anyhow!("{}: {why}", index::path(file)))
         };
-        let (lessons, demonstrations) = (list("index.json")?, list(&format!("{DEMOS}index.json"))?);
+        let lessons = list("index.json")?;
+        let demonstrations = list(&format!("{DEMOS}index.json"))?;
         Ok(Self { folder: folder.to_owned(), lessons, demonstrations })
     }
 

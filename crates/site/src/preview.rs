@@ -25,9 +25,12 @@ pub(crate) fn fonts() -> FontdbResolver {
 pub(crate) fn png(svg: &str, fonts: &FontdbResolver) -> Result<Vec<u8>> {
     let resolvers = Resolvers { font: fonts, ..Resolvers::default() };
     let tree = Tree::from_str(svg, &Options::default(), &resolvers)?;
-    let (size, width, height) = (tree.size(), f32::from(WIDTH), f32::from(HEIGHT));
+    let size = tree.size();
+    let width = f32::from(WIDTH);
+    let height = f32::from(HEIGHT);
     let scale = (width / size.width()).min(height / size.height());
-    let (x, y) = ((width - scale * size.width()) / 2.0, (height - scale * size.height()) / 2.0);
+    let x = (width - scale * size.width()) / 2.0;
+    let y = (height - scale * size.height()) / 2.0;
 
     let mut image = Pixmap::new(WIDTH.into(), HEIGHT.into()).context("the preview has no size")?;
     let [_, red, green, blue] = Token::Bg.light().to_be_bytes();

@@ -55,11 +55,12 @@ pub struct Viewport {
 impl Viewport {
     fn new(camera: Camera, window: Rect, picture: Rect) -> Self {
         let zoom = camera.zoom.min(CLOSEST).max(whole(window, picture));
-        let (w, h) = (window.w / zoom, window.h / zoom);
+        let w = window.w / zoom;
+        let h = window.h / zoom;
         let within =
             |at: f64, spare: f64| if spare > 0.0 { at.clamp(0.0, spare) } else { spare / 2.0 };
-        let (x, y) =
-            (within(camera.corner.x, picture.w - w), within(camera.corner.y, picture.h - h));
+        let x = within(camera.corner.x, picture.w - w);
+        let y = within(camera.corner.y, picture.h - h);
         Self { zoom, visible: Rect::new(x, y, w, h), window, picture }
     }
 
@@ -70,7 +71,8 @@ impl Viewport {
 
     /// Returns whether more of the picture lies to the left, to the right, above and below.
     pub fn more(&self) -> [bool; 4] {
-        let (seen, all) = (self.visible, self.picture);
+        let seen = self.visible;
+        let all = self.picture;
         [seen.x, all.w - seen.right(), seen.y, all.h - seen.bottom()].map(|hidden| hidden > SLACK)
     }
 
@@ -109,7 +111,8 @@ impl Viewport {
         let spread = |[a, b]: [Point; 2]| a.distance(b).max(1.0);
         let [before, after] = [from, to].map(|[a, b]| a.lerp(b, 0.5));
         let Camera { zoom, corner } = self.zoomed(spread(to) / spread(from), before);
-        let (dx, dy) = ((before.x - after.x) / zoom, (before.y - after.y) / zoom);
+        let dx = (before.x - after.x) / zoom;
+        let dy = (before.y - after.y) / zoom;
         Camera { zoom, corner: Point::new(corner.x + dx, corner.y + dy) }
     }
 
@@ -157,8 +160,8 @@ mod tests {
     fn viewport() -> impl Strategy<Value = Viewport> {
         let sizes = (200.0..1500.0, 150.0..900.0, 1.0..3.0, 1.0..5.0);
         (sizes, 0.0..6.0, point()).prop_map(|((w, h, wider, higher), zoom, corner)| {
-            let (window, picture) =
-                (Rect::new(0.0, 0.0, w, h), Rect::new(0.0, 0.0, w * wider, h * higher));
+            let window = Rect::new(0.0, 0.0, w, h);
+            let picture = Rect::new(0.0, 0.0, w * wider, h * higher);
             Viewport::new(Camera { zoom, corner }, window, picture)
         })
     }
@@ -175,7 +178,8 @@ mod tests {
     proptest! {
         #[test]
         fn no_pan_loses_the_picture(view in viewport(), by in point()) {
-            let (seen, all) = (with(&view, view.panned(by)).visible, view.picture);
+            let seen = with(&view, view.panned(by)).visible;
+            let all = view.picture;
             prop_assert!(seen.w >= all.w || seen.x >= 0.0 && seen.right() <= all.w + 1e-6);
             prop_assert!(seen.h >= all.h || seen.y >= 0.0 && seen.bottom() <= all.h + 1e-6);
             prop_assert!(seen.overlaps(&all));
@@ -204,7 +208,8 @@ mod tests {
             view in viewport(), a in point(), b in point(), by in point(),
         ) {
             let moved = [a, b].map(|at| Point::new(at.x + by.x, at.y + by.y));
-            let (pinched, panned) = (with(&view, view.pinched([a, b], moved)), with(&view, view.panned(by)));
+            let pinched = with(&view, view.pinched([a, b], moved));
+            let panned = with(&view, view.panned(by));
             prop_assert!(pinched.visible.centre().distance(panned.visible.centre()) < 1e-3);
         }
 
@@ -230,8 +235,8 @@ mod tests {
 
     #[test]
     fn the_edges_tell_where_there_is_more() {
-        let (window, picture) =
-            (Rect::new(0.0, 0.0, 400.0, 300.0), Rect::new(0.0, 0.0, 400.0, 900.0));
+        let window = Rect::new(0.0, 0.0, 400.0, 300.0);
+        let picture = Rect::new(0.0, 0.0, 400.0, 900.0);
         let top = Viewport::new(Camera::default(), window, picture);
         assert_eq!(top.more(), [false, false, false, true]);
         assert_eq!(

@@ -127,7 +127,8 @@ impl Signs {
 
 /// Returns the language that code is most likely in; none if it could be either.
 pub fn guess_language(code: &str) -> Option<Language> {
-    let (python, javascript) = (PYTHON.count(code), JAVASCRIPT.count(code));
+    let python = PYTHON.count(code);
+    let javascript = JAVASCRIPT.count(code);
     let likelier = if python > javascript { Language::Python } else { Language::JavaScript };
     (python != javascript).then_some(likelier)
 }

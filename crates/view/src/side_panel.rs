@@ -27,8 +27,10 @@ pub struct Place {
 impl Place {
     /// Returns the place away from a thing, which leaves these buttons in reach if the stage is high enough.
     pub fn away_from(thing: Rect, buttons: &[Rect], stage: Rect) -> Self {
-        let (before, after) = (thing.x, stage.w - thing.right());
-        let (above, under) = (thing.y, stage.h - thing.bottom());
+        let before = thing.x;
+        let after = stage.w - thing.right();
+        let above = thing.y;
+        let under = stage.h - thing.bottom();
         // Messages are at the left, so below an application it hides less than at the other side.
         let is_under = after < USUAL && under >= LOWEST.max(0.7 * stage.h);
         // A thing as wide as the stage has its name, its switch and its first messages at the left.
@@ -75,8 +77,8 @@ mod tests {
 
     #[test]
     fn it_has_the_whole_height_at_the_right_of_a_wide_stream() {
-        let (tape, stage) =
-            (Rect::new(50.0, 300.0, 1180.0, 60.0), Rect::new(0.0, 0.0, 1280.0, 520.0));
+        let tape = Rect::new(50.0, 300.0, 1180.0, 60.0);
+        let stage = Rect::new(0.0, 0.0, 1280.0, 520.0);
         let place = Place::away_from(tape, &[PUBLISH], stage);
         assert_eq!((place.left, place.width, place.below), (false, None, 0.0));
     }

@@ -16,7 +16,8 @@ use crate::state::panels::{DrawerTab, Panels};
 /// Draws the task. It stays when it is done, so that the learner can still run the solution.
 pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
     let GoalView { task, hint, reached, .. } = goal;
-    let (drafts, panels) = (expect_context::<Drafts>(), expect_context::<Panels>());
+    let drafts = expect_context::<Drafts>();
+    let panels = expect_context::<Panels>();
     let state = Memo::new(move |_| {
         let model = player.model.read();
         model.lesson.as_ref().map(|view| view.test.clone()).unwrap_or_default()
@@ -56,7 +57,8 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
         let exercise = drafts.exercise.get();
         open(exercise.map(|it| if has_solution() { it.start } else { it.solution }));
     };
-    let (shows_hint, has_hint) = (RwSignal::new(false), hint.is_some());
+    let shows_hint = RwSignal::new(false);
+    let has_hint = hint.is_some();
     let toggle_hint = move |_| {
         shows_hint.update(|shown| *shown = !*shown);
         request_animation_frame(|| _ = show_open_part());

@@ -162,8 +162,8 @@ fn next_lesson_link(following: Option<Option<Entry>>) -> AnyView {
                 ..=LAST_LESSON => format!("Next: {}. {}", next.order, next.title),
                 _ => format!("Next: {}", next.title),
             };
-            let (player, loader) =
-                (expect_context::<PlayerHandle>(), expect_context::<LessonLoader>());
+            let player = expect_context::<PlayerHandle>();
+            let loader = expect_context::<LessonLoader>();
             let address = catalog::address(&next.file);
             let follow = move |event: web_sys::MouseEvent| {
                 if player.presenting.get_untracked() {

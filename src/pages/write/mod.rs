@@ -113,7 +113,9 @@ fn Preview(playable: RwSignal<Option<String>>, theme: RwSignal<Theme>) -> impl I
     Effect::new(move || {
         let inner = frame.get().and_then(|frame| frame.content_window());
         let (Some(inner), Some(fragment)) = (inner, playable.get()) else { return };
-        let (site, page, theme) = (site_url(), page::EMBED, theme.get());
+        let site = site_url();
+        let page = page::EMBED;
+        let theme = theme.get();
         // A new `src` would add to the history.
         let _ = inner
             .location()

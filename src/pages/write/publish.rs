@@ -18,7 +18,8 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
     let file = Memo::new(move |_| write::file_name(&text.read()));
     let is_inline = RwSignal::new(false);
     let html = Signal::derive(move || {
-        let (text, file) = (text.get(), file.get());
+        let text = text.get();
+        let file = file.get();
         let source = if is_inline.get() { Source::Text(&text) } else { Source::File(&file) };
         embed::own_lesson(source, &site_url())
     });

@@ -26,7 +26,8 @@ const LARGEST_SOURCE: u64 = 256 << 10;
 /// The tab.
 #[component]
 pub(crate) fn ProgramTab() -> impl IntoView {
-    let (player, drafts) = (expect_context::<PlayerHandle>(), expect_context::<Drafts>());
+    let player = expect_context::<PlayerHandle>();
+    let drafts = expect_context::<Drafts>();
     follow_selection(player, drafts);
     let code = Memo::new(move |_| drafts.draft.read().code.clone());
     let language = Memo::new(move |_| drafts.draft.read().language);
@@ -140,7 +141,8 @@ fn follow_selection(player: PlayerHandle, drafts: Drafts) {
 /// The choice of program, language and region, and the buttons.
 #[component]
 fn Controls() -> impl IntoView {
-    let (player, drafts) = (expect_context::<PlayerHandle>(), expect_context::<Drafts>());
+    let player = expect_context::<PlayerHandle>();
+    let drafts = expect_context::<Drafts>();
     let programs = Memo::new(move |_| {
         let names = drafts.names().into_iter().map(|name| (name.clone(), name));
         names.chain([(NEW.to_owned(), "New program".to_owned())]).collect()

@@ -19,13 +19,15 @@ pub(super) fn StateLine(
     /// Its line that sent the selected message.
     sender: Memo<Option<Source>>,
 ) -> impl IntoView {
-    let (player, drafts) = (expect_context::<PlayerHandle>(), expect_context::<Drafts>());
+    let player = expect_context::<PlayerHandle>();
+    let drafts = expect_context::<Drafts>();
     let progress = player.runtime_progress;
     let sentence = Memo::new(move |_| {
         if let Some(rerun) = player.model.with(|model| model.programs.rerun.clone()) {
             return rerun;
         }
-        let (name, draft) = (drafts.name.read(), drafts.draft.read());
+        let name = drafts.name.read();
+        let draft = drafts.draft.read();
         match (progress.get(), &*drafts.program.read()) {
             (Some(share), _) if share < 1.0 => format!("Loading {}…", draft.language.label()),
             (Some(_), _) => format!("Starting {}…", draft.language.label()),

@@ -62,7 +62,8 @@ impl PlayerHandle {
 
     /// Lets the player work ahead while nothing moves, one slice at a time.
     fn prepare(self, again: bool) {
-        let (mut more, mut changed) = (false, false);
+        let mut more = false;
+        let mut changed = false;
         self.state.try_update_value(|state| {
             if again || !state.preparing {
                 Prepared { more, changed } = state.player.prepare(PREPARE_STEPS);
@@ -85,7 +86,8 @@ impl PlayerHandle {
     /// Plays one picture of the animation.
     fn tick(self) {
         let now = window().performance().map_or(0.0, |clock| clock.now());
-        let (mut more, mut prints) = (false, false);
+        let mut more = false;
+        let mut prints = false;
         self.state.try_update_value(|state| {
             let gap = state.last_ms.map_or(16.0, |last| now - last);
             state.last_ms = Some(now);

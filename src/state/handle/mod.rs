@@ -90,8 +90,11 @@ impl PlayerHandle {
         let reduced_motion = options.reduce_motion;
         player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = RwSignal::new(Arc::new(player.view_model()));
-        let (last_ms, looping, preparing) = (None, false, false);
-        let (what_if, working) = (WhatIf::default(), false);
+        let last_ms = None;
+        let looping = false;
+        let preparing = false;
+        let what_if = WhatIf::default();
+        let working = false;
         let state = PlayerState {
             scene,
             player,

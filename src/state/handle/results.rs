@@ -40,7 +40,8 @@ impl PlayerHandle {
 
     /// Returns the answer to the what-if, while one of the runs that are compared rests at its end.
     pub(crate) fn what_if_answer(self) -> Option<String> {
-        let (what_if, model) = (self.what_if.read(), self.model.read());
+        let what_if = self.what_if.read();
+        let model = self.model.read();
         let pair = what_if.pair.as_ref()?;
         let is_at_end = !model.playback.playing && model.playback.position >= pair.end;
         is_at_end.then(|| pair.sentence.clone())

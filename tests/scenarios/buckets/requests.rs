@@ -235,7 +235,8 @@ fn history_and_keys_read_to_the_end() {
     };
     let told: Vec<(u64, String, Operation)> =
         entries.iter().map(|entry| (entry.revision, entry.text(), entry.operation)).collect();
-    let (one, two) = ("one".to_owned(), "two".to_owned());
+    let one = "one".to_owned();
+    let two = "two".to_owned();
     let put = Operation::Put;
     assert_eq!(told, [(1, one, put), (3, two, put), (4, String::new(), Operation::Delete)]);
     let sent = app.sent();

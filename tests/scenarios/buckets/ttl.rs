@@ -43,7 +43,8 @@ fn a_marker_stands_where_a_value_grew_too_old() {
         .filter_map(|(_, message)| Entry::delivered("b", message))
         .map(|entry| (entry.revision, entry.operation))
         .collect();
-    let (put, purge) = (Operation::Put, Operation::Purge);
+    let put = Operation::Put;
+    let purge = Operation::Purge;
     assert_eq!(seen, [(1, put), (2, purge), (3, put), (4, put)]);
 }
 

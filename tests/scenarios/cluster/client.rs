@@ -206,7 +206,9 @@ impl<'a> App<'a> {
 
     /// Sets an option of its behaviour.
     pub(crate) fn set(&mut self, knob: &str, value: &str) {
-        let (client, knob, value) = (self.name.clone(), knob.to_owned(), value.to_owned());
+        let client = self.name.clone();
+        let knob = knob.to_owned();
+        let value = value.to_owned();
         self.cluster.apply_input(&Input::SetKnob { client, knob, value });
     }
 
@@ -249,7 +251,8 @@ impl<'a> App<'a> {
 
 fn draft(subject: &str, headers: &[(&str, &str)]) -> Draft {
     let headers = headers.iter().map(|(n, v)| ((*n).to_owned(), (*v).to_owned())).collect();
-    let (subject, text) = (subject.to_owned(), "{{Count}}".to_owned());
+    let subject = subject.to_owned();
+    let text = "{{Count}}".to_owned();
     Draft { subject, text, headers, ..Draft::default() }
 }
 

@@ -117,7 +117,8 @@ impl Connection<'_> {
     /// Subscribes and returns the subscription's id.
     pub(crate) fn subscribe(&mut self, subject: &str, queue: Option<&str>) -> usize {
         self.cluster.subscriptions += 1;
-        let (sid, queue) = (self.cluster.subscriptions, queue.unwrap_or_default());
+        let sid = self.cluster.subscriptions;
+        let queue = queue.unwrap_or_default();
         self.say(&format!("SUB {subject} {queue} {sid}\r\n"));
         sid
     }
@@ -143,7 +144,8 @@ impl Connection<'_> {
         }
         let lines = headers.iter().map(|(name, value)| format!("{name}: {value}\r\n"));
         let block = format!("NATS/1.0\r\n{}\r\n", lines.collect::<String>());
-        let (own, all) = (block.len(), block.len() + text.len());
+        let own = block.len();
+        let all = block.len() + text.len();
         self.say(&format!("HPUB {subject} {reply} {own} {all}\r\n{block}{text}\r\n"));
     }
 

@@ -31,7 +31,8 @@ pub(super) fn look(world: &World) {
 fn things(world: &World) -> Vec<Entity> {
     let mut all = Vec::new();
     for view in world.streams() {
-        let (cluster, name) = (view.cluster, Arc::clone(view.name));
+        let cluster = view.cluster;
+        let name = Arc::clone(view.name);
         let store = view.best().map(|best| best.stream.store());
         let last = store.map_or(0, |store| store.last_seq());
         all.push(Entity::Message { cluster, stream: Arc::clone(&name), seq: last });
@@ -39,7 +40,8 @@ fn things(world: &World) -> Vec<Entity> {
         all.push(Entity::Stream { cluster, name });
     }
     for view in world.consumers() {
-        let (stream, name) = (Arc::clone(view.stream), Arc::clone(view.name));
+        let stream = Arc::clone(view.stream);
+        let name = Arc::clone(view.name);
         all.push(Entity::Consumer { cluster: view.cluster, stream, name });
     }
     let events = world.sim().trace().len();

@@ -33,7 +33,8 @@ fn codec() {
         let lines = input.split(|byte| *byte == b'\n');
         let bytes: Vec<u8> = lines.flat_map(|line| client::frame(line, "a.b")).collect();
         let bytes = [client::HELLO, &bytes].concat();
-        let (mut client, mut server) = (ClientParser::new(1_000), ServerParser::default());
+        let mut client = ClientParser::new(1_000);
+        let mut server = ServerParser::default();
         for part in [&bytes[..bytes.len() / 3], &bytes[bytes.len() / 3..]] {
             client.feed(part);
             server.feed(part);
@@ -82,8 +83,10 @@ fn wire() {
 fn console() {
     let world = World::new(scenes::one_order()).unwrap();
     let run = |input: &[u8]| {
-        let (mut world, mut session) = (world.clone(), Session::new("cli"));
-        let (text, mut understood) = (String::from_utf8_lossy(input), false);
+        let mut world = world.clone();
+        let mut session = Session::new("cli");
+        let text = String::from_utf8_lossy(input);
+        let mut understood = false;
         for line in text.lines().take(12) {
             let _ = session.complete(line, &world);
             for input in session.enter(line, &world) {

@@ -72,7 +72,8 @@ pub(super) fn requests() -> Vec<Vec<u8>> {
 pub(super) fn talks() -> Vec<Vec<u8>> {
     cases(|step| {
         let text = |name: &str| step[name].as_str().unwrap_or_default();
-        let (subject, body) = (text("subject"), payload(step));
+        let subject = text("subject");
+        let body = payload(step);
         Some(match (text("op"), &step["headers"]) {
             ("subscribe", _) => format!("SUB {subject} {} {}", text("queue"), text("sub")),
             ("unsubscribe", _) => format!("UNSUB {} {}", text("sub"), step["max"]),
@@ -132,7 +133,9 @@ pub(super) fn links() -> Vec<Vec<u8>> {
 fn inputs_for(world: &World) -> Vec<Input> {
     let names: Vec<String> = world.servers().map(|(id, ..)| world.name(id).to_owned()).collect();
     let client = world.topology().clients[0].name.clone();
-    let (a, b, process) = (names[0].clone(), names[1].clone(), names[1].clone());
+    let a = names[0].clone();
+    let b = names[1].clone();
+    let process = names[1].clone();
     let message =
         Draft { subject: "orders.new".into(), text: "{{Count}}".into(), ..Draft::default() };
     let call = Call::JsPublish { message, count: 3, retries: 2 };
@@ -172,7 +175,9 @@ pub(super) fn backups() -> Vec<Vec<u8>> {
         let headers = message.headers.as_ref().map_or(&b""[..], |headers| headers.block());
         let headers = String::from_utf8_lossy(headers).replace("\r\n", "\\r\\n");
         let payload = String::from_utf8_lossy(&message.payload);
-        let (subject, at, seq) = (&message.subject, message.at.unix_ns(), message.seq);
+        let subject = &message.subject;
+        let at = message.at.unix_ns();
+        let seq = message.seq;
         lines.push(format!("{subject}|{at}|{seq}|{headers}|{payload}"));
     }
     vec![lines.join("\n").into_bytes()]
@@ -191,7 +196,11 @@ pub(super) fn archive(lines: &[u8]) -> Vec<u8> {
     for line in String::from_utf8_lossy(lines).lines() {
         let mut parts = line.splitn(5, '|');
         let mut part = || parts.next().unwrap_or_default().replace("\\r\\n", "\r\n");
-        let (name, at, seq, headers, payload) = (part(), part(), part(), part(), part());
+        let name = part();
+        let at = part();
+        let seq = part();
+        let headers = part();
+        let payload = part();
         let at: i64 = at.parse().unwrap_or_default();
         let signed = (at << 1 ^ at >> 63) as u64;
         let seq = seq.parse().unwrap_or_default();

@@ -28,7 +28,8 @@ fn typed(cluster: &mut Cluster, session: &mut Session, line: &str) -> String {
 
 #[test]
 fn calls_and_the_console_find_a_stream_by_the_domain_of_its_cluster() {
-    let (mut cluster, mut session) = (Cluster::start(hub()), Session::new("cli"));
+    let mut cluster = Cluster::start(hub());
+    let mut session = Session::new("cli");
     let text = typed(
         &mut cluster,
         &mut session,
@@ -83,7 +84,8 @@ fn hub_and_edge() -> Cluster {
 
 #[test]
 fn a_bucket_of_another_domain_is_read_by_all_and_written_by_gos_client_only() {
-    let (mut cluster, mut session) = (hub_and_edge(), Session::new("cli"));
+    let mut cluster = hub_and_edge();
+    let mut session = Session::new("cli");
     let mut typed = |line: &str| {
         let text = typed(&mut cluster, &mut session, line);
         cluster.pass(Span::secs(3));
@@ -108,7 +110,8 @@ fn a_bucket_of_another_domain_is_read_by_all_and_written_by_gos_client_only() {
 
 #[test]
 fn the_console_reaches_the_domain_of_another_cluster_over_a_leaf_link() {
-    let (mut cluster, mut session) = (hub_and_edge(), Session::new("cli"));
+    let mut cluster = hub_and_edge();
+    let mut session = Session::new("cli");
     let mut typed = |line: &str| typed(&mut cluster, &mut session, line);
     let text = typed("nats stream add S --subjects s.> --defaults --js-domain edge");
     assert!(text.contains("Stream S was created"), "{text}");
@@ -127,7 +130,9 @@ fn the_console_reaches_the_domain_of_another_cluster_over_a_leaf_link() {
 fn an_ordered_pull_consumer_goes_on_where_it_was_when_its_server_dies() {
     let mut cluster = Cluster::start(hub()).stream("S", R3);
     cluster.client("app").publish_to("s.x", 150, &[]);
-    let (stream, filters, deliver) = ("S".to_owned(), Vec::new(), Deliver::All);
+    let stream = "S".to_owned();
+    let filters = Vec::new();
+    let deliver = Deliver::All;
     let domain = Some("hub".to_owned());
     let call =
         Call::Ordered { stream, filters, deliver, pull: true, how: None, domain, max: Some(300) };

@@ -68,7 +68,8 @@ impl Plan {
     fn topology(&self) -> Topology {
         let clusters = self.servers.iter().zip(NAMES).map(|(n, name)| domain(name, *n));
         let links = self.joins.iter().enumerate().map(|(n, (other, is_leaf))| {
-            let (this, other) = (NAMES[n + 1], NAMES[other % (n + 1)]);
+            let this = NAMES[n + 1];
+            let other = NAMES[other % (n + 1)];
             match is_leaf {
                 true => ClusterLink::leaf(this, other),
                 false => ClusterLink::leaf(other, this),
@@ -84,7 +85,8 @@ impl Plan {
         let mut n = 0;
         while let Some(&(here, upwards)) = reached.get(n) {
             for (m, (other, is_leaf)) in self.joins.iter().enumerate() {
-                let (this, other) = (m + 1, other % (m + 1));
+                let this = m + 1;
+                let other = other % (m + 1);
                 let (leaf, hub) = if *is_leaf { (this, other) } else { (other, this) };
                 let next = match here {
                     _ if here == leaf && upwards => (hub, true),

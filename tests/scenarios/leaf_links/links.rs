@@ -16,7 +16,8 @@ fn hub_and_edge(hub: usize, edge: usize) -> Topology {
 #[test]
 fn a_publish_is_stored_in_every_domain_that_captures_its_subject() {
     let mut clusters = Cluster::start(hub_and_edge(1, 1));
-    let (hub, edge) = (clusters.connect("hub/hub-0"), clusters.connect("edge/edge-0"));
+    let hub = clusters.connect("hub/hub-0");
+    let edge = clusters.connect("edge/edge-0");
     for wire in [hub, edge] {
         let config = r#"{"name":"S","subjects":["s.>"]}"#;
         let created = clusters.wire(wire).request("$JS.API.STREAM.CREATE.S", config);
@@ -34,7 +35,8 @@ fn a_publish_is_stored_in_every_domain_that_captures_its_subject() {
 #[test]
 fn an_acknowledgement_counts_in_both_domains_that_have_the_consumer() {
     let mut clusters = Cluster::start(hub_and_edge(1, 1));
-    let (hub, edge) = (clusters.connect("hub/hub-0"), clusters.connect("edge/edge-0"));
+    let hub = clusters.connect("hub/hub-0");
+    let edge = clusters.connect("edge/edge-0");
     for (wire, name) in [(hub, "hub"), (edge, "edge")] {
         let config = format!(r#"{{"name":"S","subjects":["{name}.>"]}}"#);
         clusters.wire(wire).request("$JS.API.STREAM.CREATE.S", &config);
@@ -94,7 +96,8 @@ fn a_queue_group_on_both_sides_of_a_leaf_link_gets_messages_where_they_are_publi
 #[test]
 fn buckets_of_another_domain_are_reached_by_its_api_only() {
     let mut clusters = Cluster::start(hub_and_edge(3, 3));
-    let (hub, edge) = (clusters.connect("hub/hub-1"), clusters.connect("edge/edge-2"));
+    let hub = clusters.connect("hub/hub-1");
+    let edge = clusters.connect("edge/edge-2");
     let config = r#"{"name":"KV_b","subjects":["$KV.b.>"],"num_replicas":3,"allow_direct":true,
         "max_msgs_per_subject":1}"#;
     assert!(
@@ -124,7 +127,8 @@ fn buckets_of_another_domain_are_reached_by_its_api_only() {
 #[test]
 fn a_leaf_finds_another_server_of_its_hub_when_the_one_it_has_dies() {
     let mut clusters = Cluster::start(hub_and_edge(3, 1));
-    let (hub, edge) = (clusters.connect("hub/hub-2"), clusters.connect("edge/edge-0"));
+    let hub = clusters.connect("hub/hub-2");
+    let edge = clusters.connect("edge/edge-0");
     clusters.wire(hub).subscribe("a", None);
     clusters.pass(Span::millis(200));
     let peer = |clusters: &Cluster| {
@@ -147,7 +151,8 @@ fn a_leaf_finds_another_server_of_its_hub_when_the_one_it_has_dies() {
 #[test]
 fn links_between_clusters_can_be_cut_slowed_and_blocked_by_the_names_of_the_clusters() {
     let mut clusters = Cluster::start(hub_and_edge(2, 2));
-    let (hub, edge) = (clusters.connect("hub/hub-0"), clusters.connect("edge/edge-0"));
+    let hub = clusters.connect("hub/hub-0");
+    let edge = clusters.connect("edge/edge-0");
     clusters.wire(hub).subscribe("a", None);
     clusters.pass(Span::millis(200));
     let heard = |clusters: &mut Cluster, within: u64| {
@@ -156,7 +161,8 @@ fn links_between_clusters_can_be_cut_slowed_and_blocked_by_the_names_of_the_clus
         clusters.wire(hub).received().len()
     };
     assert_eq!(heard(&mut clusters, 30), 1);
-    let (a, b) = ("edge".to_owned(), "hub".to_owned());
+    let a = "edge".to_owned();
+    let b = "hub".to_owned();
     let spec = LinkSpec::latency(Span::millis(150));
     clusters.apply_input(&Input::Link { a: a.clone(), b: b.clone(), spec });
     assert_eq!((heard(&mut clusters, 140), heard(&mut clusters, 140)), (0, 1));
@@ -180,7 +186,8 @@ fn what_a_link_denies_stays_at_home_and_the_trace_says_so() {
     topology.links[0].deny_exports = vec!["home.>".to_owned()];
     topology.links[0].deny_imports = vec!["far.>".to_owned()];
     let mut clusters = Cluster::start(topology);
-    let (hub, edge) = (clusters.connect("hub/hub-0"), clusters.connect("edge/edge-0"));
+    let hub = clusters.connect("hub/hub-0");
+    let edge = clusters.connect("edge/edge-0");
     for wire in [hub, edge] {
         clusters.wire(wire).subscribe(">", None);
     }

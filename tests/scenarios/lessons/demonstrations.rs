@@ -83,7 +83,8 @@ fn each_makes_its_point_within_twelve_presses() {
 fn lessons_that_are_demonstrations_need_one_key_and_end_with_their_point() {
     let all = super::published();
     for lesson in all.iter().filter(|lesson| lesson.is_demonstration) {
-        let (name, mut learner) = (&lesson.file, Learner::new(lesson));
+        let name = &lesson.file;
+        let mut learner = Learner::new(lesson);
         let items: usize = lesson.steps.iter().map(|step| step.items.len()).sum();
         for _ in 0..=items {
             let next = learner.panel().next;

@@ -49,7 +49,8 @@ fn no_guess_does_much_better_or_worse_than_chance() {
         assert_eq!(guessing::advice(lesson), [], "{}", lesson.file);
     }
     for guess in GUESSES {
-        let (mut right, mut chance) = (0.0_f64, 0.0);
+        let mut right = 0.0_f64;
+        let mut chance = 0.0;
         for (_, ask) in all.iter().flat_map(|lesson| lesson.predictions()) {
             let Some(is_right) = guess.is_right(ask) else { continue };
             right += f64::from(is_right);

@@ -156,7 +156,8 @@ fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
                 let mut learner = Learner::new(&lesson);
                 assert!(ways::go_to(&mut learner, number), "{name}: it has no task {number}");
                 let before = learner.panel();
-                let (step, item) = (before.step, ways::open(&before));
+                let step = before.step;
+                let item = ways::open(&before);
                 learner.did = vec![format!("{name}, task {number}")];
                 let steps = task.extra.iter().filter(|_| is_right).chain(way);
                 steps.for_each(|step| ways::perform(&mut learner, step));
@@ -322,7 +323,8 @@ fn guide() -> String {
 fn the_guide_explains_every_attribute_and_event() {
     let guide = guide();
     for attribute in ATTRIBUTES {
-        let (name, help) = (attribute.name, attribute.help);
+        let name = attribute.name;
+        let help = attribute.help;
         let line = format!("| `{}` | `{name}` |", attribute.noun.name());
         let row = guide.lines().find(|row| row.starts_with(&line));
         assert!(row.is_some_and(|row| row.contains(help)), "no row for {line} {help}");
@@ -383,7 +385,9 @@ fn every_command_that_is_shown_is_understood_here() {
     let mut titles: Vec<&str> = Vec::new();
     for (name, text) in lessons().into_iter().chain([others]) {
         let lesson = read(&name, &text);
-        let (mut step, mut shown, mut before) = (0, 0, None);
+        let mut step = 0;
+        let mut shown = 0;
+        let mut before = None;
         let played = check::play_with(&lesson, |world, mark| {
             if let LessonEvent::Entered(entered) = mark.event {
                 (step, before) = (entered, Some(world.clone()));

@@ -42,8 +42,10 @@ fn text(payload: &[u8]) -> String {
 }
 
 fn told(world: &World) -> Told {
-    let (mut told, mut calls) = (Told::default(), BTreeMap::new());
-    let (mut last_sent, mut last_retry) = (BTreeMap::new(), BTreeMap::new());
+    let mut told = Told::default();
+    let mut calls = BTreeMap::new();
+    let mut last_sent = BTreeMap::new();
+    let mut last_retry = BTreeMap::new();
     for event in world.sim().trace().iter() {
         match &event.kind {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. }

@@ -33,7 +33,8 @@ pub(super) fn outages(
     world: &World,
     stream_of: impl Fn(ProcId, &str, &BTreeSet<String>) -> Option<String>,
 ) -> Vec<Outage> {
-    let (mut tries, mut under_way) = (BTreeMap::new(), BTreeMap::new());
+    let mut tries = BTreeMap::new();
+    let mut under_way = BTreeMap::new();
     let mut deleted = BTreeSet::new();
     for event in world.sim().trace().iter() {
         match &event.kind {
@@ -41,7 +42,8 @@ pub(super) fn outages(
                 if let Some((reply, stream)) =
                     message.reply.clone().zip(stream_of(event.place, &message.subject, &deleted))
                 {
-                    let (sent, ended) = (event.at, event.at + TIMEOUT);
+                    let sent = event.at;
+                    let ended = event.at + TIMEOUT;
                     // A fault can send a frame twice, and each gets an answer.
                     tries.insert(
                         (event.place, reply, event.id),
@@ -96,9 +98,11 @@ fn waits(
     world: &World,
     stream_of: &impl Fn(ProcId, &str, &BTreeSet<String>) -> Option<String>,
 ) -> Vec<(ProcId, Try)> {
-    let (mut connected, mut failed, mut deleted) =
-        (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
-    let (mut subjects, mut all) = (BTreeMap::new(), Vec::new());
+    let mut connected = BTreeSet::new();
+    let mut failed = BTreeSet::new();
+    let mut deleted = BTreeSet::new();
+    let mut subjects = BTreeMap::new();
+    let mut all = Vec::new();
     let mut open: Vec<(ProcId, client::OpId, Try)> = Vec::new();
     for event in world.sim().trace().iter() {
         let client = event.place;
@@ -136,7 +140,8 @@ fn waits(
                 if let Some(stream) =
                     subject.and_then(|subject| stream_of(client, subject, &deleted))
                 {
-                    let (sent, ended) = (event.at, world.now());
+                    let sent = event.at;
+                    let ended = world.now();
                     open.push((
                         client,
                         *op,

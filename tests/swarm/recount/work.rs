@@ -29,7 +29,8 @@ pub(super) struct Work {
 impl Work {
     pub(super) fn of(world: &World) -> Self {
         let mut work = Self::default();
-        let (mut under_way, mut held) = (BTreeMap::new(), BTreeMap::new());
+        let mut under_way = BTreeMap::new();
+        let mut held = BTreeMap::new();
         // For each client without a connection, what it has finished since.
         let mut offline: BTreeMap<ProcId, Vec<String>> = BTreeMap::new();
         for event in world.sim().trace().iter() {

@@ -14,9 +14,11 @@ pub(super) struct Item<'a> {
 
 /// Returns the manifest of a course. All its lessons need the `shared` files.
 pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> String {
-    let (mut contents, mut resources) = (String::new(), String::new());
+    let mut contents = String::new();
+    let mut resources = String::new();
     for (Item { title, launch, files }, number) in items.iter().zip(1..) {
-        let (title, files) = (title_element(title), file_elements(files));
+        let title = title_element(title);
+        let files = file_elements(files);
         contents += &format!(
             r#"
       <item identifier="item-{number}" identifierref="sco-{number}">{title}</item>"#
@@ -30,7 +32,8 @@ pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> Strin
         );
     }
     let identifier = identifier(title);
-    let (title, shared) = (title_element(title), file_elements(shared));
+    let title = title_element(title);
+    let shared = file_elements(shared);
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
 <manifest identifier="{identifier}" version="1"

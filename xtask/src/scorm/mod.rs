@@ -58,11 +58,13 @@ impl Sco {
         if Path::new(argument).extension().is_some_and(|extension| extension == "md") {
             let text = fs::read_to_string(argument)
                 .with_context(|| format!("{argument} cannot be read"))?;
-            let (title, page) = (title_of(argument, &text)?, EMBED_PAGE.to_owned());
+            let title = title_of(argument, &text)?;
+            let page = EMBED_PAGE.to_owned();
             let files = copy(site, runtime_files(site, &text)?.iter().chain([&page]))?;
             return Ok(Self { title, files, page, markdown: Some(text) });
         }
-        let (page, source) = (format!("lesson-{argument}.html"), format!("lessons/{argument}.md"));
+        let page = format!("lesson-{argument}.html");
+        let source = format!("lessons/{argument}.md");
         if !site.join(&page).is_file() {
             let mut names: Vec<String> = (file_names(site)?.iter())
                 .filter_map(|name| name.strip_prefix("lesson-")?.strip_suffix(".html"))
@@ -100,7 +102,8 @@ pub(crate) fn run(args: &ScormArgs) -> Result<()> {
         zip.start_file(path, SimpleFileOptions::default())?;
         zip.write_all(bytes)?;
     }
-    let (bytes, output) = (zip.finish()?.into_inner(), args.output.display());
+    let bytes = zip.finish()?.into_inner();
+    let output = args.output.display();
     fs::write(&args.output, &bytes).with_context(|| format!("{output} cannot be written"))?;
     println!("Wrote {output} ({} kB). Upload it as a SCORM 1.2 package.", bytes.len() / 1000);
     Ok(())

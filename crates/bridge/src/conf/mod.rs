@@ -98,7 +98,8 @@ pub(crate) mod tests {
 
     /// Reads a text as a file of its own. Tests run side by side: each has a folder, by its thread.
     pub(crate) fn read_text(name: &str, text: &str) -> Result<Vec<Entry>> {
-        let (process, thread) = (std::process::id(), std::thread::current().id());
+        let process = std::process::id();
+        let thread = std::thread::current().id();
         let folder = std::env::temp_dir().join(format!("bridge-conf-{process}-{thread:?}"));
         fs::create_dir_all(&folder).unwrap();
         let path = folder.join(name);

@@ -91,8 +91,12 @@ impl Field {
     /// Creates a field without a value, which is shown on request.
     pub(super) fn other(place: FieldKind, flag: Flag) -> Self {
         let value = if flag.kind == Kind::Toggle { flag.default.to_owned() } else { String::new() };
-        let (offered, options, before) = (String::new(), Vec::new(), None);
-        let (is_fixed, is_first, is_choice) = (false, false, false);
+        let offered = String::new();
+        let options = Vec::new();
+        let before = None;
+        let is_fixed = false;
+        let is_first = false;
+        let is_choice = false;
         Self { flag, value, offered, options, is_fixed, is_first, is_choice, before, place }
     }
 
@@ -240,7 +244,8 @@ impl Field {
     /// Writes it as a flag, unless it says nothing new.
     pub(super) fn write(&self, all: bool, line: &mut LineBuilder) {
         let usual = self.before.as_deref().unwrap_or(self.flag.default);
-        let (name, is_on) = (self.flag.name, self.value == "true");
+        let name = self.flag.name;
+        let is_on = self.value == "true";
         // The value that takes back the setting that there was.
         let none = match self.flag.kind {
             Kind::Switch | Kind::Toggle => {

@@ -228,7 +228,8 @@ impl Form {
     fn command(&self) -> String {
         let is_given = |field: &Field| field.is_argument() && !field.can_be_left_out();
         let given = self.fields.iter().rposition(is_given);
-        let (mut args, mut flags) = (LineBuilder(String::new()), LineBuilder(String::new()));
+        let mut args = LineBuilder(String::new());
+        let mut flags = LineBuilder(String::new());
         let mut dashes = "";
         for (n, field) in self.fields.iter().enumerate() {
             match field.flag_name() {

@@ -48,7 +48,8 @@ pub(super) fn add(line: &mut LineBuilder, name: &str, value: &str) {
 /// domain and a slash.
 fn origin<'a>(part: impl Fn(&str) -> &'a str) -> String {
     let (domain, name) = part("stream").split_once('/').unwrap_or((part("domain"), part("stream")));
-    let (filter, transform) = (part("filter"), part("transform"));
+    let filter = part("filter");
+    let transform = part("transform");
     if domain.is_empty() && filter.is_empty() && transform.is_empty() {
         return name.to_owned();
     }

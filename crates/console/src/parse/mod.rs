@@ -209,7 +209,8 @@ impl Parser {
         let mut letters = letters.chars();
         while let Some(letter) = letters.next() {
             let Some(flag) = self.find(|flag| flag.short == Some(letter)) else {
-                let (flag, path) = (format!("-{letter}"), self.path());
+                let flag = format!("-{letter}");
+                let path = self.path();
                 if let Some(real) = real::flags(&path).find(|real| real.short == Some(letter)) {
                     return Err(absent_flag(real.name));
                 }

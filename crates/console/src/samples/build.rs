@@ -350,7 +350,8 @@ fn with_meta(code: Code, meta: &ObjectMeta) -> Code {
         lists.entry(name.clone()).or_default().push(value.clone());
     }
     let chunk = meta.max_chunk_size.filter(|size| ![0, CHUNK_SIZE].contains(size));
-    let (has_headers, plain) = (!lists.is_empty(), code.values.len());
+    let has_headers = !lists.is_empty();
+    let plain = code.values.len();
     let code = code
         .with("description", meta.description.as_deref().filter(|own| !own.is_empty()).map(text))
         .with("headers", has_headers.then(|| Value::Headers(meta.headers.clone())))
@@ -371,7 +372,8 @@ mod tests {
     #[test]
     fn a_key_whose_sequence_is_the_last_there_is_has_a_value() {
         let mut store = MessageStore::new(Storage::File, u64::MAX);
-        let (subject, payload) = ("$KV.config.colour".into(), "red".into());
+        let subject = "$KV.config.colour".into();
+        let payload = "red".into();
         let message = StoredMessage {
             seq: u64::MAX,
             at: Time::ZERO,

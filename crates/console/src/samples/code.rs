@@ -129,7 +129,8 @@ impl Code {
 
     /// Returns the lines of the call, and the code in them without texts.
     fn body(&self, language: Language, width: usize) -> (String, String) {
-        let (layout, mut out) = (Layout(language, width), (self.missing(language), String::new()));
+        let layout = Layout(language, width);
+        let mut out = (self.missing(language), String::new());
         if let Some(opens) = self.call.opens {
             self.write(&layout, opens.of(language), "", &mut out);
         }
@@ -194,7 +195,8 @@ impl Code {
     /// Returns comments that name what this language leaves out.
     fn missing(&self, language: Language) -> String {
         let flags = self.value("flags").filter(|_| language == Language::Cli);
-        let (mut names, mut out) = (Vec::new(), String::new());
+        let mut names = Vec::new();
+        let mut out = String::new();
         if let Some(options) = flags.or_else(|| self.value("fields")) {
             options.add_missing(language, &mut names);
         }

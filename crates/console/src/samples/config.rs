@@ -93,8 +93,8 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
     let mut fields = Vec::new();
     for option in table.rows {
         let is_shown = is_chosen(option, now) || was.is_some() && option.key != "ack_wait";
-        let (old, mut new) =
-            (was.map(|was| value_or_default(option, was)), value_or_default(option, now));
+        let old = was.map(|was| value_or_default(option, was));
+        let mut new = value_or_default(option, now);
         if is_shown && old.as_ref().is_none_or(|old| is_changed(old, &new)) {
             // An option that is removed gets an empty value.
             if new.is_null() {

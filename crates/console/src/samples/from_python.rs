@@ -84,7 +84,8 @@ fn consumer_of(arguments: &[&str]) -> Option<String> {
         let found = all.find(|(n, (name, _))| *name == wanted || name.is_empty() && *n == place);
         found.map(|(_, (_, value))| value)
     };
-    let (queue, durable) = (value("queue", 1), value("durable", 1));
+    let queue = value("queue", 1);
+    let durable = value("durable", 1);
     let name = durable.or(queue).unwrap_or("name");
     let subject = value("subject", 0).unwrap_or("subject");
     (queue.unwrap_or(name) == name)
@@ -104,7 +105,10 @@ fn called(line: &str, at: usize) -> Option<(&str, &str, &str)> {
 
 /// Splits arguments at their commas, up to the closing bracket.
 fn split(arguments: &str) -> Vec<&str> {
-    let (mut depth, mut quote, mut begin, mut found) = (0_u32, None, 0, Vec::new());
+    let mut depth = 0_u32;
+    let mut quote = None;
+    let mut begin = 0;
+    let mut found = Vec::new();
     for (at, letter) in arguments.char_indices() {
         let mut end = || {
             let argument = arguments.get(begin..at).unwrap_or_default().trim();
@@ -145,7 +149,8 @@ fn named(argument: &str) -> (&str, &str) {
 /// arguments in the row.
 fn command(row: &'static Call, own: &[&'static str], arguments: &[&str]) -> Option<String> {
     let cli = row.cells.of(Language::Cli).lines().last()?;
-    let (mut values, mut fields) = (Vec::new(), Vec::new());
+    let mut values = Vec::new();
+    let mut fields = Vec::new();
     for (place, argument) in arguments.iter().enumerate() {
         let (name, value) = named(argument);
         let wanted = match name {

@@ -60,7 +60,8 @@ impl Parser<'_> {
     /// Parses items up to the closing bracket, or to the end of the line. Returns nothing if the bracket is
     /// missing: then it opens a block.
     fn items(&mut self, close: Option<char>) -> Option<Vec<Line>> {
-        let (mut items, mut line) = (Vec::new(), Line::new());
+        let mut items = Vec::new();
+        let mut line = Line::new();
         loop {
             let mut letters = self.rest.chars();
             let letter = letters.next();
@@ -230,7 +231,8 @@ impl Layout {
 
 /// Returns a command line, broken with `\` before a flag if it gets too long.
 pub(super) fn command(words: &[String], most: usize) -> String {
-    let (mut text, mut width) = (String::new(), 0);
+    let mut text = String::new();
+    let mut width = 0;
     for word in words {
         let first = word.lines().next().unwrap_or_default().width();
         if width > 0 && width + 1 + first > most {
@@ -251,7 +253,8 @@ pub(super) fn command(words: &[String], most: usize) -> String {
 
 /// Returns JSON with line breaks between its fields if a line gets too long.
 pub(super) fn folded(json: &str) -> String {
-    let (mut out, mut width) = (String::new(), 16);
+    let mut out = String::new();
+    let mut width = 16;
     // Names and subjects contain no comma before a quotation mark.
     let fields = json.split_inclusive(",\"").collect::<Vec<_>>();
     for (n, field) in fields.iter().enumerate() {

@@ -403,7 +403,8 @@ fn span(language: Language, nanos: i64) -> String {
         (1_000_000, "time.Millisecond", "millis"),
         (1, "time.Nanosecond", "nanos"),
     ];
-    let (whole, rest) = (nanos / 1_000_000_000, nanos % 1_000_000_000);
+    let whole = nanos / 1_000_000_000;
+    let rest = nanos % 1_000_000_000;
     let fits = |of: &&(i64, &str, &str)| {
         nanos % of.0 == 0 && (language == Language::Go || !of.2.is_empty())
     };

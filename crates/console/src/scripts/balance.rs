@@ -134,7 +134,8 @@ fn relieve(
     ask: impl Fn(&mut Run<'_>, &str, &str) -> ScriptResult<bool>,
 ) -> ScriptResult<u64> {
     let Some(peer) = peers.get(from).filter(|peer| peer.offset > 0) else { return Ok(0) };
-    let (leads, mut above) = (peer.leads.clone(), peer.offset);
+    let leads = peer.leads.clone();
+    let mut above = peer.offset;
     run.log(run.at(), format!("Rebalancing server '{from}' with offset of {above}"));
     let mut moved = 0;
     for (entity, group) in leads {

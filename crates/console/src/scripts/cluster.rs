@@ -72,7 +72,8 @@ pub(crate) fn peer_remove(run: &mut Run<'_>, line: &Invocation) -> ScriptResult 
         return Err(run.fail(why));
     }
     let peer = line.arg(1).unwrap_or_default();
-    let (body, peer) = (json!({ "peer": peer }).to_string(), quoted(peer));
+    let body = json!({ "peer": peer }).to_string();
+    let peer = quoted(peer);
     run.log(run.at(), format!("Removing peer {peer}"));
     let done: Result<SuccessResponse, String> =
         run.api(&format!("STREAM.PEER.REMOVE.{name}"), body)?;

@@ -129,7 +129,8 @@ fn limits(config: &mut StreamConfig, line: &Invocation) -> Result<(), String> {
     }
     if let Some(bytes) = line.bytes("max-msg-size").filter(|n| *n != 0) {
         config.max_msg_size = i32::try_from(bytes.max(-1)).map_err(|_| {
-            let (bytes, most) = (comma(bytes.into()), comma(i32::MAX.into()));
+            let bytes = comma(bytes.into());
+            let most = comma(i32::MAX.into());
             format!("max value size {bytes} is too big maximum is {most}")
         })?;
     }

@@ -26,11 +26,13 @@ fn differences<T: Serialize>(old: &T, new: &T) -> Vec<String> {
         Value::Object(fields) => fields,
         _ => Map::new(),
     };
-    let (old, new) = (fields(old), fields(new));
+    let old = fields(old);
+    let new = fields(new);
     let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
     let mut lines = Vec::new();
     for name in names {
-        let (before, after) = (old.get(name), new.get(name));
+        let before = old.get(name);
+        let after = new.get(name);
         if before != after {
             lines.extend(before.map(|value| format!("-  {name}: {value}")));
             lines.extend(after.map(|value| format!("+  {name}: {value}")));

@@ -94,7 +94,8 @@ pub(crate) fn of_stream(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 /// `nats consumer graph`
 pub(crate) fn of_consumer(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let info = consumer::pick(run, line)?;
-    let (stream, name) = (&info.stream_name, &info.name);
+    let stream = &info.stream_name;
+    let name = &info.name;
     let title = format!("Consumer Statistics for {stream} > {name}");
     follow(run, &format!("CONSUMER.INFO.{stream}.{name}"), &title, CONSUMER, 4)
 }
@@ -113,7 +114,8 @@ fn follow(
     let mut last = Some((sample, tick));
     let mut drawn = vec![vec![0; WIDTH]; charts.len()];
     run.set_continuous();
-    let (mut ended, mut full) = (Ok(()), false);
+    let mut ended = Ok(());
+    let mut full = false;
     for asked in 0..MOST {
         tick = (tick + TICK).max(run.at());
         run.pause(tick.since(run.at()));
@@ -138,7 +140,8 @@ fn follow(
         let now = run.at();
         if let Some((before, then)) = &last {
             for (chart, values) in charts.iter().zip(&mut drawn) {
-                let (number, since) = ((chart.number)(&sample), (chart.number)(before));
+                let number = (chart.number)(&sample);
+                let since = (chart.number)(before);
                 values.remove(0);
                 values.push(if chart.rate { rate(number, since, *then, now) } else { number });
             }

@@ -73,7 +73,8 @@ fn send(
     let print = |run: &mut Run<'_>, at: Time, n: u32| {
         if is_told {
             let numbered = numbered(&message(), n.into());
-            let (size, subject) = (numbered.text.len(), quoted(&numbered.subject));
+            let size = numbered.text.len();
+            let subject = quoted(&numbered.subject);
             run.log(at, format!("Published {size} bytes to {subject}"));
         }
     };
@@ -227,7 +228,8 @@ pub(super) fn draft(line: &Invocation) -> Draft {
 
 /// Returns the message of a line with its template functions filled in.
 fn filled(line: &Invocation, values: &Values<'_>) -> Draft {
-    let (mut message, mut rng) = (draft(line), line.rng().fork(values.count));
+    let mut message = draft(line);
+    let mut rng = line.rng().fork(values.count);
     let headers = message.headers.iter_mut().map(|(_, value)| value);
     for text in [&mut message.subject, &mut message.text].into_iter().chain(headers) {
         *text = cli_template::fill(text, values, &mut rng);

@@ -297,8 +297,8 @@ fn state(block: &mut Columns, info: &StreamInfo) {
     let names = info.alternates.iter().map(|a| a.name.width()).max().unwrap_or(0);
     let clusters = info.alternates.iter().map(|a| a.cluster.width()).max().unwrap_or(0);
     for (i, other) in info.alternates.iter().enumerate() {
-        let (name, cluster) =
-            (align_right(&other.name, names), align_right(&other.cluster, clusters));
+        let name = align_right(&other.name, names);
+        let cluster = align_right(&other.cluster, clusters);
         let mut text = format!("{name}: Cluster: {cluster}");
         if !other.domain.is_empty() {
             text.push_str(&format!(" Domain: {}", other.domain));

@@ -75,7 +75,8 @@ pub(crate) fn restore(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if let Some(replicas) = line.number("replicas") {
         change.insert("num_replicas".to_owned(), Value::from(replicas));
     }
-    let (cluster, tags) = (line.text("cluster"), line.all("tag"));
+    let cluster = line.text("cluster");
+    let tags = line.all("tag");
     if cluster.is_some() || !tags.is_empty() {
         let mut placement = Map::new();
         placement.insert("cluster".to_owned(), Value::from(cluster.unwrap_or_default()));

@@ -86,7 +86,8 @@ pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.print_all(pretty_json(&gaps));
         return Ok(());
     }
-    let (count, total) = (gaps.len() as u64, deleted.len() as u64);
+    let count = gaps.len() as u64;
+    let total = deleted.len() as u64;
     let title = format!("{} gaps found in Stream {name}", comma(count.into()));
     let mut table = Table::new(title, &["First Message", "Last Message", "Messages"]);
     for [first, last] in &gaps {

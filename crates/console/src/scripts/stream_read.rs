@@ -80,7 +80,8 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         return Ok(());
     }
     let RawMessage { subject, seq, time, .. } = &message;
-    let (received, age) = (go_time(&time.text()), ago(run.at(), *time));
+    let received = go_time(&time.text());
+    let age = ago(run.at(), *time);
     run.print(format!("Item: {name}#{seq} received {received} ({age}) on Subject {subject}"));
     run.print("");
     let headers = headers(&message);
@@ -97,7 +98,8 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 pub(crate) fn view(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let size = line.arg(1).and_then(|size| size.parse().ok()).unwrap_or(10u64).clamp(1, 25);
     let stream = pick(run, line, "could not load Stream")?;
-    let (name, state) = (&stream.config.name, &stream.state);
+    let name = &stream.config.name;
+    let state = &stream.state;
     let filter = line.text("subject").unwrap_or(">");
     let start = line.number("id").and_then(|id| u64::try_from(id).ok()).unwrap_or(1);
     let mut seq = start.max(state.first_seq).max(1);

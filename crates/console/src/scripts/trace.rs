@@ -34,7 +34,8 @@ const JETSTREAM: u64 = 5;
 
 /// `nats trace`
 pub(crate) fn trace(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    let (subject, deliver) = (line.arg(0).unwrap_or_default(), line.on("deliver"));
+    let subject = line.arg(0).unwrap_or_default();
+    let deliver = line.on("deliver");
     let how = if deliver { " with delivery to the final destination" } else { "" };
     run.print(format!("Tracing message route to subject {subject}{how}"));
     run.print("");
@@ -68,7 +69,8 @@ pub(crate) fn trace(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
             other => run.fail(describe_failure(other)),
         });
     };
-    let (times, printed) = (line.on("timestamp"), Vec::new());
+    let times = line.on("timestamp");
+    let printed = Vec::new();
     let mut printed = TracePrinter { run, traces: &traces, printed, times, counts: [0; 5] };
     printed.trace(first, 0, time(&first["events"][0]));
     let counts = printed.counts;
@@ -143,7 +145,8 @@ impl TracePrinter<'_, '_> {
         let mut goes_on = false;
         // First what it is here, then where it goes from here.
         let leaves = |step: &&Value| text(step, "type") == "eg";
-        let (here, on) = (steps(trace).iter(), steps(trace).iter());
+        let here = steps(trace).iter();
+        let on = steps(trace).iter();
         for step in here.filter(|step| !leaves(step)).chain(on.filter(leaves)) {
             let error = text(step, "error");
             self.print(depth, since, step, &describe_step(&trace["server"], step));

@@ -155,7 +155,8 @@ impl Session {
                 }
                 if invocation.verb == Verb::MetaStepDown {
                     let (what, inputs) = meta_leader::step_down(invocation, world);
-                    let (client, what) = (self.client.clone(), what.with_notes(notes));
+                    let client = self.client.clone();
+                    let what = what.with_notes(notes);
                     return Ok(self.push_entry(line, client, what, inputs, world));
                 }
                 if let Some(done) = topology::run(&invocation, world) {

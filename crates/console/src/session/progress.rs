@@ -27,7 +27,8 @@ impl Session {
         client: &Client,
         world: &World,
     ) -> Result<(Vec<IssuedOp>, Call), Box<Output>> {
-        let (mut ops, mut views) = (Vec::<IssuedOp>::new(), Vec::new());
+        let mut ops = Vec::<IssuedOp>::new();
+        let mut views = Vec::new();
         loop {
             let mut run = script(invocation, &views, world.now());
             let call = match scripts::run(&mut run, invocation) {
@@ -206,7 +207,9 @@ impl Session {
         };
         let ops = &ops[skipped..];
         let mut views: Vec<OpView<'_>> = Vec::new();
-        let (mut lost, mut lasting, mut away) = (false, false, false);
+        let mut lost = false;
+        let mut lasting = false;
+        let mut away = false;
         if let Some((process, client)) = world_facts::client(world, &entry.client) {
             away = client.connection().connected_to().is_none();
             for issued in ops {

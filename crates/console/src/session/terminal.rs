@@ -126,7 +126,8 @@ pub(crate) fn base_name(path: &str) -> &str {
 
 /// Creates a file with this content.
 pub(crate) fn new_file(name: &str, content: impl Into<Bytes>) -> Arc<File> {
-    let (content, mut hasher) = (content.into(), Hasher::default());
+    let content = content.into();
+    let mut hasher = Hasher::default();
     hasher.update(&content);
     Arc::new(File::new(name, content, hasher.finish()))
 }

@@ -52,7 +52,8 @@ pub(super) fn takes_anything(word: &str) -> bool {
 /// Returns the line for a benchmark in the syntax of natscli 0.1, `nats bench SUBJECT --pub 1`, if these
 /// words are one. It has one client, which publishes if any did.
 pub(super) fn bench(words: &[&str]) -> Option<String> {
-    let (mut words, mut flags) = (words.strip_prefix(&["nats"])?.iter().copied(), Vec::new());
+    let mut words = words.strip_prefix(&["nats"])?.iter().copied();
+    let mut flags = Vec::new();
     let mut plain = Vec::new();
     while let Some(word) = words.next() {
         let Some(flag) = word.strip_prefix("--").or((word == "-s").then_some("server")) else {

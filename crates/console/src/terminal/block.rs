@@ -87,7 +87,8 @@ pub(super) fn split(block: &str) -> Vec<Command> {
     // Further down, this sign may be output or a redirection.
     let has_angles = first.is_some_and(|line| line.starts_with("> "));
     let has_prompts = has_angles || block.lines().any(|line| after_prompt(line, false).is_some());
-    let (mut lines, mut commands) = (block.lines(), Vec::new());
+    let mut lines = block.lines();
+    let mut commands = Vec::new();
     while let Some(line) = lines.next() {
         let line = match after_prompt(line, has_angles) {
             Some(line) => line,
@@ -129,14 +130,17 @@ fn after_prompt(line: &str, has_angles: bool) -> Option<&str> {
 
 /// Splits a line into tokens, with the following lines that belong to it.
 fn tokens<'a>(mut line: &'a str, lines: &mut Lines<'a>) -> Vec<Token> {
-    let (mut tokens, mut word, mut quote) = (Vec::new(), String::new(), None);
+    let mut tokens = Vec::new();
+    let mut word = String::new();
+    let mut quote = None;
     let end_word = |word: &mut String, tokens: &mut Vec<Token>| {
         if !word.is_empty() {
             tokens.push(Token::Word(std::mem::take(word)));
         }
     };
     loop {
-        let (mut chars, mut is_continued) = (line.chars(), false);
+        let mut chars = line.chars();
+        let mut is_continued = false;
         while let Some(c) = chars.next() {
             match (quote, c) {
                 (None | Some('"'), '\\') if chars.as_str().trim().is_empty() => {
@@ -212,7 +216,8 @@ fn command(tokens: &[Token], lines: &mut Lines<'_>) -> Command {
         let (wrapper, words) = words.split_at(wrapper_length(&words));
         command.wrapper += &wrapper.join(" ");
         command.unsupported = command.unsupported.take().or_else(|| unsupported(words));
-        let (mut words, mut kept) = (words.iter().copied().peekable(), Vec::new());
+        let mut words = words.iter().copied().peekable();
+        let mut kept = Vec::new();
         while let Some(word) = words.next() {
             if word == "2>&1" {
                 continue;
@@ -276,7 +281,8 @@ fn placeholder(words: &[&str]) -> Option<String> {
 /// Returns whether a shell would put a variable or the output of a command into a word.
 fn expands(word: &str) -> bool {
     let mut expands = false;
-    let (mut chars, mut quote) = (word.chars(), None);
+    let mut chars = word.chars();
+    let mut quote = None;
     while let Some(c) = chars.next() {
         match (quote, c) {
             (Some(open), _) if c == open => quote = None,
@@ -298,7 +304,8 @@ fn expands(word: &str) -> bool {
 
 /// Makes one command of each loop, condition or function, so that its body does not run.
 fn join_compounds(commands: Vec<Command>) -> Vec<Command> {
-    let (mut joined, mut depth) = (Vec::<Command>::new(), 0_usize);
+    let mut joined = Vec::<Command>::new();
+    let mut depth = 0_usize;
     let begins_body = |next: &Command| next.text.split(' ').next() == Some("do");
     let mut commands = commands.into_iter().peekable();
     while let Some(command) = commands.next() {

@@ -86,7 +86,8 @@ pub(super) fn plan(command: &Command, session: &Session) -> Plan {
         (Some(unsupported), _) => return explain(unsupported),
         (None, _) => {}
     }
-    let (mut programs, mut notes) = (&command.programs[..], Vec::new());
+    let mut programs = &command.programs[..];
+    let mut notes = Vec::new();
     if !command.wrapper.is_empty() {
         notes.push(Line::hint(format!("That ran here, without `{}`.", command.wrapper)));
     }

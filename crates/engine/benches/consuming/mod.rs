@@ -63,7 +63,9 @@ impl Consuming {
         act: impl FnOnce(&mut Consumer, &mut ConsumerContext<'_>),
     ) -> Vec<Output> {
         let mut out = Vec::new();
-        let (store, stream, rng) = (&self.store, &self.stream, &mut self.rng);
+        let store = &self.store;
+        let stream = &self.stream;
+        let rng = &mut self.rng;
         let interest = &|_: &str| true;
         let cx = &mut ConsumerContext {
             now,

@@ -55,7 +55,8 @@ pub(crate) fn catch_up(mut world: World) -> World {
 }
 
 fn api(world: &mut World, client: &str, name: &str, body: &str) {
-    let (subject, body) = (format!("$JS.API.STREAM.CREATE.{name}"), body.to_owned());
+    let subject = format!("$JS.API.STREAM.CREATE.{name}");
+    let body = body.to_owned();
     let call = Call::Api { subject, body };
     world
         .try_apply_input(&Input::Call { client: client.to_owned(), call })

@@ -57,8 +57,8 @@ fn evaluate(call: &str, values: &Values<'_>, rng: &mut Rng) -> Option<String> {
         ["Time"] => utc(now).strftime("%-I:%M%p").to_string(),
         ["Request"] => values.request?.to_owned(),
         ["Random", one, other] => {
-            let (one, other) =
-                (u64::from(one.parse::<u32>().ok()?), u64::from(other.parse::<u32>().ok()?));
+            let one = u64::from(one.parse::<u32>().ok()?);
+            let other = u64::from(other.parse::<u32>().ok()?);
             let length = one.min(other) + rng.below(one.abs_diff(other) + 1);
             rng.base62(usize::try_from(length).unwrap_or(LONGEST).min(LONGEST))
         }

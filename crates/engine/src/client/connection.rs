@@ -280,7 +280,8 @@ impl Connection {
         let sid: Sid = self.next_sid.to_string().into();
         self.next_sid += 1;
         self.subscriptions.insert(Arc::clone(&sid), op);
-        let (subject, queue) = (subject.into(), queue.map(Into::into));
+        let subject = subject.into();
+        let queue = queue.map(Into::into);
         self.send(cx, ClientOp::Sub { subject, queue, sid: Arc::clone(&sid) });
         sid
     }

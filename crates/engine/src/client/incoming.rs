@@ -113,7 +113,8 @@ impl Client {
     /// Records and answers a message that an operation received, and ends the operation if that was its last
     /// message.
     pub(super) fn record_message(&mut self, cx: &mut Context<'_>, op: OpId, message: Message) {
-        let (now, before) = (cx.now(), cx.cause());
+        let now = cx.now();
+        let before = cx.cause();
         let Some(record) = self.ops.get_mut(&op) else { return };
         record.received_total += 1;
         record.received_bytes += message.payload.len() as u64;
@@ -122,9 +123,13 @@ impl Client {
         if record.received.len() > RECEIVED_KEPT {
             record.received.pop_front();
         }
-        let (total, own, max) = (record.received_total, record.own, record.call.max());
-        let (reply, payload) = (message.reply.clone(), message.payload.clone());
-        let (subject, mut is_last) = (Arc::clone(&message.subject), false);
+        let total = record.received_total;
+        let own = record.own;
+        let max = record.call.max();
+        let reply = message.reply.clone();
+        let payload = message.payload.clone();
+        let subject = Arc::clone(&message.subject);
+        let mut is_last = false;
         if record.call.reading().is_some_and(|reading| reading.to_end) {
             let whole = record.part_of;
             record.progress.replies.push(message);
@@ -203,7 +208,8 @@ impl Client {
                 let filled = body.as_deref().map(|body| {
                     // The CLI counts requests from zero.
                     let count = received.saturating_sub(1).to_string();
-                    let (request, now) = (String::from_utf8_lossy(&payload), op.cx.now());
+                    let request = String::from_utf8_lossy(&payload);
+                    let now = op.cx.now();
                     let values = Values {
                         count: &count,
                         id_suffix: "",

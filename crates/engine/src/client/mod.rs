@@ -188,7 +188,8 @@ impl OpRecord {
 
     /// Returns the reply subject of a message that it received from a consumer.
     fn reply_subject(&self, own_id: OpId, number: Option<u64>) -> Result<Subject, String> {
-        let (id, total) = (own_id.0, self.received_total);
+        let id = own_id.0;
+        let total = self.received_total;
         let number = number.unwrap_or(total);
         let place = number.saturating_add(self.received.len() as u64).checked_sub(total + 1);
         let (_, message) =

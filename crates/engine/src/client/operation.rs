@@ -120,7 +120,10 @@ impl Client {
                 return states.consuming.get_or_insert_default().begin(&mut op);
             }
             Call::Answer { op: from, message, answer, wait } => {
-                let (from, number, payload, wait) = (*from, *message, answer.payload(), *wait);
+                let from = *from;
+                let number = *message;
+                let payload = answer.payload();
+                let wait = *wait;
                 return self.begin_answer(cx, id, (from, number), payload, wait);
             }
             Call::Backup { .. } => return Transfer::begin_backup(&mut op),
@@ -277,7 +280,9 @@ impl Client {
         let outcome = Arc::new(outcome);
         record.outcome = Some(Arc::clone(&outcome));
         self.pending.remove(&op);
-        let (own, part_of, progress) = (record.own, record.part_of, &mut record.progress);
+        let own = record.own;
+        let part_of = record.part_of;
+        let progress = &mut record.progress;
         progress.reply = None;
         progress.awaited = Vec::new();
         if let Some(timer) = progress.timer.take() {

@@ -64,7 +64,8 @@ impl OpenOp<'_> {
 
     /// Publishes an atomic batch. The last message commits it, and is acknowledged.
     pub(super) fn publish_batch(&mut self, messages: Vec<Message>) {
-        let (id, count) = (self.cx.rng().base62(22), messages.len());
+        let id = self.cx.rng().base62(22);
+        let count = messages.len();
         for (n, message) in messages.into_iter().enumerate() {
             let headers =
                 message.headers.unwrap_or_else(|| Headers::new([("Nats-Batch-Id", id.as_str())]));

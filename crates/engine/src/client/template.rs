@@ -62,7 +62,8 @@ fn replace(word: &str, facts: &Facts<'_>, rng: &mut Rng) -> Result<String, Strin
             of => Ok((facts.count.saturating_sub(1) / of + 1).to_string()),
         },
         ("Random", [low, high]) => {
-            let (low, high) = (number(low)?, number(high)?);
+            let low = number(low)?;
+            let high = number(high)?;
             if low > high {
                 return Err(format!("{{{{{word}}}}}: {low} is more than {high}"));
             }

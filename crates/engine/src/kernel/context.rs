@@ -215,7 +215,8 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
             Some(link) if link.spec.bandwidth > 0 => P::wire_len(&frame),
             _ => 0,
         };
-        let (me, cause) = (self.me, self.cause);
+        let me = self.me;
+        let cause = self.cause;
         let mut event = None;
         self.core.post(conn, me, len, |core, arrives, times| {
             let kind = EventKind::Sent { conn, to, frame: frame.clone(), arrives };
@@ -232,7 +233,9 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
     /// Opens a connection. The process gets a [`super::Stimulus::Opened`] or [`super::Stimulus::Closed`] as
     /// the result, or nothing at all if the link is blocked.
     pub fn dial(&mut self, to: ProcId, port: Port) -> ConnId {
-        let (me, cause, now) = (self.me, self.cause, self.core.now);
+        let me = self.me;
+        let cause = self.cause;
+        let now = self.core.now;
         let Core { net, trace, .. } = &mut *self.core;
         let id = net.dial(me, to, port, |conn| {
             trace.push(now, me, Some(cause), EventKind::Dialled { conn, to, port })

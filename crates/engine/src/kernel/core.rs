@@ -96,7 +96,8 @@ impl<P: ProcessTypes> Core<P> {
         packet: impl FnOnce(&mut Self, Time, u32) -> Packet<P>,
     ) -> bool {
         let Some(conn) = self.net.conns.get(&id) else { return false };
-        let (side, to) = (conn.side(from), conn.peer(from));
+        let side = conn.side(from);
+        let to = conn.peer(from);
         // Behind the packets held already, even if the link is not blocked any more.
         if self.net.is_blocked(from, to) {
             let packet = packet(self, Time::MAX, 0);

@@ -186,7 +186,8 @@ impl<P: ProcessTypes> Net<P> {
     ) -> Option<(Time, u32)> {
         let conn = self.conns.get_mut(&conn)?;
         let side = conn.side(from);
-        let (a, b) = (conn.ends[0].min(conn.ends[1]), conn.ends[0].max(conn.ends[1]));
+        let a = conn.ends[0].min(conn.ends[1]);
+        let b = conn.ends[0].max(conn.ends[1]);
         let spec = self.links.get(&(a, b)).map_or(self.default, |link| link.spec);
         let mut leaves = now;
         if spec.bandwidth > 0 {

@@ -97,7 +97,8 @@ impl<T> Queue<T> {
 
     /// Removes the entries of the items that `wanted` picks, and returns them in no particular order.
     fn unlink(&mut self, wanted: impl Fn(&T) -> bool) -> Vec<Entry> {
-        let (heap, items) = (&mut self.heap, &self.items);
+        let heap = &mut self.heap;
+        let items = &self.items;
         let mut places = Vec::new();
         heap.retain(|Reverse(entry)| {
             let taken = items.get(entry.place).and_then(Option::as_ref).is_some_and(&wanted);

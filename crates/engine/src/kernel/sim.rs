@@ -163,7 +163,8 @@ impl<P: Process> Sim<P> {
     /// Returns the time of the next step, if there is one.
     pub fn next_at(&mut self) -> Option<Time> {
         self.discard_stale();
-        let (next, now) = (self.core.queue.peek()?.0, self.core.now);
+        let next = self.core.queue.peek()?.0;
+        let now = self.core.now;
         (next <= Time::END).then_some(next.max(now))
     }
 
@@ -248,7 +249,8 @@ impl<P: Process> Sim<P> {
     /// Handles the arrival of a packet. Returns false if it has no effect.
     fn arrive(&mut self, id: ConnId, from: ProcId, packet: Packet<P>) -> bool {
         let Some(conn) = self.core.net.conns.get_mut(&id) else { return false };
-        let (side, to) = (conn.side(from), conn.peer(from));
+        let side = conn.side(from);
+        let to = conn.peer(from);
         let dead = conn.gone[1 - side]
             || self.slots.get(to.0 as usize).is_none_or(|slot| slot.state == ProcState::Down);
         let port = conn.port;

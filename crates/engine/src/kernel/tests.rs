@@ -341,7 +341,8 @@ fn a_short_memory_changes_nothing_but_what_is_remembered() {
         run(&mut sim);
         sim
     };
-    let (all, few) = (course(None), course(Some(200)));
+    let all = course(None);
+    let few = course(Some(200));
     assert_eq!(all.trace().digest(), few.trace().digest());
     assert_eq!(all.trace().len(), few.trace().len());
     assert!(few.trace().iter().count() <= 600 && few.trace().first() > EventId(0));

@@ -40,7 +40,8 @@ mod tests {
     #[test]
     fn a_nuid_has_22_characters() {
         let mut rng = Rng::new(1);
-        let (a, b) = (nuid(&mut rng), nuid(&mut rng));
+        let a = nuid(&mut rng);
+        let b = nuid(&mut rng);
         assert_eq!(a.len(), 22);
         assert_ne!(a, b);
         assert!(a.bytes().all(|b| b.is_ascii_alphanumeric()));

@@ -81,7 +81,8 @@ pub fn matches(pattern: &str, subject: &str) -> bool {
 
 /// Returns whether some subject matches both patterns.
 pub fn overlaps(a: &str, b: &str) -> bool {
-    let (mut a, mut b) = (Some(a), Some(b));
+    let mut a = Some(a);
+    let mut b = Some(b);
     loop {
         let ((token_a, rest_a), (token_b, rest_b)) = match (a, b) {
             (None, None) => return true,
@@ -100,7 +101,8 @@ pub fn overlaps(a: &str, b: &str) -> bool {
 
 /// Returns whether every subject that matches `a` also matches `b`.
 pub fn is_subset(a: &str, b: &str) -> bool {
-    let (mut a, mut b) = (Some(a), Some(b));
+    let mut a = Some(a);
+    let mut b = Some(b);
     loop {
         let ((token_a, rest_a), (token_b, rest_b)) = match (a, b) {
             (None, None) => return true,

@@ -54,7 +54,9 @@ impl Cluster {
         advisory: &ConsumerAdvisory,
         effects: &mut Effects,
     ) {
-        let (now, account, domain) = (cx.now(), Account::Global.name(), self.domain());
+        let now = cx.now();
+        let account = Account::Global.name();
+        let domain = self.domain();
         let by = AdvisorySource { stream, consumer, account, domain };
         self.publish_advisory(cx, &advisory.subject(stream, consumer), effects, |id| {
             advisory.to_json(id, now, by)

@@ -61,7 +61,8 @@ impl Answer {
 /// is 0.
 pub(super) fn page<T>(items: Vec<T>, offset: i64, limit: u64) -> (Vec<T>, u64) {
     let offset = u64::try_from(offset).unwrap_or(0).min(items.len() as u64);
-    let (skip, take) = (offset as usize, limit as usize);
+    let skip = offset as usize;
+    let take = limit as usize;
     (items.into_iter().skip(skip).take(take).collect(), offset)
 }
 

@@ -73,7 +73,8 @@ impl Server {
             let cause = cx.cause();
             match output {
                 Output::Deliver { to, message, sseq: seq, dseq, deliveries } => {
-                    let (subject, to_all) = (Arc::clone(&message.subject), Arc::clone(&to));
+                    let subject = Arc::clone(&message.subject);
+                    let to_all = Arc::clone(&to);
                     hosted.record_delivery(
                         cx,
                         Delivery { seq, dseq, deliveries, subject, to: to_all },
@@ -92,12 +93,14 @@ impl Server {
                 Output::Status { to, headers, reply } => {
                     // A status that ends a pull request is recorded in the trace.
                     if let Some((code, text)) = headers.status().filter(|(code, _)| *code != 100) {
-                        let (reply, text) = (Arc::clone(&to), text.into());
+                        let reply = Arc::clone(&to);
+                        let text = text.into();
                         let what = ConsumerNote::PullEnded { reply, code, text };
                         let note = cx.note(hosted.note(what));
                         cx.because(note);
                     }
-                    let (headers, payload) = (Some(headers), Bytes::new());
+                    let headers = Some(headers);
+                    let payload = Bytes::new();
                     self.publish(cx, &Message { subject: to, reply, headers, payload });
                     cx.because(cause);
                 }

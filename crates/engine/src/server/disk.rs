@@ -140,7 +140,8 @@ impl Disk {
 
     /// Returns the time of the next flush.
     pub(super) fn next_sync(&self, now: Time, every: Span) -> Time {
-        let (next, every) = (self.next_sync, every.0.max(1));
+        let next = self.next_sync;
+        let every = every.0.max(1);
         if now < next || next == Time::MAX {
             next
         } else {

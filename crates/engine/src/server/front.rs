@@ -96,10 +96,12 @@ impl Front {
         subject: &Subject,
         by: Option<ConnId>,
     ) -> Message {
-        let (reply, body) = (message.reply.clone(), message.payload.clone());
+        let reply = message.reply.clone();
+        let body = message.payload.clone();
         let request = Request { reply, subject: Arc::clone(subject), body, by };
         let Requester { reply, .. } = self.remember(server.cluster, request);
-        let (subject, headers) = (Arc::clone(subject), message.headers.clone());
+        let subject = Arc::clone(subject);
+        let headers = message.headers.clone();
         let payload = message.payload.clone();
         let request = Message { subject, reply: Some(reply), headers, payload };
         server.cluster.router.routes.announce(server.cx, RouteOp::system(request.clone()));
@@ -109,7 +111,8 @@ impl Front {
     /// Remembers a request until it is answered.
     fn remember(&mut self, cluster: &Cluster, request: Request) -> Requester {
         self.next_reply += 1;
-        let (id, number) = (cluster.router.id(), self.next_reply);
+        let id = cluster.router.id();
+        let number = self.next_reply;
         let reply: Subject = format!("_R_.{}.{number:08}", &id[1..9]).into();
         self.requests.insert(Arc::clone(&reply), request);
         if self.requests.len() > MAX_REQUESTS {
@@ -182,7 +185,8 @@ impl Front {
         } else if let Some((start, bytes)) = self.restores.remove(&answer.subject) {
             // The client has the answer about its restored stream.
             let stream = request.subject.split('.').nth(3).unwrap_or_default().into();
-            let (start, end) = (start.into(), server.cx.now().into());
+            let start = start.into();
+            let end = server.cx.now().into();
             let done = TransferAdvisory::RestoreDone { start, end, bytes };
             server.effects.push(Effect::AdviseTransfer(stream, request.by, done));
         }
@@ -261,7 +265,8 @@ impl Front {
         let (Some(endpoint), Some(reply)) = (endpoint, request.reply.clone()) else {
             return;
         };
-        let (headers, body) = (request.headers.as_ref(), &request.payload[..]);
+        let headers = request.headers.as_ref();
+        let body = &request.payload[..];
         let requester = Requester { server: from, reply };
         let call = Call {
             cluster: server.cluster,
@@ -306,7 +311,8 @@ impl Front {
                 let request = SnapshotRequest::decode(body)?;
                 let name = endpoint.stream().unwrap_or_default();
                 let stream = server.streams.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
-                let (what, by) = ((stream, &consumers[..]), (requester, asker));
+                let what = (stream, &consumers[..]);
+                let by = (requester, asker);
                 self.transfers.send(server, what, &request, by);
             }
         }
@@ -344,8 +350,8 @@ impl Front {
             return self.respond(server, &requester, answer);
         };
         let last = server.streams.get(&name).map_or(0, |stream| stream.stream.store().last_seq());
-        let (outcome, endpoint) =
-            (Outcome::Send(gather.saved(last)), Endpoint::StreamSnapshot(&name));
+        let outcome = Outcome::Send(gather.saved(last));
+        let endpoint = Endpoint::StreamSnapshot(&name);
         let request = (endpoint, &body[..]);
         let done = self.handle_outcome(server, outcome, request, &requester);
         if let Err(error) = done {
@@ -379,7 +385,9 @@ impl Front {
         (key, reply): (&Subject, &Subject),
     ) {
         // It is answered when the stream has a leader, like a request to create a stream.
-        let (reply, body, by) = (Some(Arc::clone(reply)), Bytes::new(), receiving.asker);
+        let reply = Some(Arc::clone(reply));
+        let body = Bytes::new();
+        let by = receiving.asker;
         let request = Request { reply, subject: Arc::clone(key), body, by };
         let requester = self.remember(server.cluster, request);
         let waits = Arc::clone(&requester.reply);
@@ -447,7 +455,9 @@ mod tests {
 
     #[test]
     fn a_request_is_forwarded_and_its_client_gets_one_answer() {
-        let (mut front, streams, mut cx) = (Front::default(), Streams::default(), TestHost::new());
+        let mut front = Front::default();
+        let streams = Streams::default();
+        let mut cx = TestHost::new();
         let mut cluster = Cluster::new(Arc::new(ServerConfig::of_first(3)));
         cluster.router = cluster.router.with_routes(1..3);
         let asked = Message::new("$JS.API.STREAM.NAMES", "").with_reply("inbox");

@@ -18,7 +18,8 @@ impl Server {
             GatewayOp::Message { message, to, queues, plain, awaits_reply } => {
                 let reply_to =
                     awaits_reply.then(|| Arc::clone(self.cluster.config.cluster_of(from)));
-                let (queues, reply_to) = (&*queues, reply_to.as_ref());
+                let queues = &*queues;
+                let reply_to = reply_to.as_ref();
                 self.expect_reply(cx, &message, reply_to);
                 let to = to.as_ref().unwrap_or(&message.subject);
                 self.route(
@@ -29,7 +30,8 @@ impl Server {
                 );
             }
             GatewayOp::Relayed(relayed) => {
-                let (routes, onward) = (&self.cluster.router.routes, Arc::clone(&relayed));
+                let routes = &self.cluster.router.routes;
+                let onward = Arc::clone(&relayed);
                 match relayed.to {
                     Some(to) if to == self.cluster.config.me => {}
                     Some(to) => return routes.send(cx, to, RouteOp::Relayed(onward)),

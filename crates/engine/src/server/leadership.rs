@@ -75,7 +75,8 @@ impl Server {
             // It had no other replicas and has a group now.
             return advise_elected(self, cx);
         }
-        let (is_new, replicated) = (stream.created_for.is_some(), stream.group.is_some());
+        let is_new = stream.created_for.is_some();
+        let replicated = stream.group.is_some();
         let has_consumers = !stream.consumers.is_empty();
         let changes = stream.lead();
         self.change_interest(cx, changes);
@@ -107,8 +108,8 @@ impl Server {
             // It had no other replicas and has a group now.
             return advise_elected(self, cx);
         }
-        let (replicated, changes) =
-            (local.hosted.group.is_some(), local.hosted.subscribe(&self.cluster));
+        let replicated = local.hosted.group.is_some();
+        let changes = local.hosted.subscribe(&self.cluster);
         self.change_interest(cx, changes);
         self.with_consumer(cx, id, |local, cx, cluster, effects| local.lead(cx, cluster, effects));
         if replicated {
@@ -144,7 +145,8 @@ impl Server {
             hosted.sourcings.end_unconfigured(&hosted.stream, effects);
         });
         let Some(mut led) = self.streams.led(name) else { return };
-        let (hosted, domain) = (&mut *led, self.cluster.config.domain.as_ref());
+        let hosted = &mut *led;
+        let domain = self.cluster.config.domain.as_ref();
         hosted.sourcings.start(cx, &hosted.stream, hosted.group.is_some(), domain);
     }
 

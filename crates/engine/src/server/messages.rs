@@ -37,8 +37,8 @@ impl Server {
                 }
             }
             Err(violation) => {
-                let (wall, origin) =
-                    (self.cluster.wall(cx.now()), Origin::Client { conn, echo: true });
+                let wall = self.cluster.wall(cx.now());
+                let origin = Origin::Client { conn, echo: true };
                 if let Some(why) = &violation.traced
                     && let Ok(Some(trace)) =
                         self.cluster.router.begin_trace(wall, &message, origin, Some(why))
@@ -77,7 +77,8 @@ impl Server {
             } => {
                 self.expect_reply(cx, &message, reply_to.as_ref());
                 let to = to.as_ref().unwrap_or(&message.subject);
-                let (queues, leaf) = (&*queues, origin.as_ref());
+                let queues = &*queues;
+                let leaf = origin.as_ref();
                 self.route(cx, to, &message, Origin::Route { from: peer, queues, plain, leaf });
             }
             RouteOp::Message { account: Account::System, message, .. } => {
@@ -102,7 +103,8 @@ impl Server {
         };
         if let LeafOp::Message { message, to, queues, plain } = op {
             let to = to.as_ref().unwrap_or(&message.subject);
-            let (queues, cluster) = (&*queues, &cluster);
+            let queues = &*queues;
+            let cluster = &cluster;
             let origin = Origin::Leaf { conn, cluster, from_hub, queues, plain };
             self.route(cx, to, &message, origin);
         } else {
@@ -228,7 +230,8 @@ impl Server {
         origin: Origin<'_>,
         delivered: usize,
     ) {
-        let (to, stream) = (std::mem::take(&mut trace.to), trace.stream.take());
+        let to = std::mem::take(&mut trace.to);
+        let stream = trace.stream.take();
         // A request that the server itself answers goes to no other process.
         if !to.is_empty() || stream.is_some() || delivered == 0 {
             let stream = stream.as_ref().map(|(stream, _)| Arc::clone(stream));
@@ -319,7 +322,8 @@ impl Server {
                 stream.direct_get(message, cluster.domain(), effects);
             }),
             Target::Consumer(stream, consumer) => {
-                let (id, before) = ((Arc::clone(stream), Arc::clone(consumer)), cx.cause());
+                let id = (Arc::clone(stream), Arc::clone(consumer));
+                let before = cx.cause();
                 self.with_consumer(cx, &id, |local, cx, cluster, effects| {
                     local.message(cx, cluster, message, effects)
                 });
@@ -356,7 +360,8 @@ impl Server {
 
     /// Lets a stream led here check a message, and proposes it or answers with the reason against it.
     fn check_and_propose(&mut self, cx: &mut Context<'_>, name: &Arc<str>, message: &Message) {
-        let (before, now) = (cx.cause(), cx.now());
+        let before = cx.cause();
+        let now = cx.now();
         let Self { cluster, streams, .. } = self;
         let traced = cluster.router.traces.find(name, message);
         let (message, only_traced) =
@@ -371,9 +376,11 @@ impl Server {
             cx.because(before);
             return;
         }
-        let (mut trace, mut proceeds) = (None, true);
+        let mut trace = None;
+        let mut proceeds = true;
         if let Some(traced) = &traced {
-            let (wall, next) = (cluster.wall(now), stream.next_index());
+            let wall = cluster.wall(now);
+            let next = stream.next_index();
             (trace, proceeds) =
                 cluster.router.traces.record_decision(wall, traced, &decision, next);
         }

@@ -32,7 +32,8 @@ impl Server {
                 self.update_meta_contacts(cx);
             } else {
                 // The first server of the list starts the cluster.
-                let (preferred, joins) = (config.me == peers[0], self.pending.joins);
+                let preferred = config.me == peers[0];
+                let joins = self.pending.joins;
                 let mut member =
                     Member::of(cx, config.me, META, &peers, joins, preferred && !joins);
                 member.arm(cx, &META.into());

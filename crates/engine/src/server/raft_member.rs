@@ -142,7 +142,8 @@ impl Member {
 
     /// Calls the Raft.
     pub(super) fn call(&mut self, now: Time, call: GroupCall) -> Outputs {
-        let (raft, mut out) = (&mut self.raft, Outputs::new());
+        let raft = &mut self.raft;
+        let mut out = Outputs::new();
         match call {
             GroupCall::Start => {}
             GroupCall::Restart { on_disk } => {

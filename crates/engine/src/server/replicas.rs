@@ -34,7 +34,8 @@ impl Server {
             Some(own_time) if own_time != created => ReconcileAction::Remove,
             Some(_) => self.cluster.reconcile_action(peers, group, own),
         };
-        let (group, contacts) = (group.cloned(), peers.iter().map(|peer| peer.0).collect());
+        let group = group.cloned();
+        let contacts = peers.iter().map(|peer| peer.0).collect();
         match (action, asset) {
             (ReconcileAction::Keep, _) => {}
             (ReconcileAction::Remove, (stream, None)) => {
@@ -105,7 +106,8 @@ impl Server {
         let name: Arc<str> = assignment.config.name.as_str().into();
         let restored = self.streams.restore(cx, me, (assignment, preferred), content, requester);
         let Some(note) = restored else { return };
-        let (before, consumers) = (cx.because(note), self.streams.consumer_ids(&name));
+        let before = cx.because(note);
+        let consumers = self.streams.consumer_ids(&name);
         self.start_stream(cx, &name);
         for id in consumers {
             self.start_consumer(cx, &id, GroupCall::Start);
@@ -119,7 +121,8 @@ impl Server {
             let Some(stream) = self.streams.get_mut(&name) else { continue };
             stream.read_disk(cx);
             stream.stream.recall_ids(self.cluster.wall(cx.now()));
-            let (on_disk, storage) = (stream.is_on_disk(), stream.stream.config().storage);
+            let on_disk = stream.is_on_disk();
+            let storage = stream.stream.config().storage;
             let consumers = stream.consumers.values();
             let consumers: Vec<_> =
                 consumers.map(|one| (one.id(), one.is_on_disk(storage))).collect();
@@ -219,7 +222,8 @@ impl Server {
         requester: Option<&Requester>,
     ) {
         let Some(mut local) = self.streams.consumer(id) else { return };
-        let (leading, old) = (local.hosted.leading, local.hosted.consumer.config());
+        let leading = local.hosted.leading;
+        let old = local.hosted.consumer.config();
         let has_other_filters = !same_filters(old, config);
         let note = (old != config).then(|| local.hosted.note(ConsumerNote::Updated));
         let floor = local.hosted.consumer.ack_floor().sseq;

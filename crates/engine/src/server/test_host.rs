@@ -20,8 +20,12 @@ pub(crate) struct TestHost {
 
 impl TestHost {
     pub(crate) fn new() -> Self {
-        let (sent, timers, notes) = (Vec::new(), Vec::new(), Vec::new());
-        let (now, rng, cause) = (Time::ZERO, Rng::new(1), EventId(0));
+        let sent = Vec::new();
+        let timers = Vec::new();
+        let notes = Vec::new();
+        let now = Time::ZERO;
+        let rng = Rng::new(1);
+        let cause = EventId(0);
         Self { now, rng, cause, sent, timers, set: 0, notes }
     }
 }

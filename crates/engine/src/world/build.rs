@@ -182,7 +182,8 @@ impl World {
         link: &ClusterLink,
         is_new: impl Fn(ProcId, ProcId) -> bool,
     ) {
-        let (from, to) = (self.cluster_index(&link.from), self.cluster_index(&link.to));
+        let from = self.cluster_index(&link.from);
+        let to = self.cluster_index(&link.to);
         let (Some(from), Some(to)) = (from, to) else { return };
         for a in self.processes_of(from) {
             for b in self.processes_of(to).filter(|b| is_new(a, *b)) {

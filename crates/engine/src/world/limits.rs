@@ -12,7 +12,8 @@ pub(super) fn at_most(what: &str, found: Span, most: Span) -> Result<(), String>
     if found <= most {
         return Ok(());
     }
-    let (found, most) = (go_duration(found.0), go_duration(most.0));
+    let found = go_duration(found.0);
+    let most = go_duration(most.0);
     Err(format!("{what} can be at most {most}, not {found}"))
 }
 

@@ -66,7 +66,8 @@ impl World {
     /// Returns the clusters of two processes, if a gateway joins them.
     pub fn gateway_between(&self, a: ProcId, b: ProcId) -> Option<[usize; 2]> {
         self.server(a).and(self.server(b))?;
-        let (a, b) = (self.cluster_of(a)?, self.cluster_of(b)?);
+        let a = self.cluster_of(a)?;
+        let b = self.cluster_of(b)?;
         (a != b && self.topology.jetstream_of(a) == self.topology.jetstream_of(b)).then_some([a, b])
     }
 }

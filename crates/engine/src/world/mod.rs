@@ -137,7 +137,8 @@ impl World {
     /// Returns the link between the clusters of two servers, if these clusters are connected.
     pub fn cluster_link(&self, a: ProcId, b: ProcId) -> Option<&ClusterLink> {
         let cluster = |process| Some(&*self.topology.clusters.get(self.cluster_of(process)?)?.name);
-        let (a, b) = (cluster(a)?, cluster(b)?);
+        let a = cluster(a)?;
+        let b = cluster(b)?;
         let joins = |link: &&ClusterLink| {
             [(&*link.from, &*link.to), (&*link.to, &*link.from)].contains(&(a, b))
         };

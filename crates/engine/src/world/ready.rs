@@ -25,7 +25,8 @@ impl World {
 
     fn has_joined(&self, server: &Server) -> bool {
         let is_up = |server: ProcId| self.sim.state(server) == Some(ProcState::Up);
-        let (config, router) = (server.config(), server.router());
+        let config = server.config();
+        let router = server.router();
         let running = config.peers().filter(|(id, _)| is_up(*id)).count();
         let has_quorum = running * 2 > config.peers().count();
         let is_led = server.meta().is_none_or(|meta| !has_quorum || meta.leader().is_some());

@@ -106,7 +106,8 @@ impl World {
     }
 
     fn look_at_origin(&self, view: &mut SourcingView<'_>) {
-        let (name, consumer) = (&view.sourcing.source().name, view.consumer().cloned());
+        let name = &view.sourcing.source().name;
+        let consumer = view.consumer().cloned();
         let jetstream = self.origin_jetstream(view.cluster, view.sourcing.source());
         let mut last = 0;
         for (server, _, node) in self.servers() {

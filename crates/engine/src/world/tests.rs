@@ -87,7 +87,8 @@ fn the_same_seed_and_inputs_give_the_same_world() {
 #[test]
 fn what_makes_no_sense_is_refused_and_changes_nothing() {
     let mut world = one_order();
-    let (digest, position) = (world.digest(), world.position());
+    let digest = world.digest();
+    let position = world.position();
     for input in [
         CRASH.at("us-east/n9"),
         CUT.between("us-east/n1", "us-east/n1"),

@@ -255,7 +255,8 @@ impl Workers {
         self.terminate_where(|other| other == key);
         let id = WorkerId(self.spawned);
         self.spawned += 1;
-        let (sent, replies) = (Vec::new(), Vec::new());
+        let sent = Vec::new();
+        let replies = Vec::new();
         let worker =
             Worker { id, language, is_ready: false, sent, replies, taking: None, failure: None };
         self.workers.insert(key, worker);

@@ -98,7 +98,8 @@ pub(super) fn keys(world: &World, cluster: &str, bucket: &str, wanted: &str) -> 
     let mut all = Vec::new();
     for (cluster, bucket, view) in buckets(world, cluster, bucket, "KV_") {
         let Some(best) = view.best() else { continue };
-        let (prefix, pattern) = (format!("$KV.{bucket}."), format!("$KV.{bucket}.{wanted}"));
+        let prefix = format!("$KV.{bucket}.");
+        let pattern = format!("$KV.{bucket}.{wanted}");
         let subjects = best.stream.store().subjects(&pattern);
         let keys = subjects.filter_map(|(subject, _)| subject.strip_prefix(&*prefix));
         all.extend(keys.map(|key| Selector::Key(cluster.clone(), bucket.clone(), key.to_owned())));

@@ -232,7 +232,8 @@ fn wrong_conditions_say_what_would_be_right() {
 fn conditions_read_how_far_a_mirror_is() {
     let mut world = world();
     let config = r#"{"name":"COPY","mirror":{"name":"ORDERS"}}"#;
-    let (subject, body) = ("$JS.API.STREAM.CREATE.COPY".to_owned(), config.to_owned());
+    let subject = "$JS.API.STREAM.CREATE.COPY".to_owned();
+    let body = config.to_owned();
     let input = Input::Call { client: "cli".to_owned(), call: Call::Api { subject, body } };
     world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
     world.run_until(world.now() + Span::secs(3));

@@ -180,7 +180,8 @@ impl ReadCollector<'_> {
     fn delivered(&mut self, message: &Message) {
         if let Some(delivery) = Delivery::of(message) {
             let cluster = self.cluster(delivery.domain.as_deref());
-            let (stream, seq) = (delivery.stream, delivery.stream_seq);
+            let stream = delivery.stream;
+            let seq = delivery.stream_seq;
             self.found.push(ViewedItem::Message { cluster, stream, seq });
         }
     }

@@ -124,7 +124,9 @@ fn value<'a>(line: &'a str, key: &str) -> Option<&'a str> {
 
 fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut question = String::new();
-    let (mut choices, mut expected, mut answer) = (Vec::new(), None, None);
+    let mut choices = Vec::new();
+    let mut expected = None;
+    let mut answer = None;
     for &(line, text) in lines {
         if let Some(choice) = text.strip_prefix("- ") {
             let (mark, text) = match (choice.strip_prefix("[x] "), choice.strip_prefix("[ ] ")) {
@@ -192,7 +194,9 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let misses = misses.chunk_by(|_, (_, next)| miss_reason(next).is_none()).map(miss);
     let misses = misses.collect::<ParseResult<_>>()?;
     let mut task = String::new();
-    let (mut when, mut hint, mut actions) = (Vec::new(), None, Vec::new());
+    let mut when = Vec::new();
+    let mut hint = None;
+    let mut actions = Vec::new();
     for (line, text) in lines {
         if let Some(condition) = value(text, "when") {
             when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);
@@ -239,7 +243,8 @@ fn miss_reason(text: &str) -> Option<(&str, bool)> {
 fn miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
     let (number, first) = lines.first().copied().unwrap_or_default();
     let (reason, is_dead_end) = miss_reason(first).unwrap_or_default();
-    let (mut when, mut example) = (Vec::new(), Vec::new());
+    let mut when = Vec::new();
+    let mut example = Vec::new();
     for &(line, text) in lines.iter().skip(1) {
         if let Some(condition) = value(text, "if") {
             when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);

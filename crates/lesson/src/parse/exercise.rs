@@ -24,8 +24,13 @@ pub(super) fn read(language: &str, number: u32, lines: &[Line<'_>]) -> ParseResu
     let (head, code) = split_at(lines, START).ok_or_else(|| missing("line \"--- start\""))?;
     let (start, solution) =
         split_at(code, SOLUTION).ok_or_else(|| missing("line \"--- solution\" after its code"))?;
-    let (mut task, mut hint, mut app, mut lasts) = (Vec::new(), None, None, None);
-    let (mut script, mut criteria, mut pass) = (Vec::new(), Vec::<Criterion>::new(), Vec::new());
+    let mut task = Vec::new();
+    let mut hint = None;
+    let mut app = None;
+    let mut lasts = None;
+    let mut script = Vec::new();
+    let mut criteria = Vec::<Criterion>::new();
+    let mut pass = Vec::new();
     let mut has_keys = false;
     let head = head.iter().map(|(line, text)| (*line, text.trim()));
     for (line, text) in head.filter(|(_, text)| !text.is_empty() && !text.starts_with("# ")) {
@@ -60,7 +65,8 @@ pub(super) fn read(language: &str, number: u32, lines: &[Line<'_>]) -> ParseResu
     }
     let (app, cluster) = app.ok_or_else(|| missing("app line, such as \"app: seller\""))?;
     let lasts = lasts.ok_or_else(|| missing("for line, such as \"for: 10s\""))?;
-    let (start, solution) = (text_of(start), text_of(solution));
+    let start = text_of(start);
+    let solution = text_of(solution);
     if solution.is_empty() {
         return Err(missing("solution"));
     }

@@ -40,7 +40,8 @@ type Located<'a> = (Event<'a>, Range<usize>);
 pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<LineError>> {
     let body = Body::new(lines);
     let mut events = Parser::new(&body.text).into_offset_iter();
-    let (mut steps, mut errors) = (Vec::<Step>::new(), Vec::new());
+    let mut steps = Vec::<Step>::new();
+    let mut errors = Vec::new();
     while let Some((event, range)) = events.next() {
         let inside = take_inside(&event, &mut events);
         let source = body.lines_in(range);
@@ -88,7 +89,8 @@ fn take_inside<'a>(
     first: &Event<'_>,
     events: &mut impl Iterator<Item = Located<'a>>,
 ) -> Vec<Located<'a>> {
-    let (mut open, mut inside) = (usize::from(matches!(first, Event::Start(_))), Vec::new());
+    let mut open = usize::from(matches!(first, Event::Start(_)));
+    let mut inside = Vec::new();
     while open > 0
         && let Some((event, range)) = events.next()
     {

@@ -52,7 +52,8 @@ impl Playthrough {
                     return Some(inputs);
                 };
                 let what = format!("{:?} gets no answer within {PATIENCE}", entry.line);
-                let (item, line) = (work.at.1, work.line());
+                let item = work.at.1;
+                let line = work.line();
                 work.entry = None;
                 self.record(world, LessonEvent::Failed { item, line, what });
                 // In a quiet world, no event would make the lesson look again.
@@ -67,7 +68,8 @@ impl Playthrough {
             // All actions are done; the item checks the result.
             return None;
         };
-        let (item, since) = (work.at.1, *work.since.get_or_insert(world.now()));
+        let item = work.at.1;
+        let since = *work.since.get_or_insert(world.now());
         if let ActionKind::Await(condition) = &action.kind
             && !condition.holds(world, &self.context(world))
             && world.now().since(since) <= PATIENCE

@@ -70,13 +70,15 @@ impl ExerciseRun {
     /// Prepares the test of the exercise in the reader's step, in the world at the end of that step. The
     /// caller starts the program.
     pub fn new(lesson: &Playthrough, world: &World) -> Option<Self> {
-        let (exercise, step) = (lesson.exercise()?.clone(), lesson.step());
+        let exercise = lesson.exercise()?.clone();
+        let step = lesson.step();
         let passed = LessonEvent::Passed(lesson.items().pop()?.0);
         let end = lesson.log_by_step().position(|(of, entry)| of == step && entry.event == passed);
         let mut play = lesson.clone();
         play.truncate_log(end.unwrap_or(lesson.log.len()));
         play.start_actions(&exercise.script);
-        let (entries, end) = (play.log.len(), world.now() + exercise.lasts);
+        let entries = play.log.len();
+        let end = world.now() + exercise.lasts;
         Some(Self { exercise, play, entries, end, judgement: None })
     }
 
@@ -177,7 +179,8 @@ impl ExerciseRun {
         };
         match self.exercise.criteria.iter().find(|one| !one.when.holds(world, &context)) {
             Some(unmet) if unmet.otherwise.is_empty() => {
-                let (text, seen) = (&unmet.when.text, unmet.when.describe_values(world, &context));
+                let text = &unmet.when.text;
+                let seen = unmet.when.describe_values(world, &context);
                 Judgement::failed(format!("{text:?} does not hold: {seen}."))
             }
             Some(unmet) => Judgement { has_passed: false, text: fill(&unmet.otherwise) },

@@ -92,7 +92,8 @@ fn going_back_restores_text_and_world_and_gives_nothing_twice() {
     table.run();
     table.play.solve_goal();
     assert_eq!(table.run(), WaitReason::End);
-    let (digest, entries) = (table.history.cursor().digest(), table.play.log().len());
+    let digest = table.history.cursor().digest();
+    let entries = table.play.log().len();
     let entry = table.play.go_to(0).unwrap();
     table.to(&entry);
     assert_eq!((table.messages(), table.play.step()), (2, 0));

@@ -20,7 +20,9 @@ pub fn nothing_is_lost(world: &World) -> Result<(), Violation> {
         if let Some(replica) =
             own.flat_map(|view| &view.replicas).find(|replica| !acked.is_in(replica.stream))
         {
-            let (stream, seq, server) = (Arc::clone(&acked.stream), acked.seq, replica.server);
+            let stream = Arc::clone(&acked.stream);
+            let seq = acked.seq;
+            let server = replica.server;
             return Err(Violation::Lost { stream, seq, text: acked.text, server });
         }
     }

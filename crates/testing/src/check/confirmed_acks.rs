@@ -117,7 +117,8 @@ mod tests {
     const CLIENT: ProcId = ProcId(4);
 
     fn delivered(seq: u64) -> ConsumerNote {
-        let (subject, to) = ("s.x".into(), "in".into());
+        let subject = "s.x".into();
+        let to = "in".into();
         ConsumerNote::Delivered(Delivery { seq, dseq: 9, deliveries: 2, subject, to })
     }
 

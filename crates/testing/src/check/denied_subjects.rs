@@ -59,7 +59,8 @@ impl DeniedSubjects {
                     if is_denied(world.topology(), view.cluster, &message.subject)
                         && !self.is_of(view.cluster, &message.subject, &message.payload)
                     {
-                        let (stream, server) = (Arc::clone(view.name), replica.server);
+                        let stream = Arc::clone(view.name);
+                        let server = replica.server;
                         return Err(Violation::DeniedSubjectCrossed {
                             stream,
                             server,
@@ -103,7 +104,8 @@ mod tests {
         topology.clusters.extend([cluster("b"), cluster("c")]);
         assert!(!is_denied(&topology, 0, "home.x"), "without links nothing is denied");
         let home = vec!["home.>".to_owned()];
-        let (deny_imports, deny_exports) = (home.clone(), home);
+        let deny_imports = home.clone();
+        let deny_exports = home;
         topology.links =
             vec![ClusterLink { deny_imports, deny_exports, ..ClusterLink::leaf("b", "a") }];
         assert!(is_denied(&topology, 0, "home.x") && is_denied(&topology, 1, "home.x"));

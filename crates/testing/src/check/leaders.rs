@@ -65,7 +65,8 @@ mod tests {
         assert_eq!(leaders.led(0, &group, 2, ProcId(2)), Ok(()));
         assert_eq!(leaders.led(0, &other, 1, ProcId(2)), Ok(()));
         assert_eq!(leaders.led(1, &group, 1, ProcId(2)), Ok(()));
-        let (first, second) = (ProcId(1), ProcId(2));
+        let first = ProcId(1);
+        let second = ProcId(2);
         assert_eq!(
             leaders.led(0, &group, 1, second),
             Err(Violation::TwoLeaders { group, term: 1, first, second })

@@ -29,7 +29,9 @@ pub fn logs_match(world: &World) -> Result<(), Violation> {
             for (second, right) in &members[i + 1..] {
                 let differ = differ(&common(left, right), &common(right, left));
                 if let Some(index) = differ {
-                    let (group, first, second) = (Arc::from(group), *first, *second);
+                    let group = Arc::from(group);
+                    let first = *first;
+                    let second = *second;
                     return Err(Violation::LogsDiffer { group, first, second, index });
                 }
             }

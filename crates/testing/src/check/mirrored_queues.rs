@@ -35,14 +35,16 @@ pub fn mirrored_before_removal(world: &World) -> Result<(), Violation> {
 /// [`Violation::MirrorDiffers`], [`Violation::TaskLeft`].
 pub fn all_is_mirrored(world: &World) -> Result<(), Violation> {
     each(world, |acked, origin, mirror| {
-        let (seq, lacks) =
-            (acked.seq, mirror.replicas.iter().find(|copy| !acked.is_in(copy.stream)));
+        let seq = acked.seq;
+        let lacks = mirror.replicas.iter().find(|copy| !acked.is_in(copy.stream));
         if let Some(copy) = lacks {
-            let (stream, server) = (Arc::clone(mirror.name), copy.server);
+            let stream = Arc::clone(mirror.name);
+            let server = copy.server;
             return Some(Violation::MirrorDiffers { stream, server, seq });
         }
         let left = origin.stream.store().get(seq).is_some();
-        let (stream, server) = (Arc::clone(&acked.stream), origin.server);
+        let stream = Arc::clone(&acked.stream);
+        let server = origin.server;
         left.then_some(Violation::TaskLeft { stream, seq, server })
     })
 }
@@ -76,7 +78,8 @@ fn each(
     world: &World,
     ask: impl Fn(&AckedMessage, &Replica<'_>, &StreamView<'_>) -> Option<Violation>,
 ) -> Result<(), Violation> {
-    let (streams, acknowledged) = (world.streams(), world.acked_messages());
+    let streams = world.streams();
+    let acknowledged = world.acked_messages();
     for view in &streams {
         let Some(mirror) = mirror_of(world, &streams, view) else { continue };
         let Some(origin) = view.best() else { continue };

@@ -20,7 +20,8 @@ pub fn sources_agree(world: &World) -> Result<(), Violation> {
     each(world, |origin, store, source| {
         let taken = taken(store, &source_id(source));
         let same = |(seq, at): &(u64, u64)| {
-            let (there, here) = (origin.get(*seq)?, store.get(*at)?);
+            let there = origin.get(*seq)?;
+            let here = store.get(*at)?;
             Some(there.payload == here.payload)
         };
         let other = taken.iter().find(|pair| same(pair) == Some(false)).map(|(seq, _)| *seq);

@@ -95,7 +95,8 @@ fn each(
     world: &World,
     ask: impl Fn(&AckedMessage, &Replica<'_>) -> Option<Violation>,
 ) -> Result<(), Violation> {
-    let (streams, acknowledged) = (world.streams(), world.acked_messages());
+    let streams = world.streams();
+    let acknowledged = world.acked_messages();
     for view in &streams {
         // If the queue has a mirror, that one acknowledges its messages.
         if !view.config().is_some_and(|config| config.retention == Retention::WorkQueue)

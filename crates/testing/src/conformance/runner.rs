@@ -418,7 +418,8 @@ impl Run {
     /// Cuts the leaf connection between two clusters, so that it cannot come back, or heals it.
     fn link_fault(&mut self, step: &Value, cut: bool) -> Outcome {
         let end = |name: &str| Ok::<_, String>(text(step, name).ok_or("no end")?.to_owned());
-        let (a, b) = (end("from")?, end("to")?);
+        let a = end("from")?;
+        let b = end("to")?;
         self.clients.apply_input(if cut { CUT.between(a, b) } else { Input::Heal { a, b } })?;
         let up = |clients: &mut Clients| {
             clients.world.servers().any(|(_, _, s)| s.router().leafs().next().is_some())

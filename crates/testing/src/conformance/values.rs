@@ -131,7 +131,8 @@ pub(crate) fn payload_bytes(payload: Option<&Value>, env: &Env) -> Vec<u8> {
     } else if let Some(Value::String(text)) = payload.get("base64") {
         STANDARD.decode(text).expect("base64 in a case")
     } else {
-        let (text, count) = (payload["repeat"].as_str(), payload["count"].as_u64());
+        let text = payload["repeat"].as_str();
+        let count = payload["count"].as_u64();
         text.expect("repeat").repeat(count.expect("count") as usize).into_bytes()
     }
 }

@@ -137,7 +137,8 @@ pub(super) fn inputs(samples: &[Vec<u8>]) -> impl Strategy<Value = Vec<u8>> + us
             .flat_map(|sample| of(sample).into_iter().map(|(from, to)| sample[from..to].to_vec()));
         parts.collect::<BTreeSet<_>>().into_iter().collect()
     };
-    let (words, lines) = (all(&|sample| words(sample, false)), all(&lines));
+    let words = all(&|sample| words(sample, false));
+    let lines = all(&lines);
     let known = Arc::new(Known { samples: samples.to_vec(), words, lines });
     let changes = prop_oneof![
         3 => prop::collection::vec(change(), 0..3),

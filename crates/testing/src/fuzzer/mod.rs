@@ -63,7 +63,8 @@ impl Target<'_> {
                 drop(std::panic::take_hook());
             }
             if let Err(input) = tried {
-                let (file, text) = (keep(name, &input), String::from_utf8_lossy(&input));
+                let file = keep(name, &input);
+                let text = String::from_utf8_lossy(&input);
                 eprintln!(
                     "{name}, seed {seed}: this input fails, and is kept as {}:\n{text}",
                     file.display()
@@ -89,7 +90,8 @@ impl Target<'_> {
             failure_persistence: None,
             ..Config::default()
         };
-        let (trial, understood) = (self.watch(), Cell::new(0));
+        let trial = self.watch();
+        let understood = Cell::new(0);
         let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &key);
         let mut runner = TestRunner::new_with_rng(config, rng);
         let result = runner.run(&change::inputs(&self.samples), |input| {
@@ -124,7 +126,8 @@ impl Target<'_> {
 
     /// Ends the process if an input takes too long: nothing else can stop it.
     fn watch(&self) -> Trial {
-        let (mine, name) = (Trial::default(), self.name);
+        let mine = Trial::default();
+        let name = self.name;
         let trial = Arc::downgrade(&mine);
         std::thread::spawn(move || {
             while let Some(trial) = trial.upgrade() {
@@ -145,7 +148,8 @@ impl Target<'_> {
 
     /// Shortens an input as long as it still fails, in the same or another way.
     fn shorten(&self, trial: &Trial, input: Vec<u8>) -> Vec<u8> {
-        let (mut best, mut tries) = (input, TRIES);
+        let mut best = input;
+        let mut tries = TRIES;
         let mut size = best.len().div_ceil(2);
         while size > 0 {
             let mut at = 0;

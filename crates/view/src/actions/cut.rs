@@ -8,7 +8,8 @@ const PIECES: u32 = 8;
 /// Returns the names on both sides of a line from one point to another, for the links that it crosses; none
 /// if it crosses no link.
 pub fn sides(stage: &Stage, from: Point, to: Point) -> Option<Vec<Vec<String>>> {
-    let (mut left, mut right) = (Vec::new(), Vec::new());
+    let mut left = Vec::new();
+    let mut right = Vec::new();
     for link in stage.links.iter().filter(|link| crosses(link, from, to)) {
         let [mut a, mut b] = link.names.clone().map(|name| name.to_string());
         if !link.bundled.is_empty() {
@@ -39,7 +40,8 @@ fn side(from: Point, to: Point, at: Point) -> f64 {
 fn crosses(link: &LinkLine, from: Point, to: Point) -> bool {
     let at = |n: u32| link.point(f64::from(n) / f64::from(PIECES));
     (0..PIECES).any(|n| {
-        let (a, b) = (at(n), at(n + 1));
+        let a = at(n);
+        let b = at(n + 1);
         side(from, to, a) * side(from, to, b) < 0.0 && side(a, b, from) * side(a, b, to) < 0.0
     })
 }
@@ -65,7 +67,8 @@ mod tests {
         let far = others[0].lerp(others[1], 0.5);
         let middle = n1.centre.lerp(far, 0.4);
         // Across the way from it to both others.
-        let (dx, dy) = (far.x - n1.centre.x, far.y - n1.centre.y);
+        let dx = far.x - n1.centre.x;
+        let dy = far.y - n1.centre.y;
         let end = |by: f64| Point::new(middle.x - dy * by, middle.y + dx * by);
         let cut = sides(&stage, end(-1.5), end(1.5)).unwrap();
         let mut all: Vec<Vec<String>> = cut.clone();

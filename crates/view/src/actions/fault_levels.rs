@@ -35,7 +35,8 @@ fn choices(
     values.dedup();
     let choice = |value: i64| {
         let fault = kind.fault(vec![process.to_owned()], value);
-        let (text, input) = (text(&fault), Input::Fault(fault));
+        let text = text(&fault);
+        let input = Input::Fault(fault);
         let refused = world.check(&input).err().map(|why| why.to_string());
         FaultLevel { text, on: value == now, fault: value != 0, refused, input }
     };

@@ -88,7 +88,8 @@ fn cut_between(names: Names<'_>, fault: &Fault) -> Option<(usize, usize)> {
     let Entity::Link(a, b) = entity(names, fault).filter(|_| *fault.kind == CUT)? else {
         return None;
     };
-    let (a, b) = (names.world().home_of(a)?, names.world().home_of(b)?);
+    let a = names.world().home_of(a)?;
+    let b = names.world().home_of(b)?;
     (a != b).then_some((a.min(b), a.max(b)))
 }
 
@@ -287,8 +288,8 @@ mod tests {
         world.run_until(world.now() + Span::secs(2));
         let leader = world.stream(0, "ORDERS").unwrap().leader();
         let follower = world.servers().map(|(id, ..)| id).find(|id| Some(*id) != leader).unwrap();
-        let (name, short) =
-            (world.name(follower).to_owned(), world.short_name(follower).to_owned());
+        let name = world.name(follower).to_owned();
+        let short = world.short_name(follower).to_owned();
         let entity = Entity::Server(follower);
         let label = "Damage a stored message";
         let offered = build(&world, Some(&entity)).more;

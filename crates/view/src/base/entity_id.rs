@@ -54,7 +54,8 @@ impl Entity {
             "f" => {
                 let (cluster, rest) = rest.split_once(':')?;
                 let (source, stream) = rest.split_once(':')?;
-                let (cluster, source) = (cluster.parse().ok()?, source.parse().ok()?);
+                let cluster = cluster.parse().ok()?;
+                let source = source.parse().ok()?;
                 Self::Flow { cluster, stream: stream.into(), source }
             }
             "l" => {
@@ -73,7 +74,8 @@ mod tests {
 
     #[test]
     fn an_id_leads_back_to_its_entity_even_if_names_contain_colons() {
-        let (cluster, stream) = (2, || "a:1".into());
+        let cluster = 2;
+        let stream = || "a:1".into();
         for entity in [
             Entity::Cluster(cluster),
             Entity::Server(ProcId(3)),

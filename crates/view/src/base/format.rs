@@ -7,7 +7,8 @@ use windtunnel_engine::kernel::{LinkSpec, Span, Time};
 /// Returns minutes, seconds and milliseconds: `00:04.312`. From an hour on, hours as well.
 pub fn clock(now: Time) -> String {
     let millis = now.0 / 1_000_000;
-    let (minutes, seconds) = (millis / 60_000, millis / 1_000 % 60);
+    let minutes = millis / 60_000;
+    let seconds = millis / 1_000 % 60;
     let tail = format!("{seconds:02}.{:03}", millis % 1_000);
     match minutes / 60 {
         0 => format!("{minutes:02}:{tail}"),
@@ -18,7 +19,8 @@ pub fn clock(now: Time) -> String {
 /// Returns a moment in seconds: `4.312 s`, with microseconds if `fine`.
 pub fn seconds(at: Time, fine: bool) -> String {
     let micros = at.0 / 1_000;
-    let (seconds, rest) = (micros / 1_000_000, micros % 1_000_000);
+    let seconds = micros / 1_000_000;
+    let rest = micros % 1_000_000;
     if fine { format!("{seconds}.{rest:06} s") } else { format!("{seconds}.{:03} s", rest / 1_000) }
 }
 

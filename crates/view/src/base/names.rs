@@ -146,7 +146,8 @@ impl<'a> Names<'a> {
         }
         let mut consumers = self.world.consumers().into_iter();
         consumers.find(|c| is(c.jetstream, c.group)).map_or(GroupOwner::Gone, |c| {
-            let (stream, name) = (Arc::clone(c.stream), Arc::clone(c.name));
+            let stream = Arc::clone(c.stream);
+            let name = Arc::clone(c.name);
             GroupOwner::Consumer { cluster: c.cluster, stream, name }
         })
     }

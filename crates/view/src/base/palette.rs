@@ -162,7 +162,8 @@ impl Token {
 
 /// Returns the contrast between two colours as WCAG 2 defines it, 1 to 21.
 pub fn contrast(a: u32, b: u32) -> f64 {
-    let (a, b) = (luminance(a), luminance(b));
+    let a = luminance(a);
+    let b = luminance(b);
     (a.max(b) + 0.05) / (a.min(b) + 0.05)
 }
 
@@ -215,7 +216,9 @@ mod tests {
     fn the_style_sheet_has_exactly_these_colours() {
         let css = include_str!("../../../../style/tokens.css");
         for token in Token::ALL {
-            let (name, light, dark) = (token.css(), token.light(), token.dark());
+            let name = token.css();
+            let light = token.light();
+            let dark = token.dark();
             let line = format!("\n  {name}: light-dark(#{light:06x}, #{dark:06x});\n");
             assert!(css.contains(&line), "{line}");
             assert_eq!(css.matches(&format!("{name}:")).count(), 1, "{name} is defined once");

@@ -53,7 +53,8 @@ pub(super) fn note(
     out: CaptionBuilder,
     what: &ConsumerNote,
 ) -> CaptionBuilder {
-    let (names, me) = (about.names, about.me);
+    let names = about.names;
+    let me = about.me;
     match what {
         ConsumerNote::Created => about.name(out.process(names, me).text(" now has consumer ")),
         ConsumerNote::Updated => {

@@ -335,7 +335,8 @@ pub(super) fn raft_message(
                 .text(&format!(", and that its log is committed up to entry {commit}"))
         }
         raft::Message::Append { entries, .. } => {
-            let (first, last) = (entries.first().map(|e| e.index), entries.last().map(|e| e.index));
+            let first = entries.first().map(|e| e.index);
+            let last = entries.last().map(|e| e.index);
             let what = indexes(first, last);
             group(out.text(" sends ").process(names, to).text(&what).text(" of the log of "))
         }

@@ -194,7 +194,8 @@ fn publishes(out: CaptionBuilder, message: &Draft) -> CaptionBuilder {
         let found = message.headers.iter().find(|(other, _)| other == name);
         found.map(|(_, value)| value.clone())
     };
-    let (subject, payload) = (message.subject.as_str(), message.text.as_bytes());
+    let subject = message.subject.as_str();
+    let payload = message.text.as_bytes();
     match bucket::publishes(out, &PublishParts { subject, header: &header, payload }) {
         Ok(out) => out,
         Err(out) => out.text(" publishes ").code(subject),

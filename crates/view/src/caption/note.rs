@@ -16,7 +16,8 @@ use super::{HopEvents, before};
 /// Returns the caption for a note of a server, taking into account the other events of its step.
 pub(super) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) -> Caption {
     use server::Note;
-    let (names, me) = (step.names, event.place);
+    let names = step.names;
+    let me = event.place;
     let out = CaptionBuilder::about(event.id);
     match note {
         Note::Proposed { group, index, .. } => {

@@ -146,7 +146,8 @@ fn consumer(
     let out = out.text(" of consumer ");
     match names.world().cluster_of(at) {
         Some(cluster) => {
-            let (stream, entity) = (Arc::clone(stream), Arc::clone(name));
+            let stream = Arc::clone(stream);
+            let entity = Arc::clone(name);
             out.entity(Entity::Consumer { cluster, stream, name: entity }, name)
         }
         None => out.code(name),

@@ -20,7 +20,8 @@ use super::reply::{Reply, kind_of_reply, reply};
 pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
     let EventKind::Sent { to, frame, .. } = &event.kind else { return Caption::default() };
     let class = Class::of(names.trace(), event).unwrap_or(Class::Protocol);
-    let (from, to) = (event.place, *to);
+    let from = event.place;
+    let to = *to;
     let out = CaptionBuilder::about(event.id).class(class).process(names, from);
     match frame {
         Frame::Client(op) => client_op(names, out, op, to),

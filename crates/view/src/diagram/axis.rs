@@ -50,7 +50,8 @@ impl Axis {
         if let Some(&(last, end)) = axis.knots.last()
             && cursor > last
         {
-            let (gap, wide) = (cursor.since(last), natural(cursor.since(last)).min(SQUEEZED));
+            let gap = cursor.since(last);
+            let wide = natural(cursor.since(last)).min(SQUEEZED);
             if gap >= STRETCH && wide >= SQUEEZED {
                 idle_gaps.push((end, wide, gap));
             }

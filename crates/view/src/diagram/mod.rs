@@ -58,7 +58,8 @@ pub struct DiagramInput<'a> {
 
 /// Draws the diagram.
 pub fn build(input: DiagramInput<'_>) -> Diagram {
-    let (w, h) = (input.hints.diagram_width, input.hints.diagram_height);
+    let w = input.hints.diagram_width;
+    let h = input.hints.diagram_height;
     if w < 200.0 || h < 60.0 {
         return Diagram::default();
     }

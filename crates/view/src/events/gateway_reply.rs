@@ -65,7 +65,8 @@ fn recently_sent<'a>(
     event: &Event,
     server: ProcId,
 ) -> impl Iterator<Item = (&'a Event, &'a GatewayOp)> + use<'a> {
-    let (world, now) = (names.world(), event.at);
+    let world = names.world();
+    let now = event.at;
     let cluster = world.cluster_of(server);
     let earlier = (0..event.id.0).rev().take(SEARCHED).map_while(move |n| names.event(EventId(n)));
     earlier.take_while(move |one| now.since(one.at) <= RECENT).filter_map(move |one| {

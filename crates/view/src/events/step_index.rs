@@ -37,8 +37,9 @@ impl Hop {
 
     /// Returns the latest step of a world, which began with this event and shows nothing.
     pub fn hidden(world: &World, first: EventId) -> Self {
-        let (position, at, end) =
-            (world.position(), world.now(), EventId(world.sim().trace().len()));
+        let position = world.position();
+        let at = world.now();
+        let end = EventId(world.sim().trace().len());
         Self { position, at, first, end, class: None, input: false, fault: false }
     }
 }
@@ -153,7 +154,8 @@ impl StepIndex {
 
     /// Makes a stretch that was recorded again the remembered one.
     pub fn restore(&mut self, stretch: Self) {
-        let (start, end) = (stretch.start, stretch.remembered_end());
+        let start = stretch.start;
+        let end = stretch.remembered_end();
         self.hops.retain(Hop::is_lasting);
         self.hops.splice(self.hops_until(start)..self.hops_until(end), stretch.hops);
         (self.start, self.events, self.items) = (start, stretch.events, stretch.items);
@@ -214,7 +216,9 @@ impl StepIndex {
             fault: false,
         };
         let mut hop = None;
-        let (mut class, mut input, mut fault) = (None::<Class>, false, false);
+        let mut class = None::<Class>;
+        let mut input = false;
+        let mut fault = false;
         for event in trace.since(EventId(before)).take_while(|event| event.id.0 < now) {
             if let EventKind::Crashed { .. } | EventKind::Removed | EventKind::Started = event.kind
                 && self.lifecycle.last().is_none_or(|last| last.event < event.id)

@@ -432,7 +432,8 @@ mod tests {
 
     #[test]
     fn what_a_consumer_delivers_goes_to_its_delivery_subject() {
-        let (account, queues) = (Account::Global, Vec::new());
+        let account = Account::Global;
+        let queues = Vec::new();
         let message = Message::new("tasks.x", "y").with_reply("$JS.ACK.S.c.1.1.1.0.0");
         let to = Some("_INBOX.1".into());
         let op = RouteOp::Message {

@@ -57,14 +57,16 @@ impl Reporter {
         }
         self.answered = verdicts.into_keys().collect();
 
-        let (step, rests) = (play.chosen_step(), !player.is_showing());
+        let step = play.chosen_step();
+        let rests = !player.is_showing();
         let has_moved = self.step.replace(step) != Some(step);
         if !has_moved && !rests {
             return Vec::new();
         }
         let mut reports = std::mem::take(&mut self.unreported);
         if has_moved && let Some(shown) = lesson.steps.get(step) {
-            let (of, title) = (lesson.steps.len(), shown.title.clone());
+            let of = lesson.steps.len();
+            let title = shown.title.clone();
             reports.push(Report::Step { lesson: name(), step: step + 1, of, title });
         }
         let logged = rests.then(|| play.log().len());

@@ -186,7 +186,8 @@ fn a_state_that_would_be_too_long_keeps_step_and_score() {
 
 #[test]
 fn the_state_of_a_scene_is_its_moment() {
-    let (mut embed, mut later) = (Embed::of_scene("one-order"), Embed::of_scene("one-order"));
+    let mut embed = Embed::of_scene("one-order");
+    let mut later = Embed::of_scene("one-order");
     let start = later.player.world().digest();
     embed.player.enter("nats pub -J orders.new a");
     assert_eq!(embed.rest(), []);
@@ -198,8 +199,10 @@ fn the_state_of_a_scene_is_its_moment() {
 
 #[test]
 fn a_state_of_something_else_is_refused() {
-    let (mut lesson, mut scene) = (Embed::of(&small_lesson()), Embed::of_scene("one-order"));
-    let (of_lesson, of_scene) = (lesson.get_state(), scene.get_state());
+    let mut lesson = Embed::of(&small_lesson());
+    let mut scene = Embed::of_scene("one-order");
+    let of_lesson = lesson.get_state();
+    let of_scene = scene.get_state();
     assert!(lesson.set_state(&of_scene).unwrap_err().contains("the scene \"one-order\""));
     assert!(scene.set_state(&of_lesson).unwrap_err().contains("the lesson \"test\""));
     assert!(Embed::of_scene("two-regions").set_state(&of_scene).is_err());
@@ -211,7 +214,8 @@ fn a_state_of_something_else_is_refused() {
 
 #[test]
 fn a_step_must_exist() {
-    let (lesson, scene) = (Embed::of(&small_lesson()).player, Embed::of_scene("one-order").player);
+    let lesson = Embed::of(&small_lesson()).player;
+    let scene = Embed::of_scene("one-order").player;
     assert_eq!(step_command(&lesson, 2), Ok(PlayerCommand::Lesson(GoTo(1))));
     for wrong in [0, 3] {
         assert!(step_command(&lesson, wrong).unwrap_err().contains("steps 1 to 2"));

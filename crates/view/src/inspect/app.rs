@@ -32,7 +32,8 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     }
     let state = world.sim().state(process);
     let client = world.client(process);
-    let (server, program) = (world.connected_to(process), world.program(process));
+    let server = world.connected_to(process);
+    let program = world.program(process);
     let is_off = client.and_then(Client::activity) == Some(Activity::Off);
     let mut badges = vec![match (state, is_off) {
         (Some(ProcState::Up), true) => badge("switched off", Token::Muted),
@@ -118,7 +119,8 @@ fn switch(name: &str, client: Option<&Client>) -> Option<Action> {
     } else {
         ("Switch on", ActionKind::On, "on")
     };
-    let (client, knob) = (name.to_owned(), "running".to_owned());
+    let client = name.to_owned();
+    let knob = "running".to_owned();
     Some(Action {
         label: format!("{label} {name}"),
         fault: false,

@@ -19,7 +19,8 @@ use super::parts::{badge, row, stat, table};
 const VALUE: usize = 200;
 
 pub(super) fn stats(stream: &Stream) -> Vec<Stat> {
-    let (bucket, state) = (Bucket::of(stream), stream_content::state(stream));
+    let bucket = Bucket::of(stream);
+    let state = stream_content::state(stream);
     vec![
         stat("keys", bucket.live()),
         // As the API counts values: with history and markers.

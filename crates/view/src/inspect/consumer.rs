@@ -277,7 +277,8 @@ pub(super) fn of_stream(names: Names<'_>, cluster: usize, stream: &Arc<str>) -> 
     let world = names.world();
     let rows = world.consumers_of(cluster, stream).into_iter().filter_map(|view| {
         let info = world.consumer_info(cluster, stream, view.name)?;
-        let (stream, name) = (Arc::clone(stream), Arc::clone(view.name));
+        let stream = Arc::clone(stream);
+        let name = Arc::clone(view.name);
         Some(Row {
             entity: Some(Entity::Consumer { cluster, stream, name }),
             tone: Some(if view.leader().is_some() { Token::Deliver } else { Token::Fault }),

@@ -17,7 +17,9 @@ pub(super) fn sections(names: Names<'_>, cluster: usize, stream: &str, seq: u64)
     let found = all.iter().find(|one| one.other(cluster, stream).is_some() && one.differs(seq));
     let Some(divergence) = found else { return Vec::new() };
     let side = |side: &Side<'_>| {
-        let (message, cluster, stream) = (get(side.stream, seq)?, side.cluster, side.name);
+        let message = get(side.stream, seq)?;
+        let cluster = side.cluster;
+        let stream = side.name;
         let place = format!("{stream} in {}", names.cluster(cluster));
         let cells = vec![place, message.subject.to_string(), escaped(&message.payload, DATA)];
         let entity = Entity::Message { cluster, stream: Arc::clone(stream), seq };

@@ -79,7 +79,8 @@ fn companions(names: Names<'_>, flow: &Flow<'_>) -> Option<Section> {
         ])
     });
     let rows: Vec<Row> = rows.collect();
-    let (a, b) = (names.cluster(a), names.cluster(b));
+    let a = names.cluster(a);
+    let b = names.cluster(b);
     let title = format!("{} copied between {a} and {b}", count(rows.len() as u64, "stream"));
     (rows.len() > 1).then(|| table(&title, vec!["Streams", "To", "Status"], rows, ""))
 }

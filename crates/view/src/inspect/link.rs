@@ -17,7 +17,8 @@ use super::parts::{badge, fact, fact_of, facts, row, stat, table};
 pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspection> {
     let world = names.world();
     let link = world.sim().link(a, b)?;
-    let (low, high) = (a.min(b), a.max(b));
+    let low = a.min(b);
+    let high = a.max(b);
     let spec = link.spec;
     let way = |from: ProcId, to: ProcId, blocked: bool| {
         let state = match (link.cut, blocked) {
@@ -125,7 +126,8 @@ pub(super) fn flights(names: Names<'_>, is_between: impl Fn(ProcId, ProcId) -> b
 
 /// Returns the action for all links between two clusters: if only one is cut, the leaf node uses another.
 fn cut_or_heal(leaf: &str, hub: &str, cut: bool) -> Action {
-    let (a, b) = (leaf.to_owned(), hub.to_owned());
+    let a = leaf.to_owned();
+    let b = hub.to_owned();
     Action {
         label: format!("{} all links {leaf}–{hub}", if cut { "Heal" } else { "Cut" }),
         fault: !cut,
@@ -135,7 +137,8 @@ fn cut_or_heal(leaf: &str, hub: &str, cut: bool) -> Action {
 }
 
 fn actions(a: &str, b: &str, faulty: bool) -> Vec<Action> {
-    let (a, b) = (a.to_owned(), b.to_owned());
+    let a = a.to_owned();
+    let b = b.to_owned();
     if faulty {
         return vec![Action {
             label: "Heal".to_owned(),

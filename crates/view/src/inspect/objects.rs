@@ -17,7 +17,8 @@ use super::parts::{badge, fact, facts, stat};
 const CHUNKS: usize = 32;
 
 pub(super) fn stats(stream: &Stream) -> Vec<Stat> {
-    let (store, state) = (ObjectStore::of(stream), stream_content::state(stream));
+    let store = ObjectStore::of(stream);
+    let state = stream_content::state(stream);
     let chunks: usize = store.objects.iter().map(|object| object.chunks.len()).sum();
     let orphans: usize = store.orphans.iter().map(|upload| upload.chunks.len()).sum();
     vec![

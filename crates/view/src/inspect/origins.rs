@@ -90,7 +90,8 @@ fn follower(names: Names<'_>, flow: &Flow<'_>) -> Row {
             match flow.behind() {
                 0 => format!("{}, {}", flow.word(), flow.state.word()),
                 behind => {
-                    let (word, state) = (flow.word(), flow.state.word());
+                    let word = flow.word();
+                    let state = flow.state.word();
                     format!("{word}, {state}, {} behind", grouped(behind))
                 }
             },

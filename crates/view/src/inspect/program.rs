@@ -60,7 +60,8 @@ fn sender(names: Names<'_>, entity: &Entity) -> Option<(ProcId, Source)> {
 /// Returns the event in which a program published a stored message. The causes of its storing do not lead
 /// there: one frame may commit several messages.
 fn published(names: Names<'_>, cluster: usize, stream: &str, seq: u64) -> Option<EventId> {
-    let (world, trace) = (names.world(), names.trace());
+    let world = names.world();
+    let trace = names.trace();
     let jetstream = world.topology().jetstream_of(cluster);
     let mut back = (0..trace.len()).rev().map_while(|id| trace.get(EventId(id)));
     let publication = back.find_map(|event| match &event.kind {

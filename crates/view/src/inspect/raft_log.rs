@@ -9,7 +9,8 @@ use windtunnel_engine::server::GroupRaft;
 pub(super) fn raft_log(members: &[(String, &GroupRaft)], rows: usize) -> Section {
     let ends = members.iter().map(|(_, raft)| raft.last_index());
     let begins = members.iter().map(|(_, raft)| raft.first_index());
-    let (last, first) = (ends.max().unwrap_or(0), begins.min().unwrap_or(1));
+    let last = ends.max().unwrap_or(0);
+    let first = begins.min().unwrap_or(1);
     let mut listed = Vec::new();
     let mut index = last;
     while index >= first && index > 0 && listed.len() < rows {

@@ -119,7 +119,8 @@ impl<'a> EdgeRouter<'a> {
     }
 
     fn is_blocked(&self, a: Point, b: Point, but: &[usize]) -> bool {
-        let (x, y) = (a.x.min(b.x), a.y.min(b.y));
+        let x = a.x.min(b.x);
+        let y = a.y.min(b.y);
         let leg = Rect::new(x, y, (a.x - b.x).abs().max(0.1), (a.y - b.y).abs().max(0.1));
         let mut walls = self.walls.iter().enumerate();
         walls.any(|(n, wall)| !but.contains(&n) && wall.grow(-0.5).overlaps(&leg))

@@ -55,7 +55,8 @@ pub(super) fn grid(
     let count = clusters.len().max(1);
     let columns = columns(count, w);
     let rows = count.div_ceil(columns);
-    let (pad, gap) = (pad(w), gap(w, columns));
+    let pad = pad(w);
+    let gap = gap(w, columns);
     let is_small = w < SMALL.0 && h < SMALL.1;
     let pill = apps::height(is_small);
     let cell_w = ((w - 2.0 * pad - gap * (columns - 1) as f64) / columns as f64).max(NARROWEST);
@@ -225,7 +226,8 @@ fn radius(servers: usize, zone: Rect) -> f64 {
 /// Returns the centres of servers, and whether they stand in a row.
 fn place_servers(count: usize, zone: Rect, radius: f64) -> (Vec<Point>, bool) {
     // Above a server there is room for its crown, below it for four bars.
-    let (top, bottom) = (zone.y + radius + 14.0, zone.bottom() - radius - 26.0);
+    let top = zone.y + radius + 14.0;
+    let bottom = zone.bottom() - radius - 26.0;
     let middle = zone.centre().x;
     let rx = (zone.w / 2.0 - radius).min(if count > 3 { 260.0 } else { 230.0 });
     // The link between the outer ones of three passes below the bars of the third.

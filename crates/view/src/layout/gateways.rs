@@ -36,7 +36,8 @@ pub(super) fn room_below(clusters: &[&ClusterSlots], row: &[usize]) -> f64 {
 /// Returns the start, the control point and the end of the line from one panel to another.
 pub(crate) fn curve(from: Rect, to: Rect, panels: &[Rect]) -> [Point; 3] {
     let straight = |a: Point, b: Point| [a, a.lerp(b, 0.5), b];
-    let (a, b) = (from.centre(), to.centre());
+    let a = from.centre();
+    let b = to.centre();
     let towards = (b.x - a.x).signum();
     let is_in_row = |other: &Rect| (other.bottom() - from.bottom()).abs() < 1.0;
     if is_in_row(&to) {
@@ -44,15 +45,19 @@ pub(crate) fn curve(from: Rect, to: Rect, panels: &[Rect]) -> [Point; 3] {
         let between =
             panels.iter().filter(|one| is_in_row(one) && is_between(one.centre().x)).count();
         let inwards = towards * (INWARDS - OUTWARDS * between as f64).max(-0.4);
-        let (start, end, y) = (a.x + inwards * from.w, b.x - inwards * to.w, from.bottom());
+        let start = a.x + inwards * from.w;
+        let end = b.x - inwards * to.w;
+        let y = from.bottom();
         // A quadratic curve gets half as far as its control point.
         let control = Point::new((start + end) / 2.0, y + 2.0 * depth(between));
         return [Point::new(start, y), control, Point::new(end, y)];
     }
-    let (top, bottom) = (from.y.max(to.y), from.bottom().min(to.bottom()));
+    let top = from.y.max(to.y);
+    let bottom = from.bottom().min(to.bottom());
     if top < bottom {
         let y = (top + bottom) / 2.0;
-        let (start, end) = (a.x + towards * from.w / 2.0, b.x - towards * to.w / 2.0);
+        let start = a.x + towards * from.w / 2.0;
+        let end = b.x - towards * to.w / 2.0;
         return straight(Point::new(start, y), Point::new(end, y));
     }
     let passes_a_row = panels.iter().any(|one| bottom < one.y && one.bottom() < top);

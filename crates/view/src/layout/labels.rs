@@ -56,7 +56,8 @@ impl LabelPlacer {
     /// Returns a plate with a text near a point, at the first free place of these: right above, left above,
     /// right below, left below, above, below.
     pub(crate) fn plate(&mut self, at: Point, text: &str, tone: Token) -> Option<Pill> {
-        let (w, h) = (TextStyle::SmallMono.width(text) + 12.0, 18.0);
+        let w = TextStyle::SmallMono.width(text) + 12.0;
+        let h = 18.0;
         [
             (at.x + 9.0, at.y - h - 5.0),
             (at.x - w - 9.0, at.y - h - 5.0),
@@ -73,7 +74,8 @@ impl LabelPlacer {
 
     /// Returns a plate centred at a point, if the place is free.
     pub(crate) fn plate_at(&mut self, at: Point, text: &str, tone: Token) -> Option<Pill> {
-        let (w, h) = (TextStyle::SmallMono.width(text) + 14.0, 18.0);
+        let w = TextStyle::SmallMono.width(text) + 14.0;
+        let h = 18.0;
         let rect = Rect::new(at.x - w / 2.0, at.y - h / 2.0, w, h);
         self.try_take(rect).then(|| pill(rect, text, tone))
     }
@@ -81,7 +83,8 @@ impl LabelPlacer {
 
 /// Returns a plate centred at a point, whatever else is there.
 pub(crate) fn plate(at: Point, text: &str, tone: Token) -> Pill {
-    let (w, h) = (TextStyle::SmallMono.width(text) + 14.0, 18.0);
+    let w = TextStyle::SmallMono.width(text) + 14.0;
+    let h = 18.0;
     pill(Rect::new(at.x - w / 2.0, at.y - h / 2.0, w, h), text, tone)
 }
 
@@ -114,8 +117,10 @@ pub(crate) fn fit_name(name: &str, style: TextStyle, width: f64) -> String {
     }
     let chars: Vec<char> = name.chars().collect();
     let cut = |kept: usize| -> String {
-        let (head, tail) = (kept.div_ceil(2), kept / 2);
-        let (head, tail) = (chars.iter().take(head), chars.iter().skip(chars.len() - tail));
+        let head = kept.div_ceil(2);
+        let tail = kept / 2;
+        let head = chars.iter().take(head);
+        let tail = chars.iter().skip(chars.len() - tail);
         head.chain(&['…']).chain(tail).collect()
     };
     let kept = (1..chars.len()).rev().map(cut);

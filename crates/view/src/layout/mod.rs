@@ -119,7 +119,8 @@ impl Layout {
         let (right, bottom) = extent(&clusters);
         // As large as the window, unless more than a rounding error is missing.
         let larger = |least: f64, whole: f64| if whole > least + 0.5 { whole } else { least };
-        let (w, h) = (larger(window.w, right + NARROW_PAD), larger(window.h, bottom + EDGE));
+        let w = larger(window.w, right + NARROW_PAD);
+        let h = larger(window.h, bottom + EDGE);
         Self { view: Rect::new(0.0, 0.0, w, h), window, clusters }
     }
 
@@ -189,7 +190,8 @@ fn mixed(all: &[&ClusterSlots], folded: &[bool], room: Rect) -> Vec<ClusterLayou
         let both = all.iter().zip(folded);
         both.filter(|(_, folded)| **folded == wanted).map(|(cluster, _)| *cluster).collect()
     };
-    let (open, shut) = (of(false), of(true));
+    let open = of(false);
+    let shut = of(true);
     let (large, small) = if room.w >= BESIDE {
         let side = summary::side(shut.len(), room);
         let large = full::grid(&open, Rect { w: room.w - side, ..room }, 1);
@@ -203,7 +205,8 @@ fn mixed(all: &[&ClusterSlots], folded: &[bool], room: Rect) -> Vec<ClusterLayou
         let small = summary::grid(&shut, Rect { y, h: 0.0, ..room }, 3);
         (large, small)
     };
-    let (mut large, mut small) = (large.into_iter(), small.into_iter());
+    let mut large = large.into_iter();
+    let mut small = small.into_iter();
     let next = |folded: &bool| if *folded { small.next() } else { large.next() };
     folded.iter().filter_map(next).collect()
 }

@@ -40,7 +40,8 @@ pub(super) fn side(count: usize, room: Rect) -> f64 {
 /// Places summaries below each other, and at most `columns` beside each other.
 pub(super) fn grid(clusters: &[&ClusterSlots], area: Rect, columns: usize) -> Vec<ClusterLayout> {
     let Rect { w, h, .. } = area;
-    let (pad, gap) = (pad(w), gap(w));
+    let pad = pad(w);
+    let gap = gap(w);
     let fit = ((w - 2.0 * pad + gap) / (WIDTH.0 + gap)) as usize;
     let columns = columns.min(clusters.len()).min(fit).max(1);
     let cell = (w - 2.0 * pad - gap * (columns - 1) as f64) / columns as f64;
@@ -81,11 +82,13 @@ pub(super) fn grid(clusters: &[&ClusterSlots], area: Rect, columns: usize) -> Ve
 
 /// Places the parts of a summary, and makes its panel higher if they need that.
 fn place(places: &ClusterSlots, panel: Rect) -> ClusterLayout {
-    let (left, inner) = (panel.x + INNER, panel.w - 2.0 * INNER);
+    let left = panel.x + INNER;
+    let inner = panel.w - 2.0 * INNER;
     let step = STEP.min(inner / places.servers.max(1) as f64);
     let server = |n: usize| Point::new(left + RADIUS + n as f64 * step, panel.y + SERVERS);
     // Apps follow the servers as words follow each other in a paragraph.
-    let (mut x, mut y) = (places.servers as f64 * step + 2.0, panel.y + SERVERS - APP / 2.0);
+    let mut x = places.servers as f64 * step + 2.0;
+    let mut y = panel.y + SERVERS - APP / 2.0;
     let mut apps = Vec::new();
     for (name, side) in &places.apps {
         // A publisher has a button.

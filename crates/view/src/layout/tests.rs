@@ -96,7 +96,8 @@ fn one_more_app_or_stream_moves_nothing() {
     for size in SIZES {
         let before = Layout::new(&places(&[3], 1, 1), hints(size));
         let after = Layout::new(&places(&[3], 2, 2), hints(size));
-        let (before, after) = (&before.clusters[0], &after.clusters[0]);
+        let before = &before.clusters[0];
+        let after = &after.clusters[0];
         assert_eq!(before.panel, after.panel, "{size:?}");
         assert_eq!(before.servers, after.servers, "{size:?}");
         assert_eq!(before.apps[0], after.apps[0], "{size:?}");
@@ -110,7 +111,8 @@ fn one_more_app_or_stream_moves_nothing() {
 fn where_there_is_room_adding_apps_moves_nothing_until_two_rows_are_full() {
     let before = Layout::new(&places(&[3], 1, 3), hints((640.0, 460.0)));
     let after = Layout::new(&places(&[3], 1, 6), hints((640.0, 460.0)));
-    let (before, after) = (&before.clusters[0], &after.clusters[0]);
+    let before = &before.clusters[0];
+    let after = &after.clusters[0];
     assert_eq!(before.servers, after.servers);
     assert_eq!(before.tapes, after.tapes);
     assert_eq!(before.apps[..], after.apps[..3]);

@@ -18,7 +18,8 @@ use actions::describe;
 /// Returns the panel of a lesson in this world.
 pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
     let lesson = play.lesson();
-    let (here, furthest) = (play.step(), play.furthest_step());
+    let here = play.step();
+    let furthest = play.furthest_step();
     let next = next_step(play);
     let dots = lesson.steps.iter().enumerate().map(|(n, step)| StepDot {
         title: step.title.clone(),

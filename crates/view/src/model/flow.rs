@@ -47,7 +47,8 @@ impl FlowLine {
         for bend in self.points.windows(3) {
             let &[a, b, c] = bend else { continue };
             let round = ROUND.min(a.distance(b) / 2.0).min(b.distance(c) / 2.0);
-            let (into, out) = (towards(b, a, round), towards(b, c, round));
+            let into = towards(b, a, round);
+            let out = towards(b, c, round);
             d.push_str(&format!(
                 "L{} {}Q{} {} {} {}",
                 px(into.x),
@@ -100,7 +101,8 @@ impl FlowLine {
 fn triangle(before: Point, last: Point, length: f64) -> String {
     let back = towards(last, before, length);
     let way = Point::new(last.x - before.x, last.y - before.y).unit();
-    let (dx, dy) = (-way.y * TIP.1, way.x * TIP.1);
+    let dx = -way.y * TIP.1;
+    let dy = way.x * TIP.1;
     format!(
         "M{} {}L{} {}L{} {}z",
         px(last.x),

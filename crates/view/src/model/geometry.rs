@@ -130,7 +130,8 @@ impl Rect {
 
     /// Returns the smallest box around this one and another.
     pub fn union(&self, other: &Self) -> Self {
-        let (x, y) = (self.x.min(other.x), self.y.min(other.y));
+        let x = self.x.min(other.x);
+        let y = self.y.min(other.y);
         Self::new(x, y, self.right().max(other.right()) - x, self.bottom().max(other.bottom()) - y)
     }
 
@@ -189,7 +190,8 @@ impl TextStyle {
 impl Label {
     /// Returns the box the text fills.
     pub fn rect(&self) -> Rect {
-        let (w, size) = (self.style.width(&self.text), self.style.size());
+        let w = self.style.width(&self.text);
+        let size = self.style.size();
         let x = match self.anchor {
             Anchor::Start => self.at.x,
             Anchor::Middle => self.at.x - w / 2.0,

@@ -162,7 +162,8 @@ pub struct KnobRow {
 impl KnobRow {
     /// Returns the input that sets it.
     pub fn turn(&self, client: &str, value: &str) -> Input {
-        let (client, knob) = (client.to_owned(), self.knob.name.to_owned());
+        let client = client.to_owned();
+        let knob = self.knob.name.to_owned();
         Input::SetKnob { client, knob, value: value.to_owned() }
     }
 

@@ -75,7 +75,9 @@ pub struct LinkLine {
 impl LinkLine {
     /// Returns the path for an SVG `d` attribute.
     pub fn path(&self) -> String {
-        let (a, c, b) = (self.from, self.control, self.to);
+        let a = self.from;
+        let c = self.control;
+        let b = self.to;
         format!("M{} {}Q{} {} {} {}", px(a.x), px(a.y), px(c.x), px(c.y), px(b.x), px(b.y))
     }
 
@@ -91,13 +93,16 @@ impl LinkLine {
     pub fn point(&self, t: f64) -> Point {
         let u = 1.0 - t;
         let part = |a: f64, c: f64, b: f64| u * u * a + 2.0 * u * t * c + t * t * b;
-        let (a, c, b) = (self.from, self.control, self.to);
+        let a = self.from;
+        let c = self.control;
+        let b = self.to;
         Point::new(part(a.x, c.x, b.x), part(a.y, c.y, b.y))
     }
 
     /// Returns a point at a distance to the side of it.
     pub fn beside(&self, t: f64, by: f64) -> Point {
-        let (at, way) = (self.point(t), self.direction(t));
+        let at = self.point(t);
+        let way = self.direction(t);
         // A plate is wider than high: beside a steep line it must keep further away.
         Point::new(at.x + 1.7 * by * way.y, at.y - by * way.x)
     }
@@ -106,7 +111,9 @@ impl LinkLine {
     pub fn direction(&self, t: f64) -> Point {
         let u = 1.0 - t;
         let part = |a: f64, c: f64, b: f64| u * (c - a) + t * (b - c);
-        let (a, c, b) = (self.from, self.control, self.to);
+        let a = self.from;
+        let c = self.control;
+        let b = self.to;
         Point::new(part(a.x, c.x, b.x), part(a.y, c.y, b.y)).unit()
     }
 }

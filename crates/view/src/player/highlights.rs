@@ -115,7 +115,8 @@ impl Highlights {
         let corners = vec![Corner { ms: 0.0, at: from.at, is_fast: false }];
         let mut new =
             Self { from, to, corners, landings: Vec::new(), work_ms: None, clock_ms: 0.0 };
-        let (share, mut read_ms) = (timing.share(moments), timing.first_ms);
+        let share = timing.share(moments);
+        let mut read_ms = timing.first_ms;
         for (n, moment) in moments.iter().enumerate() {
             new.lead_to(moment, if moment.story.is_some() { read_ms } else { 0.0 });
             if let Some(story) = &moment.story {
@@ -139,7 +140,8 @@ impl Highlights {
 
     /// Adds the way to a moment, which lands at `earliest_ms` or later.
     fn lead_to(&mut self, moment: &Moment, earliest_ms: f64) {
-        let (last, at) = (self.last(), moment.cursor.at);
+        let last = self.last();
+        let at = moment.cursor.at;
         let leaves = moment.leaves.max(last.at).min(at);
         let fast_ms = if leaves > last.at { FAST_MS } else { 0.0 };
         let spare_ms = earliest_ms - last.ms - fast_ms;
@@ -190,8 +192,8 @@ impl Highlights {
         let landed = self.landings.partition_point(|(ms, _)| *ms <= self.clock_ms);
         let floor = self.landings[..landed].last().map_or(self.from.position, |last| last.1);
         let next = self.landings.get(landed).map(|(_, position)| position.saturating_sub(1));
-        let (span, part) =
-            (after.at.since(before.at), (self.clock_ms - before.ms) / (after.ms - before.ms));
+        let span = after.at.since(before.at);
+        let part = (self.clock_ms - before.ms) / (after.ms - before.ms);
         Target {
             floor,
             ceiling: next.unwrap_or(self.to.position).max(floor),

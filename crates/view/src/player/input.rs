@@ -55,7 +55,8 @@ impl Player {
     /// answered at any pace.
     pub(super) fn act(&mut self, typed: bool, action: impl FnOnce(&mut Self)) {
         let was_playing = self.playback.keeps_playing();
-        let (apps, is_still) = (busy_apps(self.world()).count(), self.view.reduced_motion());
+        let apps = busy_apps(self.world()).count();
+        let is_still = self.view.reduced_motion();
         self.playback.prepare_for_input();
         let is_free = !self.playback.is_in_lesson();
         let by_clock = is_free && matches!(self.playback.pace(), Pace::Clock { .. });

@@ -77,7 +77,8 @@ impl Player {
         self.skip();
         self.playback.lesson_mut().clear_remarks();
         let Some(play) = self.playback.lesson().playthrough() else { return };
-        let (step, furthest) = (play.step(), play.furthest_step());
+        let step = play.step();
+        let furthest = play.furthest_step();
         match command {
             LessonCommand::Next if step < furthest => self.playback.go_to_step(step + 1),
             LessonCommand::Next => {
@@ -112,7 +113,8 @@ impl Player {
 
     /// Continues a lesson that waits for the engine.
     pub(super) fn continue_lesson_if_waiting(&mut self) {
-        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
+        let timeline = self.playback.timeline();
+        let lesson = self.playback.lesson();
         if !self.is_showing() && timeline.at_head() && lesson.waits_for_engine(timeline) {
             self.look_ahead(Until::LessonWaits, |_| {});
         }

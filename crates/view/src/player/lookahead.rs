@@ -104,7 +104,8 @@ impl Lookahead {
     /// Creates a lookahead from the cursor of a playback that records moments.
     pub(super) fn new(until: Until, playback: &Playback, log_len: usize) -> Self {
         let timeline = playback.timeline();
-        let (world, from) = (timeline.world(), timeline.cursor());
+        let world = timeline.world();
+        let from = timeline.cursor();
         let last = timeline.last_action();
         let is_call = until == Until::Effects && matches!(last, Some(Input::Call { .. }));
         let shows_raft = timeline.filter().shows_inner();
@@ -226,8 +227,10 @@ impl Lookahead {
     }
 
     fn is_far_enough(&mut self, playback: &mut Playback) -> bool {
-        let (timeline, lesson) = (playback.timeline(), playback.lesson());
-        let (from, now) = (self.from.at, timeline.world().now());
+        let timeline = playback.timeline();
+        let lesson = playback.lesson();
+        let from = self.from.at;
+        let now = timeline.world().now();
         if !timeline.at_head() {
             return false;
         }
@@ -270,7 +273,8 @@ impl Lookahead {
 
     /// Examines the new moments and inputs: after one that matters, the effects are not complete yet.
     fn examine(&mut self, playback: &Playback) {
-        let (moments, inputs) = (playback.recorded(), playback.timeline().inputs());
+        let moments = playback.recorded();
+        let inputs = playback.timeline().inputs();
         let mut goes_on =
             inputs.iter().skip(self.examined.1).any(|logged| !logged.input.is_reply());
         for moment in moments.iter().skip(self.examined.0) {
@@ -293,7 +297,8 @@ impl Lookahead {
     /// Checks whether the effects are complete at the cursor.
     fn check(&mut self, playback: &mut Playback) {
         let flies = !self.busy && playback.has_flights();
-        let (world, cursor) = (playback.timeline().world(), playback.timeline().cursor());
+        let world = playback.timeline().world();
+        let cursor = playback.timeline().cursor();
         if flies || is_spreading(world, self.from.at) {
             return;
         }

@@ -43,7 +43,8 @@ pub(crate) struct Moment {
 impl Moment {
     /// Creates a moment without words.
     pub(super) const fn silent(cursor: Cursor, leaves: Time) -> Self {
-        let (reason, root) = (Reason::Routine, EventId(0));
+        let reason = Reason::Routine;
+        let root = EventId(0);
         Self { cursor, leaves, story: None, reason, root, works_until: None, wanted: false }
     }
 

@@ -46,7 +46,8 @@ impl Player {
     /// after an experiment from where that began. The lesson answers its questions and does its tasks
     /// itself.
     pub(super) fn next_part(&mut self) {
-        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
+        let timeline = self.playback.timeline();
+        let lesson = self.playback.lesson();
         if self.playback.shows_highlights() {
             return self.skip();
         }
@@ -138,7 +139,8 @@ impl Player {
         let playback = &mut self.playback;
         let ended = self.lookahead.take_if(|(lookahead, _)| lookahead.run_slice(playback));
         let Some((lookahead, _)) = ended else { return };
-        let (from, first_ms) = (lookahead.start(), std::mem::take(&mut self.reading_ms));
+        let from = lookahead.start();
+        let first_ms = std::mem::take(&mut self.reading_ms);
         let stops_at_first = std::mem::take(&mut self.stops_at_first);
         match lookahead.finish(playback) {
             Outcome::Nothing => playback.pause(),
@@ -171,7 +173,8 @@ impl Player {
     /// Gives a lookahead up, as if it had never begun.
     pub(super) fn abandon_lookahead(&mut self) {
         let Some((lookahead, _)) = self.lookahead.take() else { return };
-        let (from, mut moments) = (lookahead.start(), self.playback.stop_recording());
+        let from = lookahead.start();
+        let mut moments = self.playback.stop_recording();
         self.playback.discard_after(from);
         moments.retain(|moment| moment.cursor.position <= from.position);
         self.playback.add_part(from, from, &moments);

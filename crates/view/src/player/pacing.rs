@@ -68,7 +68,8 @@ pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, TopologyError> {
     let mut pacing = Pacing::default();
     let mut after = "opening";
     for _ in 0..MOST_COMMANDS {
-        let (mut ms, mut told) = (0.0, Vec::new());
+        let mut ms = 0.0;
+        let mut told = Vec::new();
         while player.is_showing() {
             player.tick(TICK_MS);
             ms += TICK_MS;

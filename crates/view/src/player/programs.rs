@@ -115,7 +115,8 @@ impl Player {
     }
 
     fn worker_progress(&self, process: ProcId, awaited: Awaited) -> Option<Busy> {
-        let (name, program) = (self.world().name(process), self.world().program(process)?);
+        let name = self.world().name(process);
+        let program = self.world().program(process)?;
         let (what, done) = match awaited {
             Awaited::Start => (format!("Starting {}", program.language().label()), None),
             Awaited::Restart => (format!("Starting {name} again, to run it up to here"), None),
@@ -160,7 +161,8 @@ impl Player {
     fn run_test(&mut self, language: Language, code: String) {
         let Some(play) = self.playback.lesson().playthrough() else { return };
         let Some(exercise) = play.exercise() else { return };
-        let (step, app) = (play.step(), exercise.client(self.world()));
+        let step = play.step();
+        let app = exercise.client(self.world());
         self.playback.begin_test(step);
         let inputs = self.start_inputs(&app.name, &app.cluster, language, code);
         self.notice = self.world().check(&Input::AddClient(app)).err().map(|why| why.to_string());
@@ -175,7 +177,8 @@ impl Player {
 
     /// Returns a program of the current moment, with its state.
     fn program(&self, name: &str) -> Option<(&UserProgram, ProgramState)> {
-        let (world, process) = (self.world(), self.world().process(name)?);
+        let world = self.world();
+        let process = self.world().process(name)?;
         let program = world.program(process)?;
         Some((program, ProgramState::of(program, world.sim().state(process)?)))
     }
@@ -236,7 +239,8 @@ impl Player {
     /// Returns the input that interrupts a program, or ends it if an interrupt would not.
     fn stop_inputs(&self, name: &str) -> Vec<Input> {
         let Some((program, state)) = self.program(name) else { return Vec::new() };
-        let (timeline, process) = (self.playback.timeline(), self.world().process(name));
+        let timeline = self.playback.timeline();
+        let process = self.world().process(name);
         let is_deaf = !timeline.workers().may_run(program) || self.silent_program() == Some(name);
         let does = match state {
             _ if !state.is_alive() => return Vec::new(),

@@ -119,7 +119,8 @@ impl Player {
     /// Returns the console's lines and their output at this moment: those of the lesson and of the
     /// learner, in the order of typing.
     pub fn console_output(&self) -> Vec<(Entry, Output)> {
-        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
+        let timeline = self.playback.timeline();
+        let lesson = self.playback.lesson();
         let world = timeline.world();
         // A branch beside the lesson has only the lesson's lines from before it left.
         let until = lesson.left_at(timeline).unwrap_or(u64::MAX);

@@ -59,7 +59,8 @@ pub(super) fn describe_broken_gateway(
     to: usize,
 ) -> Option<String> {
     let topology = world.topology();
-    let (here, there) = (&topology.clusters.get(from)?.name, &topology.clusters.get(to)?.name);
+    let here = &topology.clusters.get(from)?.name;
+    let there = &topology.clusters.get(to)?.name;
     let why = match topology.gateways_of(here).len() {
         1 => "",
         _ => ": messages never detour through a third cluster",

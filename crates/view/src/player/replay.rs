@@ -169,9 +169,11 @@ mod tests {
     #[test]
     fn slices_lead_to_the_recorded_world() {
         let recorded = recorded();
-        let (inputs, end) = (recorded.timeline().inputs(), recorded.timeline().world());
+        let inputs = recorded.timeline().inputs();
+        let end = recorded.timeline().world();
         let mut replay = SessionReplay::new(inputs.to_vec(), Some(end.position()));
-        let (mut playback, mut progress) = (playback(), Vec::new());
+        let mut playback = playback();
+        let mut progress = Vec::new();
         while !replay.run(&mut playback, 20) {
             progress.push(replay.progress(playback.timeline().world().position()));
         }

@@ -33,7 +33,8 @@ pub(super) struct Scale<'a> {
 
 impl<'a> Scale<'a> {
     pub(super) fn of(timeline: &'a Timeline) -> Self {
-        let (start, end) = (timeline.history().start_position(), timeline.history().end_position());
+        let start = timeline.history().start_position();
+        let end = timeline.history().end_position();
         Self { moments: timeline.moments().all(), start, end }
     }
 
@@ -41,7 +42,8 @@ impl<'a> Scale<'a> {
     fn stop(self, n: usize) -> (u64, f64) {
         let Some(index) = n.checked_sub(1) else { return (self.start, 0.0) };
         let Some(moment) = self.moments.get(index) else { return (self.end, 1.0) };
-        let (all, n) = (self.moments.len() as f64, n as f64);
+        let all = self.moments.len() as f64;
+        let n = n as f64;
         let earlier = self.moments.len().saturating_sub(LATEST) as f64;
         let share = (earlier / (all + 0.5)).min(EARLIER);
         let place = match n <= earlier {

@@ -211,9 +211,12 @@ impl Player {
 
     /// Returns the state of the lesson, for [`Self::reopen`].
     pub fn save_lesson(&self) -> Option<SavedLesson> {
-        let (timeline, lesson) = (self.playback.timeline(), self.playback.lesson());
-        let (current, mut place) = (lesson.playthrough()?, lesson.place(timeline)?);
-        let (mut branch, mut position) = (timeline.branch(), timeline.world().position());
+        let timeline = self.playback.timeline();
+        let lesson = self.playback.lesson();
+        let current = lesson.playthrough()?;
+        let mut place = lesson.place(timeline)?;
+        let mut branch = timeline.branch();
+        let mut position = timeline.world().position();
         // A step that is still being shown begins again.
         let is_shown = !self.playback.shows_highlights() || place.left.is_some();
         let before = if is_shown { None } else { current.before_step() };
@@ -239,7 +242,8 @@ impl Player {
         let link = Link::decode(&saved.link).ok()?;
         let place = link.lesson.as_ref().filter(|place| place.file == *lesson.file)?;
         let mut playback = Playback::for_lesson(Arc::clone(lesson)).ok()?;
-        let (inputs, position) = (link.inputs(), link.position);
+        let inputs = link.inputs();
+        let position = link.position;
         let answers = lesson.predictions().zip(&saved.choices).map(|((_, ask), text)| {
             ask.choices.iter().position(|choice| prose::plain(&choice.label) == *text)
         });

@@ -301,7 +301,8 @@ impl Timeline {
             // As in a world that begins with several clusters, Raft's traffic would hide the rest.
             self.show_classes(&Class::INNER, false);
         }
-        let (before, left) = (self.branch(), self.cursor());
+        let before = self.branch();
+        let left = self.cursor();
         self.history.apply_input(input);
         self.copy_state(before, left);
         self.record()
@@ -309,7 +310,8 @@ impl Timeline {
 
     /// Starts a new branch at this moment.
     pub(super) fn fork(&mut self) {
-        let (before, left) = (self.branch(), self.cursor());
+        let before = self.branch();
+        let left = self.cursor();
         self.history.fork();
         self.copy_state(before, left);
     }

@@ -192,7 +192,8 @@ impl Found<'_> {
     }
 
     fn programs(&mut self) {
-        let (world, now) = (self.world, self.world.now());
+        let world = self.world;
+        let now = self.world.now();
         for (process, _, program) in world.programs().filter(|one| one.1 == ProcState::Up) {
             let name = world.name(process);
             if program.is_stalled(now) {
@@ -247,7 +248,8 @@ impl Found<'_> {
     fn replicas(&mut self, stream: &StreamView<'_>) {
         let (Some(best), name) = (stream.best(), called(stream.name)) else { return };
         let up = || stream.replicas.iter().filter(|replica| replica.state == ProcState::Up);
-        let (running, all) = (up().count(), stream.replicas.len());
+        let running = up().count();
+        let all = stream.replicas.len();
         if running * 2 <= all {
             // A leader takes a while to notice that it is alone.
             let leads = up().any(|replica| replica.is_leader);
@@ -278,7 +280,8 @@ impl Found<'_> {
 
     fn expiry(&mut self, stream: &StreamView<'_>) {
         let Some(best) = stream.best().filter(|_| stream.leader().is_some()) else { return };
-        let (store, config) = (best.stream.store(), best.stream.config());
+        let store = best.stream.store();
+        let config = best.stream.config();
         let with_ttl = store.ttls().next().and_then(|(_, seq)| get(best.stream, seq));
         // A key expires with its newest revision; the older ones go unnoticed.
         let is_bucket = matches!(BucketKind::of_name(stream.name), Some(BucketKind::Bucket(_)));
@@ -300,7 +303,8 @@ impl Found<'_> {
     fn sourcings(&mut self) {
         let world = self.world;
         for one in world.sourcings() {
-            let (name, origin) = (called(one.stream), called(&one.sourcing.source().name));
+            let name = called(one.stream);
+            let origin = called(&one.sourcing.source().name);
             let is_heard = one.silent_for(world).is_some_and(|silent| silent <= RECENT);
             let source =
                 one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
@@ -325,7 +329,8 @@ impl Found<'_> {
     }
 
     fn consumer(&mut self, consumer: &ConsumerView<'_>) {
-        let (world, name) = (self.world, consumer.name);
+        let world = self.world;
+        let name = consumer.name;
         let Some(config) = consumer.config() else { return };
         if consumer.leader().is_none() {
             let up = consumer.replicas.iter().filter(|replica| replica.state == ProcState::Up);
@@ -413,7 +418,8 @@ impl Found<'_> {
             .filter(|n| world.is_in_super_cluster(*n) && runs(*n));
         let metas: Vec<_> = all.filter_map(|n| world.meta_group(n)).collect();
         if let Some(meta) = metas.iter().find(|meta| !meta.has_quorum()) {
-            let (needed, servers) = (meta.quorum(), meta.servers);
+            let needed = meta.quorum();
+            let servers = meta.servers;
             let what = format!(
                 "The super-cluster needs {needed} of its {servers} servers for a meta leader"
             );

@@ -54,8 +54,10 @@ fn of_thing(world: &World, thing: &Entity) -> Vec<Code> {
             }
         }
         Entity::Consumer { cluster, stream, name } => {
-            let (stream, name) = (stream.to_string(), name.to_string());
-            let (consumer, answer) = (name.clone(), WorkAnswer::Ack);
+            let stream = stream.to_string();
+            let name = name.to_string();
+            let consumer = name.clone();
+            let answer = WorkAnswer::Ack;
             let cluster = cluster_name(world, *cluster);
             vec![
                 Snippet::Consumer { cluster, stream: stream.clone(), name },

@@ -151,7 +151,8 @@ const PORTION: usize = 2 << 20;
 /// message of a stream, so it has at most one mebibyte.)
 pub fn portions(pieces: &[Bytes]) -> Vec<&[Bytes]> {
     let mut portions = Vec::new();
-    let (mut from, mut bytes) = (0, 0);
+    let mut from = 0;
+    let mut bytes = 0;
     for (n, piece) in pieces.iter().enumerate() {
         if n > from && bytes + piece.len() > PORTION {
             portions.push(&pieces[from..n]);
@@ -166,7 +167,8 @@ pub fn portions(pieces: &[Bytes]) -> Vec<&[Bytes]> {
 /// Returns the reason why a file of this name and size is too large, if it is.
 pub fn too_large(file: &str, bytes: u64) -> Option<String> {
     (bytes > MAX_SIZE).then(|| {
-        let (whole, most) = (size(bytes), size(MAX_SIZE));
+        let whole = size(bytes);
+        let most = size(MAX_SIZE);
         format!(
             "{file} is too large ({whole}). The limit is {most}, because files are kept in memory."
         )

@@ -190,7 +190,8 @@ impl<'a> Flow<'a> {
 
     /// Returns its entity on the page.
     pub fn entity(&self) -> Entity {
-        let (cluster, stream) = (self.cluster, Arc::clone(self.stream));
+        let cluster = self.cluster;
+        let stream = Arc::clone(self.stream);
         Entity::Flow { cluster, stream, source: self.number }
     }
 

@@ -107,7 +107,8 @@ impl Chart {
     pub(super) fn new(kind: ChartKind, runs: &Runs) -> Option<Self> {
         let (_, shown) = runs.all.get(runs.on_stage)?;
         let all = || runs.all.iter().map(|(_, results)| results);
-        let (start, end) = (shown.start, all().map(|results| results.end.at).max()?);
+        let start = shown.start;
+        let end = all().map(|results| results.end.at).max()?;
         let axis = TimeAxis::new(start, end.max(runs.reached));
         let shortest = kind.measures.iter().map(|(measure, _)| measure.shortest_interval());
         let mut interval = all().map(|results| results.resolution()).chain(shortest).max()?;
@@ -120,8 +121,8 @@ impl Chart {
                 let name = if runs.all.len() > 1 { name.as_str() } else { "" };
                 let words = [kind.title, word, name].into_iter().filter(|words| !words.is_empty());
                 let name = format!("{} ({})", words.collect::<Vec<_>>().join(", "), kind.unit);
-                let (times, values) =
-                    ((results.start, results.end.at), results.series(*measured, interval));
+                let times = (results.start, results.end.at);
+                let values = results.series(*measured, interval);
                 lines.push(Line { name, run, measure, times, values });
             }
         }
@@ -134,7 +135,8 @@ impl Chart {
         });
         let faults = faults
             .map(|fault| (fault.from, fault.to.unwrap_or(shown.end.at), Arc::clone(&fault.text)));
-        let (faults, cursor) = (faults.collect(), runs.cursor);
+        let faults = faults.collect();
+        let cursor = runs.cursor;
         (peak > 0.0).then_some(Self { kind, axis, lines, start, interval, peak, faults, cursor })
     }
 
@@ -228,9 +230,12 @@ impl Chart {
         let x = |number: usize| {
             (BOX * self.axis.place(end.min(start + self.interval * number as u64))).round()
         };
-        let (mut path, mut number, mut is_joined) = (String::new(), 0, false);
+        let mut path = String::new();
+        let mut number = 0;
+        let mut is_joined = false;
         for equal in line.values.chunk_by(|a, b| a == b) {
-            let (from, to) = (x(number), x(number + equal.len()));
+            let from = x(number);
+            let to = x(number + equal.len());
             let y =
                 equal.first().copied().flatten().map(|value| (BOX * (1.0 - value / top)).round());
             let _ = match y {
@@ -245,7 +250,8 @@ impl Chart {
 
     fn fault_marks(&self) -> impl Iterator<Item = Shape> {
         self.faults.iter().map(|(from, to, what)| {
-            let (from, to) = (self.axis.place(*from), self.axis.place(*to));
+            let from = self.axis.place(*from);
+            let to = self.axis.place(*to);
             let band =
                 Shape::new("rect").attr("x", percent(from)).attr("width", percent(to - from));
             let parts = [Shape::new("title").text(&**what), band.attr("height", "100%")];
@@ -260,9 +266,11 @@ impl Chart {
     /// Returns the labels of as many faults as there is room for, above the plot.
     fn fault_labels(&self) -> Vec<Shape> {
         let (length, room) = FAULT_LABEL;
-        let (mut labels, mut free) = (Vec::new(), 0.0);
+        let mut labels = Vec::new();
+        let mut free = 0.0;
         for (from, _, what) in &self.faults {
-            let (x, lines) = (self.axis.place(*from), wrapped(what));
+            let x = self.axis.place(*from);
+            let lines = wrapped(what);
             let longest = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
             let width = room * longest as f64 / length as f64;
             let left = x.min(1.0 - width);
@@ -283,7 +291,8 @@ impl Chart {
 
 /// Returns the lines of a fault's label, the last one first.
 fn wrapped(what: &str) -> Vec<String> {
-    let (length, mut lines) = (FAULT_LABEL.0, Vec::<String>::new());
+    let length = FAULT_LABEL.0;
+    let mut lines = Vec::<String>::new();
     for word in what.split(' ') {
         let is_last = lines.len() == LABEL_LINES.len();
         match lines.last_mut() {

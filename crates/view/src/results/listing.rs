@@ -50,7 +50,8 @@ impl Runs {
     /// Returns the messages of a count in a run, or its outages.
     pub fn list_count(&self, run: usize, counted: Count) -> Option<Listing> {
         let (name, results) = self.all.get(run)?;
-        let (label, mut note) = (counted.label(), counted.meaning().to_owned());
+        let label = counted.label();
+        let mut note = counted.meaning().to_owned();
         let (columns, rows) = if counted == Count::LongestOutage {
             if !results.leaderless.is_empty() {
                 let names: Vec<String> =
@@ -93,13 +94,15 @@ impl Runs {
 
 fn outage_row(outage: &Outage) -> ListingRow {
     let what = format!("No answer from {} for {}.", outage.stream, length(outage));
-    let (time, target) = (clock(outage.from.at), Target::Position(outage.from.position));
+    let time = clock(outage.from.at);
+    let target = Target::Position(outage.from.position);
     ListingRow { time, target, cells: vec![outage.client.to_string(), what] }
 }
 
 fn message_row(Entry { moment, message }: &Entry<'_>) -> ListingRow {
     let name = format!("{} {}", message.subject, escaped(&message.excerpt, PAYLOAD));
-    let (time, target) = (clock(moment.at), Target::Position(moment.position));
+    let time = clock(moment.at);
+    let target = Target::Position(moment.position);
     ListingRow { time, target, cells: vec![name, story(message)] }
 }
 

@@ -92,7 +92,8 @@ fn an_outage_whose_end_is_not_known_says_so() {
 
 #[test]
 fn the_chart_in_which_two_runs_differ_most_comes_first() {
-    let (mut near, mut far) = (world(false), world(false));
+    let mut near = world(false);
+    let mut far = world(false);
     let spec = LinkSpec::latency(Span::millis(50));
     far.try_apply_input(&Input::Link { a: "checkout".into(), b: "us-east".into(), spec }).unwrap();
     publish(&mut near);

@@ -15,7 +15,8 @@ pub(super) fn app(app: &AppPill, focusable: impl Fn(Shape) -> Shape) -> Shape {
     };
     // The icon is centred before the name, if there is room.
     let room = app.name.at.x - rect.x;
-    let (x, y) = (rect.x + room / 2.0 - 7.0, rect.y + rect.h / 2.0 - 8.0);
+    let x = rect.x + room / 2.0 - 7.0;
+    let y = rect.y + rect.h / 2.0 - 8.0;
     let icon = Shape::path("app__icon", Icon::of_app(app.icon).path())
         .attr("transform", format!("translate({} {})", px(x), px(y)));
     let marks = [

@@ -34,14 +34,16 @@ pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape
 
 /// Draws a cluster's state: a disc, a triangle, or a cross.
 fn health(health: Health, panel: Rect) -> Shape {
-    let (x, y) = (panel.x + 20.0, panel.y + 19.5);
+    let x = panel.x + 20.0;
+    let y = panel.y + 19.5;
     let (class, d) = match health {
         Health::Well => {
             ("health well", format!("M{} {}a4 4 0 1 0 8 0a4 4 0 1 0-8 0z", px(x - 4.0), px(y)))
         }
         Health::Ailing => ("health ailing", format!("M{} {}l5.5 9.5h-11z", px(x), px(y - 5.5))),
         Health::Dark => {
-            let (left, top) = (x - 4.0, y - 4.0);
+            let left = x - 4.0;
+            let top = y - 4.0;
             ("health dark", format!("M{} {}l8 8m0-8l-8 8", px(left), px(top)))
         }
     };

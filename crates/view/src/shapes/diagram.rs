@@ -8,7 +8,8 @@ use super::shape::{Shape, classes};
 
 /// Draws the whole diagram, lowest layer first.
 pub fn diagram(picture: &Diagram) -> Vec<Shape> {
-    let (x, h) = (picture.cursor_x, picture.view.h);
+    let x = picture.cursor_x;
+    let h = picture.view.h;
     let idle_gaps = picture.idle_gaps.iter().map(|idle_gap| {
         // A gap between two adjacent ones shows that they are two.
         let room = Rect::new(idle_gap.x + 1.0, 0.0, idle_gap.w - 2.0, h);
@@ -46,7 +47,8 @@ pub fn diagram(picture: &Diagram) -> Vec<Shape> {
 
 fn lane(picture: &Diagram, lane: &Lane) -> Shape {
     let y = lane.y;
-    let (a, b) = (Point::new(picture.lanes_x, y), Point::new(picture.view.w, y));
+    let a = Point::new(picture.lanes_x, y);
+    let b = Point::new(picture.view.w, y);
     let down = lane.down.iter().map(|(from, to)| {
         Shape::rect("diagram__down", Rect::new(*from, y - 3.0, to - from, 6.0), 0.0)
     });
@@ -59,7 +61,8 @@ fn lane(picture: &Diagram, lane: &Lane) -> Shape {
 /// Draws an arrow within a folded cluster as a tick on its lane.
 fn tick(arrow: &Arrow) -> Shape {
     let Point { x, y } = arrow.a;
-    let (a, b) = (Point::new(x, y - 5.0), Point::new(x, y + 5.0));
+    let a = Point::new(x, y - 5.0);
+    let b = Point::new(x, y + 5.0);
     let marks = [("hot", arrow.highlighted), ("future", arrow.future)];
     let lost = (arrow.state == ArrowState::Dropped).then(|| {
         Shape::path("diagram__cross", format!("M{} {}l6 6m0-6l-6 6", px(x - 3.0), px(y - 3.0)))
@@ -75,7 +78,8 @@ fn arrow(arrow: &Arrow) -> Shape {
         return tick(arrow);
     }
     let tone = arrow.class.token().var();
-    let (a, b) = (arrow.a, arrow.b);
+    let a = arrow.a;
+    let b = arrow.b;
     let end = match arrow.state {
         ArrowState::Arrived => {
             Shape::circle(b, 2.6).attr("class", "diagram__end").attr("stroke", tone.clone())
@@ -98,7 +102,8 @@ fn arrow(arrow: &Arrow) -> Shape {
 }
 
 fn mark(mark: &Mark) -> Shape {
-    let (x, y) = (mark.at.x, mark.at.y);
+    let x = mark.at.x;
+    let y = mark.at.y;
     let tone = mark.tone.var();
     let (d, filled) = match mark.kind {
         MarkKind::Input => (format!("M{} {}v-11l7 3-7 3", px(x), px(y)), true),

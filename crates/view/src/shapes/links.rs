@@ -34,7 +34,8 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
 /// Draws the text on a link. It is apart from the link, so that it can lie above all lines.
 pub(super) fn link_label(link: &LinkLine) -> Option<Shape> {
     let class = if link.kind == LinkKind::Leaf { "link__pill leaf" } else { "link__pill" };
-    let (pill, id) = (Shape::pill(class, link.pill.as_ref()?), link.entity.id());
+    let pill = Shape::pill(class, link.pill.as_ref()?);
+    let id = link.entity.id();
     Some(pill.key(format!("label {id}")).attr("data-entity", id))
 }
 
@@ -65,13 +66,16 @@ const fn is_blocked(state: LinkState) -> bool {
 /// Returns the sign of a cut link (a gap with two ticks) or a blocked one (a bar; two for both directions).
 fn fault_sign(link: &LinkLine) -> (String, String) {
     let at = |t: f64, reach: f64| {
-        let (p, way) = (link.point(t), link.direction(t));
-        let (dx, dy) = (-way.y * reach, way.x * reach);
+        let p = link.point(t);
+        let way = link.direction(t);
+        let dx = -way.y * reach;
+        let dy = way.x * reach;
         format!("M{} {}L{} {}", px(p.x - dx), px(p.y - dy), px(p.x + dx), px(p.y + dy))
     };
     match link.state {
         LinkState::Cut => {
-            let (a, b) = (link.point(0.42), link.point(0.58));
+            let a = link.point(0.42);
+            let b = link.point(0.58);
             let gap = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
             (gap, format!("{}{}", at(0.42, 6.0), at(0.58, 6.0)))
         }

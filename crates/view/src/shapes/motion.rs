@@ -54,7 +54,8 @@ fn pulse(pulse: &Pulse) -> Shape {
 
 fn packet(packet: &Packet) -> Shape {
     let tone = packet.class.token().var();
-    let (x, y) = (packet.at.x, packet.at.y);
+    let x = packet.at.x;
+    let y = packet.at.y;
     let size = if packet.highlighted { 7.5 } else { 6.0 };
     let (d, filled) = symbol_path(packet.shape, size);
     let fill = if filled { tone.clone() } else { "none".to_owned() };
@@ -96,10 +97,12 @@ fn packet(packet: &Packet) -> Shape {
 fn tail(packet: &Packet, width: f64) -> Option<String> {
     let length = packet.trail.len() as f64;
     let way: Vec<Point> = std::iter::once(packet.at).chain(packet.trail.iter().copied()).collect();
-    let (mut one, mut other) = (Vec::new(), Vec::new());
+    let mut one = Vec::new();
+    let mut other = Vec::new();
     for (n, pair) in way.windows(2).enumerate() {
         let &[a, b] = pair else { continue };
-        let (dx, dy) = (b.x - a.x, b.y - a.y);
+        let dx = b.x - a.x;
+        let dy = b.y - a.y;
         let long = Point::new(dx, dy).length().max(0.01);
         let half = width * (1.0 - n as f64 / length);
         one.push(Point::new(a.x - dy / long * half, a.y + dx / long * half));

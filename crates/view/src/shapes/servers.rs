@@ -21,7 +21,8 @@ pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> 
         String::new()
     };
     let star = if server.starred() {
-        let (sx, sy) = (x + r * 0.86 + 3.0, y - r * 0.5 - 4.0);
+        let sx = x + r * 0.86 + 3.0;
+        let sy = y - r * 0.5 - 4.0;
         let top = sy - 4.0;
         format!(
             "M{} {}l1.4 2.9 3.2.4-2.3 2.2.6 3.2-2.9-1.5-2.9 1.5.6-3.2-2.3-2.2 3.2-.4z",

@@ -61,12 +61,15 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
     let plate = Shape::rect("cell__plate", cell.rect, 3.0);
     // A message that its origin has removed has a corner cut off.
     let corner = (cell.kind == CellKind::Retained).then(|| {
-        let (x, y) = (cell.rect.right() + 0.8, cell.rect.y - 0.8);
+        let x = cell.rect.right() + 0.8;
+        let y = cell.rect.y - 0.8;
         Shape::path("cell__corner", format!("M{} {}h8v8z", px(x - 8.0), px(y)))
     });
     // One that cannot be read has a crack from top to bottom, beside its number.
     let crack = (cell.kind == CellKind::Damaged).then(|| {
-        let (x, y, h) = (cell.rect.right() - 2.5, cell.rect.y - 1.0, (cell.rect.h + 2.0) / 3.0);
+        let x = cell.rect.right() - 2.5;
+        let y = cell.rect.y - 1.0;
+        let h = (cell.rect.h + 2.0) / 3.0;
         let [x, y, h] = [x, y, h].map(px);
         Shape::path("cell__crack", format!("M{x} {y}l-3.5 {h}h3.5l-3.5 {h}h3.5l-3.5 {h}"))
     });
@@ -87,7 +90,8 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
 
 /// Draws the sign ≠ on the upper edge of a cell, at its right end. The next cell does not cover it.
 fn unequal(cell: Rect) -> Shape {
-    let (x, y) = (cell.right() - 4.0, cell.y - 1.0);
+    let x = cell.right() - 4.0;
+    let y = cell.y - 1.0;
     let sign = format!("M{} {}h7m-7 3h7m-1.7-5.2l-3.6 7.4", px(x - 3.5), px(y - 1.5));
     let plate = Shape::circle(Point::new(x, y), 6.0).attr("class", "differs__plate");
     Shape::group("differs").child(plate).child(Shape::path("differs__sign", sign))

@@ -9,7 +9,8 @@ pub fn symbol_path(symbol: Symbol, r: f64) -> (String, bool) {
     // A part of the radius.
     let p = |part: f64| px(part * r);
     let round = |part: f64| {
-        let (r, across) = (p(part), p(2.0 * part));
+        let r = p(part);
+        let across = p(2.0 * part);
         format!("M-{r} 0a{r} {r} 0 1 0 {across} 0a{r} {r} 0 1 0 -{across} 0z")
     };
     match symbol {
@@ -25,7 +26,9 @@ pub fn symbol_path(symbol: Symbol, r: f64) -> (String, bool) {
             (format!("M-{r}-{r}L{r} {r}M{r}-{r}L-{r} {r}"), false)
         }
         Symbol::Triangle | Symbol::HollowTriangle => {
-            let (tip, back, r) = (p(1.2), p(0.9), px(r));
+            let tip = p(1.2);
+            let back = p(0.9);
+            let r = px(r);
             (format!("M{tip} 0L-{back}-{r}L-{back} {r}z"), symbol == Symbol::Triangle)
         }
     }

@@ -83,7 +83,8 @@ fn slots(rect: Rect, wanted: usize) -> Vec<Rect> {
     let column = (rect.w - 16.0 - GUTTER * (across - 1) as f64) / across as f64;
     let w = if wanted <= down { (rect.w - 16.0).min(ONE_COLUMN.max(column)) } else { column };
     let slot = |n: usize| {
-        let (x, y) = ((n / down) as f64 * (column + GUTTER), (n % down) as f64 * ROW);
+        let x = (n / down) as f64 * (column + GUTTER);
+        let y = (n % down) as f64 * ROW;
         Rect::new(rect.x + 8.0 + x, rect.y + PAD + y, w, ROW)
     };
     (0..if wanted <= down { down } else { down * across }).map(slot).collect()
@@ -106,7 +107,8 @@ pub(super) fn contents(
             BucketKind::Store(_) => store(names, owner.best()?.stream),
         };
         let ids: Vec<&str> = drafts.iter().map(|draft| draft.id.as_str()).collect();
-        let (place, room) = ((*cluster, *place), slots(rect, usize::MAX).len());
+        let place = (*cluster, *place);
+        let room = slots(rect, usize::MAX).len();
         let order = places.rows(place, room, &ids, names.trace().len()).to_vec();
         Some(Contents { place, is_crowded: order.len() > room, drafts, order })
     };
@@ -158,7 +160,8 @@ pub(super) fn draw(
         drawn.card.more = Some(words(&more, *slot, slot.x, Anchor::Start, Token::Muted));
     }
     if drafts.is_empty() && !order.iter().any(|row| row.was_there(events)) {
-        let (at, empty) = (slots.first().copied().unwrap_or(rect), format!("no {noun}s yet"));
+        let at = slots.first().copied().unwrap_or(rect);
+        let empty = format!("no {noun}s yet");
         drawn.card.more = Some(words(&empty, at, at.x, Anchor::Start, Token::Faint));
     }
     drawn
@@ -317,7 +320,8 @@ fn place(
         row.expiry = Some(Expiry { message: message(owner, seq), bar, at, span });
         right = bar.x - 6.0;
     }
-    let (mut x, first) = (slot.x + name_w + 6.0, drawn.cells.len());
+    let mut x = slot.x + name_w + 6.0;
+    let first = drawn.cells.len();
     let width = |text: &str| (TextStyle::Mono.width(text) + 8.0).max(20.0);
     let mut room = right - x - VALUE;
     let spaced = |text: &str| style.width(text) + 5.0;
@@ -386,7 +390,8 @@ fn fitting(
     }
     // Room for "+12", and for the meta message of an object.
     let end = if newest { 0.0 } else { wide(cells.len().saturating_sub(1)) };
-    let (mut left, mut fit) = (room - 30.0 - end, 0);
+    let mut left = room - 30.0 - end;
+    let mut fit = 0;
     while fit < cells.len() {
         let n = if newest { cells.len() - 1 - fit } else { fit };
         left -= wide(n);
@@ -452,11 +457,12 @@ fn cell(
 
 /// Returns the switch between the two views, its upper left corner at a point.
 pub(super) fn switch(stream: &str, kind: BucketKind<'_>, plain: bool, at: Point) -> ViewSwitch {
-    let (style, y) = (TextStyle::Small, at.y);
+    let style = TextStyle::Small;
+    let y = at.y;
     let half = |text: &str, x: f64, on: bool| {
         let w = style.width(text) + 10.0;
-        let (at, tone) =
-            (Point::new(x + w / 2.0, y + 12.0), if on { Token::Text } else { Token::Muted });
+        let at = Point::new(x + w / 2.0, y + 12.0);
+        let tone = if on { Token::Text } else { Token::Muted };
         (
             Rect::new(x, y, w, 16.0),
             Label { text: text.to_owned(), at, anchor: Anchor::Middle, style, tone },

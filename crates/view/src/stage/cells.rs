@@ -30,7 +30,9 @@ pub(super) fn draw(
     rect: Rect,
 ) -> (Vec<Cell>, Option<Label>) {
     let state = stream_content::state(stream);
-    let (rivals, mut in_log, mut unstored) = (rivals(owner), 0, 0_u64);
+    let rivals = rivals(owner);
+    let mut in_log = 0;
+    let mut unstored = 0_u64;
     for replica in &owner.replicas {
         let held = stream_content::held_until(replica);
         let leads = rivals.iter().any(|(server, _)| *server == replica.server);

@@ -114,7 +114,8 @@ fn labels(placer: &mut LabelPlacer, tape: Rect, group: &mut [&mut (ConsumerMark,
         return;
     }
     let names: Vec<&str> = group.iter().map(|(_, [_, name])| name.as_str()).collect();
-    let (all, led) = (names.join(", "), group.iter().all(|(mark, _)| mark.led));
+    let all = names.join(", ");
+    let led = group.iter().all(|(mark, _)| mark.led);
     let ends = group.first().zip(group.last()).map(|(first, last)| (first.0.at, last.0.at));
     for (mark, _) in group.iter_mut().map(|caret| &mut **caret) {
         mark.label = None;
@@ -221,7 +222,8 @@ fn place(rect: Rect, cells: &[Cell], next: u64) -> f64 {
 fn under(rect: Rect, cells: &[Cell], floor: u64) -> Option<Rect> {
     let first = cells.first().filter(|first| first.seq <= floor)?;
     let last = cells.iter().rfind(|cell| cell.seq <= floor)?;
-    let (x, y) = (first.rect.x, rect.bottom() - 1.5);
+    let x = first.rect.x;
+    let y = rect.bottom() - 1.5;
     Some(Rect::new(x, y, last.rect.right() - x, 3.0))
 }
 

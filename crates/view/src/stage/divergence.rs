@@ -10,7 +10,8 @@ use super::StageContext;
 pub(super) fn mark(view: StageContext<'_>, owner: &StreamView<'_>, cells: &mut [Cell]) {
     for divergence in view.divergences {
         let Some(other) = divergence.other(owner.cluster, owner.name) else { continue };
-        let (stream, cluster) = (other.name, view.names.cluster(other.cluster));
+        let stream = other.name;
+        let cluster = view.names.cluster(other.cluster);
         for cell in cells.iter_mut().filter(|cell| divergence.differs(cell.seq)) {
             cell.differs = true;
             cell.a11y.push_str(&format!(", a different message in {stream} in {cluster}"));

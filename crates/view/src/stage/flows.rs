@@ -110,7 +110,8 @@ fn wall(cluster: &ClusterLayout) -> Rect {
 /// Returns the line between streams in different columns of one panel, which passes above the streams; none
 /// for other streams.
 fn across_columns(view: StageContext<'_>, from: Endpoint, to: Endpoint) -> Option<Vec<Point>> {
-    let (a, b) = (from.ends[1], to.ends[1]);
+    let a = from.ends[1];
+    let b = to.ends[1];
     if from.panel != to.panel || (a.x - b.x).abs() < 1.0 {
         return None;
     }
@@ -230,7 +231,8 @@ pub(super) fn plate(
         free && !over.iter().any(|line| line.crosses(rect))
     };
     for text in words {
-        let (w, h) = (TextStyle::SmallMono.width(text) + 14.0, 18.0);
+        let w = TextStyle::SmallMono.width(text) + 14.0;
+        let h = 18.0;
         for (a, b) in &legs {
             for t in [0.5, 0.3, 0.7] {
                 let at = a.lerp(*b, t);
@@ -261,7 +263,9 @@ pub(super) fn badge(
     taken: f64,
 ) -> Option<Pill> {
     let (words, tone) = status_texts(view, stream)?;
-    let (end, y, most) = (rect.right(), rect.y - 20.0, rect.right() - taken - 10.0);
+    let end = rect.right();
+    let y = rect.y - 20.0;
+    let most = rect.right() - taken - 10.0;
     let sign = match tone {
         Token::Fault => "!",
         Token::Ack => "✓",
@@ -316,7 +320,8 @@ pub(super) fn together(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
 
 /// Returns the flows into a stream.
 fn of<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> impl Iterator<Item = &'a Flow<'a>> {
-    let (cluster, name) = (stream.cluster, Arc::clone(stream.name));
+    let cluster = stream.cluster;
+    let name = Arc::clone(stream.name);
     view.flows.iter().filter(move |flow| flow.cluster == cluster && **flow.stream == *name)
 }
 

@@ -41,7 +41,8 @@ fn gateway(
     prefix: &str,
 ) -> Option<LinkLine> {
     let world = view.names.world();
-    let (from, to) = (world.cluster_index(&link.from)?, world.cluster_index(&link.to)?);
+    let from = world.cluster_index(&link.from)?;
+    let to = world.cluster_index(&link.to)?;
     let (from, to) = (from.min(to), from.max(to));
     let pairs: Vec<[ProcId; 2]> = world
         .processes_of(from)
@@ -103,7 +104,8 @@ pub(super) fn warn(
         return;
     }
     let Some(meta) = world.meta_group(cluster).filter(|meta| meta.leader.is_none()) else { return };
-    let (short, up) = ("no meta leader", format!("{} of {}", meta.running, meta.servers));
+    let short = "no meta leader";
+    let up = format!("{} of {}", meta.running, meta.servers);
     let on_edge =
         |text: &str| plate(Point::new(panel.rect.centre().x, panel.rect.y), text, Token::Fault);
     let long = Some(on_edge(&format!("{short}: {up} up")));

@@ -83,7 +83,8 @@ fn bundle(
     first_line: bool,
 ) -> Option<LinkLine> {
     let world = view.names.world();
-    let (from, to) = (place(view, ends[0])?, place(view, ends[1])?);
+    let from = place(view, ends[0])?;
+    let to = place(view, ends[1])?;
     let middle = from.centre().lerp(to.centre(), 0.5);
     let bend = 0.06 * from.centre().distance(to.centre()).min(300.0);
     let control = Point::new(middle.x, middle.y - bend);
@@ -159,7 +160,8 @@ fn name(view: StageContext<'_>, end: End) -> String {
 /// Returns the point at which a line from the centre of a box towards a point leaves it.
 fn rim(rect: Rect, towards: Point) -> Point {
     let centre = rect.centre();
-    let (dx, dy) = (towards.x - centre.x, towards.y - centre.y);
+    let dx = towards.x - centre.x;
+    let dy = towards.y - centre.y;
     let part = |half: f64, way: f64| if way.abs() < 0.001 { 1.0 } else { half / way.abs() };
     let t = part(rect.w / 2.0 + 1.0, dx).min(part(rect.h / 2.0 + 1.0, dy)).min(1.0);
     centre.lerp(towards, t)

@@ -74,7 +74,8 @@ fn between_servers(
     joined: &BTreeMap<(usize, usize), Option<LinkSpec>>,
 ) -> Option<LinkLine> {
     let world = view.names.world();
-    let (cluster_a, cluster_b) = (world.cluster_of(a.process)?, world.cluster_of(b.process)?);
+    let cluster_a = world.cluster_of(a.process)?;
+    let cluster_b = world.cluster_of(b.process)?;
     let is_gateway = world.gateway_between(a.process, b.process).is_some();
     if is_gateway || is_folded(view, a.process) || is_folded(view, b.process) {
         return None;
@@ -173,7 +174,8 @@ fn access(
     let link = view.names.world().sim().link(app.process, server.process);
     let from = Point::new(app.rect.centre().x, app.rect.bottom());
     // If other servers are in its way, the line stays high until it is past them.
-    let (middle, above) = (from.lerp(server.centre, 0.5), Point::new(server.centre.x, from.y));
+    let middle = from.lerp(server.centre, 0.5);
+    let above = Point::new(server.centre.x, from.y);
     let controls = [0.0, 0.4, 0.7, 1.0].into_iter().map(|t| middle.lerp(above, t));
     let control = clear_of(servers, [from, server.centre], controls).unwrap_or(middle);
     let to = edge(server.centre, control, server.radius);

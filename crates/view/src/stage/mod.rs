@@ -68,7 +68,8 @@ pub(super) struct StageContext<'a> {
 /// Removes the places of streams and apps that neither of these worlds has: they belong to another branch of
 /// history.
 pub fn clear(places: &mut Slots, worlds: [&World; 2]) {
-    let (mut streams, mut apps) = (Vec::new(), Vec::new());
+    let mut streams = Vec::new();
+    let mut apps = Vec::new();
     for world in worlds {
         let own = world.streams().into_iter();
         streams.extend(own.map(|stream| (stream.cluster, Arc::clone(stream.name))));
@@ -106,8 +107,10 @@ pub fn build(
     pointed.add_traced(names);
     let faults = &*world.faults();
     let acked = &*stream_health::acked(world);
-    let (selected, pointed) = (&selected, &pointed);
-    let (streams, flows) = (&streams[..], &flows[..]);
+    let selected = &selected;
+    let pointed = &pointed;
+    let streams = &streams[..];
+    let flows = &flows[..];
     let view = StageContext {
         names,
         layout: &layout,
@@ -145,7 +148,8 @@ pub fn build(
     let flows = flows::draw(view, &mut placer, &placed);
     links::label_pointed(view, &mut placer, &mut links);
     let vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
-    let (view, window) = (layout.view, layout.window);
+    let view = layout.view;
+    let window = layout.window;
     let mut stage = Stage {
         view,
         window,

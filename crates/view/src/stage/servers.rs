@@ -28,7 +28,8 @@ pub(super) fn draw(
     placer: &mut LabelPlacer,
     selection: Option<&Entity>,
 ) -> Vec<ServerHex> {
-    let (world, streams) = (view.names.world(), view.streams);
+    let world = view.names.world();
+    let streams = view.streams;
     let mut drawn: Vec<ServerHex> = Vec::new();
     for (n, (cluster, layout)) in
         world.topology().clusters.iter().zip(&view.layout.clusters).enumerate()
@@ -38,7 +39,8 @@ pub(super) fn draw(
         // With several streams, the crown alone does not say whose it is.
         let is_ambiguous = streams.iter().filter(|stream| stream.cluster == n).nth(1).is_some();
         let named = crowned.filter(|_| is_ambiguous && !layout.folded && rivals.is_empty());
-        let (first, before) = (drawn.len(), placer.clone());
+        let first = drawn.len();
+        let before = placer.clone();
         for (name, centre) in cluster.servers.iter().zip(&layout.servers) {
             let full_name = format!("{}/{name}", cluster.name);
             let Some(process) = world.process(&full_name) else { continue };

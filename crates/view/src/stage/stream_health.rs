@@ -51,7 +51,8 @@ pub(super) fn acked(world: &World) -> Vec<Acked> {
                     None => Some(own),
                 };
                 if ack.error.is_none() && !ack.duplicate {
-                    let (cluster, since) = (cluster.unwrap_or(own), op.started);
+                    let cluster = cluster.unwrap_or(own);
+                    let since = op.started;
                     found.push(Acked { cluster, stream: ack.stream, seq: ack.seq, since });
                 }
             }

@@ -33,7 +33,8 @@ pub(super) fn panel(
 ) {
     let Entity::Cluster(cluster) = panel.entity else { return };
     let Some(rect) = layout.fold else { return };
-    let (world, streams) = (view.names.world(), view.streams);
+    let world = view.names.world();
+    let streams = view.streams;
     let own = |stream: &&StreamView<'_>| stream.cluster == cluster;
     let servers: Vec<ProcState> = world
         .servers()
@@ -123,7 +124,8 @@ pub(super) fn line(
     let shown = stream.best();
     let state = shown.map(|replica| stream_content::state(replica.stream));
     let messages = state.as_ref().map_or(0, |state| state.messages);
-    let (style, y) = (TextStyle::SmallMono, rect.centre().y + 4.0);
+    let style = TextStyle::SmallMono;
+    let y = rect.centre().y + 4.0;
     let usage = Usage::of(stream);
     let amount = usage.as_ref().map_or_else(|| grouped(messages), |usage| usage.texts[1].clone());
     let (said, tone) = flows::status_texts(view, stream).unwrap_or((Vec::new(), Token::Faint));

@@ -225,7 +225,9 @@ pub(super) fn takes(view: StageContext<'_>, stream: &StreamView<'_>, rect: Rect)
     }
     let style = TextStyle::Small;
     let text = fit("Drop a file here", style, rect.w - 20.0);
-    let (middle, w, h) = (rect.centre(), style.width(&text) + 20.0, rect.h.min(22.0));
+    let middle = rect.centre();
+    let w = style.width(&text) + 20.0;
+    let h = rect.h.min(22.0);
     let at = Point::new(middle.x, middle.y + 4.0);
     Some(Pill {
         rect: Rect::new(middle.x - w / 2.0, middle.y - h / 2.0, w, h),

@@ -97,7 +97,8 @@ pub(super) fn sentence(change: &Change, sides: [Side<'_>; 2], remarks: &[Remark]
         true => "the counts and the publish latency are the same",
         false => "the counts are the same",
     };
-    let (label, text) = (capitalized(&change.label()), clauses.join(", and "));
+    let label = capitalized(&change.label());
+    let text = clauses.join(", and ");
     match (has_same_counts, clauses.is_empty()) {
         (_, true) => format!("{label}, {same}."),
         (true, _) => format!("{label}, {same}, but {text}."),

@@ -49,7 +49,8 @@ pub(super) fn build(source: Option<&Source>) -> WhatIfMenu {
     let row = |kind: &&'static ChangeKind| {
         let targets: Vec<_> =
             kind.offers(run).into_iter().map(|one| target(kind, run, one)).collect();
-        let (title, takes_text) = (kind.title, kind.parse.is_some());
+        let title = kind.title;
+        let takes_text = kind.parse.is_some();
         (!targets.is_empty()).then_some(MenuRow { kind: kind.name, title, takes_text, targets })
     };
     WhatIfMenu { rows: CHANGES.iter().filter_map(row).collect() }

@@ -115,7 +115,8 @@ impl Pair {
 
     /// Returns a link to both runs, and to a position of the one on the stage.
     pub(super) fn link(&self, position: u64) -> Link {
-        let (change, shows_changed) = (self.change.clone(), self.shows_changed);
+        let change = self.change.clone();
+        let shows_changed = self.shows_changed;
         let mut link = self.original.link();
         link.what_if = Some(LinkedWhatIf { change, shows_changed, position });
         link

@@ -59,7 +59,8 @@ impl Tally {
         if repeated.remarks.iter().any(|remark| matches!(remark.kind, RemarkKind::Skipped(_))) {
             outcomes.push(SKIPPED);
         }
-        let (seed, outage) = (repeated.run.topology.seed, results.longest_outage());
+        let seed = repeated.run.topology.seed;
+        let outage = results.longest_outage();
         let is_open = !results.leaderless.is_empty()
             || results.outages.first().is_some_and(|one| !one.is_over);
         self.trials.push(Trial { seed, outcomes, outage, is_open });
@@ -70,7 +71,8 @@ impl Tally {
         let all = TOPICS.iter().map(|topic| topic.outcome).chain([FINE, SKIPPED]);
         let outcome = |outcome| {
             let mut such = self.trials.iter().filter(|trial| trial.outcomes.contains(&outcome));
-            let (seed, times) = (such.next()?.seed, 1 + such.count());
+            let seed = such.next()?.seed;
+            let times = 1 + such.count();
             Some(SeedOutcome { sentence: format!("{outcome} in {times} of {tried} runs."), seed })
         };
         let outcomes = all.filter_map(outcome).chain(self.outages()).collect();

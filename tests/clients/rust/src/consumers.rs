@@ -183,7 +183,8 @@ pub(crate) async fn push_group(nats: &Nats) -> Outcome {
         members.push(nats.client.queue_subscribe("to.crew", "crew".to_owned()).await?);
     }
     let mut consumer: PushConsumer = stream.create_consumer(config).await?;
-    let (mut tasks, mut busy) = (Vec::new(), BTreeSet::new());
+    let mut tasks = Vec::new();
+    let mut busy = BTreeSet::new();
     until("60 tasks", || {
         let mut replies = Vec::new();
         for (n, member) in members.iter_mut().enumerate() {

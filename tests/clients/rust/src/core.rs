@@ -96,7 +96,8 @@ pub(crate) async fn queue_group(nats: &Nats) -> Outcome {
         nats.client.publish("jobs", format!("{job}").into()).await?;
     }
     nats.client.flush().await?;
-    let (mut jobs, mut busy) = (Vec::new(), BTreeSet::new());
+    let mut jobs = Vec::new();
+    let mut busy = BTreeSet::new();
     until("60 jobs", || {
         for (n, member) in members.iter_mut().enumerate() {
             while let Some(Some(message)) = futures_util::FutureExt::now_or_never(member.next()) {

@@ -179,7 +179,8 @@ fn starting(run: &mut Run<'_>, bench: &Bench, label: &str) {
 }
 
 fn too_few(run: &mut Run<'_>, stream: &str, done: u64, all: u64) -> Stop {
-    let (done, all) = (comma(done.into()), comma(all.into()));
+    let done = comma(done.into());
+    let all = comma(all.into());
     let stop = run.fail(format!("only {done} of {all} messages came"));
     run.hint(format!("Publish some first: nats bench js pub sync SUBJECT --stream {stream}"));
     stop

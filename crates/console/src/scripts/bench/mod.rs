@@ -71,7 +71,8 @@ impl Bench {
             facts.into_iter().map(|(name, value)| format!("{name}={value}")).collect();
         run.log(run.at(), format!("Starting {label} benchmark [{}]", facts.join(", ")));
         if messages < wanted {
-            let (wanted, messages) = (comma(wanted.into()), comma(messages.into()));
+            let wanted = comma(wanted.into());
+            let messages = comma(messages.into());
             run.hint(format!(
                 "{messages} messages instead of {wanted}, because you can watch each of them."
             ));

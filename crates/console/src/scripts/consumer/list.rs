@@ -106,7 +106,8 @@ fn is_pinned(info: &ConsumerInfo) -> bool {
 /// `nats consumer report`
 pub(crate) fn report(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let stream = pick_stream(run, line)?;
-    let (name, state) = (&stream.config.name, &stream.state);
+    let name = &stream.config.name;
+    let state = &stream.state;
     let consumers = all(run, name)?;
     let headers = [
         "Consumer",

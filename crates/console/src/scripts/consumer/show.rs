@@ -173,7 +173,8 @@ fn waits(waits: &[i64]) -> String {
     if waits.len() <= ALL_WAITS {
         return text(waits);
     }
-    let (first, last) = (text(&waits[..5]), text(&waits[waits.len() - 5..]));
+    let first = text(&waits[..5]);
+    let last = text(&waits[waits.len() - 5..]);
     format!("{first}, ..., {last} ({} total)", waits.len())
 }
 

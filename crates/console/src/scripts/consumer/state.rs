@@ -45,12 +45,14 @@ pub(crate) fn pause(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         None => ClientTime::from(run.at() + PAUSE),
     };
     confirm(run, line, &format!("Really pause Consumer {} > {}", info.stream_name, info.name))?;
-    let (stream, name) = (&info.stream_name, &info.name);
+    let stream = &info.stream_name;
+    let name = &info.name;
     let paused = send_pause(run, stream, name, Some(&until))?;
     if !paused.paused {
         return Err(run.fail("consumer failed to pause, perhaps a time in the past was given"));
     }
-    let (date, left) = (show::date(&paused.pause_until), show::seconds(paused.pause_remaining));
+    let date = show::date(&paused.pause_until);
+    let left = show::seconds(paused.pause_remaining);
     run.print(format!("Paused {stream} > {name} until {date} ({left})"));
     if line.arg(2).is_none() {
         run.hint("Paused for one hour, as the real CLI suggests.");
@@ -65,7 +67,8 @@ pub(crate) fn resume(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         return Err(run.fail("consumer is not paused"));
     }
     confirm(run, line, &format!("Really resume Consumer {} > {}", info.stream_name, info.name))?;
-    let (stream, name) = (&info.stream_name, &info.name);
+    let stream = &info.stream_name;
+    let name = &info.name;
     send_pause(run, stream, name, None)?;
     let left = Span(u64::try_from(info.pause_remaining).unwrap_or(0));
     let until = date_time(utc(info.ts.0.unwrap_or(run.at()) + left));
@@ -131,7 +134,8 @@ pub(crate) fn unpin(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         line,
         &format!("Really unpin the client of Consumer {} > {}", info.stream_name, info.name),
     )?;
-    let (stream, name) = (&info.stream_name, &info.name);
+    let stream = &info.stream_name;
+    let name = &info.name;
     let done: Result<EmptyResponse, String> =
         run.api(&format!("CONSUMER.UNPIN.{stream}.{name}"), to_json_text(&Body { group }))?;
     run.check("", done)?;
@@ -144,10 +148,12 @@ pub(crate) fn unpin(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 /// `nats consumer cluster step-down`
 pub(crate) fn step_down(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let info = pick(run, line)?;
-    let (stream, name) = (info.stream_name.clone(), info.name.clone());
+    let stream = info.stream_name.clone();
+    let name = info.name.clone();
     let group = info.cluster.clone().unwrap_or_default();
     if group.replicas.is_empty() {
-        let (stream, name) = (quoted(&stream), quoted(&name));
+        let stream = quoted(&stream);
+        let name = quoted(&name);
         return Err(run.fail(format!("consumer {stream} > {name} is not clustered")));
     }
     if group.leader.is_empty() && !line.on("force") {

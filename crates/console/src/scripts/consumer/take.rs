@@ -24,7 +24,8 @@ const MOST: i64 = 200;
 /// `nats consumer next`
 pub(crate) fn next(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let answer = answer(run, line)?;
-    let (stream, name) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
+    let stream = line.arg(0).unwrap_or_default();
+    let name = line.arg(1).unwrap_or_default();
     let wanted = line.number("count").unwrap_or(1);
     let count = wanted.clamp(1, MOST);
     if wanted > MOST {

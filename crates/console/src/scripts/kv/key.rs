@@ -77,7 +77,8 @@ pub(crate) fn del(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 pub(crate) fn purge(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     run.confirm(line, "", &format!("Purge {}", subject(line)))?;
     ask(run, Op { ttl: ttl(line), ..key_op(OpKind::Purge, line) })?;
-    let (bucket, key) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
+    let bucket = line.arg(0).unwrap_or_default();
+    let key = line.arg(1).unwrap_or_default();
     run.hint(format!(
         "The history of key {key} of {bucket} was removed. (The real CLI prints nothing.)"
     ));

@@ -25,7 +25,9 @@ fn key_op(act: OpKind, line: &Invocation) -> Op {
 
 /// Runs an operation. Errors are worded as in Go's client.
 fn ask<'a>(run: &mut Run<'a>, op: Op) -> ScriptResult<&'a KvResult> {
-    let (act, dialect, bucket) = (op.act, run.dialect(), op.bucket.clone());
+    let act = op.act;
+    let dialect = run.dialect();
+    let bucket = op.bucket.clone();
     match run.ask(Call::Kv(Box::new(Op { dialect, ..op })))? {
         Outcome::Kv(Ok(got)) => Ok(got),
         outcome => Err(print_failure(run, act, &bucket, outcome)),

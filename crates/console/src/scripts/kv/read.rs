@@ -28,7 +28,8 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         return Ok(());
     }
     let bucket = line.arg(0).unwrap_or_default();
-    let (key, at) = (&entry.key, created(entry));
+    let key = &entry.key;
+    let at = created(entry);
     run.print(format!("{bucket} > {key} revision: {} created @ {at}", entry.revision));
     run.print("");
     let text = value(entry);
@@ -69,7 +70,8 @@ pub(crate) fn history(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// Prints the table of a key's history.
 pub(super) fn table(run: &mut Run<'_>, line: &Invocation, entries: &[Entry]) {
-    let (bucket, key) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
+    let bucket = line.arg(0).unwrap_or_default();
+    let key = line.arg(1).unwrap_or_default();
     let title = format!("History for {bucket} > {key}");
     let headers = ["Key", "Revision", "Op", "Created", "Length", "Value"];
     let mut table = Table::new(title, &headers);
@@ -113,7 +115,9 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     })))?;
     for (_, (_, message)) in numbered_messages(run, view) {
         let Some(entry) = Entry::delivered(bucket, message) else { continue };
-        let (at, what, key) = (created(&entry), entry.operation.name(), &entry.key);
+        let at = created(&entry);
+        let what = entry.operation.name();
+        let key = &entry.key;
         run.print(match entry.operation {
             Operation::Put => format!("[{at}] {what} {bucket} > {key}: {}", entry.text()),
             _ => format!("[{at}] {what} {bucket} > {key}"),

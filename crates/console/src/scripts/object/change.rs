@@ -15,7 +15,8 @@ pub(crate) fn meta(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// `nats object rename`: keeps the description, headers and metadata.
 pub(crate) fn rename(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    let (bucket, name) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
+    let bucket = line.arg(0).unwrap_or_default();
+    let name = line.arg(1).unwrap_or_default();
     let (ObjectResult::Info(info, _), _) = done(run, op(OpKind::Info, bucket, name))? else {
         return Ok(());
     };
@@ -30,7 +31,8 @@ pub(crate) fn rename(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 }
 
 fn update(run: &mut Run<'_>, line: &Invocation, said: ObjectMeta) -> ScriptResult {
-    let (bucket, name) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
+    let bucket = line.arg(0).unwrap_or_default();
+    let name = line.arg(1).unwrap_or_default();
     stored(run, Op { meta: Some(said.into()), ..op(OpKind::Update, bucket, name) })
 }
 

@@ -110,7 +110,8 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.print(if info.deleted {
             format!("[{at}] DEL {bucket} > {name}")
         } else {
-            let (size, chunks) = (ibytes(*size), comma((*chunks).into()));
+            let size = ibytes(*size);
+            let chunks = comma((*chunks).into());
             format!("[{at}] PUT {bucket} > {name}: {size} bytes in {chunks} chunks")
         });
     }

@@ -13,7 +13,8 @@ use super::{done, failed, op, show, tried};
 
 /// `nats object put`
 pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    let (bucket, file) = (line.arg(0).unwrap_or_default(), line.arg(1));
+    let bucket = line.arg(0).unwrap_or_default();
+    let file = line.arg(1);
     let Some(name) = line.text("name").or(file) else {
         let stop = run.fail("--name is required when reading from stdin");
         run.hint("For example: `nats object put FILES hello.txt --text 'Hello'`");
@@ -23,7 +24,8 @@ pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         return Err(run.fail("--chunk-size has to be between 0 and 4 GiB"));
     }
     super::content::check_metadata(run, line)?;
-    let (content, name) = (content(run, line)?, clean(name));
+    let content = content(run, line)?;
+    let name = clean(name);
     match tried(run, Op { show_deleted: true, ..op(OpKind::Info, bucket, &name) })? {
         Ok((ObjectResult::Info(info, at), _)) if !info.deleted && !line.on("force") => {
             run.print_all(show::object(&info, at));
@@ -68,7 +70,8 @@ fn clean(path: &str) -> String {
 
 /// `nats object get`
 pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    let (bucket, name) = (line.arg(0).unwrap_or_default(), line.arg(1).unwrap_or_default());
+    let bucket = line.arg(0).unwrap_or_default();
+    let name = line.arg(1).unwrap_or_default();
     let began = run.at();
     let (ObjectResult::Downloaded(got), at) = done(run, op(OpKind::Get, bucket, name))? else {
         return Ok(());

@@ -61,7 +61,8 @@ fn a_server_that_leads_too_much_leaves_it_to_those_that_lead_least() {
     let asked: Vec<(&str, &str)> = calls[2..].iter().map(api).collect();
     // Each server's share is 2. A has no other replica, B was refused; n3 leads nothing, n2 leads one.
     let to = |server| format!(r#"{{"placement":{{"cluster":"C1","preferred":"{server}"}}}}"#);
-    let (n2, n3) = (to("n2"), to("n3"));
+    let n2 = to("n2");
+    let n3 = to("n3");
     assert_eq!(
         asked,
         [

@@ -121,7 +121,8 @@ impl KvApp {
         &self,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        let (job, fields) = (json!(self.job.name()), json!(self));
+        let job = json!(self.job.name());
+        let fields = json!(self);
         let settings = self.job.settings().iter().map(|&name| (name, &fields[name]));
         serializer.collect_map([("does", &job)].into_iter().chain(settings))
     }

@@ -108,7 +108,8 @@ impl<T: Value> Value for Vec<T> {
 
 impl Value for Ratio {
     fn write(&self) -> String {
-        let (n, of) = (u64::from(self.numerator), u64::from(self.denominator));
+        let n = u64::from(self.numerator);
+        let of = u64::from(self.denominator);
         match of {
             0 => "0%".to_owned(),
             of if (n * 100).is_multiple_of(of) => format!("{}%", n * 100 / of),

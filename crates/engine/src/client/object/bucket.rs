@@ -72,8 +72,10 @@ struct Stream<'a> {
 impl Serialize for Stream<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Self { config, bucket, dialect } = *self;
-        let (replicas, max_age) = (config.replicas.unwrap_or(1), config.ttl.unwrap_or_default());
-        let (cluster, tags) = (config.cluster.clone(), config.tags.clone());
+        let replicas = config.replicas.unwrap_or(1);
+        let max_age = config.ttl.unwrap_or_default();
+        let cluster = config.cluster.clone();
+        let tags = config.tags.clone();
         let placement = Placement { cluster, tags, ..Placement::default() };
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("name", &name::stream(bucket))?;

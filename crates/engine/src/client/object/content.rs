@@ -94,7 +94,8 @@ impl Content {
     /// its bytes, returns as many generated ones instead.
     pub fn piece(&self, offset: u64, most: u64) -> Bytes {
         let size = self.size();
-        let (from, to) = (offset.min(size), offset.saturating_add(most).min(size));
+        let from = offset.min(size);
+        let to = offset.saturating_add(most).min(size);
         let cut = |bytes: &Bytes| {
             let end = bytes.len() as u64;
             bytes.slice(from.min(end) as usize..to.min(end) as usize)

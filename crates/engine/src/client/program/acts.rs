@@ -39,13 +39,15 @@ impl UserProgram {
 
     /// Carries out the acts whose time has come, as far as they fit into one step.
     pub(super) fn perform(&mut self, cx: &mut Context<'_>) {
-        let (now, mut room) = (cx.now(), STEP_BYTES);
+        let now = cx.now();
+        let mut room = STEP_BYTES;
         for _ in 0..STEP_ACTS {
             let acts = &mut self.memory.acts;
             let Some(mut act) = acts.pop_front_if(|act| act.at <= now && room > 0) else { break };
             if let ActKind::Bytes { conn, bytes, source } = &mut act.kind {
                 if bytes.len() > room {
-                    let (conn, source) = (*conn, *source);
+                    let conn = *conn;
+                    let source = *source;
                     let kind = ActKind::Bytes { conn, bytes: bytes.split_off(room), source };
                     acts.push_front(Act { at: now, kind });
                 }
@@ -64,7 +66,8 @@ impl UserProgram {
                 if self.sockets.open(cx, conn, &host)
                     && !std::mem::replace(&mut self.knows_region, true)
                 {
-                    let (host, region) = (at_most(&host.into(), MAX_HOST), &self.region);
+                    let host = at_most(&host.into(), MAX_HOST);
+                    let region = &self.region;
                     self.output
                         .note(&format!("{host}:{port} leads to the simulated cluster {region}."));
                 }

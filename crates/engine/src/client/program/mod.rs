@@ -264,7 +264,9 @@ impl UserProgram {
             ProgramInput::Run { language, code, files, queued } => {
                 // When it starts again, it must not overtake a fragment that had ended.
                 let is_queued = queued || !self.is_running();
-                let (error, hint, files) = (None, None, files.into());
+                let error = None;
+                let hint = None;
+                let files = files.into();
                 self.fragments.push(Fragment {
                     code,
                     is_done: false,
@@ -344,11 +346,13 @@ impl UserProgram {
 
     /// Begins a turn.
     fn ask(&mut self, cx: &mut Context<'_>) {
-        let (count, is_fresh) = (self.turns().count(), self.is_fresh(cx.now()));
+        let count = self.turns().count();
+        let is_fresh = self.is_fresh(cx.now());
         let mut events = Vec::new();
         if count == 0 {
             let seed = cx.rng().next_u64() as u32 ^ self.process.0;
-            let (unix_ms, region) = (Time::UNIX_NS / 1_000_000, Arc::clone(&self.region));
+            let unix_ms = Time::UNIX_NS / 1_000_000;
+            let region = Arc::clone(&self.region);
             events.push(Event::Start { seed, unix_ms, region });
         }
         let memory = &mut self.memory;

@@ -129,7 +129,8 @@ impl Program {
             }
             (self.state, self.lost) = (State::of(&self.behaviour), None);
         }
-        let (counters, timers) = (&mut self.counters, &mut self.timers);
+        let counters = &mut self.counters;
+        let timers = &mut self.timers;
         match (&mut self.state, &*self.behaviour) {
             (State::Publisher(state), Behaviour::Publisher(settings)) => {
                 publisher::RunningPublisher { state, settings, client, counters, timers }

@@ -222,7 +222,8 @@ impl RunningWorker<'_> {
         let done = Some(self.timers.set(cx, takes, ProgramTimer::WorkDone));
         let sign = self.settings.in_progress.filter(|every| *every < takes);
         let sign = sign.map(|every| self.timers.set(cx, every, ProgramTimer::StillWorking));
-        let (since, until) = (cx.now(), cx.now() + takes);
+        let since = cx.now();
+        let until = cx.now() + takes;
         self.state.work = Some(Work { since, until, done });
         self.state.still_working = sign;
         cx.because(before);

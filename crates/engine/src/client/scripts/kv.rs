@@ -74,7 +74,8 @@ pub(super) fn bind(op: &Op, script: &mut Script<'_>) -> StepResult<BoundBucket> 
     }
     let direct = config.allow_direct;
     script.learns = Some((op.stream(), direct));
-    let (mut reads, mut writes) = (own.clone(), own);
+    let mut reads = own.clone();
+    let mut writes = own;
     // nats-py ignores mirrors, and ignores domains when it writes.
     if op.dialect == Dialect::Go {
         let mut prefix = op.domain.as_ref().map(|domain| format!("$JS.{domain}.API"));
@@ -155,7 +156,8 @@ pub(super) fn entry(
     key: &str,
     revision: Option<u64>,
 ) -> StepResult<Result<Entry>> {
-    let (stream, subject) = (op.stream(), format!("{}{key}", known.reads));
+    let stream = op.stream();
+    let subject = format!("{}{key}", known.reads);
     // Both clients treat revision 0 as the last one.
     let revision = revision.filter(|revision| *revision > 0);
     let by_seq = revision.map(|revision| json!({ "seq": revision }).to_string());

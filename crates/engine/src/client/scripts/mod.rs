@@ -109,7 +109,8 @@ impl<'a> Script<'a> {
     /// Publishes to a stream and returns the acknowledgement, which may be an error. Without one the whole
     /// call ends.
     pub(super) fn publish(&mut self, message: Draft) -> StepResult<PubAck> {
-        let (count, retries) = (1, self.retries);
+        let count = 1;
+        let retries = self.retries;
         match self.ask(Call::JsPublish { message, count, retries })? {
             Outcome::Acked { acks, .. } => {
                 Ok(acks.last().and_then(|ack| PubAck::parse(&ack.payload)).unwrap_or_default())
@@ -193,7 +194,8 @@ impl Client {
         let call = Arc::clone(&record.call);
         let Some(composite) = record.states.composite.as_deref_mut() else { return };
         composite.answers.extend(part.outcome);
-        let (answers, steps) = (composite.answers.as_slice(), composite.answers.len());
+        let answers = composite.answers.as_slice();
+        let steps = composite.answers.len();
         let mut script = Script {
             answers,
             used: 0,

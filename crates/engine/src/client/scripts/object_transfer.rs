@@ -29,7 +29,8 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
     };
     let go = op.dialect == Dialect::Go;
     let subject = name::chunks(&op.bucket, script.id);
-    let (now, id) = (script.now, script.id);
+    let now = script.now;
+    let id = script.id;
     let upload = || {
         Call::Upload(Box::new(Upload {
             subject: subject.clone(),

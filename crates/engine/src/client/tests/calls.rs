@@ -31,8 +31,10 @@ fn consume(consumer: Option<&str>, create: bool, queue: Option<&str>) -> Call {
 }
 
 fn ordered() -> Call {
-    let (stream, deliver) = ("S".to_owned(), Deliver::All);
-    let (pull, domain) = (false, None);
+    let stream = "S".to_owned();
+    let deliver = Deliver::All;
+    let pull = false;
+    let domain = None;
     Call::Ordered { stream, filters: Vec::new(), deliver, pull, how: None, domain, max: None }
 }
 
@@ -92,7 +94,9 @@ fn a_fetch_that_hears_nothing_gives_up() {
 fn a_received_message_is_answered_later() {
     let mut bench = Bench::new();
     let Call::Next { stream, consumer, batch, expires, no_wait, .. } = next(2) else { return };
-    let (heartbeat, max_bytes, more) = (None, None, serde_json::Map::new());
+    let heartbeat = None;
+    let max_bytes = None;
+    let more = serde_json::Map::new();
     let fetch = bench.call(Call::Next {
         stream,
         consumer,
@@ -272,7 +276,8 @@ fn after_a_reconnect_consumers_are_listened_to_again() {
 }
 
 fn ordered_pull() -> Call {
-    let (stream, deliver) = ("S".to_owned(), Deliver::All);
+    let stream = "S".to_owned();
+    let deliver = Deliver::All;
     Call::Ordered {
         stream,
         filters: Vec::new(),

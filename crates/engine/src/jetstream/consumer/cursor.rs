@@ -42,7 +42,8 @@ impl Cursor {
 
     /// Returns a cursor that continues after a delivery.
     pub(super) fn after(last: SequencePair) -> Self {
-        let (next_sseq, next_dseq) = (last.sseq.saturating_add(1), last.dseq.wrapping_add(1));
+        let next_sseq = last.sseq.saturating_add(1);
+        let next_dseq = last.dseq.wrapping_add(1);
         Self { next_sseq, next_dseq, num_pending: 0, counted_to: 0, skip: None }
     }
 

@@ -135,7 +135,8 @@ impl PriorityGroup {
 
 /// Returns whether the backlog passes a request's `min_pending` or `min_ack_pending`, or it has neither.
 fn overflows(request: &PriorityRequest, backlog: Backlog) -> bool {
-    let (pending, ack_pending) = (request.min_pending, request.min_ack_pending);
+    let pending = request.min_pending;
+    let ack_pending = request.min_ack_pending;
     (pending <= 0 && ack_pending <= 0)
         || (1..=backlog.pending).contains(&pending)
         || (1..=backlog.ack_pending).contains(&ack_pending)

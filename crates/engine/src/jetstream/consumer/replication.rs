@@ -80,7 +80,8 @@ mod tests {
     #[test]
     fn outputs_leave_in_order_when_their_delivery_is_committed() {
         let answer = |to: &str| Output::Answer { to: to.into() };
-        let (mut replication, mut out) = (Replication::new(true), Vec::new());
+        let mut replication = Replication::new(true);
+        let mut out = Vec::new();
         replication.hold(1, &"a".into(), answer("first"));
         replication.hold(2, &"b".into(), answer("second"));
         replication.hold_last(&"a".into(), answer("status"));

@@ -120,7 +120,8 @@ impl Consumer {
         created: Time,
         state: &SavedState,
     ) -> Self {
-        let (mut pending, mut redelivered) = (CowMap::default(), CowMap::default());
+        let mut pending = CowMap::default();
+        let mut redelivered = CowMap::default();
         for (seq, saved) in &state.pending {
             let at = saved.unix_ns.saturating_sub(BEGINNING);
             pending.insert(*seq, Pending { dseq: saved.dseq, at });

@@ -26,7 +26,8 @@ pub(super) struct SkipList {
 /// becomes that first message. A configured start sequence may be beyond the end.
 pub(super) fn start(settings: &Settings, stream: &StreamConfig, store: &MessageStore) -> Start {
     let Settings { config, filters, .. } = settings;
-    let (first, last) = (store.first_seq(), store.last_seq());
+    let first = store.first_seq();
+    let last = store.last_seq();
     let mut skip = None;
     let mut sseq = match config.deliver_policy {
         _ if config.opt_start_seq > 0 => config.opt_start_seq,

@@ -22,7 +22,8 @@ impl TokenBucket {
         if bits_per_second == 0 {
             return None;
         }
-        let (rate, burst) = (i128::from(bits_per_second / 8).max(1), i128::from(burst));
+        let rate = i128::from(bits_per_second / 8).max(1);
+        let burst = i128::from(burst);
         Some(Self { rate, burst, tokens: burst * SECOND, at: now })
     }
 

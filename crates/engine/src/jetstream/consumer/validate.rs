@@ -279,7 +279,8 @@ fn check_start(config: &ConsumerConfig) -> Result<(), ApiError> {
             format!("consumer delivery policy is deliver {policy}, but optional {what} {is}");
         Err(ApiError::consumer_invalid_policy(text))
     };
-    let (seq, time) = (config.opt_start_seq > 0, config.opt_start_time.is_some());
+    let seq = config.opt_start_seq > 0;
+    let time = config.opt_start_time.is_some();
     let (set, missing) = ("is also set", "is not set");
     let plain = |policy: &str| match (seq, time) {
         (true, _) => wrong(policy, "start sequence", set),

@@ -101,7 +101,8 @@ impl Consumer {
     /// of the last ack, the waiting requests, and the effect of a purge. A purge moves the leader's ack
     /// floor, and removes pending messages below it.
     pub fn agrees_with(&self, other: &Self) -> bool {
-        let (a, b) = (&self.record, &other.record);
+        let a = &self.record;
+        let b = &other.record;
         if (a.floor(), a.delivered()) == (b.floor(), b.delivered()) {
             return a.pending() == b.pending()
                 && a.redelivered() == b.redelivered()

@@ -185,7 +185,8 @@ impl WaitingPulls {
         if !self.is_empty() {
             self.checked_at = Some(cx.now);
         }
-        let (mut batches, mut next) = (0i64, None);
+        let mut batches = 0i64;
+        let mut next = None;
         self.requests.retain_mut(|request| {
             if has_ended(cx, replication, request, end_of_stream) {
                 end(cx, replication, &request.reply);
@@ -266,8 +267,10 @@ mod tests {
 
     /// Returns the receiver of a message of 100 bytes, and the outputs.
     fn choose(pulls: &mut WaitingPulls) -> (Option<String>, Vec<Output>) {
-        let (config, backlog) = (ConsumerConfig::default(), Backlog { pending: 1, ack_pending: 0 });
-        let (replication, group) = (&mut Replication::new(false), &mut PriorityGroup::default());
+        let config = ConsumerConfig::default();
+        let backlog = Backlog { pending: 1, ack_pending: 0 };
+        let replication = &mut Replication::new(false);
+        let group = &mut PriorityGroup::default();
         with_context(Time(0), |cx| {
             let receiver = pulls.choose(cx, &config, replication, group, 100, backlog)?;
             Some(receiver.to.to_string())

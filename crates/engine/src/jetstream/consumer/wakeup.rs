@@ -75,7 +75,8 @@ mod tests {
 
     #[test]
     fn a_postponed_signal_is_kept_for_the_tick() {
-        let (mut wakeup, now) = (Wakeup::default(), Time(5));
+        let mut wakeup = Wakeup::default();
+        let now = Time(5);
         wakeup.signal();
         wakeup.postpone(now);
         wakeup.count_stored(now);

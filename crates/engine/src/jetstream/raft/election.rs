@@ -46,7 +46,8 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         let own = Vote { from: self.id, empty: false };
         self.volatile.state = State::Candidate { votes: vec![own] };
 
-        let (term, last) = (self.disk.term, self.disk.log.last());
+        let term = self.disk.term;
+        let last = self.disk.log.last();
         // The only member has nobody to ask.
         if !self.is_alone() {
             out.push(Output::Campaigned { term });

@@ -123,7 +123,9 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// entries can be lost, as in reality.
     pub fn lose_unsynced(&mut self, synced: &Self) {
         let now = &self.disk;
-        let (term, voted_for, contacts) = (now.term, now.voted_for, Arc::clone(&now.contacts));
+        let term = now.term;
+        let voted_for = now.voted_for;
+        let contacts = Arc::clone(&now.contacts);
         let removed = Arc::clone(&now.removed);
         self.disk = Persistent { term, voted_for, contacts, removed, ..synced.disk.clone() };
         self.volatile = synced.volatile.clone();

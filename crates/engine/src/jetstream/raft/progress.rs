@@ -35,7 +35,8 @@ pub struct CatchUp {
 impl Progress {
     /// Returns the state for a member of which nothing is known yet.
     pub(super) const fn unknown(peer: PeerId) -> Self {
-        let (match_index, next_index) = (0, 1);
+        let match_index = 0;
+        let next_index = 1;
         Self { peer, match_index, next_index, last_heard: None, catch_up: None, has_left: false }
     }
 

@@ -240,7 +240,9 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             if let Entry::Normal(data) = &entry.data
                 && !self.disk.log.was_applied(entry)
             {
-                let (index, term, entry) = (entry.index, entry.term, data.clone());
+                let index = entry.index;
+                let term = entry.term;
+                let entry = data.clone();
                 out.push(Output::Apply { index, term, entry });
             }
             if let State::Leader(leader) = &mut self.volatile.state

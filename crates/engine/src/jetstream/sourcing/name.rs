@@ -50,7 +50,8 @@ pub struct Position {
 /// Returns the ID of a source within its stream: origin, filters and destinations. A source with another
 /// filter is another source.
 pub fn source_id(source: &StreamSource) -> String {
-    let (mut filters, mut dests) = (String::new(), String::new());
+    let mut filters = String::new();
+    let mut dests = String::new();
     let put = |list: &mut String, part: &str, first: bool| {
         if !first {
             list.push('\u{c}');
@@ -91,8 +92,10 @@ pub(super) fn source_header(id: &str, seq: u64, subject: &str, identity: &str) -
 /// Returns the source in such a header, and the position in it.
 pub fn position_of(header: &str) -> Option<(String, Position)> {
     let mut parts = header.split(' ');
-    let (origin, seq) = (parts.next()?, parts.next()?.parse().ok()?);
-    let (filters, dests) = (parts.next()?, parts.next()?);
+    let origin = parts.next()?;
+    let seq = parts.next()?.parse().ok()?;
+    let filters = parts.next()?;
+    let dests = parts.next()?;
     let identity = parts.nth(1).unwrap_or_default().into();
     Some((format!("{origin} {filters} {dests}"), Position { seq, identity }))
 }

@@ -69,7 +69,8 @@ impl Sourcing {
         if !self.acknowledges() {
             return flow_response;
         }
-        let (seq, dseq) = (self.seq.to_string(), self.dseq.to_string());
+        let seq = self.seq.to_string();
+        let dseq = self.dseq.to_string();
         let pairs = [("Nats-Last-Stream", seq), ("Nats-Last-Consumer", dseq)];
         flow_response.with_headers(Headers::new(pairs))
     }

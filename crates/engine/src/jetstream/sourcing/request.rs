@@ -77,7 +77,8 @@ impl Sourcing {
             let reply: Subject = format!("$JSC.R.{}", rng.base62(RANDOM)).into();
             self.phase = Phase::Asking { reply: reply.clone(), deliver, until: now + RESET_WAIT };
             let headers = (self.kind == Kind::Source).then(|| self.headers());
-            let (subject, reply) = (subject.into(), Some(reply));
+            let subject = subject.into();
+            let reply = Some(reply);
             return Message { subject, reply, headers, payload: Bytes::new() };
         }
         let prefix = external.map_or("", |external| &*external.deliver);

@@ -35,7 +35,9 @@ impl Origin {
 
 fn sourcing(kind: Kind, rng: &mut Rng) -> Sourcing {
     let source = StreamSource { name: "O".to_owned(), ..StreamSource::default() };
-    let (stream, account, domain) = (Arc::from("S"), "$G", None);
+    let stream = Arc::from("S");
+    let account = "$G";
+    let domain = None;
     let owner = Owner { stream, account, domain, several: false };
     Sourcing::new(kind, source, owner, false, Time::ZERO, rng)
 }
@@ -47,7 +49,8 @@ fn taken(kind: Kind, seed: u64) -> Option<(Vec<u64>, Vec<u64>)> {
     let seqs: Vec<u64> = (1..=30).filter(|_| rng.below(4) > 0).collect();
     let mut origin = Origin { seqs: seqs.clone(), consumers: 0 };
     let mut sourcing = sourcing(kind, &mut rng);
-    let (mut now, mut taken) = (Time::ZERO, Vec::new());
+    let mut now = Time::ZERO;
+    let mut taken = Vec::new();
     for _ in 0..500 {
         now = now.max(sourcing.deadline());
         if sourcing.tick(now, &mut rng) != Tick::Ask {

@@ -152,7 +152,8 @@ impl Stream {
         }
         match self.check_batch(leader, &messages, arrival) {
             Ok(messages) => {
-                let (id, reply) = (id.into(), message.reply);
+                let id = id.into();
+                let reply = message.reply;
                 PublishDecision::Command(StreamCommand::Batch(Batch { id, reply, messages }))
             }
             Err(error) => {

@@ -56,7 +56,8 @@ impl Total {
     pub(super) fn plus_sourced(mut self, message: &Message, from: &str) -> Option<Self> {
         let theirs = value_of(&message.payload)?;
         let mut fields = from.split(' ');
-        let (stream, subject) = (fields.next()?, fields.nth(3).unwrap_or(&message.subject));
+        let stream = fields.next()?;
+        let subject = fields.nth(3).unwrap_or(&message.subject);
         let of_stream = self.sources.entry(stream.to_owned()).or_default();
         let before = of_stream.insert(subject.to_owned(), theirs.to_string());
         let added = theirs - before.as_deref().and_then(number).unwrap_or_default();

@@ -63,7 +63,8 @@ impl Stream {
     /// it knew, and reads those of the messages that are new to it.
     pub fn catch_up(&mut self, state: Self, now: Time) {
         let known = std::mem::take(&mut self.dedupe);
-        let (last, last_at) = (self.store.last_seq(), self.store.last_at());
+        let last = self.store.last_seq();
+        let last_at = self.store.last_at();
         // The group does not replicate the configuration: the meta group does.
         let config = Arc::clone(&self.config);
         *self = Self { dedupe: known, ..state };
@@ -99,7 +100,8 @@ mod tests {
 
     #[test]
     fn an_id_counts_for_the_window_from_when_it_was_stored() {
-        let (window, id) = (Span(10), Arc::<str>::from("a"));
+        let window = Span(10);
+        let id = Arc::<str>::from("a");
         let mut dedupe = Dedupe::default();
         dedupe.remember(&id, 1, Time(5), window);
         assert_eq!(dedupe.find("a", Time(14), window), Some(1));

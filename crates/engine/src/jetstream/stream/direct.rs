@@ -80,7 +80,8 @@ impl Stream {
 
     /// Returns the response to a `DIRECT.GET.<stream>`, message by message.
     pub fn direct_get(&self, request: &DirectGetRequest) -> Vec<DirectReply> {
-        let (last, next) = (!request.last_by_subj.is_empty(), !request.next_by_subj.is_empty());
+        let last = !request.last_by_subj.is_empty();
+        let next = !request.next_by_subj.is_empty();
         let multi = !request.multi_last.is_empty();
         let start = request.start_time.as_ref().map(ClientTime::at);
         let seq = request.seq > 0;
@@ -174,7 +175,9 @@ impl Stream {
     ) -> Vec<DirectReply> {
         let max_bytes =
             u64::try_from(request.max_bytes).ok().filter(|&n| n > 0).unwrap_or(DEFAULT_MAX_BYTES);
-        let (mut last, mut used, mut pending) = (0, 0, found.total);
+        let mut last = 0;
+        let mut used = 0;
+        let mut pending = found.total;
         let mut replies = Vec::new();
         for message in &found.messages {
             if self.store.is_damaged(message.seq) {

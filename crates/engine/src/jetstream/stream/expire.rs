@@ -89,7 +89,8 @@ impl Stream {
     /// Returns a delete marker for every subject that loses its last message, and the removal of the other
     /// messages.
     fn markers(&self, now: Time, wanted: &dyn Fn(&str) -> bool) -> Vec<StreamCommand> {
-        let (mut seqs, mut markers) = (Vec::new(), Vec::new());
+        let mut seqs = Vec::new();
+        let mut markers = Vec::new();
         for message in self.too_old(now) {
             let is_last = self.store.last_of(&message.subject).map(|last| last.seq);
             if is_last == Some(message.seq) && !is_marker(message) {

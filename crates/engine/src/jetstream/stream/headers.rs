@@ -37,7 +37,8 @@ impl<'a> KnownHeaders<'a> {
     pub(super) fn of(message: &'a Message) -> Self {
         let mut known = Self::default();
         let Some(headers) = &message.headers else { return known };
-        let (mut last_seq, mut last_subject_seq) = (None, None);
+        let mut last_seq = None;
+        let mut last_subject_seq = None;
         for (name, value) in headers.iter() {
             let slot = match name {
                 "Nats-Msg-Id" => &mut known.msg_id,

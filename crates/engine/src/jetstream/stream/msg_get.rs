@@ -13,7 +13,8 @@ impl Stream {
     /// # Errors
     /// 10003 for a request without a criterion or with conflicting ones, 10037 if there is no such message.
     pub fn find(&self, request: &MsgGetRequest) -> Result<&Arc<StoredMessage>, ApiError> {
-        let (last, next) = (!request.last_by_subj.is_empty(), !request.next_by_subj.is_empty());
+        let last = !request.last_by_subj.is_empty();
+        let next = !request.next_by_subj.is_empty();
         let start = request.start_time.as_ref().map(ClientTime::at);
         let seq = request.seq > 0;
         let too_much = (last && (seq || next || start.is_some()))

@@ -29,7 +29,8 @@ impl Stream {
     pub(super) fn note_promotion(&mut self, next: &StreamConfig) {
         if let (Some(origin), None, None) = (&self.config.mirror, &next.mirror, &self.promotion) {
             let as_of = self.store.last_at().map_or(self.created, |at| at.max(self.created));
-            let (origin, seq) = (origin.clone(), self.store.last_seq());
+            let origin = origin.clone();
+            let seq = self.store.last_seq();
             self.promotion = Some(Arc::new(Promotion { origin, seq, as_of }));
         }
     }

@@ -69,7 +69,8 @@ impl Stream {
         arrival: Arrival<'a>,
     ) -> Candidate<'a> {
         let Arrival { now, wanted, .. } = arrival;
-        let (known, inflight) = (KnownHeaders::of(message), &leader.inflight);
+        let known = KnownHeaders::of(message);
+        let inflight = &leader.inflight;
         Candidate { stream: self, message, known, now, inflight, earlier: &[], wanted }
     }
 

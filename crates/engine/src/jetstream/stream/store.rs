@@ -15,7 +15,8 @@ impl Stream {
     /// Returns the bytes that a message will count in this stream.
     pub fn size_of(&self, message: &Message) -> u64 {
         let headers = message.headers.as_ref().map(Headers::len);
-        let (subject, payload) = (message.subject.len(), message.payload.len());
+        let subject = message.subject.len();
+        let payload = message.payload.len();
         message_size(self.config.storage, subject, headers, payload)
     }
 

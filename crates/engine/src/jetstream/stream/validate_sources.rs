@@ -50,7 +50,8 @@ fn here(source: &StreamSource, known: ConfigLookup<'_>) -> Option<Arc<StreamConf
 /// Returns whether messages of a stream would return to it through mirrors and sources. A source that closes
 /// the cycle only counts if the subjects it lets through are also subjects of its stream.
 fn is_own_origin(config: &StreamConfig, known: ConfigLookup<'_>) -> bool {
-    let (mut seen, mut open) = (BTreeSet::new(), vec![Arc::new(config.clone())]);
+    let mut seen = BTreeSet::new();
+    let mut open = vec![Arc::new(config.clone())];
     while let Some(stream) = open.pop() {
         let all = stream.mirror.iter().chain(&stream.sources);
         for source in all.filter(|source| source.external.is_none()) {

@@ -102,7 +102,8 @@ impl<M: Machine> History<M> {
     /// Returns the furthest remembered state of this branch that still knows what happened at a position,
     /// and for half a period before. Unless the branch is long, that is its head.
     pub fn ahead_of(&self, position: u64) -> &M {
-        let (branch, period) = (self.branch(), self.period());
+        let branch = self.branch();
+        let period = self.period();
         let limit = (position.saturating_sub(period / 2) / period + 2) * period;
         let is_early = |state: &M| state.position() < limit;
         if (branch.reaches_head || self.at_head()) && is_early(self.head()) {
@@ -115,7 +116,8 @@ impl<M: Machine> History<M> {
 
     /// Returns the first position of a branch whose events a keyframe still knows; none if it has none.
     pub fn known_from(&self, branch: BranchId) -> Option<u64> {
-        let (first, period) = (self.branches.get(branch.0)?.remembered_from()?, self.period());
+        let first = self.branches.get(branch.0)?.remembered_from()?;
+        let period = self.period();
         Some((first / period).saturating_sub(1) * period)
     }
 

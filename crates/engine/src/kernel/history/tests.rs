@@ -178,7 +178,8 @@ fn only_two_long_branches_keep_their_keyframes() {
 #[test]
 fn a_replay_changes_nothing_until_it_is_restored() {
     let mut history = long_run(2_000);
-    let (branch, is_before) = (history.current(), |state: &Counter| state.position < 500);
+    let branch = history.current();
+    let is_before = |state: &Counter| state.position < 500;
     assert!(!history.remembers(branch, is_before));
     let mut replay = history.replay(branch, is_before).unwrap();
     while replay.forward(is_before) {}

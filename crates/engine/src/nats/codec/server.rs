@@ -105,7 +105,8 @@ fn message(line: &[u8]) -> Result<Read, ProtocolError> {
         _ => return Err(ProtocolError::BadArguments("MSG needs <subject> <sid> [reply] <size>")),
     };
     let size = parse_size(size).ok_or(ProtocolError::BadArguments("MSG with a bad size"))?;
-    let (subject, reply) = (text(subject), reply.map(text));
+    let subject = text(subject);
+    let reply = reply.map(text);
     Ok(Read::Message(text(sid), PendingMessage { subject, reply, header_len: None, size }))
 }
 
@@ -125,6 +126,7 @@ fn message_with_headers(line: &[u8]) -> Result<Read, ProtocolError> {
         (Some(header_len), Some(size)) if header_len <= size => (Some(header_len), size),
         _ => return Err(ProtocolError::BadArguments("HMSG with a bad size")),
     };
-    let (subject, reply) = (text(subject), reply.map(text));
+    let subject = text(subject);
+    let reply = reply.map(text);
     Ok(Read::Message(text(sid), PendingMessage { subject, reply, header_len, size }))
 }

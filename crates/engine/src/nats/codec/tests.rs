@@ -89,7 +89,8 @@ type Read<Op> = (Vec<Op>, Option<ProtocolError>);
 
 fn read_client(cuts: &[Index], bytes: &[u8]) -> Read<ClientOp> {
     let mut parser = ClientParser::new(1000);
-    let (mut ops, mut error) = (Vec::new(), None);
+    let mut ops = Vec::new();
+    let mut error = None;
     cut_at(cuts, bytes, |chunk| {
         parser.feed(chunk);
         loop {
@@ -105,7 +106,8 @@ fn read_client(cuts: &[Index], bytes: &[u8]) -> Read<ClientOp> {
 
 fn read_server(cuts: &[Index], bytes: &[u8]) -> Read<ServerOp> {
     let mut parser = ServerParser::default();
-    let (mut ops, mut error) = (Vec::new(), None);
+    let mut ops = Vec::new();
+    let mut error = None;
     cut_at(cuts, bytes, |chunk| {
         parser.feed(chunk);
         loop {

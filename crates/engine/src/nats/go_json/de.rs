@@ -177,7 +177,8 @@ impl<'a> Destination<'a> {
             if parse_rfc3339(&text).is_some() {
                 return Some(text);
             }
-            let (text, layout) = (quote(&text), r#""2006-01-02T15:04:05Z07:00""#);
+            let text = quote(&text);
+            let layout = r#""2006-01-02T15:04:05Z07:00""#;
             let why = format!(r#"parsing time {text} as {layout}: cannot parse {text} as "2006""#);
             self.document.report(value, || why);
             None

@@ -98,7 +98,8 @@ pub(super) fn only_value(body: &[u8]) -> Result<Value<'_>> {
 
 /// Returns the values of a body up to the first syntax error, and that error.
 pub(super) fn all_values(body: &[u8]) -> (Vec<Value<'_>>, Option<SyntaxError>) {
-    let (mut scan, mut values) = (Scan { body, at: 0 }, Vec::new());
+    let mut scan = Scan { body, at: 0 };
+    let mut values = Vec::new();
     while scan.next().is_ok() {
         match scan.value() {
             Ok(value) => values.push(value),

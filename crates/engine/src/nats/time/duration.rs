@@ -18,7 +18,8 @@ pub fn go_duration(nanos: u64) -> String {
         return format!("{}{name}", decimal(nanos, unit));
     }
     let seconds = nanos / SECOND;
-    let (hours, minutes) = (seconds / 3_600, seconds / 60 % 60);
+    let hours = seconds / 3_600;
+    let minutes = seconds / 60 % 60;
     let last = decimal(nanos % (60 * SECOND), SECOND);
     match (hours, minutes) {
         (0, 0) => format!("{last}s"),
@@ -28,7 +29,8 @@ pub fn go_duration(nanos: u64) -> String {
 }
 
 fn decimal(value: u64, unit: u64) -> String {
-    let (whole, rest) = (value / unit, value % unit);
+    let whole = value / unit;
+    let rest = value % unit;
     if rest == 0 {
         return whole.to_string();
     }

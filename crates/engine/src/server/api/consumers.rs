@@ -54,7 +54,8 @@ impl Call<'_> {
             }),
             ConsumerCall::PeerRemove(name) | ConsumerCall::PeerEvacuate(name) => {
                 let keeps_state = matches!(call, ConsumerCall::PeerEvacuate(_));
-                let (now, id) = (self.now, (stream, name));
+                let now = self.now;
+                let id = (stream, name);
                 let command =
                     self.cluster.move_consumer_away(now, rng, id, self.body, keeps_state)?;
                 Ok(vec![Effect::ProposeMeta(command), self.done()])
@@ -118,7 +119,8 @@ impl Call<'_> {
         let command = match admit(request, around)? {
             Admission::Create(config) => {
                 let name = if name.is_empty() { rng.base62(NAME) } else { name };
-                let (stream, consumer) = (stream.into(), name.into());
+                let stream = stream.into();
+                let consumer = name.into();
                 let (assignment, preferred) = self.place_consumer(rng, config, assignment)?;
                 MetaCommand::CreateConsumer { stream, consumer, assignment, preferred, requester }
             }
@@ -128,7 +130,9 @@ impl Call<'_> {
             Admission::Update(config) => {
                 let moved =
                     self.cluster.move_of_consumer(self.now, rng, assignment, &name, &config);
-                let (stream, consumer, config) = (stream.into(), name.into(), config.into());
+                let stream = stream.into();
+                let consumer = name.into();
+                let config = config.into();
                 let pause = false;
                 MetaCommand::UpdateConsumer { stream, consumer, config, moved, pause, requester }
             }
@@ -145,7 +149,8 @@ impl Call<'_> {
     ) -> Result<(ConsumerAssignment, ProcId)> {
         let place = self.cluster.place_consumer(self.now, rng, &config, stream)?;
         let Placement { peers, group, preferred } = place;
-        let (config, created) = (Arc::new(config), self.now);
+        let config = Arc::new(config);
+        let created = self.now;
         Ok((ConsumerAssignment { config, created, peers, group, desired: None }, preferred))
     }
 

@@ -111,8 +111,11 @@ impl Call<'_> {
     }
 
     fn begin(&self, what: GatherKind) -> Gather {
-        let (missing, streams, consumers) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
-        let (requester, offline) = (self.requester.clone(), Default::default());
+        let missing = BTreeSet::new();
+        let streams = BTreeMap::new();
+        let consumers = BTreeMap::new();
+        let requester = self.requester.clone();
+        let offline = Default::default();
         Gather { what, requester, missing, streams, consumers, offline }
     }
 
@@ -129,7 +132,8 @@ impl Call<'_> {
     fn gather_streams(&self, what: GatherKind, names: Vec<Arc<str>>) -> Outcome {
         // Every replica knows what the account needs, and the answer does not wait for offline servers.
         let account = matches!(what, GatherKind::Account);
-        let (now, router) = (self.now, &self.cluster.router);
+        let now = self.now;
+        let router = &self.cluster.router;
         let mut gather = self.begin(what);
         for name in names {
             let is_away = |peers: &[ProcId]| {
@@ -264,7 +268,8 @@ impl Gather {
                     info.cluster = info.cluster.filter(|_| cluster.config.is_clustered());
                     info
                 });
-                let (streams, limit) = (Some(streams.collect()), LIST_LIMIT);
+                let streams = Some(streams.collect());
+                let limit = LIST_LIMIT;
                 let list = StreamListResponse {
                     total,
                     offset,
@@ -282,8 +287,9 @@ impl Gather {
                     remove_version(&mut Arc::make_mut(&mut info.config).metadata);
                     info
                 });
-                let (consumers, limit, rest) =
-                    (consumers.collect(), LIST_LIMIT, ConsumerListResponse::default());
+                let consumers = consumers.collect();
+                let limit = LIST_LIMIT;
+                let rest = ConsumerListResponse::default();
                 let list =
                     ConsumerListResponse { total, offset, limit, consumers, missing, ..rest };
                 answer(Endpoint::Consumer { stream: &stream, call: ConsumerCall::List }, list)

@@ -62,7 +62,9 @@ impl Call<'_> {
         let assignment = self.assignment(&stream)?;
         let requester = self.requester.clone();
         let command = if let Some(known) = assignment.consumers.get(&consumer) {
-            let (moved, pause, old) = (None, false, ConsumerConfig::clone(&known.config));
+            let moved = None;
+            let pause = false;
+            let old = ConsumerConfig::clone(&known.config);
             let config = ConsumerConfig { deliver_subject: config.deliver_subject, ..old }.into();
             MetaCommand::UpdateConsumer { stream, consumer, config, moved, pause, requester }
         } else {

@@ -72,7 +72,8 @@ impl Call<'_> {
         }
         let Placement { peers, group, preferred } =
             self.cluster.place(rng, &config, self.requester.server)?;
-        let (config, created) = (Arc::new(config), self.cluster.wall(self.now));
+        let config = Arc::new(config);
+        let created = self.cluster.wall(self.now);
         let consumers = Arc::default();
         let assignment = Assignment { config, created, peers, group, desired: None, consumers };
         let requester = self.requester.clone();
@@ -139,7 +140,8 @@ impl Call<'_> {
         }
         let moved =
             cluster.move_of_stream(self.now, rng, existing, (&config, self.requester.server))?;
-        let (config, requester) = (Arc::new(config), self.requester.clone());
+        let config = Arc::new(config);
+        let requester = self.requester.clone();
         Ok(vec![Effect::ProposeMeta(MetaCommand::Update { config, moved, requester })])
     }
 
@@ -158,7 +160,8 @@ impl Call<'_> {
 
     pub(super) fn delete_stream(&self, name: &str) -> Result {
         self.cluster.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
-        let (stream, requester) = (name.into(), self.requester.clone());
+        let stream = name.into();
+        let requester = self.requester.clone();
         Ok(vec![Effect::ProposeMeta(MetaCommand::Delete { stream, requester })])
     }
 

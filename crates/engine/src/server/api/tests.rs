@@ -9,7 +9,8 @@ use crate::server::config::ServerConfig;
 fn responsible(servers: u32, endpoint: Endpoint<'_>) -> Responder {
     let cluster = Cluster::new(Arc::new(ServerConfig::of_first(servers)));
     let requester = Requester { server: ProcId(0), reply: "r".into() };
-    let (streams, stats) = (Streams::default(), ApiStats::default());
+    let streams = Streams::default();
+    let stats = ApiStats::default();
     Call {
         cluster: &cluster,
         streams: &streams,

@@ -178,7 +178,8 @@ impl Cluster {
         let free =
             |peer: &&ProcId| !known.peers.contains(peer) && self.router.routes.is_online(**peer);
         let to = *assignment.peers.iter().find(free).ok_or(ApiError::PEER_REMAP)?;
-        let (stream, consumer) = (stream.into(), Some(name.into()));
+        let stream = stream.into();
+        let consumer = Some(name.into());
         if !keeps_state && known.peers.len() == 1 {
             return Ok(MetaCommand::Replace { stream, consumer, from, to });
         }

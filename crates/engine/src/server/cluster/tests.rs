@@ -40,7 +40,8 @@ fn a_stream_lives_on_servers_that_are_up_if_there_are_enough() {
 #[test]
 fn an_assignment_decides_how_a_replica_is_reconciled() {
     let member = |peers: &[u32]| {
-        let (peers, timing) = (peers.to_vec(), Timing::default());
+        let peers = peers.to_vec();
+        let timing = Timing::default();
         let config = Config { id: 0, peers, preferred: false, timing };
         Member::new(Raft::new(config, Rng::new(1), Time::ZERO))
     };

@@ -117,10 +117,12 @@ fn begin_anew(stream: &Arc<str>, consumer: Option<&Arc<str>>, moved: Move) -> Ve
     let (Some(&from), Some(&to)) = (moved.removed.first(), moved.peers.first()) else {
         return Vec::new();
     };
-    let (stream, consumer) = (Arc::clone(stream), consumer.cloned());
+    let stream = Arc::clone(stream);
+    let consumer = consumer.cloned();
     let mut commands = Vec::new();
     if moved.removed.len() > 1 {
-        let (stream, consumer) = (Arc::clone(&stream), consumer.clone());
+        let stream = Arc::clone(&stream);
+        let consumer = consumer.clone();
         commands.push(MetaCommand::Move { stream, consumer, to: moved });
     }
     commands.push(MetaCommand::Replace { stream, consumer, from, to });

@@ -143,7 +143,8 @@ impl RouteOp {
 
     /// Returns a message in the system account.
     pub(super) fn system(message: Message) -> Self {
-        let (account, queues) = (Account::System, Vec::new());
+        let account = Account::System;
+        let queues = Vec::new();
         Self::Message {
             account,
             message,

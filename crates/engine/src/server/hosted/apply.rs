@@ -36,7 +36,8 @@ impl LedStream<'_> {
         let replicated = self.group.is_some() && !only_traced;
         let HostedStream { stream, leader, consumers, .. } = &mut *self.0;
         let wanted = may_be_wanted(cluster, now, consumers);
-        let (now, domain) = (cluster.wall(now), cluster.domain());
+        let now = cluster.wall(now);
+        let domain = cluster.domain();
         let arrival = Arrival { now, replicated, domain, wanted: &wanted };
         let mut nothing = only_traced.then(Leader::default);
         stream.check_publish(nothing.as_mut().unwrap_or(leader), message, arrival, rng)
@@ -81,7 +82,8 @@ impl LedStream<'_> {
 
     /// Records that a batch is abandoned, and publishes an advisory.
     pub(super) fn abandon(&self, Abandoned { id, reason }: Abandoned) -> Effect {
-        let (stream, batch) = (Arc::clone(&self.name), Arc::clone(&id));
+        let stream = Arc::clone(&self.name);
+        let batch = Arc::clone(&id);
         let note = Note::BatchAbandoned { stream, batch, reason };
         let advisory = StreamAdvisory::BatchAbandoned { batch: id, reason };
         Effect::Within(note, vec![Effect::AdviseStream(Arc::clone(&self.name), advisory)])
@@ -105,7 +107,8 @@ fn reply_to_publisher(replies: FastReplies, effects: &mut Effects) {
 
 impl HostedStream {
     fn reject(&self, reply: Option<&Subject>, error: ApiError, effects: &mut Effects) {
-        let (err_code, description) = (error.err_code, (&*error.description).into());
+        let err_code = error.err_code;
+        let description = (&*error.description).into();
         let note = Note::Rejected { stream: Arc::clone(&self.name), err_code, description };
         effects.push(Effect::Note(note));
         self.acknowledge(reply, &PubAck::refused(&self.name, error), effects);
@@ -133,7 +136,8 @@ impl HostedStream {
         domain: Option<&str>,
         effects: &mut Effects,
     ) {
-        let (applied, leading) = (self.stream.apply(command), self.leading);
+        let applied = self.stream.apply(command);
+        let leading = self.leading;
         if leading && self.group.is_some() {
             self.leader.applied(&self.stream, command);
         }
@@ -214,8 +218,10 @@ impl HostedStream {
     /// stream is configured so.
     fn stored(&self, stored: &Stored, publication: &Publication, effects: &mut Effects) {
         let Stored { message, removed, replaced, republished } = stored;
-        let (stream, seq) = (Arc::clone(&self.name), message.seq);
-        let (subject, publication) = (Arc::clone(&message.subject), publication.clone());
+        let stream = Arc::clone(&self.name);
+        let seq = message.seq;
+        let subject = Arc::clone(&message.subject);
+        let publication = publication.clone();
         effects.push(Effect::Note(Note::Stored { stream, seq, subject, publication }));
         self.removed(removed.clone(), Removal::Limit, effects);
         self.replaced(replaced, message.header(ROLLUP), effects);
@@ -231,7 +237,8 @@ impl HostedStream {
         replaced: &Removed,
         effects: &mut Effects,
     ) {
-        let (stream, rollup) = (Arc::clone(&self.name), publication.message.header(ROLLUP));
+        let stream = Arc::clone(&self.name);
+        let rollup = publication.message.header(ROLLUP);
         effects.push(Effect::Note(Note::Unwanted {
             stream,
             seq,
@@ -308,7 +315,8 @@ impl HostedStream {
             }
         }
         if let Some(reply) = reply {
-            let (id, count) = (Some(batch.id.to_string()), batch.messages.len() as u64);
+            let id = Some(batch.id.to_string());
+            let count = batch.messages.len() as u64;
             self.confirm(
                 reply,
                 &PubAck { batch: id, count: Some(count), val: None, ..last },
@@ -327,7 +335,8 @@ impl HostedStream {
     ) {
         let first_seq = messages.iter().map(|message| message.seq).min();
         let Some(first_seq) = first_seq else { return };
-        let (stream, count) = (Arc::clone(&self.name), messages.len() as u64);
+        let stream = Arc::clone(&self.name);
+        let count = messages.len() as u64;
         let ids = messages.iter().map(|message| message.id()).collect();
         let note = Note::Removed { stream, first_seq, count, reason, messages: ids };
         // Consumers notice a purge by themselves, and a rollup is one for them.

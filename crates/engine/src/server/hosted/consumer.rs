@@ -164,7 +164,8 @@ impl HostedConsumer {
     /// Sets the timer for the next deadline, if that is earlier than the one set.
     pub(crate) fn arm(&mut self, cx: &mut Context<'_>) {
         let Some(due) = self.consumer.next_deadline() else { return };
-        let (times, consumer) = ((cx.now(), due), &self.consumer);
+        let times = (cx.now(), due);
+        let consumer = &self.consumer;
         arm(cx, &mut self.timer, times, || {
             Timer::Consumer(Arc::clone(consumer.stream()), Arc::clone(consumer.name()))
         });
@@ -285,7 +286,8 @@ impl LocalConsumer<'_> {
         effects: &mut Effects,
     ) {
         let (info, out) = self.call(cx, cluster, |consumer, cx| consumer.info(cx));
-        let (id, info) = (self.hosted.id(), self.hosted.complete(cx.now(), cluster, info));
+        let id = self.hosted.id();
+        let info = self.hosted.complete(cx.now(), cluster, info);
         let call = match created {
             true => ConsumerCall::Create { name: Some(&id.1), filter: None },
             false => ConsumerCall::Info(&id.1),

@@ -103,7 +103,8 @@ impl HostedStream {
     /// Returns its sequence and the number of dropped messages.
     fn cut_messages(&mut self, now: Time) -> Option<(u64, u64)> {
         let seq = *self.stream.store().damaged().first()?;
-        let (state, indexed) = (self.stream.state(), self.synced.as_ref());
+        let state = self.stream.state();
+        let indexed = self.synced.as_ref();
         let indexed = indexed.map(|synced| synced.stream.state());
         if indexed.as_ref() == Some(&state) {
             return None;
@@ -172,13 +173,15 @@ fn before(stream: &Stream, raft: &GroupRaft, seq: u64) -> Option<(u64, u64)> {
 /// Puts a consumer that has seen later messages back to the last one that is left. If some were pending, it
 /// also goes back to the number of the last delivery that still is.
 fn cut_consumer(consumer: &mut Consumer, last: u64) {
-    let (mut left, had) = (consumer.saved(last).state, consumer.saved(u64::MAX).state);
+    let mut left = consumer.saved(last).state;
+    let had = consumer.saved(u64::MAX).state;
     if left.pending.len() < had.pending.len() {
         let pending = left.pending.values().map(|pending| pending.dseq);
         left.delivered.dseq = pending.max().unwrap_or(left.ack_floor.dseq);
     }
     if left != had {
-        let (stream, name) = (Arc::clone(consumer.stream()), Arc::clone(consumer.name()));
+        let stream = Arc::clone(consumer.stream());
+        let name = Arc::clone(consumer.name());
         let config = Arc::clone(consumer.config());
         *consumer = Consumer::restored(stream, name, config, consumer.created(), &left);
     }

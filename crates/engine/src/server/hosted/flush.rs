@@ -36,7 +36,8 @@ impl Synced {
         let consumers = hosted.consumers.iter().map(|(name, hosted)| {
             (Arc::clone(name), (hosted.consumer.clone(), raft(&hosted.group)))
         });
-        let (stream, consumers) = (hosted.stream.clone(), consumers.collect());
+        let stream = hosted.stream.clone();
+        let consumers = consumers.collect();
         Self { stream, raft: raft(&hosted.group), consumers }
     }
 }
@@ -66,11 +67,13 @@ impl HostedStream {
         back(&mut self.group, synced.and_then(|synced| synced.raft.as_ref()));
         for (name, hosted) in &mut self.consumers {
             let had = synced.and_then(|synced| synced.consumers.get(name));
-            let (old, now) = (&hosted.consumer, had.map(|(consumer, _)| consumer));
+            let old = &hosted.consumer;
+            let now = had.map(|(consumer, _)| consumer);
             let config = Arc::clone(old.config());
             hosted.consumer =
                 now.cloned().filter(|now| *now.config() == config).unwrap_or_else(|| {
-                    let (stream, name) = (Arc::clone(old.stream()), Arc::clone(old.name()));
+                    let stream = Arc::clone(old.stream());
+                    let name = Arc::clone(old.name());
                     Consumer::new(stream, name, config, old.created())
                 });
             back(&mut hosted.group, had.and_then(|(_, raft)| raft.as_ref()));

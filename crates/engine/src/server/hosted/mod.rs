@@ -146,8 +146,9 @@ impl HostedStream {
         consumers.retain(|_, hosted| !hosted.is_hidden());
         consumers.values_mut().for_each(|hosted| hosted.crash(storage));
         let group = self.group.take().map(|(name, member)| (name, Member::new(member.raft)));
-        let (name, stream, synced) =
-            (Arc::clone(&self.name), self.stream.clone(), self.synced.take());
+        let name = Arc::clone(&self.name);
+        let stream = self.stream.clone();
+        let synced = self.synced.take();
         *self = Self { consumers, synced, ..Self::new(name, stream, group) };
     }
 

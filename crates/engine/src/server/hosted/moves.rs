@@ -112,7 +112,8 @@ fn move_consumers(
             let group = new_consumer_group(cx.rng(), &known.config, assignment, peers.len());
             let removed = desired.removed.clone();
             let to = Move { peers, created: cx.now(), origin: None, removed, group };
-            let (stream, consumer) = (Arc::clone(name), Some(Arc::clone(consumer)));
+            let stream = Arc::clone(name);
+            let consumer = Some(Arc::clone(consumer));
             effects.push(Effect::ForwardMeta(MetaCommand::Move { stream, consumer, to }));
         }
     }

@@ -77,7 +77,8 @@ impl Streams {
         else {
             return false;
         };
-        let (of, called) = (Arc::clone(name), Arc::clone(consumer));
+        let of = Arc::clone(name);
+        let called = Arc::clone(consumer);
         let state = Consumer::new(of, called, Arc::clone(config), *created);
         let mut hosted = HostedConsumer::new(state, member);
         hosted.created_for = created_for;
@@ -128,7 +129,8 @@ impl Streams {
             if !known.peers.contains(&me) {
                 continue;
             }
-            let (of, called) = (Arc::clone(&name), saved.config.name.as_str().into());
+            let of = Arc::clone(&name);
+            let called = saved.config.name.as_str().into();
             let config = Arc::clone(&known.config);
             let state = Consumer::restored(of, called, config, known.created, &saved.state);
             let own = known.group.as_ref().map(|group| {

@@ -47,7 +47,8 @@ pub struct Sourcings {
 
 /// Returns the record of an event of a stream's mirror or source.
 pub(super) fn note_sourcing(stream: &Arc<str>, sourcing: &Sourcing, what: SourcingNote) -> Note {
-    let (stream, origin) = (Arc::clone(stream), Arc::clone(sourcing.origin()));
+    let stream = Arc::clone(stream);
+    let origin = Arc::clone(sourcing.origin());
     Note::Sourcing { stream, origin, kind: sourcing.kind(), what }
 }
 
@@ -89,7 +90,8 @@ impl Sourcings {
         now: Time,
         stream: &Stream,
     ) -> (Option<SourceInfo>, Vec<SourceInfo>) {
-        let (mut mirror, mut sources) = (None, Vec::new());
+        let mut mirror = None;
+        let mut sources = Vec::new();
         for HostedSourcing { sourcing, .. } in self.iter() {
             match sourcing.kind() {
                 Kind::Mirror => mirror = Some(sourcing.info(now, 0)),
@@ -318,7 +320,8 @@ mod tests {
         let mirror = Some(StreamSource { name: "O".to_owned(), ..StreamSource::default() });
         let config = StreamConfig { name: "M".to_owned(), mirror, ..StreamConfig::default() };
         let stream = Stream::new(Arc::new(config), Time::ZERO);
-        let (mut sourcings, mut cx) = (Sourcings::new("M".into()), TestHost::new());
+        let mut sourcings = Sourcings::new("M".into());
+        let mut cx = TestHost::new();
         let mut effects = Effects::new();
         sourcings.start(&mut cx, &stream, false, None);
         assert_eq!(cx.timers.len(), 1);

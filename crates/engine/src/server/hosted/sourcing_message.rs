@@ -65,7 +65,8 @@ impl LedStream<'_> {
             return;
         };
         let wanted = may_be_wanted(cluster, cx.now(), consumers);
-        let (now, domain) = (cluster.wall(cx.now()), cluster.domain());
+        let now = cluster.wall(cx.now());
+        let domain = cluster.domain();
         let arrival = Arrival { now, replicated: next.is_some(), domain, wanted: &wanted };
         let decision = match sourcing.kind() {
             Kind::Mirror => stream.check_mirrored(leader, incoming, arrival, cx.rng()).map(Some),
@@ -110,7 +111,8 @@ impl Sourcings {
         let (what, skips_to) = match hosted.sourcing.handle_response(cx.now(), message, cx.rng()) {
             ResponseOutcome::Nothing => return,
             ResponseOutcome::Refused(error) => {
-                let (err_code, description) = (error.err_code, (&*error.description).into());
+                let err_code = error.err_code;
+                let description = (&*error.description).into();
                 (SourcingNote::Refused { err_code, description }, None)
             }
             ResponseOutcome::Following { consumer, after } => {

@@ -250,7 +250,8 @@ impl MetaState {
                 let mut assignment = assignment.clone();
                 // The stream may have left some of its servers meanwhile.
                 if assignment.peers.iter().any(|peer| !known.peers.contains(peer)) {
-                    let (config, home) = (&assignment.config, &assignment.peers);
+                    let config = &assignment.config;
+                    let home = &assignment.peers;
                     assignment.peers = home_of_consumer(config, known, home, &known.peers);
                     assignment.group = assignment.group.filter(|_| assignment.peers.len() > 1);
                 }

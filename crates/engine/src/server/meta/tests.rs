@@ -46,7 +46,8 @@ fn consumer(state: &mut MetaState, name: &str, peers: &[ProcId]) {
         group: (peers.len() > 1).then(|| "C-R3F-x".into()),
         desired: None,
     };
-    let (stream, consumer) = ("S".into(), name.into());
+    let stream = "S".into();
+    let consumer = name.into();
     assert!(state.apply(&MetaCommand::CreateConsumer {
         stream,
         consumer,

@@ -108,7 +108,10 @@ impl Deref for Clients {
 
 impl Clients {
     pub(super) fn new(config: Arc<ServerConfig>, server_id: Arc<str>) -> Self {
-        let (all, connected, past, published) = (BTreeMap::new(), 0, VecDeque::new(), (0, 0));
+        let all = BTreeMap::new();
+        let connected = 0;
+        let past = VecDeque::new();
+        let published = (0, 0);
         Self { config, server_id, all, connected, past, published }
     }
 
@@ -178,7 +181,8 @@ impl Clients {
 
     /// Returns the server's `INFO` for a client.
     fn info(&self, client_id: u64) -> ServerInfo {
-        let (config, settings) = (&self.config, &self.config.settings);
+        let config = &self.config;
+        let settings = &self.config.settings;
         ServerInfo {
             server_id: self.server_id.to_string(),
             server_name: config.name.to_string(),

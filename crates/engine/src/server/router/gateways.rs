@@ -167,11 +167,13 @@ impl Router {
         let Some((there, _)) = self.routes.gateways.end_dial(conn) else { return cx.close(conn) };
         let note = cx.note(Note::Gateway { cluster: Arc::clone(&there), peer, is_up: true });
         cx.because(note);
-        let (interest, reached) = (BTreeSet::new(), Vec::new());
+        let interest = BTreeSet::new();
+        let reached = Vec::new();
         let out = Outbound { conn, peer, pings_out: 0, interest, reached };
         self.routes.gateways.outbound.insert(there, out);
         cx.set_timer(GATEWAY_PING, Timer::Ping(conn));
-        let (name, cluster) = (Arc::clone(&self.config.name), Arc::clone(&self.config.cluster));
+        let name = Arc::clone(&self.config.name);
+        let cluster = Arc::clone(&self.config.cluster);
         cx.send(conn, Frame::Gateway(GatewayOp::Connect { name, cluster }));
     }
 
@@ -188,7 +190,8 @@ impl Router {
         }
         inbound.insert(conn, Inbound { peer, pings_out: 0, sent: BTreeSet::new() });
         cx.set_timer(GATEWAY_PING, Timer::Ping(conn));
-        let (name, cluster) = (Arc::clone(&self.config.name), Arc::clone(&self.config.cluster));
+        let name = Arc::clone(&self.config.name);
+        let cluster = Arc::clone(&self.config.cluster);
         cx.send(conn, Frame::Gateway(GatewayOp::Info { name, cluster }));
         cx.send(conn, Frame::Gateway(self.servers_op()));
         self.send_all_gateway_interest(cx, conn);

@@ -101,7 +101,8 @@ impl Router {
             _ => leaf.interest.insert(key.clone(), weight),
         }
         .unwrap_or(0);
-        let (cluster, is_spoke) = (Arc::clone(&leaf.cluster), leaf.remote.is_some());
+        let cluster = Arc::clone(&leaf.cluster);
+        let is_spoke = leaf.remote.is_some();
         self.interest.change(&key.0, key.1.as_deref(), &Target::Leaf(conn), before, weight);
         if !is_spoke {
             // The interest of another cluster's leaf nodes here concerns the other servers of this cluster.

@@ -327,7 +327,8 @@ impl Router {
                 (key, false)
             }
             Change::Gateway(key, cluster, begins) => {
-                let (before, after) = (u32::from(!begins), u32::from(begins));
+                let before = u32::from(!begins);
+                let after = u32::from(begins);
                 self.interest.change(
                     &key.0,
                     key.1.as_deref(),

@@ -79,7 +79,8 @@ impl Routing<'_> {
     /// Returns the next recipient on this server.
     pub(crate) fn next(&mut self, router: &Router, rng: &mut Rng) -> Option<&Target> {
         let Self { origin, is_mapped, chosen, interested, seen, closed, forwards } = self;
-        let (origin, is_mapped) = (*origin, *is_mapped);
+        let origin = *origin;
+        let is_mapped = *is_mapped;
         let may_route = |target: &Target| match target {
             Target::Leaf(conn) if closed.contains(conn) => false,
             target => router.may_route(target, origin, is_mapped),
@@ -165,7 +166,9 @@ impl Router {
             Origin::Leaf { .. } if *is_mapped => None,
             _ => origin.chosen(),
         };
-        let (is_mapped, seen, forwards) = (*is_mapped, (0, 0), Forwards::default());
+        let is_mapped = *is_mapped;
+        let seen = (0, 0);
+        let forwards = Forwards::default();
         Some(Routing { origin, is_mapped, chosen, interested, seen, closed, forwards })
     }
 
@@ -181,7 +184,8 @@ impl Router {
         let count = routes.len() + leafs.len() + gateways.len();
         let reply_to = origin.reply_to();
         for (peer, Forward { plain, queues }) in routes {
-            let (account, origin) = (Account::Global, origin.leaf_cluster().cloned());
+            let account = Account::Global;
+            let origin = origin.leaf_cluster().cloned();
             let to = (*to != message.subject).then(|| Arc::clone(to));
             let message = self.with_hop(wall, trace, &Target::Route(peer), message);
             let reply_to = reply_to.cloned();
@@ -252,7 +256,8 @@ impl Router {
                 && wanted
                 && self.may_route(&target, origin, false)
             {
-                let (subject, pattern) = (Arc::clone(subject), Arc::clone(pattern));
+                let subject = Arc::clone(subject);
+                let pattern = Arc::clone(pattern);
                 cx.note(Note::Withheld { subject, peer: leaf.peer, pattern });
                 let denied = Some("Not delivered because publish denied for this subject");
                 self.hop(wall, trace, &target, denied);

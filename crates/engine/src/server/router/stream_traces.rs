@@ -57,7 +57,8 @@ impl Traces {
         if self.waiting.is_empty() {
             return None;
         }
-        let (headers, dest) = (message.headers.as_ref()?, message.header(TRACE_DEST)?);
+        let headers = message.headers.as_ref()?;
+        let dest = message.header(TRACE_DEST)?;
         let is_it = |one: &Waiting| {
             one.index.is_none() && *one.stream == *stream && *one.trace.dest == *dest.trim_end()
         };
@@ -79,8 +80,10 @@ impl Traces {
     ) -> (Option<Trace>, bool) {
         let Some(waiting) = self.waiting.get_mut(*at) else { return (None, true) };
         let only = waiting.trace.only;
-        let (mut proceeds, mut unwanted) = (!only, false);
-        let (mut subject, mut error) = (None, None);
+        let mut proceeds = !only;
+        let mut unwanted = false;
+        let mut subject = None;
+        let mut error = None;
         match decision {
             PublishDecision::Command(StreamCommand::Publish(publication)) => {
                 subject = Some(&publication.message.subject);

@@ -49,7 +49,9 @@ impl Transfers {
         let key: Subject =
             format!("$JS.SNAPSHOT.RESTORE.{name}.{}", server.cx.rng().base62(22)).into();
         let timer = server.cx.set_timer(SILENCE, Timer::Transfer(Arc::clone(&key)));
-        let (chunks, bytes, began) = (Vec::new(), 0, server.cx.now());
+        let chunks = Vec::new();
+        let bytes = 0;
+        let began = server.cx.now();
         let receiving =
             Receiving { config, chunks, bytes, began, asker, asked_at: requester.server, timer };
         self.receivings.insert(Arc::clone(&key), receiving);
@@ -72,7 +74,8 @@ impl Transfers {
         // Without a reply subject the transfer cannot continue.
         let Some(reply) = message.reply.clone() else {
             let Some(receiving) = self.stop_receiving(server, key) else { return };
-            let (start, end) = (receiving.began.into(), server.cx.now().into());
+            let start = receiving.began.into();
+            let end = server.cx.now().into();
             let done = TransferAdvisory::RestoreDone { start, end, bytes: receiving.bytes };
             let name = receiving.config.name.as_str().into();
             return server.effects.push(Effect::AdviseTransfer(name, receiving.asker, done));
@@ -125,7 +128,8 @@ impl Receiving {
         let wrong = |why: ApiError| ApiError::restore_failed(&why.description);
         let place = cluster.place(cx.rng(), &config, self.asked_at).map_err(wrong)?;
         let Placement { peers, group, preferred } = place;
-        let (created, consumers) = (cx.now(), Arc::default());
+        let created = cx.now();
+        let consumers = Arc::default();
         let mut assignment = Assignment { config, created, peers, group, desired: None, consumers };
         let mut consumers = BTreeMap::new();
         for saved in &content.consumers {
@@ -172,9 +176,11 @@ mod tests {
 
     #[test]
     fn each_chunk_is_acknowledged_until_one_comes_without_a_reply_subject() {
-        let (mut transfers, mut cx) = (Transfers::default(), TestHost::new());
+        let mut transfers = Transfers::default();
+        let mut cx = TestHost::new();
         let cluster = &Cluster::new(Arc::new(ServerConfig::of_first(1)));
-        let (streams, mut effects) = (&Streams::default(), Effects::new());
+        let streams = &Streams::default();
+        let mut effects = Effects::new();
         let requester = Requester { server: ProcId(0), reply: "r".into() };
         let server = &mut ServerParts { cx: &mut cx, cluster, streams, effects: &mut effects };
         transfers.receive(server, Arc::default(), (&requester, None));

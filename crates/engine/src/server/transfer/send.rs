@@ -71,7 +71,8 @@ impl Sending {
         }
         let rest = self.data.slice(self.sent..);
         let part = rest.slice(..rest.len().min(self.chunk));
-        let (len, is_last) = (part.len(), part.len() < self.chunk);
+        let len = part.len();
+        let is_last = part.len() < self.chunk;
         let mut message = Message::new(Arc::clone(&self.deliver), part);
         if !is_last {
             self.sent += len;
@@ -95,7 +96,8 @@ impl Transfers {
         let mut info = hosted.info(server.cx.now(), server.cluster);
         remove_version(&mut Arc::make_mut(&mut info.config).metadata);
         let data = Backup::pack(server.cx.now(), &info.state, consumers, hosted.stream.store());
-        let (state, name) = (info.state.clone(), &info.config.name);
+        let state = info.state.clone();
+        let name = &info.config.name;
         let key: Subject = format!("$JS.SNAPSHOT.ACK.{name}.{}", server.cx.rng().base62(22)).into();
         let stream: Arc<str> = name.as_str().into();
         let sending = Sending {
@@ -175,7 +177,8 @@ impl Transfers {
         let headers = status.map(|(code, text)| Headers::status_block(code, text, NONE));
         let last = Message { headers, ..Message::new(sending.deliver, Bytes::new()) };
         server.cx.cancel_timer(sending.timer);
-        let (start, end) = (sending.began.into(), server.cx.now().into());
+        let start = sending.began.into();
+        let end = server.cx.now().into();
         let error = failure.map(|(error, _)| error);
         let done = TransferAdvisory::SnapshotDone { start, end, error };
         let unsubscribe = Change::Unsubscribe(acknowledgements(key), target(key));

@@ -58,7 +58,8 @@ impl Key {
 impl Revision {
     /// Returns a message of a bucket as a revision.
     pub fn of(message: &Arc<StoredMessage>) -> Self {
-        let (said, reason) = (message.header("KV-Operation"), message.header(MARKER_REASON));
+        let said = message.header("KV-Operation");
+        let reason = message.header(MARKER_REASON);
         Self { message: Arc::clone(message), operation: Operation::read(said, reason) }
     }
 

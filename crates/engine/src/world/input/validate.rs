@@ -142,11 +142,13 @@ impl World {
         fallbacks: &[String],
     ) -> Result<(ProcId, usize, Vec<usize>), InputError> {
         let (process, _) = self.find_client(client)?;
-        let (home, mut others) = (self.find_cluster(cluster)?, Vec::new());
+        let home = self.find_cluster(cluster)?;
+        let mut others = Vec::new();
         for name in fallbacks {
             let other = self.find_cluster(name)?;
             if other == home || others.contains(&other) {
-                let (client, cluster) = (client.to_owned(), name.clone());
+                let client = client.to_owned();
+                let cluster = name.clone();
                 return Err(InputError::SameCluster { client, cluster });
             }
             others.push(other);
@@ -168,7 +170,8 @@ impl World {
             if !here().any(|view| **view.name == *stream) {
                 let known: Vec<&str> = here().map(|view| &**view.name).collect();
                 let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
-                let (stream, cluster) = (stream.to_owned(), cluster.to_owned());
+                let stream = stream.to_owned();
+                let cluster = cluster.to_owned();
                 return Err(InputError::NoStream { stream, cluster, known });
             }
         }
@@ -219,7 +222,8 @@ impl World {
         if a == b {
             return Err(InputError::SameEnds(a.to_owned()));
         }
-        let (from, to) = (self.find_all(a)?, self.find_all(b)?);
+        let from = self.find_all(a)?;
+        let to = self.find_all(b)?;
         let pairs = from.iter().flat_map(|a| to.iter().map(|b| (*a, *b)));
         Ok(pairs.filter(|(a, b)| a != b).chain(self.client_links(a, b)).collect())
     }

@@ -142,7 +142,8 @@ impl Failovers {
             return;
         };
         let origin: StreamKey = (jetstream, mirror.name.as_str().into());
-        let (shared, moment) = (*shared, Moment::of(world));
+        let shared = *shared;
+        let moment = Moment::of(world);
         // The record, not the origin, says what is missing: the origin's disks may be lost.
         for (id, message) in placements.after(&origin, shared) {
             let is_missing = messages.get(message).is_some_and(|message| {
@@ -191,7 +192,8 @@ impl Failovers {
             Some(Side { cluster: view.cluster, name: view.name, key, stream })
         };
         let of = |Failover { origin, promoted, created, shared }: &'a Failover| {
-            let (origin, promoted) = (side(origin, created[0])?, side(promoted, created[1])?);
+            let origin = side(origin, created[0])?;
+            let promoted = side(promoted, created[1])?;
             Some(Divergence { origin, promoted, shared: *shared, placements })
         };
         self.0.iter().filter_map(of).collect()

@@ -55,7 +55,8 @@ impl FaultSpans {
     /// Ends the spans whose faults are over, and begins one for those that are new. `injected` describes the
     /// input that has caused them.
     pub(super) fn update(&mut self, world: &World, injected: Option<String>) {
-        let (mut new, now) = (world.faults(), world.now());
+        let mut new = world.faults();
+        let now = world.now();
         if new.is_empty() && injected.is_none() && !self.is_any_active() {
             return;
         }

@@ -239,7 +239,8 @@ impl World {
             let current = own.filter(|placement| !record.placements.is_replaced(placement));
             let mut seqs: Vec<u64> = current.map(|placement| placement.id.0).collect();
             seqs.sort_unstable();
-            let (cluster, stream) = (stream.0, Arc::clone(&stream.1));
+            let cluster = stream.0;
+            let stream = Arc::clone(&stream.1);
             (seqs.len() > 1).then_some(Duplicate { cluster, stream, seqs })
         };
         record.messages.stored_twice().filter_map(duplicate).collect()

@@ -118,8 +118,8 @@ impl Publishes {
             return;
         };
         let Some(slot) = world.sim().slots().get(client.0 as usize) else { return };
-        let (subject, payload) =
-            (digest(&[message.subject.as_bytes()]), digest(&[&message.payload]));
+        let subject = digest(&[message.subject.as_bytes()]);
+        let payload = digest(&[&message.payload]);
         let headers = message.headers.as_ref().map_or(&[][..], |headers| headers.block());
         let fast = message.reply.as_deref().and_then(fast_batch_of);
         let batch = fast.map(|(id, _)| id).or_else(|| message.header("Nats-Batch-Id"));
@@ -202,7 +202,8 @@ impl Publishes {
 
     /// Returns the message that a stream stores with this publish, if a client sent it.
     pub(super) fn stored(&mut self, stream: &StreamKey, message: &Message) -> Option<MessageId> {
-        let (link, payload) = (Link::of(message), digest(&[&message.payload]));
+        let link = Link::of(message);
+        let payload = digest(&[&message.payload]);
         let open =
             || self.linked(&link).filter(|(_, attempt)| attempt.stored_in.as_ref() != Some(stream));
         // A counter stores its total instead of the payload.
@@ -285,7 +286,8 @@ impl Publishes {
                 new += u64::from(!message.is_acknowledged());
                 message.learn(Outcome::Acknowledged, moment);
                 if promises {
-                    let (stream, seq) = (ack.stream.as_str().into(), ack.seq);
+                    let stream = ack.stream.as_str().into();
+                    let seq = ack.seq;
                     message.promise = Some(Promise { stream, seq, payload: attempt.payload });
                 }
             });

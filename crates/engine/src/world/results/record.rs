@@ -99,7 +99,8 @@ impl Record {
 
     fn read_event(&mut self, world: &World, event: &Event) {
         let Self { messages, publishes, placements, failovers, .. } = self;
-        let (place, moment) = (event.place, Moment::of(world));
+        let place = event.place;
+        let moment = Moment::of(world);
         let jetstream = || world.jetstream_of(place);
         match &event.kind {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
@@ -248,7 +249,8 @@ impl Record {
         (stream, seq): (StreamKey, u64),
         publication: &Publication,
     ) {
-        let (id, moment) = ((seq, publication.at), Moment::of(world));
+        let id = (seq, publication.at);
+        let moment = Moment::of(world);
         if self.placements.get(&stream, id).is_some() {
             return;
         }
@@ -262,9 +264,11 @@ impl Record {
                 self.messages.add(TrackedMessage::new(None, &publication.message, moment))
             });
         // With interest retention, a message that no consumer wants is removed at once.
-        let (is_copy, is_removed) = (original.is_some(), !publication.wanted);
+        let is_copy = original.is_some();
+        let is_removed = !publication.wanted;
         if let Some(hosted) = hosted.filter(|_| !is_removed) {
-            let (stream, subject) = ((&stream, &hosted.stream), &*publication.message.subject);
+            let stream = (&stream, &hosted.stream);
+            let subject = &*publication.message.subject;
             self.failovers.stored((world, &mut self.messages), stream, (message, subject));
         }
         self.placements.add(

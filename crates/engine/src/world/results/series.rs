@@ -132,7 +132,8 @@ impl Buckets {
     /// Returns a measure for each interval from the start to the end.
     pub(super) fn series(&self, measure: Measure, interval: Span, end: Time) -> Vec<Option<f64>> {
         let neighbours = (interval.0 / self.width.0).max(1);
-        let (merged, interval) = (self.merged(neighbours), self.width.0 * neighbours);
+        let merged = self.merged(neighbours);
+        let interval = self.width.0 * neighbours;
         let length = end.since(self.start).0;
         let mut last = Gauges::default();
         let value = |number: u64| {

@@ -73,7 +73,8 @@ impl Teams {
         seq: Option<u64>,
     ) {
         let Some(consumer) = running(world, &key) else { return };
-        let (created, last) = (consumer.created(), self.last.get(&worker));
+        let created = consumer.created();
+        let last = self.last.get(&worker);
         if last.is_some_and(|(last, member)| *last == key && member.created == created) {
             return;
         }

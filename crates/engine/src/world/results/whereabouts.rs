@@ -82,7 +82,8 @@ struct Holder<'a> {
 
 /// Returns the acknowledged messages that are lost, and those that are only on unreachable servers.
 pub(super) fn missing(world: &World, record: &Record) -> (Vec<MessageId>, Vec<MessageId>) {
-    let (mut lost, mut unreachable) = (Vec::new(), Vec::new());
+    let mut lost = Vec::new();
+    let mut unreachable = Vec::new();
     if !record.has_crashed && world.servers().all(|(server, ..)| is_reachable(world, server)) {
         return (lost, unreachable);
     }

@@ -130,7 +130,8 @@ fn consumer_request(stream_name: &str, name: &str) -> String {
         ack_policy: AckPolicy,
         ack_wait: Span,
     }
-    let (ack_policy, ack_wait) = (AckPolicy::Explicit, Span::secs(5));
+    let ack_policy = AckPolicy::Explicit;
+    let ack_wait = Span::secs(5);
     let config = Config { name, durable_name: name, ack_policy, ack_wait };
     serde_json::to_string(&Request { stream_name, config }).unwrap_or_default()
 }

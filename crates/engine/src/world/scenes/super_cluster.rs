@@ -51,7 +51,8 @@ pub fn super_cluster() -> Topology {
     }));
     let names = REGIONS.map(|(_, short)| format!("ORDERS-{}", short.to_uppercase()));
     for (name, (region, short)) in names.iter().zip(REGIONS) {
-        let (subject, placement) = (format!("orders.{short}"), json!({ "cluster": region }));
+        let subject = format!("orders.{short}");
+        let placement = json!({ "cluster": region });
         let config =
             json!({"name": name, "subjects": [subject], "num_replicas": 3, "placement": placement});
         topology.setup.push(api(&format!("STREAM.CREATE.{name}"), &config.to_string()));

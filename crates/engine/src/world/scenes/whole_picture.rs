@@ -212,7 +212,8 @@ fn setup() -> Vec<Setup> {
         }
     }
     let source = |Region { name, short, .. }: &Region| {
-        let (src, dest) = ("orders.>".to_owned(), format!("{short}.orders.>"));
+        let src = "orders.>".to_owned();
+        let dest = format!("{short}.orders.>");
         Origin {
             subject_transforms: vec![SubjectTransform { src, dest }],
             ..Origin::external("ORDERS", name)
@@ -279,7 +280,8 @@ fn asked(cluster: &str, call: Call) -> Setup {
 }
 
 fn api(cluster: &str, subject: &str, body: &str) -> Setup {
-    let (subject, body) = (format!("$JS.API.{subject}"), body.to_owned());
+    let subject = format!("$JS.API.{subject}");
+    let body = body.to_owned();
     asked(cluster, Call::Api { subject, body })
 }
 

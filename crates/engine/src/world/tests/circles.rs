@@ -33,7 +33,8 @@ fn a_message_that_gives_itself_back_goes_round_in_time() {
         r#""stream_name":"S","config":{"name":"C","durable_name":"C","ack_policy":"explicit"}"#;
     api(&mut world, "CONSUMER.CREATE.S.C", config);
     // The message is delivered to the subject on which it is acknowledged.
-    let (to, body) = ("$JS.ACK.S.C.1.1.1.1.0", r#"{"batch":1000000000}"#);
+    let to = "$JS.ACK.S.C.1.1.1.1.0";
+    let body = r#"{"batch":1000000000}"#;
     let pull = format!("PUB $JS.API.CONSUMER.MSG.NEXT.S.C {to} {}\r\n{body}\r\n", body.len());
     world.try_apply_input(&Input::Bytes { client: "c".to_owned(), bytes: pull.into() }).unwrap();
     let began = world.now();

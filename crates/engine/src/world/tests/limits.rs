@@ -10,12 +10,14 @@ use crate::world::faults::{CLOCK, ValueKind};
 fn links_disks_and_clocks_can_be_of_any_kind() {
     let world = consumer();
     let mut wrong = Vec::new();
-    let (server, client) = ("main/n1".to_owned(), "c".to_owned());
+    let server = "main/n1".to_owned();
+    let client = "c".to_owned();
     for what in ["latency", "jitter", "bandwidth", "read"] {
         wrong.extend(with_all(&world, what, |world, number| {
             let number = number.parse().unwrap_or(u64::MAX);
             let mut spec = LinkSpec::default();
-            let (process, client) = (server.clone(), client.clone());
+            let process = server.clone();
+            let client = client.clone();
             let input = match what {
                 "read" => Input::Read { client, operations: number },
                 _ => {
@@ -41,7 +43,8 @@ fn links_disks_and_clocks_can_be_of_any_kind() {
 #[test]
 fn what_is_beyond_a_world_is_refused_with_what_would_be_right() {
     let mut world = lone();
-    let (process, client) = ("main/n1".to_owned(), "c".to_owned());
+    let process = "main/n1".to_owned();
+    let client = "c".to_owned();
     let long = Span(u64::MAX);
     let is_disk = |kind: &&FaultKind| matches!(kind.value_kind, ValueKind::Duration(_));
     let disk = FAULTS.into_iter().find(is_disk).unwrap();

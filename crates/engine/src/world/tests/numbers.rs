@@ -56,7 +56,8 @@ pub(super) fn publish(world: &mut World, subject: &str, body: &str) {
 
 fn with_header(world: &mut World, subject: &str, header: &str, body: &str) {
     let headers = format!("NATS/1.0\r\n{header}\r\n\r\n");
-    let (head, all) = (headers.len(), headers.len() + body.len());
+    let head = headers.len();
+    let all = headers.len() + body.len();
     send(world, &format!("HPUB {subject} in {head} {all}\r\n{headers}{body}\r\n"));
 }
 

@@ -120,7 +120,8 @@ fn check_leaf<'a>(
     domains: &mut BTreeMap<&'a str, usize>,
 ) -> Result<(), String> {
     for (index, cluster) in ends.into_iter().filter(|(_, cluster)| has_jetstream(cluster)) {
-        let (name, jetstream) = (&cluster.name, topology.jetstream_of(index));
+        let name = &cluster.name;
+        let jetstream = topology.jetstream_of(index);
         let Some(domain) = &cluster.domain else {
             return Err(format!(
                 "{name} needs a JetStream domain of its own, such as \"domain\": {name:?}"

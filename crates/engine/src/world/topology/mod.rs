@@ -102,7 +102,8 @@ impl ClientSpec {
 
     /// Returns a client that connects to the servers of a cluster in turn, without a behaviour.
     pub fn new(name: &str, cluster: &str, role: Role) -> Self {
-        let (name, cluster) = (name.to_owned(), cluster.to_owned());
+        let name = name.to_owned();
+        let cluster = cluster.to_owned();
         Self { name, cluster, role, ..Self::default() }
     }
 
@@ -281,7 +282,8 @@ impl Topology {
     }
 
     pub(super) const fn of(clusters: Vec<Cluster>) -> Self {
-        let (seed, start) = (default_seed(), Time::ZERO);
+        let seed = default_seed();
+        let start = Time::ZERO;
         Self { seed, start, clusters, links: Vec::new(), clients: Vec::new(), setup: Vec::new() }
     }
 
@@ -307,7 +309,8 @@ impl Topology {
                 unique(&mut servers, "server", server)?;
             }
             if let Some(name) = cluster.settings.keys().find(|name| !servers.contains(&***name)) {
-                let (client, name) = (format!("the settings of {}", cluster.name), name.clone());
+                let client = format!("the settings of {}", cluster.name);
+                let name = name.clone();
                 return Err(TopologyError::Unknown { client, what: "server", name });
             }
         }
@@ -320,7 +323,8 @@ impl Topology {
         }
         for setup in &self.setup {
             if !clients.contains(setup.client.as_str()) {
-                let (client, name) = ("the setup".to_owned(), setup.client.clone());
+                let client = "the setup".to_owned();
+                let name = setup.client.clone();
                 return Err(TopologyError::Unknown { client, what: "client", name });
             }
         }
@@ -344,7 +348,8 @@ impl Topology {
     /// The reason why it is not possible.
     fn validate_client(&self, client: &ClientSpec) -> Result<(), TopologyError> {
         let unknown = |what, name: &str| {
-            let (client, name) = (client.name.clone(), name.to_owned());
+            let client = client.name.clone();
+            let name = name.to_owned();
             TopologyError::Unknown { client, what, name }
         };
         let Some(cluster) = self.clusters.iter().find(|c| c.name == client.cluster) else {

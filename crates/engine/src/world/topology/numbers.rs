@@ -40,9 +40,11 @@ fn settings(settings: &ServerSettings) -> Result<(), String> {
         let least = go_duration(PING.0);
         return Err(format!("ping_interval must be at least {least}"));
     }
-    let (grace, duration) = (settings.lame_duck_grace_period, settings.lame_duck_duration);
+    let grace = settings.lame_duck_grace_period;
+    let duration = settings.lame_duck_duration;
     if grace >= duration {
-        let (grace, duration) = (go_duration(grace.0), go_duration(duration.0));
+        let grace = go_duration(grace.0);
+        let duration = go_duration(duration.0);
         return Err(format!(
             "lame duck grace period ({grace}) should be strictly lower than lame duck duration ({duration})"
         ));

@@ -66,7 +66,8 @@ pub(super) fn check(
         ));
     }
     for (one, other) in [(from, to), (to, from)] {
-        let (name, other) = (&one.name, &other.name);
+        let name = &one.name;
+        let other = &other.name;
         if let Some((server, _)) = one.settings.iter().find(|(_, own)| own.jetstream.is_none()) {
             return Err(format!(
                 "all servers of a super-cluster need JetStream, and {server} has none"

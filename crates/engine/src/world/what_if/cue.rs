@@ -161,7 +161,8 @@ impl CueFinder {
                     && program.is_running()
                     && !program.is_fresh(walk.world.now())
             });
-        let (since, open_calls) = (walk.world.now(), walk.open_calls().collect());
+        let since = walk.world.now();
+        let open_calls = walk.open_calls().collect();
         Self { since, open_calls, is_busy, seen: Vec::new(), last: None, last_effect: None }
     }
 

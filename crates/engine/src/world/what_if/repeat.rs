@@ -104,7 +104,8 @@ impl Repeat {
         let failed = failures.into_iter().map(|why| (None, RemarkKind::Failed(why)));
         let overridden =
             overridden.into_iter().map(|action| (Some(action), RemarkKind::Overridden));
-        let (start, opening) = (world.now(), std::mem::take(&mut plan.opening));
+        let start = world.now();
+        let opening = std::mem::take(&mut plan.opening);
         let mut repeat = Self {
             script,
             plan,
@@ -193,7 +194,8 @@ impl Repeat {
         let cue = self.cue();
         let calls: Vec<usize> =
             cue.calls.iter().copied().filter(|n| self.walk.is_open(*n)).collect();
-        let (events, usual) = (cue.events.clone(), self.walk.world.now() + cue.gap);
+        let events = cue.events.clone();
+        let usual = self.walk.world.now() + cue.gap;
         let waits = !calls.is_empty() || !events.is_empty();
         self.scout = waits.then(|| Scout { walk: self.walk.clone(), calls, events, overdue: 0 });
         (self.usual, self.due) = (usual, usual);
@@ -314,7 +316,8 @@ impl Repeat {
     }
 
     fn apply(&mut self, input: Input) {
-        let (position, at) = (self.walk.world.position(), self.walk.world.now());
+        let position = self.walk.world.position();
+        let at = self.walk.world.now();
         self.walk.apply(self.next, &input);
         self.inputs.push(LoggedInput { position, at, input });
     }

@@ -117,7 +117,8 @@ impl Study {
         let finder = std::mem::replace(&mut self.finder, CueFinder::new(&self.walk));
         let cue = finder.finish(&self.walk);
         let world = &self.walk.world;
-        let (roles, applied) = (Roles::of(world, input), applies(world, input).is_ok());
+        let roles = Roles::of(world, input);
+        let applied = applies(world, input).is_ok();
         self.walk.apply(self.actions.len(), input);
         self.walk.end_action();
         let heals_last_link = matches!(input, Input::Heal { .. })

@@ -24,7 +24,8 @@ impl Recorder {
     }
 
     fn give(&mut self, input: Input) -> &mut Self {
-        let (position, at) = (self.world.position(), self.world.now());
+        let position = self.world.position();
+        let at = self.world.now();
         self.world.check(&input).unwrap();
         self.world.apply_input(&input);
         self.inputs.push(LoggedInput { position, at, input });
@@ -56,7 +57,8 @@ impl Recorder {
     }
 
     fn script(&self) -> Arc<Script> {
-        let (topology, inputs) = (self.topology.clone(), self.inputs.clone());
+        let topology = self.topology.clone();
+        let inputs = self.inputs.clone();
         Arc::new(Study::new(Run { topology, inputs, end: self.world.position() }).unwrap().finish())
     }
 }
@@ -75,7 +77,8 @@ fn leader(world: &World) -> String {
 
 /// Returns the world of a run just before one of its inputs.
 fn before(run: &Run, input: usize) -> World {
-    let (inputs, end) = (run.inputs[..input].to_vec(), run.inputs[input].position);
+    let inputs = run.inputs[..input].to_vec();
+    let end = run.inputs[input].position;
     Study::new(Run { topology: run.topology.clone(), inputs, end }).unwrap().finish().world
 }
 
@@ -101,7 +104,8 @@ fn the_leader_is_killed_and_restarted_whichever_server_it_is() {
     let mut others = 0;
     for seed in 1..=6 {
         let run = repeat(&script, &Change::seed(seed)).run;
-        let (killed, paused) = (leader(&before(&run, 0)), leader(&before(&run, 1)));
+        let killed = leader(&before(&run, 0));
+        let paused = leader(&before(&run, 1));
         others += u32::from(killed != first);
         let inputs: Vec<Input> = run.inputs.into_iter().map(|logged| logged.input).collect();
         assert_eq!(

@@ -35,7 +35,8 @@ pub(super) struct Walk {
 
 impl Walk {
     pub(super) fn new(world: World) -> Self {
-        let (first_event, moment) = (EventId(world.sim().trace().len()), (world.now(), 0));
+        let first_event = EventId(world.sim().trace().len());
+        let moment = (world.now(), 0);
         let (calls, open, answers) = Default::default();
         Self { world, calls, open, moment, first_event, answer: None, answers }
     }

@@ -22,7 +22,8 @@ fn copies<'a>(world: &'a World, pair: &Promoted<'_>) -> Vec<(StreamView<'a>, boo
 /// Names the streams that still copy from the old origin, and not from the promoted stream.
 pub(super) fn advise(world: &World, pair: &Promoted<'_>, advice: &mut Advice) {
     let Origin::Old(origin) = &pair.origin else { return };
-    let (old, new) = (named(world, origin), named(world, &pair.stream));
+    let old = named(world, origin);
+    let new = named(world, &pair.stream);
     for (copy, _) in copies(world, pair).iter().filter(|(copy, _)| !pair.feeds(world, copy)) {
         advice
             .notes

@@ -35,7 +35,8 @@ pub(super) fn advise(world: &World, pair: &Promoted<'_>, advice: &mut Advice) {
             format!("{new} has copied its keys to its own name, and no longer needs that source.");
         advice.offer(stop(pair, is_own).says(note));
     }
-    let (is_home, there) = (pair.is_home(world), region(world, pair.origin_cluster));
+    let is_home = pair.is_home(world);
+    let there = region(world, pair.origin_cluster);
     let home = match pair.stream.cluster == pair.origin_cluster {
         true => format!("{new} is home again."),
         false => format!("{new} is home again. If you moved apps to {there}, move them back."),
@@ -87,7 +88,8 @@ fn with_old_origin(
     pair: &Promoted<'_>,
     origin: &StreamView<'_>,
 ) -> (String, Option<Step>) {
-    let (new, old) = (named(world, &pair.stream), named(world, origin));
+    let new = named(world, &pair.stream);
+    let old = named(world, origin);
     let missing = pair.missing();
     let messages = count(missing, "message");
     if origin.leader().is_none() {
@@ -177,7 +179,8 @@ fn stop(pair: &Promoted<'_>, is_done: impl Fn(&StreamSource) -> bool) -> Step {
 
 /// Returns the step that creates a mirror of the promoted stream in the place of its former origin.
 fn mirror_back(world: &World, pair: &Promoted<'_>, label: &'static str) -> Option<Step> {
-    let (stream, origin) = (&pair.stream, &pair.source.name);
+    let stream = &pair.stream;
+    let origin = &pair.source.name;
     let mut step = match (BucketKind::of_name(stream.name), BucketKind::of_name(origin)) {
         (Some(BucketKind::Bucket(own)), Some(BucketKind::Bucket(origin))) => {
             let history = stream.config()?.max_msgs_per_subject;

@@ -21,7 +21,8 @@ pub(super) fn advise(
     advice: &mut Advice,
 ) {
     let Overlap { other, subject, link } = overlap;
-    let (name, other) = (named(world, stream), named(world, other));
+    let name = named(world, stream);
+    let other = named(world, other);
     advice.notes.push(format!(
         "One publish is stored twice: {other} listens to `{subject}` too, and the leaf link between {} and \
          {} carries it. Servers refuse overlapping subjects only within one JetStream domain.",

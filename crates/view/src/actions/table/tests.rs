@@ -52,7 +52,8 @@ fn every_action_works_with_the_values_its_form_has() {
     let consumer = Entity::Consumer { cluster: 0, stream: "ORDERS".into(), name: "workers".into() };
     let server = Entity::Server(orders.process("us-east/n1").unwrap());
     let app = Entity::App(orders.process("checkout").unwrap());
-    let (config, assets) = (world(scenes::config_bucket()), world(scenes::object_store()));
+    let config = world(scenes::config_bucket());
+    let assets = world(scenes::object_store());
     let meta = (1..30).find(|seq| {
         let object = message("OBJ_assets", *seq);
         Selection::new(&assets, &object, TYPIST).value("object").is_some()
@@ -178,13 +179,15 @@ fn every_button_does_something() {
         all.extend(world.servers().map(|(process, ..)| Entity::Server(process)));
         all.extend(world.clients().map(|(process, ..)| Entity::App(process)));
         for view in world.streams() {
-            let (cluster, name) = (view.cluster, view.name.clone());
+            let cluster = view.cluster;
+            let name = view.name.clone();
             let message = |seq| Entity::Message { cluster, stream: name.clone(), seq };
             all.extend((1..12).map(message));
             all.push(Entity::Stream { cluster, name: name.clone() });
         }
         for view in world.consumers() {
-            let (stream, name) = (view.stream.clone(), view.name.clone());
+            let stream = view.stream.clone();
+            let name = view.name.clone();
             all.push(Entity::Consumer { cluster: view.cluster, stream, name });
         }
         all.push(Entity::Consumer { cluster: 0, stream: "ORDERS".into(), name: "gone".into() });

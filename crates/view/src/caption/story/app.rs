@@ -16,7 +16,8 @@ use super::words::Word;
 use super::{Context, Template, call_result, template, warning};
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
-    let (me, by) = (Word::Me, cx.event.place);
+    let me = Word::Me;
+    let by = cx.event.place;
     match note {
         Note::OpStarted { op, call } => {
             let app_call = AppCall::by(cx, by, *op)?;
@@ -184,7 +185,8 @@ fn reconnects<'a>(cx: &Context<'a>, server: ProcId) -> Option<Template<'a>> {
     if !has_waited && last(|_| true) != Some(lost) {
         return None;
     }
-    let (world, words) = (cx.names().world(), [Word::Me, Word::Who(server)]);
+    let world = cx.names().world();
+    let words = [Word::Me, Word::Who(server)];
     match (world.home_of(server) == world.home_of(by), has_waited) {
         (false, _) => {
             template(80, "falls back|{} is connected to {} now, in another region", &words)

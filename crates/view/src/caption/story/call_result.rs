@@ -24,7 +24,8 @@ pub(super) fn ended<'a>(
     app_call: AppCall<'a>,
     outcome: &'a Outcome,
 ) -> Option<Template<'a>> {
-    let (me, op) = (Word::Me, app_call.op);
+    let me = Word::Me;
+    let op = app_call.op;
     if let Some(story) = lost::update(cx, app_call) {
         return Some(story);
     }
@@ -144,7 +145,9 @@ fn acked<'a>(
     acks: &'a [Message],
 ) -> Option<Template<'a>> {
     let op = app_call.op;
-    let (me, last, what) = (Word::Me, acks.last()?, Word::The(subject));
+    let me = Word::Me;
+    let last = acks.last()?;
+    let what = Word::The(subject);
     // Of several, one error matters more than all acks.
     if let Some(refused) = acks.iter().find(|ack| is_error(ack)) {
         // The rejection has its own story with the reason.
@@ -200,7 +203,8 @@ fn no_responders<'a>(
     app_call: AppCall<'a>,
     subject: &'a str,
 ) -> Option<Template<'a>> {
-    let (names, me) = (cx.names(), Word::Me);
+    let names = cx.names();
+    let me = Word::Me;
     let server =
         names.world().client(app_call.by).and_then(|client| client.connection().connected_to());
     let found = server.and_then(|server| Some((server, names.stream_for(server, subject)?)));
@@ -245,7 +249,8 @@ fn bucket<'a>(
     op: &'a kv::Op,
     result: &'a Result<kv::KvResult, kv::KvError>,
 ) -> Option<Template<'a>> {
-    let (me, key) = (Word::Me, Word::Code(&op.key));
+    let me = Word::Me;
+    let key = Word::Code(&op.key);
     match result {
         Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
             changed(cx, since, KeyChange::of(op))
@@ -299,7 +304,8 @@ fn store<'a>(
     op: &'a object::Op,
     result: &'a Result<object::ObjectResult, object::ObjectError>,
 ) -> Option<Template<'a>> {
-    let (me, name) = (Word::Me, Word::Code(&op.name));
+    let me = Word::Me;
+    let name = Word::Code(&op.name);
     match result {
         Ok(object::ObjectResult::Stored(info)) if has_metadata(info) => {
             let text = "ack|{} gets the ack. {} is safe, with its metadata: {}";

@@ -24,7 +24,8 @@ pub(super) fn consumer<'a>(
     let names = cx.names();
     let view = names.world().consumer(cx.cluster(), stream, consumer);
     let is_leader = view.as_ref().and_then(|view| view.leader()) == Some(cx.event.place);
-    let (name, of) = (Word::Code(consumer), cx.stream(stream));
+    let name = Word::Code(consumer);
+    let of = cx.stream(stream);
     let task = |seq: u64| Word::Item(cx.subject(stream, seq), seq);
     match what {
         // An object is read in chunks: only the end is told.
@@ -135,7 +136,8 @@ pub(super) fn sourcing<'a>(
     kind: Kind,
     what: &'a SourcingNote,
 ) -> Option<Template<'a>> {
-    let (name, from) = (cx.stream(stream), Word::Code(origin));
+    let name = cx.stream(stream);
+    let from = Word::Code(origin);
     match what {
         SourcingNote::Following { after: 0, .. } => {
             template(58, "connected|{} is connected to {}", &[name, from])

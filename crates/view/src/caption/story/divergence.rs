@@ -30,7 +30,8 @@ pub(super) fn stored<'a>(
 pub(super) fn returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Template<'a>> {
     let world = cx.names().world();
     world.divergences().iter().find_map(|divergence| {
-        let (origin, promoted) = (&divergence.origin, &divergence.promoted);
+        let origin = &divergence.origin;
+        let promoted = &divergence.promoted;
         if origin.cluster != cx.cluster() || **origin.name != *stream {
             return None;
         }

@@ -11,7 +11,8 @@ use super::words::Word;
 use super::{Context, Template, app_start, divergence, gateway, template, warning};
 
 pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
-    let (me, place) = (Word::Me, cx.event.place);
+    let me = Word::Me;
+    let place = cx.event.place;
     // A stream without replicas is back with its server; the others need an election.
     if matches!(cx.event.kind, EventKind::Started)
         && let Some(server) = cx.names().world().server(place)
@@ -150,7 +151,9 @@ fn is_shut_down(cx: &Context<'_>) -> bool {
 
 /// Returns whether the same happened to all servers of the cluster in this step.
 fn are_all(cx: &Context<'_>) -> bool {
-    let (world, cluster, alike) = (cx.names().world(), cx.cluster(), cx.alike());
+    let world = cx.names().world();
+    let cluster = cx.cluster();
+    let alike = cx.alike();
     let mut servers = world.servers();
     servers.all(|(id, ..)| world.cluster_of(id) != Some(cluster) || alike.contains(&id))
 }
@@ -165,7 +168,8 @@ fn leaves_apps_behind(cx: &Context<'_>) -> bool {
 /// Returns the story of an app that gets these servers. It outweighs the faults that its new links inherit.
 fn moves<'a>(cx: &Context<'a>, servers: &[ProcId]) -> Option<Template<'a>> {
     let cluster = |server: Option<&ProcId>| cx.names().world().home_of(*server?);
-    let (home, last) = (cluster(servers.first())?, cluster(servers.last())?);
+    let home = cluster(servers.first())?;
+    let last = cluster(servers.last())?;
     let words = [Word::Me, Word::Cluster(home), Word::Cluster(last)];
     match home == last {
         true => template(91, "{} moves|{} moves to {}", &words),
@@ -247,7 +251,8 @@ enum Links<'a> {
 }
 
 fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
-    let (here, there) = (cx.cluster(), cx.names().world().cluster_of(peer).unwrap_or(0));
+    let here = cx.cluster();
+    let there = cx.names().world().cluster_of(peer).unwrap_or(0);
     let world = cx.names().world();
     let pairs = world.processes_of(here).count() * world.processes_of(there).count();
     if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {

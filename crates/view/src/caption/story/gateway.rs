@@ -45,8 +45,9 @@ fn crosses<'a>(
     to: usize,
     queue: Option<&'a str>,
 ) -> Option<Template<'a>> {
-    let (what, here, there) =
-        (Word::The(&message.subject), Word::Cluster(cx.cluster()), Word::Cluster(to));
+    let what = Word::The(&message.subject);
+    let here = Word::Cluster(cx.cluster());
+    let there = Word::Cluster(to);
     if message.subject.starts_with(DIRECT_GET) {
         let text =
             "crosses|No copy in {} answers direct gets, so this one goes to the nearest, in {}";
@@ -72,12 +73,14 @@ fn crosses<'a>(
 
 /// Returns the story of a message from a client that no other cluster gets.
 fn stays<'a>(cx: &Context<'a>, message: &'a Message) -> Option<Template<'a>> {
-    let (world, place) = (cx.names().world(), cx.event.place);
+    let world = cx.names().world();
+    let place = cx.event.place;
     let afar = world.servers().filter(|(id, ..)| world.gateway_between(place, *id).is_some());
     let interest = afar.flat_map(|(.., server)| server.router().local_interest());
     let wanted: Vec<_> =
         interest.filter(|(subject, ..)| matches(subject, &message.subject)).collect();
-    let (what, here) = (Word::The(&message.subject), Word::Cluster(cx.cluster()));
+    let what = Word::The(&message.subject);
+    let here = Word::Cluster(cx.cluster());
     let is_get = message.subject.starts_with(DIRECT_GET);
     let is_served_here = |queue: &str| {
         let own = world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(cx.cluster()));

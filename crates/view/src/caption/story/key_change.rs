@@ -21,7 +21,8 @@ pub(super) struct KeyChange<'a> {
 impl<'a> KeyChange<'a> {
     /// Returns the change that a call makes.
     pub(super) fn of(op: &'a Op) -> Self {
-        let (key, value) = (Word::Code(&op.key), Word::Value(op.value.as_bytes()));
+        let key = Word::Code(&op.key);
+        let value = Word::Value(op.value.as_bytes());
         Self { act: op.act, key, value, last: op.revision.unwrap_or(0) }
     }
 
@@ -83,7 +84,8 @@ impl<'a> KeyChange<'a> {
     /// Returns the story of a repeated change, with a low weight: it is told only if nothing else
     /// happens.
     pub(super) fn repeated(self) -> Option<Template<'a>> {
-        let (me, key) = (Word::Me, self.key);
+        let me = Word::Me;
+        let key = self.key;
         match self.act {
             OpKind::Put => {
                 template(30, "{} puts again|{} puts {} into {} again", &[me, self.value, key])
@@ -95,7 +97,8 @@ impl<'a> KeyChange<'a> {
 
     /// Returns the story of its success.
     pub(super) fn succeeded(self) -> Option<Template<'a>> {
-        let (me, key) = (Word::Me, self.key);
+        let me = Word::Me;
+        let key = self.key;
         match self.act {
             OpKind::Delete => template(82, "ack|{} gets the ack: {} is deleted", &[me, key]),
             OpKind::Purge => template(82, "ack|{} gets the ack: {} is purged", &[me, key]),

@@ -58,7 +58,8 @@ pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Temp
     let (other, ..) = world.clients().find(|(id, _, client)| {
         *id != app_call.by && client.ops().rev().take(RECENT).any(|(_, op)| is_overwritten(op))
     })?;
-    let (key, value) = (Word::Code(&put.key), Word::Value(put.value.as_bytes()));
+    let key = Word::Code(&put.key);
+    let value = Word::Value(put.value.as_bytes());
     let text = "update lost|{} puts {} into {}, and overwrites what {} wrote meanwhile. That update is lost";
     warning(92, text, &[Word::Me, value, key, Word::Who(other)])
 }

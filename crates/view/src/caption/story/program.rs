@@ -67,7 +67,8 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
 }
 
 fn publishes(message: &Message) -> Option<Template<'_>> {
-    let (me, subject) = (Word::Me, &*message.subject);
+    let me = Word::Me;
+    let subject = &*message.subject;
     if let Some(change) = KeyChange::of_message(message) {
         return change.begins();
     }
@@ -112,7 +113,8 @@ fn asks(subject: &str) -> Option<Template<'_>> {
 }
 
 fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option<Template<'a>> {
-    let (me, subject) = (Word::Me, &*message.subject);
+    let me = Word::Me;
+    let subject = &*message.subject;
     match (SubjectKind::of(subject), Delivery::of(message)) {
         (Some(SubjectKind::Key { .. }), _) => {
             let words = [me, Word::Name(subject), Word::Value(&message.payload)];

@@ -16,7 +16,8 @@ pub(super) fn stream<'a>(cx: &Context<'a>, stream: &'a Arc<str>) -> Option<Templ
 
 fn change<'a>(cx: &Context<'a>, stream: &str, name: Word<'a>) -> Option<Template<'a>> {
     let hosted = cx.names().world().server(cx.event.place)?.stream(stream)?;
-    let (old, new) = (hosted.previous_config.as_ref()?, hosted.stream.config());
+    let old = hosted.previous_config.as_ref()?;
+    let new = hosted.stream.config();
     if old.mirror.is_some() && new.mirror.is_none() {
         let text = "promoted|{} is promoted: it is no longer a mirror, and takes messages itself";
         return template(88, text, &[name]);

@@ -141,7 +141,8 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
         return Some(story);
     }
     let copies = cx.view(stream)?.replicas.len() as u64;
-    let (of, revision) = (cx.stream(stream), Word::Number(seq));
+    let of = cx.stream(stream);
+    let revision = Word::Number(seq);
     let majority = [Word::Spelled(copies / 2 + 1), Word::Spelled(copies)];
     let [most, all] = majority;
     // If there are several clusters, it is enough that the stream takes it.
@@ -162,7 +163,8 @@ fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Tem
         Some(SubjectKind::Chunk { .. }) => {
             let view = cx.view(stream)?;
             let here = newest(view.best()?.stream).filter(|other| other.subject == message.subject);
-            let (app_call, here) = (AppCall::of(cx)?, here.count() as u64);
+            let app_call = AppCall::of(cx)?;
+            let here = here.count() as u64;
             let (Call::Upload(upload), Call::Object(whole)) =
                 (&*app_call.op.call, &*app_call.outermost().op.call)
             else {
@@ -265,7 +267,8 @@ fn removed<'a>(
     let subject = cx.subject(stream, seq);
     let view = cx.view(stream)?;
     let config = view.config()?;
-    let (name, key) = (cx.stream(stream), Word::Name(subject));
+    let name = cx.stream(stream);
+    let key = Word::Name(subject);
     let what = if count == 1 { Word::Item(subject, seq) } else { Word::Some("", count) };
     let place = SubjectKind::of(subject);
     // The message stored in the same step.

@@ -185,7 +185,8 @@ impl EdgeRouter<'_> {
 
     fn way(&self, plan: &Plan, at: [f64; 2], aside: f64) -> Option<Vec<Point>> {
         let ([one, other], [first, last]) = (plan.sides(), plan.ends);
-        let (a, b) = (self.point(first, at[0])?, self.point(last, at[1])?);
+        let a = self.point(first, at[0])?;
+        let b = self.point(last, at[1])?;
         let through = |level| self.room(level, plan.room?, aside);
         let way = match (one.is_caught_up(), other.is_caught_up()) {
             (true, false) => vec![a, Point::new(b.x, a.y), b],

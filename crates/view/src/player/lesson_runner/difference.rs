@@ -29,7 +29,8 @@ pub(super) fn explain(learner: &World, own: &World) -> String {
 
 /// Returns the learner's faults, if there are more than the lesson has injected itself.
 fn faults(learner: &World, own: &World) -> Vec<String> {
-    let (mut found, own) = (learner.faults(), own.faults());
+    let mut found = learner.faults();
+    let own = own.faults();
     if found.len() <= own.len() {
         return Vec::new();
     }
@@ -45,6 +46,7 @@ fn stream(learner: &World, expected: &StreamView<'_>) -> Option<String> {
         return Some(format!("{name} is missing"));
     };
     let messages = |view: &StreamView<'_>| Some(state(view.best()?.stream).messages);
-    let (has, wanted) = (messages(&found)?, messages(expected)?);
+    let has = messages(&found)?;
+    let wanted = messages(expected)?;
     (has != wanted).then(|| format!("{name} has {} instead of {wanted}", count(has, "message")))
 }

@@ -21,7 +21,8 @@ pub(super) struct Test {
 impl LessonRunner {
     /// Begins the test of the step's exercise here, on the current branch.
     pub(crate) fn begin_test(&mut self, timeline: &Timeline) {
-        let (branch, reached) = (timeline.branch(), timeline.world().position());
+        let branch = timeline.branch();
+        let reached = timeline.world().position();
         let run = self.playthrough().and_then(|play| ExerciseRun::new(play, timeline.world()));
         self.test = run.map(|run| Test { run, branch, reached, is_shown: false });
         self.clear_remarks();

@@ -122,7 +122,8 @@ impl LessonRunner {
     /// Returns the position at which the current branch left the lesson's, directly or through other
     /// branches; none on the lesson's own.
     pub(super) fn left_at(&self, timeline: &Timeline) -> Option<u64> {
-        let (mut at, mut left) = (timeline.branch(), u64::MAX);
+        let mut at = timeline.branch();
+        let mut left = u64::MAX;
         while Some(at) != self.branch()
             && let Some((parent, position)) =
                 timeline.history().branches().get(at.0).and_then(|branch| branch.parent)
@@ -134,7 +135,8 @@ impl LessonRunner {
 
     /// Returns the current place in the lesson, for a link.
     pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPosition> {
-        let (play, left) = (self.playthrough()?, self.left_at(timeline));
+        let play = self.playthrough()?;
+        let left = self.left_at(timeline);
         Some(LessonPosition {
             file: play.lesson().file.to_string(),
             marks: play.entries_read(),

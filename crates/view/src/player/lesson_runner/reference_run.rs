@@ -103,7 +103,8 @@ impl LessonRunner {
             let trial = self.trial.as_mut().filter(|trial| trial.fails_in.is_none());
             let (Some(reference), Some(trial)) = (&self.reference, trial) else { return false };
             if !trial.autoplay.advance(&mut |_| {}) {
-                let (own, other) = (reference.autoplay.play(), trial.autoplay.play());
+                let own = reference.autoplay.play();
+                let other = trial.autoplay.play();
                 let unfinished = other.waiting() != Some(WaitReason::End);
                 let fails_in = first_difference(own, other, trial.from);
                 trial.fails_in = Some(fails_in.or_else(|| unfinished.then(|| other.step())));
@@ -139,12 +140,14 @@ impl LessonRunner {
             _ => None,
         });
         let in_task = failed && reached.is_none() && failed_item.is_some_and(is_goal);
-        let (step, last) = (play.step(), log.last().map(|entry| entry.event.clone()));
+        let step = play.step();
+        let last = log.last().map(|entry| entry.event.clone());
         let reference = self.reference_run()?;
         if let Some(last) = last.filter(|_| !failed) {
             reference.run_to(step, &last, timeline.filter());
         }
-        let (reference, play) = (self.reference.as_ref()?, self.playthrough()?);
+        let reference = self.reference.as_ref()?;
+        let play = self.playthrough()?;
         let from = reached.unwrap_or(log_len);
         if failed || first_difference(reference.autoplay.play(), play, from).is_some() {
             return Some(Divergence { log_len: from, in_task });
@@ -164,7 +167,8 @@ impl LessonRunner {
             matches!(entry.event, LessonEvent::Entered(_) | LessonEvent::Passed(_))
         });
         let Some((step, last)) = progress.last() else { return false };
-        let (event, learners) = (last.event.clone(), last.world.clone());
+        let event = last.event.clone();
+        let learners = last.world.clone();
         let switched = self.skip_to(timeline, step, &event);
         if let Some(active) = self.active.as_mut().filter(|_| switched) {
             active.changed_world = Some(difference::explain(&learners, timeline.world()));

@@ -52,7 +52,8 @@ fn the_learner_acts_on_the_lessons_branch_only_in_a_task() {
 #[test]
 fn the_lesson_ignores_what_happens_beside_its_branch() {
     let (mut runner, mut timeline) = at_the_task();
-    let (head, log_len) = (runner.head().unwrap(), runner.log_len());
+    let head = runner.head().unwrap();
+    let log_len = runner.log_len();
     runner.leave(&mut timeline);
     timeline.apply_input(CRASH.at("us-east/n1"));
     run(&mut runner, &mut timeline);
@@ -75,7 +76,8 @@ fn a_restarted_step_is_open_again_until_the_former_state_is_restored() {
     let (mut runner, mut timeline) = at_the_task();
     runner.do_task();
     run(&mut runner, &mut timeline);
-    let (snapshot, branch) = (runner.snapshot().unwrap(), timeline.branch());
+    let snapshot = runner.snapshot().unwrap();
+    let branch = timeline.branch();
     assert!(runner.restart_step(&mut timeline));
     run(&mut runner, &mut timeline);
     assert_eq!(runner.wait_reason(&timeline), Some(WaitReason::Goal(0)));

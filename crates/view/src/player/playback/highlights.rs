@@ -47,7 +47,8 @@ impl Playback {
 
     /// Returns whether the events after the cursor were run ahead, and never shown.
     pub(super) fn is_rest_unseen(&self) -> bool {
-        let (timeline, here) = (&self.timeline, self.timeline.world().position());
+        let timeline = &self.timeline;
+        let here = self.timeline.world().position();
         self.unseen.is_some_and(|(branch, seen)| branch == timeline.branch() && here >= seen)
     }
 
@@ -111,7 +112,8 @@ impl Playback {
     /// Begins to show the way to the next known hop.
     pub(super) fn show_way_to(&mut self, hop: Hop) {
         let moment = self.silent_moment(hop);
-        let (from, to) = (self.timeline.cursor(), moment.cursor);
+        let from = self.timeline.cursor();
+        let to = moment.cursor;
         self.shown = Some(Highlights::new(from, to, &[moment], Timing::FREE));
         self.mode = Mode::Highlights;
     }
@@ -124,7 +126,8 @@ impl Playback {
     /// Begins to show the known events from the cursor to the end of the next part, or of the branch. Returns
     /// false if there are none.
     pub(crate) fn resume_highlights(&mut self, timing: Timing) -> bool {
-        let (from, known) = (self.timeline.cursor(), self.timeline.moments());
+        let from = self.timeline.cursor();
+        let known = self.timeline.moments();
         let head = self.timeline.history().head();
         let to = match known.part_after(from.position) {
             Some(part) => part.to,
@@ -162,7 +165,9 @@ impl Playback {
             return false;
         };
         highlights.pass(ms);
-        let (target, over, end) = (highlights.target(), highlights.is_over(), highlights.end());
+        let target = highlights.target();
+        let over = highlights.is_over();
+        let end = highlights.end();
         let before = self.timeline.world().position();
         if target.floor > before + SLICE {
             self.timeline.seek(target.floor - 1);
@@ -191,7 +196,8 @@ impl Playback {
     /// Goes to the next known moment, or else to the end of the branch. Returns false if there is no such
     /// moment.
     pub(crate) fn step_forward(&mut self) -> bool {
-        let (here, known) = (self.timeline.world().position(), self.timeline.moments());
+        let here = self.timeline.world().position();
+        let known = self.timeline.moments();
         let next = known.after(here).first().map(|moment| moment.cursor.position);
         let part = next.and_then(|next| known.part_at(next));
         match next.zip(part) {

@@ -205,7 +205,8 @@ impl Playback {
     /// is left to do.
     pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
         let first = EventId(self.timeline.world().sim().trace().len());
-        let (before, is_new) = (self.timeline.cursor(), self.timeline.at_head());
+        let before = self.timeline.cursor();
+        let is_new = self.timeline.at_head();
         self.timeline.advance()?;
         self.flights = None;
         let position = self.timeline.world().position();

@@ -60,7 +60,8 @@ impl Playback {
 
     /// Returns whether something that is shown happens if time passes.
     pub(super) fn goes_on(&self) -> bool {
-        let (timeline, world) = (&self.timeline, self.timeline.world());
+        let timeline = &self.timeline;
+        let world = self.timeline.world();
         self.wake_at.is_some_and(|at| at > world.now())
             || self.lesson.waits_for_engine(timeline)
             || timeline.filter().shows(Class::Heartbeat)

@@ -23,7 +23,8 @@ impl Playback {
     /// Goes to the end of what was run ahead, if programs have taken turns there. An input before these
     /// would need new workers, which take seconds to start.
     pub(crate) fn catch_up_with_programs(&mut self) {
-        let (here, head) = (self.timeline.world().position(), self.timeline.history().head());
+        let here = self.timeline.world().position();
+        let head = self.timeline.history().head();
         let end = Cursor { position: head.position(), at: head.now() };
         if self.is_rest_unseen() && self.timeline.has_turns_since(here) {
             self.seek(end.position);
@@ -34,7 +35,8 @@ impl Playback {
 
     /// Does the same only if the user misses nothing: no moment follows, and the programs only wait.
     pub(crate) fn catch_up_with_waiting_programs(&mut self) {
-        let (timeline, here) = (&self.timeline, self.timeline.world().position());
+        let timeline = &self.timeline;
+        let here = self.timeline.world().position();
         let mut later = timeline.inputs().iter().rev().take_while(|logged| logged.position >= here);
         let only_waits = later.all(|logged| match &logged.input {
             Input::Program { does: ProgramInput::Reply(reply), .. } => {

@@ -116,7 +116,8 @@ impl Playback {
         if step.input || step.fault {
             recording.busy = is_busy(world);
         }
-        let (busy, is_full) = (recording.busy, recording.moments.len() >= MOST_ROUTINE);
+        let busy = recording.busy;
+        let is_full = recording.moments.len() >= MOST_ROUTINE;
         let is_long = world.now() > recording.from.at + LONGEST;
         // A lesson or a condition may be about any of them.
         let skips = busy && is_full && !self.is_told_by_lesson() && self.awaited.is_none();

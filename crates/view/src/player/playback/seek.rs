@@ -61,7 +61,8 @@ impl Playback {
 
     pub(crate) fn hop_back(&mut self) {
         self.is_stepping = true;
-        let (number, here) = (self.timeline.hop_number(), self.timeline.cursor());
+        let number = self.timeline.hop_number();
+        let here = self.timeline.cursor();
         let hop = self.timeline.hop();
         let exactly = hop.is_some_and(|hop| (hop.position, hop.at) == (here.position, here.at));
         self.seek_hop(if exactly { number.saturating_sub(1) } else { number });
@@ -77,7 +78,8 @@ impl Playback {
     pub(crate) fn seek(&mut self, position: u64) {
         self.file_moments();
         let history = self.timeline.history();
-        let (start, end) = (history.start_position(), history.end_position());
+        let start = history.start_position();
+        let end = history.end_position();
         let position = position.clamp(start, end);
         if self.jumps_later(self.timeline.branch(), Destination::Position(position), None) {
             return;

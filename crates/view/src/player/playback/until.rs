@@ -30,8 +30,10 @@ pub(super) struct AwaitedCondition {
 impl AwaitedCondition {
     /// Returns whether it holds now.
     fn holds(&mut self, world: &World) -> bool {
-        let (trace, first) = (world.sim().trace(), EventId(self.seen));
-        let (mut new, count) = (trace.since(first), trace.len());
+        let trace = world.sim().trace();
+        let first = EventId(self.seen);
+        let mut new = trace.since(first);
+        let count = trace.len();
         self.steps += 1;
         // The search for an event need not begin anew each time.
         if let [test] = self.condition.tests.as_slice()

@@ -33,7 +33,8 @@ impl Playback {
 
     /// Returns the state of the playback bar.
     pub(crate) fn view(&self, events: Arc<Vec<TimelineEvent>>, still: Standstill) -> PlaybackView {
-        let (timeline, history) = (&self.timeline, self.timeline.history());
+        let timeline = &self.timeline;
+        let history = self.timeline.history();
         let world = timeline.world();
         let shown = self.shown.as_ref().filter(|_| self.shows_highlights());
         PlaybackView {
@@ -68,7 +69,8 @@ impl Playback {
 
     /// Returns what the page says if time stands still at this moment.
     pub(crate) fn standstill(&self) -> Standstill {
-        let (timeline, here) = (&self.timeline, self.timeline.world().position());
+        let timeline = &self.timeline;
+        let here = self.timeline.world().position();
         let is_task = matches!(self.lesson.wait_reason(timeline), Some(WaitReason::Goal(_)));
         let outlook = if timeline.is_on_talk() {
             timeline.moments().after(here).is_empty().then(|| END_OF_TALK.to_owned())
@@ -93,7 +95,8 @@ impl Playback {
 
     /// Returns whether the speaker of a talk last typed a command at a console.
     fn is_command_of_talk(&self) -> bool {
-        let (inputs, world) = (self.timeline.inputs(), self.timeline.world());
+        let inputs = self.timeline.inputs();
+        let world = self.timeline.world();
         let applied = inputs.partition_point(|logged| logged.position < world.position());
         let Some(Input::Call { client, .. }) = inputs[..applied].last().map(|last| &last.input)
         else {

@@ -216,7 +216,8 @@ fn a_recorded_talk_tells_each_action_and_its_end() {
     player.dispatch(PlayerCommand::Skip);
     let link = player.talk_link(SceneRef::Named("one-order".to_owned())).unwrap();
     let mut talk = Player::replay(link.world().unwrap(), &link.inputs(), Some(link.position));
-    let (mut told, mut shows_output) = (Told::new(), false);
+    let mut told = Told::new();
+    let mut shows_output = false;
     for _ in 0..8 {
         talk.dispatch(PlayerCommand::NextPart);
         told.extend(watch(&mut talk));

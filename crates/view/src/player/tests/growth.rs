@@ -44,7 +44,8 @@ fn drawn(player: &mut Player) -> (usize, usize) {
 
 #[test]
 fn one_order_grows_to_three_regions_by_pointing() {
-    let (mut player, first) = (one_order(), Entity::Cluster(0));
+    let mut player = one_order();
+    let first = Entity::Cluster(0);
     let add = line(&player, &first, "Add region", &[]);
     assert!(consequences(&add, player.world())[0].text.contains("JetStream domain us-east"));
     let told = run(&mut player, &add);

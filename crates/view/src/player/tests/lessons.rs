@@ -69,7 +69,9 @@ fn a_lesson_opens_at_rest_and_goes_from_step_to_step() {
 fn a_learner_who_tries_something_out_comes_back_to_the_same_world() {
     let mut player = player();
     ask(&mut player, LessonCommand::Choose(1, None));
-    let (digest, now, before) = (player.world().digest(), player.world().now(), panel(&mut player));
+    let digest = player.world().digest();
+    let now = player.world().now();
+    let before = panel(&mut player);
     let server = "us-east/n2".to_owned();
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at(server)));
     while player.tick(16.0) {}
@@ -89,10 +91,12 @@ fn a_learner_who_tries_something_out_comes_back_to_the_same_world() {
 fn back_restores_text_and_world() {
     let mut player = player();
     ask(&mut player, LessonCommand::Choose(1, Some(0)));
-    let (digest, first) = (player.world().digest(), panel(&mut player));
+    let digest = player.world().digest();
+    let first = panel(&mut player);
     ask(&mut player, LessonCommand::Next);
     ask(&mut player, LessonCommand::DoIt);
-    let (later, second) = (player.world().digest(), panel(&mut player));
+    let later = player.world().digest();
+    let second = panel(&mut player);
     ask(&mut player, LessonCommand::Back);
     let again = panel(&mut player);
     assert_eq!(player.world().digest(), digest);
@@ -135,7 +139,8 @@ fn what_happened_is_told_in_few_moments_and_can_be_seen_again() {
     assert_eq!(messages(&player), 0, "it is shown from its beginning");
     assert_eq!(panel(&mut player).next, NextStep::Engine);
     while player.tick(16.0) {}
-    let (end, caption) = (player.world().digest(), player.view_model().caption.text());
+    let end = player.world().digest();
+    let caption = player.view_model().caption.text();
     assert_eq!((panel(&mut player).next, messages(&player)), (NextStep::Next, 2));
     assert!(caption.len() > 10, "the last moment stays: {caption:?}");
     // Back and forth, from moment to moment; the text stays.
@@ -282,7 +287,8 @@ fn a_link_from_anywhere_in_a_lesson_leads_there() {
     for command in commands {
         let link = shared(&player);
         let mut again = opened(&link);
-        let (was, is) = (panel(&mut player), panel(&mut again));
+        let was = panel(&mut player);
+        let is = panel(&mut again);
         assert!(link.is_reproduced_by(again.world()), "before {command:?}");
         assert_eq!((was.step, was.next, was.is_free), (is.step, is.next, false), "{command:?}");
         assert_eq!(was.items.len(), is.items.len(), "before {command:?}");

@@ -44,7 +44,8 @@ fn jump(player: &mut Player, command: PlayerCommand) -> ViewModel {
 
 #[test]
 fn a_forgotten_moment_looks_as_in_a_player_that_forgets_nothing() {
-    let (mut forgets, mut remembers) = (player(INTERVAL), player(KEYFRAME_INTERVAL));
+    let mut forgets = player(INTERVAL);
+    let mut remembers = player(KEYFRAME_INTERVAL);
     assert!(forgets.world().sim().trace().first() > EventId(0));
     let early = remembers.inputs()[0].clone();
     for command in [
@@ -72,7 +73,8 @@ fn a_forgotten_moment_looks_as_in_a_player_that_forgets_nothing() {
 
 #[test]
 fn of_the_forgotten_stretch_the_index_keeps_only_what_matters() {
-    let (forgets, remembers) = (player(INTERVAL), player(KEYFRAME_INTERVAL));
+    let forgets = player(INTERVAL);
+    let remembers = player(KEYFRAME_INTERVAL);
     let [few, all] = [&forgets, &remembers].map(|player| player.playback.timeline().index());
     assert!(few.items().len() < all.items().len() * 2 / 3 && all.items().ends_with(few.items()));
     let [few, all] =

@@ -33,7 +33,8 @@ fn wait(player: &mut Player, seconds: u64) {
 #[track_caller]
 fn play_to_rest(player: &mut Player) -> String {
     for _ in 0..4 {
-        let (view, before) = (player.view_model().playback, player.world().now());
+        let view = player.view_model().playback;
+        let before = player.world().now();
         let outlook = view.outlook.unwrap_or_default();
         if view.at_rest {
             assert!(!outlook.contains("Press Play"), "{outlook}");
@@ -91,7 +92,8 @@ fn play_lets_the_time_pass_even_if_there_is_nothing_to_tell() {
     let mut player = player();
     run(&mut player, &["app add worker --set stream=MISSING"]);
     for _ in 0..2 {
-        let (outlook, before) = (player.view_model().playback.outlook, player.world().now());
+        let outlook = player.view_model().playback.outlook;
+        let before = player.world().now();
         assert!(outlook.as_ref().is_some_and(|text| text.contains("Press Play")), "{outlook:?}");
         player.dispatch(PlayerCommand::Play);
         watch(&mut player);

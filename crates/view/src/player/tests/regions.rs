@@ -168,7 +168,8 @@ fn a_form_asks_for_the_region_and_fits_itself_to_it() {
 fn an_aggregate_shows_that_a_publish_is_stored_twice_and_either_cure_ends_that() {
     for cure in ["Keep orders.> off the link", "Change subjects"] {
         let mut user = User::with_three_regions();
-        let (us, eu) = (stream(US, "ORDERS"), stream(EU, "ORDERS"));
+        let us = stream(US, "ORDERS");
+        let eu = stream(EU, "ORDERS");
         assert_eq!(user.reads(&us), "");
         user.does(&Entity::Cluster(EU), "Create stream", &[("Stream", "ORDERS")]);
         user.does(&us, "Use as source", &[(REGION, "ap-south")]);
@@ -194,7 +195,8 @@ fn an_aggregate_shows_that_a_publish_is_stored_twice_and_either_cure_ends_that()
 #[test]
 fn orders_fail_over_and_back_with_the_first_button_each_time() {
     let mut user = User::of(two_regions());
-    let (origin, mirror) = (stream(US, "ORDERS"), stream(EU, "ORDERS_MIRROR"));
+    let origin = stream(US, "ORDERS");
+    let mirror = stream(EU, "ORDERS_MIRROR");
     user.publishes("checkout", 3);
     user.does(&origin, "Create consumer", &[]);
     user.enters("nats consumer next ORDERS workers --count 2");
@@ -252,7 +254,8 @@ fn orders_fail_over_and_back_with_the_first_button_each_time() {
 fn a_promoted_bucket_has_the_old_keys_and_takes_new_values_whatever_its_name() {
     for (name, values) in [("settings", &[][..]), ("copy", &[("Bucket", "copy")])] {
         let mut user = User::with_three_regions();
-        let (origin, mirror) = (stream(US, "KV_settings"), stream(EU, &format!("KV_{name}")));
+        let origin = stream(US, "KV_settings");
+        let mirror = stream(EU, &format!("KV_{name}"));
         user.does(&Entity::Cluster(US), "Create bucket", &[]);
         user.does(&origin, "Put", &[]);
         says(&user.does(&origin, "Mirror", values), "--history 5");
@@ -329,7 +332,8 @@ fn in_a_super_cluster_an_offline_origin_is_fenced_from_another_region() {
 #[test]
 fn a_bucket_is_promoted_beside_its_origin() {
     let mut user = User(player());
-    let (origin, mirror) = (stream(US, "KV_settings"), stream(US, "KV_settings-copy"));
+    let origin = stream(US, "KV_settings");
+    let mirror = stream(US, "KV_settings-copy");
     user.does(&Entity::Cluster(US), "Create bucket", &[]);
     user.does(&origin, "Put", &[]);
     user.does(&origin, "Mirror", &[]);
@@ -342,7 +346,8 @@ fn a_bucket_is_promoted_beside_its_origin() {
 #[test]
 fn one_order_grows_a_mirror_and_an_aggregate_and_outlives_its_first_region() {
     let mut user = User(player());
-    let (first, orders) = (Entity::Cluster(US), stream(US, "ORDERS"));
+    let first = Entity::Cluster(US);
+    let orders = stream(US, "ORDERS");
     let mirror = stream(EU, "ORDERS-COPY");
     for _ in 0..2 {
         user.does(&first, "Add region", &[("Servers", "1")]);

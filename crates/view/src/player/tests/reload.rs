@@ -54,7 +54,8 @@ fn the_learners_own_actions_are_kept() {
     }
     let mut again = reloaded(&player, &lesson);
     assert_eq!(again.world().digest(), player.world().digest());
-    let (is, was) = (panel(&mut again), panel(&mut player));
+    let is = panel(&mut again);
+    let was = panel(&mut player);
     assert_eq!((is.step, is.next, is.is_free), (was.step, was.next, was.is_free));
 }
 

@@ -26,7 +26,8 @@ fn link_of(player: &Player) -> Link {
 #[test]
 fn a_restored_session_keeps_what_follows_the_shown_moment() {
     let mut player = session();
-    let (link, end) = (link_of(&player), player.world().digest());
+    let link = link_of(&player);
+    let end = player.world().digest();
     player.dispatch(PlayerCommand::First);
     let mut again = Player::restore(&link, player.world().position(), false).unwrap();
     assert!(again.is_restoring(), "it takes more than a slice");
@@ -44,7 +45,8 @@ fn page_down_leads_back_to_a_talk() {
     let link = link_of(&player).from_start(0);
     let mut player = Player::replay(link.world().unwrap(), &link.inputs(), Some(link.position));
     player.dispatch(PlayerCommand::StepForward);
-    let (position, text) = (player.world().position(), player.view_model().caption.text());
+    let position = player.world().position();
+    let text = player.view_model().caption.text();
     assert_eq!(text, "cli publishes a task.");
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
     while player.tick(16.0) {}

@@ -74,7 +74,8 @@ fn a_click_prints_the_result_that_a_typed_line_has() {
     let texts = |output: &windtunnel_console::Output| -> Vec<String> {
         output.lines.iter().map(|line| line.text.clone()).collect()
     };
-    let (pressed, typed) = (texts(pressed), texts(typed));
+    let pressed = texts(pressed);
+    let typed = texts(typed);
     assert_eq!(pressed.len(), typed.len(), "{pressed:?} {typed:?}");
     assert!(pressed.last().unwrap().contains("Sequence: 1"), "{pressed:?}");
 }
@@ -152,7 +153,9 @@ fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
     let mut player = Player::new(World::new(one_order()).unwrap());
     press(&mut player);
     assert!(player.view_model().playback.playing, "what was asked for plays by itself");
-    let (mut ms, mut most_packets, mut captions) = (0.0, 0, Vec::new());
+    let mut ms = 0.0;
+    let mut most_packets = 0;
+    let mut captions = Vec::new();
     while player.tick(16.0) {
         ms += 16.0;
         assert!(ms < 60_000.0, "it never comes to rest");
@@ -258,7 +261,8 @@ fn a_recorded_session_is_the_same_again() {
         hop_to_end(&mut player);
     }
     player.dispatch(PlayerCommand::SeekFraction(0.4));
-    let (position, digest) = (player.world().position(), player.world().digest());
+    let position = player.world().position();
+    let digest = player.world().digest();
     let inputs = &player.playback.timeline().history().branches()[0].inputs;
     let world = World::new(one_order()).unwrap();
     let again = Player::replay(world, inputs, Some(position));
@@ -320,7 +324,8 @@ fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() 
 fn announcements_are_at_least_half_a_second_apart() {
     let mut player = Player::new(World::new(one_order()).unwrap());
     press(&mut player);
-    let (mut last, mut since) = (player.view_model().announcement.serial, 0.0);
+    let mut last = player.view_model().announcement.serial;
+    let mut since = 0.0;
     while player.tick(10.0) {
         since += 10.0;
         let serial = player.view_model().announcement.serial;

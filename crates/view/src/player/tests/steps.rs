@@ -138,7 +138,8 @@ fn nothing_starts_the_clock_while_the_user_goes_from_hop_to_hop() {
     // A typed command runs until it is answered.
     player.enter("nats stream info ORDERS");
     settle(&mut player);
-    let (now, printed) = (player.world().now(), player.console_output());
+    let now = player.world().now();
+    let printed = player.console_output();
     assert_eq!(printed.last().unwrap().1.state, windtunnel_console::State::Done);
     for _ in 0..100 {
         player.tick(16.0);

@@ -202,9 +202,12 @@ impl ViewState {
 
     fn stage(&mut self, timeline: &Timeline) -> Arc<Stage> {
         let key = self.sliced_key(timeline);
-        let (world, hints) = (timeline.world(), self.hints);
-        let (selection, hover) = (self.selection.as_ref(), self.hover.as_ref());
-        let (slots, plain) = (&mut self.slots, &self.plain);
+        let world = timeline.world();
+        let hints = self.hints;
+        let selection = self.selection.as_ref();
+        let hover = self.hover.as_ref();
+        let slots = &mut self.slots;
+        let plain = &self.plain;
         if self.cache.stage.branch().is_some_and(|branch| branch != key.branch) {
             stage::clear(slots, [world, timeline.history().head()]);
         }
@@ -226,12 +229,14 @@ impl ViewState {
 
     fn faults(&mut self, timeline: &Timeline) -> Arc<Faults> {
         let key = Key { hover: None, hints: None, ..self.sliced_key(timeline) };
-        let (world, selection) = (timeline.world(), self.selection.as_ref());
+        let world = timeline.world();
+        let selection = self.selection.as_ref();
         self.cache.faults.get(key, || Arc::new(faults::build(world, selection)))
     }
 
     fn programs(&mut self, timeline: &Timeline) -> Arc<Programs> {
-        let (world, workers) = (timeline.world(), timeline.workers());
+        let world = timeline.world();
+        let workers = timeline.workers();
         let version =
             world.programs().filter(|(.., program)| workers.may_run(program)).count() as u64;
         let key = Key { hover: None, hints: None, version, ..self.sliced_key(timeline) };
@@ -248,13 +253,16 @@ impl ViewState {
             Some(_) => self.sliced_key(timeline),
             None => Key { now: Some(world.now()), end: head.position(), ..self.key(timeline) },
         };
-        let (hints, folds) = (self.hints, &self.folds);
+        let hints = self.hints;
+        let folds = &self.folds;
         let step_index = timeline.index();
-        let (selection, hover) = (&self.selection, &self.hover);
+        let selection = &self.selection;
+        let hover = &self.hover;
         self.cache.diagram.get(key, || {
             let selected = Related::new(head, selection);
             let pointed = Related::new(head, hover);
-            let (selected, pointed) = (&selected, &pointed);
+            let selected = &selected;
+            let pointed = &pointed;
             let input = DiagramInput { world, head, step_index, hints, folds, selected, pointed };
             Arc::new(diagram::build(input))
         })
@@ -272,19 +280,23 @@ impl ViewState {
     }
 
     fn playback_bar(&mut self, playback: &Playback) -> PlaybackView {
-        let (timeline, width) = (playback.timeline(), self.hints.width);
+        let timeline = playback.timeline();
+        let width = self.hints.width;
         let key = Key { hover: None, selection: None, ..self.key(timeline) };
-        let (moments, seen) = (timeline.moments(), playback.seen_until());
+        let moments = timeline.moments();
+        let seen = playback.seen_until();
         let passed = moments.until(timeline.world().position()).len();
         // The marks change only from moment to moment.
-        let (moment, end) = (Moment::Position(passed as u64), moments.until(seen).len() as u64);
+        let moment = Moment::Position(passed as u64);
+        let end = moments.until(seen).len() as u64;
         let of_events = Key { moment, end, version: moments.version(), ..key.clone() };
         let events = || Arc::new(Scale::of(timeline).events(passed, seen, width));
         let events = self.cache.events.get(of_events, events);
         if playback.mode() != Mode::Paused || playback.is_playing() {
             return playback.view(events, Standstill::default());
         }
-        let (now, end) = (Some(timeline.world().now()), timeline.history().end_position());
+        let now = Some(timeline.world().now());
+        let end = timeline.history().end_position();
         let key = Key { now, end, version: key.version + playback.lesson().version(), ..key };
         playback.view(events, self.cache.standstill.get(key, || playback.standstill()))
     }
@@ -297,7 +309,8 @@ impl ViewState {
             // Frames still in flight don't belong to the story that was told.
             flights.retain(|flight| flight.arrives == Time::MAX);
         }
-        let (world, still) = (playback.timeline().world(), self.reduced_motion);
+        let world = playback.timeline().world();
+        let still = self.reduced_motion;
         let selected = Related::new(world, &self.selection);
         let pointed = Related::new(world, &self.hover);
         Motion {
@@ -309,7 +322,8 @@ impl ViewState {
     }
 
     fn lesson_panel(&mut self, playback: &Playback) -> Option<Arc<LessonView>> {
-        let (timeline, lesson) = (playback.timeline(), playback.lesson());
+        let timeline = playback.timeline();
+        let lesson = playback.lesson();
         let version = lesson.version();
         let key = Key { hover: None, selection: None, hints: None, version, ..self.key(timeline) };
         self.cache.lesson.get(key, || lesson.view(timeline))
@@ -321,7 +335,8 @@ impl ViewState {
         let world = timeline.world();
         let this = timeline.hop().filter(|hop| hop.position == world.position());
         let step_index = timeline.index();
-        let (selection, hover) = (&self.selection, &self.hover);
+        let selection = &self.selection;
+        let hover = &self.hover;
         self.cache.wire.get(key, || {
             let names = Names::new(world);
             let selected = Related::new(world, selection);
@@ -364,7 +379,8 @@ impl ViewState {
             cache.before = cache.last.take();
         }
         let before = cache.before.clone();
-        let (rows, plain) = (self.rows, &self.plain);
+        let rows = self.rows;
+        let plain = &self.plain;
         let found = cache.inspection.get(key, || {
             let mut now = inspect::inspect(world, &entity, rows, plain)?;
             if let Some((_, before)) = &before {

@@ -100,7 +100,8 @@ fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
             .unwrap()
             .rect
     };
-    let (first, last) = (line.points[0], line.points[line.points.len() - 1]);
+    let first = line.points[0];
+    let last = line.points[line.points.len() - 1];
     assert!((tape(0).right() - first.x).abs() < 5.0, "it leaves the origin's tape at its right");
     assert!((tape(1).x - last.x).abs() < 5.0, "and comes to the mirror's at its left");
     assert_eq!(line.a11y, "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date");
@@ -144,7 +145,8 @@ fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
 fn a_mirror_that_is_cut_off_has_no_contact_until_it_catches_up() {
     let mut player = player();
     publish(&mut player);
-    let (a, b) = ("us-east".to_owned(), "eu-west".to_owned());
+    let a = "us-east".to_owned();
+    let b = "eu-west".to_owned();
     act(&mut player, CUT.between(a.clone(), b.clone()));
     let checkout = player.world().process("checkout").unwrap();
     player.dispatch(PlayerCommand::Press(checkout));

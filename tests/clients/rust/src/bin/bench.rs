@@ -181,7 +181,8 @@ async fn work_queue(url: &str, js: &Context) -> Outcome<Duration> {
         workers.push(consumer);
     }
     let begun = Instant::now();
-    let (left, mut tasks) = (Arc::new(AtomicUsize::new(MESSAGES)), Vec::new());
+    let left = Arc::new(AtomicUsize::new(MESSAGES));
+    let mut tasks = Vec::new();
     for consumer in workers {
         let left = Arc::clone(&left);
         tasks.push(tokio::spawn(async move {
@@ -253,7 +254,8 @@ async fn store(js: &Context) -> Outcome<ObjectStore> {
 
 /// Puts an object, chunk after chunk.
 async fn object_put(js: &Context) -> Outcome<Duration> {
-    let (store, content) = (store(js).await?, bytes(CHUNKS * CHUNK));
+    let store = store(js).await?;
+    let content = bytes(CHUNKS * CHUNK);
     let begun = Instant::now();
     store.put("blob.bin", &mut content.as_slice()).await?;
     Ok(begun.elapsed())
@@ -261,7 +263,8 @@ async fn object_put(js: &Context) -> Outcome<Duration> {
 
 /// Gets an object and checks its digest.
 async fn object_get(js: &Context) -> Outcome<Duration> {
-    let (store, content) = (store(js).await?, bytes(CHUNKS * CHUNK));
+    let store = store(js).await?;
+    let content = bytes(CHUNKS * CHUNK);
     store.put("blob.bin", &mut content.as_slice()).await?;
     let begun = Instant::now();
     let mut got = Vec::new();

@@ -63,7 +63,8 @@ impl Leader<'_, '_> {
         sample: bool,
     ) -> bool {
         let AckSubject { sseq, mut dseq, .. } = ack;
-        let (config, state) = (&self.settings.config, &mut *self.state);
+        let config = &self.settings.config;
+        let state = &mut *self.state;
         if sseq >= state.cursor.next().sseq && !config.flow_control {
             return false;
         }
@@ -94,7 +95,8 @@ impl Leader<'_, '_> {
     /// Negatively acknowledges a message, to be redelivered at once or after a delay.
     fn nak(&mut self, ack: AckSubject, argument: &[u8]) {
         let AckSubject { deliveries, sseq, dseq } = ack;
-        let (now, state) = (self.cx.now, &mut *self.state);
+        let now = self.cx.now;
+        let state = &mut *self.state;
         let is_current = dseq > state.acks.floor().dseq && dseq <= state.cursor.next().dseq;
         if !is_current || state.acks.pending().get(&sseq).is_none() {
             return;
@@ -118,7 +120,8 @@ impl Leader<'_, '_> {
 
     /// Restarts the ack wait of a message, because a client needs more time.
     fn in_progress(&mut self, sseq: u64) {
-        let (at, from) = (self.cx.now, nanos(self.cx.now));
+        let at = self.cx.now;
+        let from = nanos(self.cx.now);
         if !self.state.acks.touch(sseq, from) {
             return;
         }

@@ -49,7 +49,8 @@ impl Leader<'_, '_> {
     }
 
     pub(crate) fn purged(&mut self, filter: &str) {
-        let (store, filters) = (self.cx.store, &self.settings.filters);
+        let store = self.cx.store;
+        let filters = &self.settings.filters;
         let all = filter.is_empty();
         let within = |mine: &Subject| is_subset(mine, filter);
         let touched = |mine: &Subject| within(mine) || is_subset(filter, mine);
@@ -66,7 +67,8 @@ impl Leader<'_, '_> {
     }
 
     fn purged_below(&mut self, first: u64, wider: bool) {
-        let (store, state) = (self.cx.store, &mut *self.state);
+        let store = self.cx.store;
+        let state = &mut *self.state;
         let gone = state.acks.purge(first, |sseq| wider && store.get(sseq).is_none());
         let dseq = if gone.is_empty() { 0 } else { state.acks.floor().dseq };
         state.cursor.raise_to(SequencePair { dseq, sseq: first });
@@ -86,7 +88,8 @@ impl Leader<'_, '_> {
     /// Records the effect of a purge. As in the real server, the other replicas do not get the command: the
     /// next leader finds out by itself which messages are gone.
     pub(super) fn record_purge(&mut self) {
-        let (delivered, floor) = (self.state.cursor.delivered(), self.state.acks.floor());
+        let delivered = self.state.cursor.delivered();
+        let floor = self.state.acks.floor();
         self.apply(&ConsumerCommand::Purged { delivered, floor });
     }
 
@@ -96,7 +99,8 @@ impl Leader<'_, '_> {
         old: &ConsumerConfig,
         threshold_changed: bool,
     ) -> ConsumerInfo {
-        let (now, config) = (self.cx.now, &self.settings.config);
+        let now = self.cx.now;
+        let config = &self.settings.config;
         let mut restarted = None;
         if config.deliver_subject != old.deliver_subject {
             if config.sourcing {
@@ -148,7 +152,8 @@ impl Leader<'_, '_> {
 
     /// Resets the consumer to a sequence, or with 0 to the first that is not acknowledged.
     pub(crate) fn reset(&mut self, sseq: u64, reply: Option<&Subject>) -> Result<(), ApiError> {
-        let (config, store) = (&self.settings.config, self.cx.store);
+        let config = &self.settings.config;
+        let store = self.cx.store;
         let wrong = |why: &str| Err(ApiError::invalid_reset(why));
         let first = || {
             let at = config.opt_start_time.as_ref().map_or(Time::ZERO, |moment| moment.at());

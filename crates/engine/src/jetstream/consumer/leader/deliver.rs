@@ -131,7 +131,8 @@ impl Leader<'_, '_> {
     /// ones are terminated. If this server's copy of the stream is behind the consumer, a message that it
     /// does not have yet waits for another ack wait, and so does one that cannot be read from disk.
     fn next_redelivery(&mut self) -> Option<(Arc<StoredMessage>, u64)> {
-        let (store, most) = (self.cx.store, self.settings.max_deliver());
+        let store = self.cx.store;
+        let most = self.settings.max_deliver();
         loop {
             let (sseq, times) = self.state.acks.next_redelivery()?;
             if most > 0 && times >= most {
@@ -164,7 +165,8 @@ impl Leader<'_, '_> {
     /// Finds a receiver for a message. If there is none now, a new message stays next, and a redelivered one
     /// goes to the end of the queue.
     fn address(&mut self, stored: &StoredMessage, deliveries: u64) -> Option<Delivery> {
-        let (sseq, settings) = (stored.seq, self.settings);
+        let sseq = stored.seq;
+        let settings = self.settings;
         let is_new = deliveries == 1;
         let left = self.state.cursor.remaining().saturating_sub(i64::from(is_new));
         // Messages stored right after the request do not count yet: watchers of a bucket take 0 for the end
@@ -199,7 +201,9 @@ impl Leader<'_, '_> {
     fn send(&mut self, delivery: Delivery) {
         let Delivery { receiver: Receiver { to, completed }, message, sseq, stored, deliveries } =
             delivery;
-        let (now, config, state) = (self.cx.now, &self.settings.config, &mut *self.state);
+        let now = self.cx.now;
+        let config = &self.settings.config;
+        let state = &mut *self.state;
         let dseq = state.cursor.take_dseq();
         let needs_ack = config.ack_policy != AckPolicy::None;
         let bytes = to.len() as u64 + size(&message) - message.subject.len() as u64;

@@ -66,7 +66,8 @@ impl LeaderState {
         replicated: bool,
         is_bound: bool,
     ) -> Self {
-        let (now, config) = (cx.now, &settings.config);
+        let now = cx.now;
+        let config = &settings.config;
         let resumes = can_resume(settings, record);
         let (cursor, acks) = if resumes {
             (Cursor::after(record.delivered()), PendingAcks::resume(record, cx.store.first_seq()))
@@ -206,7 +207,8 @@ impl<'a, 'c> Leader<'a, 'c> {
 
     /// Counts the messages that were never delivered from scratch.
     fn recount(&mut self) {
-        let (cursor, store) = (&mut self.state.cursor, self.cx.store);
+        let cursor = &mut self.state.cursor;
+        let store = self.cx.store;
         cursor.set_count(count(self.settings, store, cursor.next().sseq), store.last_seq());
     }
 
@@ -219,7 +221,8 @@ impl<'a, 'c> Leader<'a, 'c> {
     pub(super) fn info(&mut self) -> ConsumerInfo {
         self.state.cursor.limit_count(self.cx.store);
         self.check_pulls(false);
-        let (state, record) = (&*self.state, &*self.record);
+        let state = &*self.state;
+        let record = &*self.record;
         let mut info = self.settings.info(record, self.cx.now);
         info.delivered = state.reported_delivery(record).info(record.last_delivered());
         info.num_ack_pending = state.acks.pending().len() as u64;

@@ -33,7 +33,8 @@ impl Leader<'_, '_> {
 
     /// Lets a request wait, unless the consumer's state is against it.
     fn enqueue(&mut self, request: PullRequest) -> Result<(), Refusal> {
-        let (now, config) = (self.cx.now, &self.settings.config);
+        let now = self.cx.now;
+        let config = &self.settings.config;
         if let Some(priority) = &request.priority
             && !self.state.priority.renew(&priority.id, after(now, config.priority_timeout))
         {
@@ -51,7 +52,8 @@ impl Leader<'_, '_> {
             let silent = request.heartbeat != 0;
             return if silent { Ok(()) } else { Err((409, "Exceeded MaxWaiting".to_owned())) };
         }
-        let (reply, batch) = (request.reply.clone(), request.wanted());
+        let reply = request.reply.clone();
+        let batch = request.wanted();
         self.state.activity.touch(now);
         self.state.pulls.push(request, config.priority_policy);
         self.cx.report(ConsumerEvent::PullQueued { reply: reply.clone(), batch });

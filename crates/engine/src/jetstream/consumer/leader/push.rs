@@ -23,7 +23,8 @@ impl Leader<'_, '_> {
 
     /// Sends an idle heartbeat, and asks for the acknowledgements that flow control owes.
     pub(super) fn send_heartbeat(&mut self) {
-        let (settings, state) = (self.settings, &mut *self.state);
+        let settings = self.settings;
+        let state = &mut *self.state;
         state.heartbeat_at = Some(after(self.cx.now, settings.config.idle_heartbeat));
         state.wakeup.signal();
         if !state.activity.is_bound() {

@@ -286,10 +286,8 @@ fn a_work_queue_has_one_consumer_for_each_message() {
     let other = |json: &str| match config(&stream, json).unwrap() {
         Admission::Create(config) | Admission::Update(config) => config,
     };
-    let (filtered, all) = (
-        other(r#"{"ack_policy":"explicit","filter_subject":"s.a.*"}"#),
-        other(r#"{"ack_policy":"explicit"}"#),
-    );
+    let filtered = other(r#"{"ack_policy":"explicit","filter_subject":"s.a.*"}"#);
+    let all = other(r#"{"ack_policy":"explicit"}"#);
     let code = |json: &str, others: &[&ConsumerConfig]| {
         let body = format!(r#"{{"stream_name":"S","config":{json}}}"#);
         let request = ConsumerCreateRequest::decode(body.as_bytes()).unwrap();

@@ -232,7 +232,8 @@ impl Bench {
         let info = self.info();
         let pair =
             |at: crate::nats::api::SequenceInfo| format!("{}/{}", at.consumer_seq, at.stream_seq);
-        let (delivered, floor) = (pair(info.delivered), pair(info.ack_floor));
+        let delivered = pair(info.delivered);
+        let floor = pair(info.ack_floor);
         let ConsumerInfo { num_ack_pending, num_redelivered, num_waiting, num_pending, .. } = info;
         format!(
             "{delivered} {floor} {num_ack_pending} {num_redelivered} {num_waiting} {num_pending}"

@@ -90,7 +90,8 @@ impl Candidate<'_> {
 
     /// Checks the headers for the message that a schedule will publish.
     fn scheduled_message(&self) -> Result<(), ApiError> {
-        let (known, own) = (&self.known, &*self.message.subject);
+        let known = &self.known;
+        let own = &*self.message.subject;
         let stores = |subject: &str| {
             let subjects = &self.stream.config.subjects;
             subjects.iter().any(|pattern| matches(pattern, subject))

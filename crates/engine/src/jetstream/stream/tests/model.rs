@@ -76,7 +76,8 @@ impl Model {
     }
 
     fn publish(&mut self, kept: Kept, rollup: Option<&str>, id: Option<usize>) -> FastReplies {
-        let (subject, at) = (kept.subject, kept.at);
+        let subject = kept.subject;
+        let at = kept.at;
         let known = self
             .ids
             .iter()

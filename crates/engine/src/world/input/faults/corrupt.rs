@@ -107,7 +107,8 @@ fn message(hosted: &HostedStream) -> Option<Record> {
 /// Returns the entry in the middle of the Raft log.
 fn entry(hosted: &HostedStream) -> Option<Record> {
     let (_, member) = hosted.group.as_ref()?;
-    let (first, last) = (member.raft.first_index(), member.raft.last_index());
+    let first = member.raft.first_index();
+    let last = member.raft.last_index();
     (first <= last).then(|| Record::Entry(first + (last - first) / 2))
 }
 

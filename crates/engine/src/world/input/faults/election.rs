@@ -17,7 +17,8 @@ pub(super) fn apply(
 ) -> Result<EventId, InputError> {
     let mut event = last(world);
     for server in world.electors(cluster, fault.stream.as_deref())? {
-        let (stream, bias) = (fault.stream.as_deref().map(Into::into), Some(bias(server)));
+        let stream = fault.stream.as_deref().map(Into::into);
+        let bias = Some(bias(server));
         let what = NodeInput::Condition(Condition::ElectionBias { stream, bias });
         event = world.sim.input(server, what);
     }

@@ -49,7 +49,8 @@ impl Target {
 
     /// Checks that the target of a fault exists.
     pub(super) fn check(self, world: &World, fault: &Fault) -> Result<(), InputError> {
-        let (target, stream) = (fault.target_name(), fault.stream.as_deref());
+        let target = fault.target_name();
+        let stream = fault.stream.as_deref();
         match self {
             Self::Process => world.find_all(target).map(|_| ()),
             Self::Server | Self::Machine => world.find_servers(target).map(|_| ()),

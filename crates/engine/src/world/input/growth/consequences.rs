@@ -72,7 +72,8 @@ impl World {
     /// Returns the dependence of the newest leaf on its hub, if that has other links.
     fn detour(&self) -> Option<Consequence> {
         let (link, earlier) = self.topology.links.split_last()?;
-        let (leaf, hub) = (&link.from, &link.to);
+        let leaf = &link.from;
+        let hub = &link.to;
         earlier.iter().any(|other| other.from == *hub || other.to == *hub).then(|| {
             Consequence::note(format!(
                 "{leaf} reaches the other regions only through {hub}. While {hub} is down, it is cut off."
@@ -100,7 +101,8 @@ impl World {
              replicas."
         ))];
         let others = self.cluster_of(server).map_or(0, |at| self.processes_of(at).count() - 1);
-        let (mut lost, mut short) = (Vec::new(), Vec::new());
+        let mut lost = Vec::new();
+        let mut short = Vec::new();
         for view in self.streams() {
             let replicas = view.config().map_or(1, |config| config.num_replicas);
             match view.replicas.as_slice() {

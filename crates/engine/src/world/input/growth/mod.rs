@@ -58,7 +58,8 @@ impl World {
         let restarts = self.sim.state(process) != Some(ProcState::Down)
             && !server.awaits_restart()
             && server.config().needs_restart_for(&file);
-        let (now, jetstream) = (self.now(), self.jetstream_of(process));
+        let now = self.now();
+        let jetstream = self.jetstream_of(process);
         let restart_in = restarts.then(|| {
             let turn = Arc::make_mut(&mut self.next_restarts).entry(jetstream).or_insert(now);
             let at = now.max(*turn);

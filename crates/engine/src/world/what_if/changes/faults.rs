@@ -50,7 +50,8 @@ fn subject(run: &Run, target: &str) -> String {
 
 /// Returns the faults among inputs, each with its indexes and in words.
 fn faults(topology: &Topology, inputs: &[&Input]) -> Vec<(Range<usize>, String)> {
-    let (mut all, mut next) = (Vec::new(), 0);
+    let mut all = Vec::new();
+    let mut next = 0;
     while let Some(rest @ [first, ..]) = inputs.get(next..) {
         let (count, text) = whole_cluster(topology, rest).unwrap_or_else(|| match first {
             Input::Fault(fault) if !is_heal(fault) => (1, Some(fault.sentence())),

@@ -67,7 +67,8 @@ impl ChangeKind {
                 Some(offer) if offer.values.contains(&found.value) => {}
                 Some(offer) => offer.values.push(found.value),
                 None => {
-                    let (target, values) = (found.target, vec![found.value]);
+                    let target = found.target;
+                    let values = vec![found.value];
                     offers.push(Offer { target, values, ready: self.ready.to_vec() });
                 }
             }

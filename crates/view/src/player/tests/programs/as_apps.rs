@@ -11,7 +11,8 @@ use super::{FOR_EVER, NAME, TWO_ORDERS, apply, ran, run, seek_last_order, stop};
 
 /// Returns the program's lines: the server, the state, and whether it is connected there.
 fn lines(page: &mut Page) -> Vec<(ProcId, LinkState, bool)> {
-    let (process, model) = (page.program().process, page.player.view_model());
+    let process = page.program().process;
+    let model = page.player.view_model();
     let own = model.stage.links.iter().filter(|line| line.ends[0] == process);
     own.map(|line| (line.ends[1], line.state, line.connected)).collect()
 }
@@ -53,7 +54,8 @@ fn isolating_it_is_one_fault_that_leaves_the_regions_joined() {
 fn its_cut_link_is_drawn_and_the_heal_is_marked() {
     let mut page = ran("connect");
     let first = lines(&mut page)[0].0;
-    let (a, b) = (NAME.to_owned(), page.player.world().name(first).to_owned());
+    let a = NAME.to_owned();
+    let b = page.player.world().name(first).to_owned();
     apply(&mut page, CUT.between(&a, &b));
     page.settle();
     let drawn = lines(&mut page);

@@ -71,10 +71,8 @@ impl Worker {
             Some(Wait::Ack(at) | Wait::Until(at)) => Some(at),
             _ => None,
         };
-        let (acts, until) = (
-            std::mem::take(&mut self.acts),
-            timer.into_iter().chain(self.ping).chain(self.redial).min(),
-        );
+        let acts = std::mem::take(&mut self.acts);
+        let until = timer.into_iter().chain(self.ping).chain(self.redial).min();
         serde_json::to_string(&Reply { acts, until, waits: self.at }).ok()
     }
 
@@ -184,7 +182,9 @@ impl Page {
 
     /// Runs code in a new program.
     pub(crate) fn start(&mut self, code: &str) {
-        let (language, region, code) = (Language::Python, "us-east".to_owned(), code.to_owned());
+        let language = Language::Python;
+        let region = "us-east".to_owned();
+        let code = code.to_owned();
         self.command(ProgramCommand::New { language, region, code });
     }
 

@@ -56,7 +56,8 @@ fn seek_last_order(page: &mut Page) {
 #[test]
 fn a_run_is_told_like_any_action_and_comes_to_rest() {
     let mut page = ran(TWO_ORDERS);
-    let (model, program) = (page.player.view_model(), page.program());
+    let model = page.player.view_model();
+    let program = page.program();
     assert_eq!((program.state, &*page.printed()), (ProgramState::Finished, "ack\nack\nend\n"));
     assert_eq!(
         program.output.text(Stream::Note),
@@ -330,7 +331,8 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
 
 /// Repeats the run of a page with a change, and puts the changed run on the stage.
 fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) {
-    let (mut what_if, scene) = (WhatIf::default(), &mut scene());
+    let mut what_if = WhatIf::default();
+    let scene = &mut scene();
     change(&mut what_if, &mut OnStage { scene, player: &mut page.player, reduced_motion: false });
     while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }, 500)
     {

@@ -80,7 +80,8 @@ fn a_lost_message_of_a_program_counts() {
     let mut page = ran("connect\norder");
     apply(&mut page, CRASH.set("us-east", LOSE_DISK));
     page.settle();
-    let (world, results) = (page.player.world(), page.player.world().results());
+    let world = page.player.world();
+    let results = page.player.world().results();
     let lost: Vec<_> = results.entries(Count::Lost).map(|entry| entry.message).collect();
     assert_eq!(lost.len(), 1);
     assert!(world.latest_messages_of(world.process(NAME).unwrap()).eq(lost));

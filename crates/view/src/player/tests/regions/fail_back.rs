@@ -25,7 +25,9 @@ impl User {
 #[test]
 fn the_guidance_names_other_copies_and_leads_home_without_a_gap() {
     let mut user = User::with_three_regions();
-    let (orders, copy, all) = (stream(US, "ORDERS"), stream(EU, "ORDERS-COPY"), stream(AP, "ALL"));
+    let orders = stream(US, "ORDERS");
+    let copy = stream(EU, "ORDERS-COPY");
+    let all = stream(AP, "ALL");
     user.does(&orders, "Mirror", &[(REGION, "eu-west")]);
     user.does(&orders, "Use as source", &[(REGION, "ap-south")]);
     user.publishes("checkout", 1);
@@ -64,7 +66,8 @@ fn the_guidance_names_other_copies_and_leads_home_without_a_gap() {
 #[test]
 fn a_second_mirror_is_named_before_its_origin_is_deleted() {
     let mut user = User::with_three_regions();
-    let (orders, copy) = (stream(US, "ORDERS"), stream(EU, "ORDERS-COPY"));
+    let orders = stream(US, "ORDERS");
+    let copy = stream(EU, "ORDERS-COPY");
     for region in ["eu-west", "ap-south"] {
         user.does(&orders, "Mirror", &[(REGION, region)]);
     }

@@ -40,7 +40,8 @@ fn a_missing_origin_is_named_and_has_no_line() {
 #[test]
 fn forms_fit_a_super_cluster_and_a_leaf_beside_it() {
     let mut user = User::with_gateways();
-    let (first, orders) = (Entity::Cluster(US), stream(US, "ORDERS"));
+    let first = Entity::Cluster(US);
+    let orders = stream(US, "ORDERS");
     says(&user.opens(&first, "Add region", &[]).line(), "--link gateway");
     says(user.opens(&orders, "Move to region…", &[]).fields[0].flag.help, "moves");
 
