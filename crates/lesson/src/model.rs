@@ -12,7 +12,7 @@ use super::condition::{Condition, Query, Value};
 use super::prose::{Block, StyledText};
 
 /// The default time for which a lesson waits for the engine.
-pub const PATIENCE: Span = Span::secs(60);
+pub(crate) const PATIENCE: Span = Span::secs(60);
 
 /// A lesson.
 #[derive(Debug, Clone, PartialEq)]

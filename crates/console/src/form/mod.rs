@@ -143,7 +143,7 @@ impl Form {
     }
 
     /// Returns whether there is something to fill in.
-    pub fn has_open_fields(&self) -> bool {
+    pub(crate) fn has_open_fields(&self) -> bool {
         self.fields.iter().any(|field| !field.is_fixed && field.is_first)
     }
 

@@ -11,7 +11,7 @@ use super::value::Value;
 
 /// Returns whether a line is Python, with the command for the call in it, if the table has one. Unknown names
 /// are in capitals.
-pub fn as_command(line: &str) -> Option<Option<String>> {
+pub(crate) fn as_command(line: &str) -> Option<Option<String>> {
     let line = line.trim();
     let keywords = [
         "await ", "async ", "import ", "from ", "print(", "for ", "with ", "def ", "try:",

@@ -31,7 +31,7 @@ mod value;
 pub use action::{latest, latest_of};
 pub use build::{code, stored};
 pub use code::Code;
-pub use from_python::as_command;
+pub(crate) use from_python::as_command;
 pub use language::Language;
 pub use notes::{NOTES, Note};
 pub use snippet::{KeyCall, ObjectCall, Snippet, WorkAnswer};

@@ -153,7 +153,7 @@ impl ConsumerDraft {
     }
 
     /// Returns the subject and body that create it as an ordered pull consumer, as nats.js and async-nats do.
-    pub fn ordered_pull(&self, stream: &str, name: &str) -> (String, String) {
+    pub(crate) fn ordered_pull(&self, stream: &str, name: &str) -> (String, String) {
         let mut config = self.config("none");
         config.insert("name".to_owned(), Value::from(name));
         config.insert("max_deliver".to_owned(), Value::from(1));

@@ -275,7 +275,7 @@ impl Client {
     }
 
     /// Replaces the servers it may connect to. It keeps its connection until it is told to reconnect.
-    pub fn set_servers(&mut self, servers: Vec<ProcId>) {
+    pub(crate) fn set_servers(&mut self, servers: Vec<ProcId>) {
         self.connection.set_servers(servers);
     }
 

@@ -96,7 +96,7 @@ impl Wire {
     }
 
     /// Marks the connection as closed.
-    pub fn connection_closed(&mut self) {
+    pub(crate) fn connection_closed(&mut self) {
         self.closed = true;
         self.open = false;
     }

@@ -148,7 +148,7 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
 
     /// Returns whether any process has another event at this very moment. Only for use while a process
     /// handles a frame, a connection or a timer, not an input.
-    pub fn has_more_now(&self) -> bool {
+    pub(crate) fn has_more_now(&self) -> bool {
         self.core.queue.peek().is_some_and(|(at, _)| at <= self.core.now)
     }
 
@@ -256,7 +256,7 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
     }
 
     /// Sets a timer that fires after this span.
-    pub fn set_timer(&mut self, after: Span, timer: P::Timer) -> TimerId {
+    pub(crate) fn set_timer(&mut self, after: Span, timer: P::Timer) -> TimerId {
         let id = self.core.set_timer(self.me, after, timer, self.cause);
         self.timers.insert(id);
         id
@@ -270,7 +270,7 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
 
     /// Ends the process as [`Context::exit`] does if [`OneShotFault::Crash`] is set for it, and returns
     /// whether it is. It is for a moment at which the process sends no frame that the fault could hit.
-    pub fn crash_if_set(&mut self) -> bool {
+    pub(crate) fn crash_if_set(&mut self) -> bool {
         let shots = &mut self.core.one_shots;
         let at = shots.iter().position(|set| (set.0, set.1) == (self.me, OneShotFault::Crash));
         let Some((process, _, cause)) = at.map(|at| shots.remove(at)) else { return false };
@@ -280,12 +280,12 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
 
     /// Ends the process as [`Context::exit`] does. Its supervisor starts it again after this span, unless
     /// somebody else does before.
-    pub fn exit_and_start_again(&mut self, after: Span) {
+    pub(crate) fn exit_and_start_again(&mut self, after: Span) {
         self.core.exits.push(Exit { process: self.me, cause: self.cause, again: Some(after) });
     }
 
     /// Cancels a timer; does nothing if it fired already.
-    pub fn cancel_timer(&mut self, id: TimerId) {
+    pub(crate) fn cancel_timer(&mut self, id: TimerId) {
         self.timers.remove(&id);
     }
 }

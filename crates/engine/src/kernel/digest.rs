@@ -29,7 +29,7 @@ impl Digest {
 
     /// Folds which variant of its type a value is. The compiler numbers them, so no two are alike.
     #[inline]
-    pub fn variant<T>(&mut self, value: &T) {
+    pub(crate) fn variant<T>(&mut self, value: &T) {
         discriminant(value).hash(self);
     }
 

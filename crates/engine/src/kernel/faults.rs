@@ -149,7 +149,7 @@ impl<P: Process> Sim<P> {
     }
 
     /// Sets a one-shot fault for the next matching frame that this process sends or receives.
-    pub fn set_one_shot(&mut self, process: ProcId, one_shot: OneShotFault) -> EventId {
+    pub(crate) fn set_one_shot(&mut self, process: ProcId, one_shot: OneShotFault) -> EventId {
         self.core.position += 1;
         self.core.one_shots.retain(|set| (set.0, set.1) != (process, one_shot));
         let event = self.core.record(process, None, EventKind::OneShotSet { one_shot });
@@ -158,26 +158,26 @@ impl<P: Process> Sim<P> {
     }
 
     /// Removes all one-shot faults of a process.
-    pub fn clear_one_shots(&mut self, process: ProcId) -> EventId {
+    pub(crate) fn clear_one_shots(&mut self, process: ProcId) -> EventId {
         self.core.position += 1;
         self.core.clear_one_shots(process);
         self.core.record(process, None, EventKind::OneShotsCleared)
     }
 
     /// Returns the one-shot faults that are set.
-    pub fn one_shots(&self) -> impl Iterator<Item = (ProcId, OneShotFault)> {
+    pub(crate) fn one_shots(&self) -> impl Iterator<Item = (ProcId, OneShotFault)> {
         self.core.one_shots.iter().map(|(process, one_shot, _)| (*process, *one_shot))
     }
 
     /// Changes the properties of the link between two processes, for what is sent from now on.
-    pub fn set_link(&mut self, a: ProcId, b: ProcId, spec: LinkSpec) -> EventId {
+    pub(crate) fn set_link(&mut self, a: ProcId, b: ProcId, spec: LinkSpec) -> EventId {
         self.core.position += 1;
         self.core.net.link_mut(a, b).spec = spec;
         self.core.record(a, None, EventKind::LinkChanged { peer: b, spec })
     }
 
     /// Sets a link's properties before the simulation starts; records no event.
-    pub fn prepare_link(&mut self, a: ProcId, b: ProcId, spec: LinkSpec) {
+    pub(crate) fn prepare_link(&mut self, a: ProcId, b: ProcId, spec: LinkSpec) {
         self.core.net.link_mut(a, b).spec = spec;
     }
 

@@ -113,7 +113,7 @@ impl<P: Process> Sim<P> {
     }
 
     /// Returns whether such an input waits in the backlog of a process that is, or was, frozen.
-    pub fn has_queued_input(&self, id: ProcId, is: impl Fn(&P::Input) -> bool) -> bool {
+    pub(crate) fn has_queued_input(&self, id: ProcId, is: impl Fn(&P::Input) -> bool) -> bool {
         let waits =
             |(_, due): &(EventId, Stimulus<P>)| matches!(due, Stimulus::Input(input) if is(input));
         self.slots.get(id.0 as usize).is_some_and(|slot| slot.backlog.iter().any(waits))

@@ -45,7 +45,7 @@ impl Time {
 
     /// Returns this moment as shown by a clock that is `ahead` nanoseconds fast, or slow if that is
     /// negative.
-    pub const fn shifted(self, ahead: i64) -> Self {
+    pub(crate) const fn shifted(self, ahead: i64) -> Self {
         Self(self.0.saturating_add_signed(ahead))
     }
 

@@ -92,7 +92,7 @@ impl Headers {
     }
 
     /// Does the same as [`get`](Self::get), for values that need not be UTF-8.
-    pub fn get_bytes(&self, name: &str) -> Option<&[u8]> {
+    pub(crate) fn get_bytes(&self, name: &str) -> Option<&[u8]> {
         let name = name.as_bytes();
         self.lines()
             .find_map(|line| line.text.strip_prefix(name)?.strip_prefix(b":"))
@@ -149,7 +149,7 @@ impl Headers {
     /// Returns the block with another value for the first header of this name, in the same place; without
     /// one the header is added at the end.
     #[must_use]
-    pub fn replaced(&self, name: &str, value: &str) -> Self {
+    pub(crate) fn replaced(&self, name: &str, value: &str) -> Self {
         let is_it = |line: &Line<'_>| {
             line.text.strip_prefix(name.as_bytes()).is_some_and(|rest| rest.starts_with(b":"))
         };
@@ -186,7 +186,7 @@ impl Headers {
 
     /// Returns the block without status and description on its first line.
     #[must_use]
-    pub fn without_status(&self) -> Self {
+    pub(crate) fn without_status(&self) -> Self {
         match find_crlf(&self.0) {
             Some(end) if end > VERSION.len() && self.0.starts_with(VERSION) => {
                 Self([VERSION, &self.0[end..]].concat().into())
@@ -197,7 +197,7 @@ impl Headers {
 
     /// Returns the block as a stream stores it: without status and without the header in which servers tell
     /// each other about the client, and `None` when nothing else was there.
-    pub fn for_storage(&self) -> Option<Self> {
+    pub(crate) fn for_storage(&self) -> Option<Self> {
         const CLIENT: &str = "Nats-Request-Info";
         let stored = self.without_status();
         if stored.lines().any(|line| line.text.starts_with(CLIENT.as_bytes())) {

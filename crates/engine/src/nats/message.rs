@@ -41,7 +41,7 @@ impl Message {
 
     /// Returns the message with one more header at the end of its block.
     #[must_use]
-    pub fn with_header(mut self, name: &str, value: &str) -> Self {
+    pub(crate) fn with_header(mut self, name: &str, value: &str) -> Self {
         self.headers = Some(match &self.headers {
             Some(headers) => headers.with(name, value),
             None => Headers::new([(name, value)]),

@@ -16,7 +16,7 @@ pub fn tokens(subject: &str) -> Split<'_, char> {
 }
 
 /// Returns whether `subject` may be published to in pedantic mode: well-formed tokens and no wildcards.
-pub fn is_valid_subject(subject: &str) -> bool {
+pub(crate) fn is_valid_subject(subject: &str) -> bool {
     is_valid_pattern(subject) && is_literal(subject)
 }
 
@@ -46,7 +46,7 @@ pub fn is_literal(subject: &str) -> bool {
 }
 
 /// Returns whether `subject` has an empty token. Such a subject matches nothing.
-pub fn has_empty_token(subject: &str) -> bool {
+pub(crate) fn has_empty_token(subject: &str) -> bool {
     has_empty_token_bytes(subject.as_bytes())
 }
 

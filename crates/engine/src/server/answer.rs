@@ -17,7 +17,7 @@ use crate::nats::{Headers, Subject};
 
 /// An answer.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Answer {
+pub(crate) struct Answer {
     /// Its JSON.
     pub json: Bytes,
     /// The code of the error it carries.

@@ -34,7 +34,7 @@ impl Server {
     }
 
     /// Returns whether it accepts connections on a port.
-    pub fn listens_on(&self, port: Port) -> bool {
+    pub(crate) fn listens_on(&self, port: Port) -> bool {
         port != CLIENT_PORT || !self.is_lame_duck()
     }
 

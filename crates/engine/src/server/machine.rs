@@ -80,7 +80,7 @@ impl Server {
     }
 
     /// Sets a condition of the machine, whether the server runs or not.
-    pub fn set_machine(&mut self, what: &Condition) {
+    pub(crate) fn set_machine(&mut self, what: &Condition) {
         match what {
             Condition::Disk(latency) => self.disk.latency = *latency,
             Condition::Clock(ahead) => self.cluster.ahead = *ahead,

@@ -52,10 +52,8 @@ use reload::Pending;
 use router::Target;
 
 pub use config::{GatewayRemote, LeafRemote, ServerConfig};
-pub use frame::{
-    Account, CLIENT_PORT, Frame, GATEWAY_PORT, GatewayOp, LEAF_PORT, LeafInfo, LeafOp, ROUTE_PORT,
-    RaftFrame, Relayed, RouteOp,
-};
+pub use frame::{Account, Frame, GatewayOp, LeafInfo, LeafOp, RaftFrame, Relayed, RouteOp};
+pub(crate) use frame::{CLIENT_PORT, GATEWAY_PORT, LEAF_PORT, ROUTE_PORT};
 pub use hosted::{Damage, HostedConsumer, HostedSourcing, HostedStream, Record, Sourcings};
 pub use machine::Condition;
 pub use meta::{

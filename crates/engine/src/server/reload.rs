@@ -47,14 +47,14 @@ impl ServerConfig {
     }
 
     /// Returns whether a server with this configuration must restart to have that of a file.
-    pub fn needs_restart_for(&self, file: &Self) -> bool {
+    pub(crate) fn needs_restart_for(&self, file: &Self) -> bool {
         self.reloaded(file) != *file
     }
 }
 
 impl Server {
     /// Returns a server that has never run, and joins a meta group that others have founded.
-    pub fn joining(config: ServerConfig) -> Self {
+    pub(crate) fn joining(config: ServerConfig) -> Self {
         let pending = Pending { joins: true, ..Pending::default() };
         Self { pending, is_recovering_meta: true, ..Self::new(config) }
     }
@@ -70,7 +70,7 @@ impl Server {
     }
 
     /// Replaces its configuration file, whether it runs or not.
-    pub fn write_config(&mut self, file: Arc<ServerConfig>) {
+    pub(crate) fn write_config(&mut self, file: Arc<ServerConfig>) {
         self.pending.file = Some(file);
     }
 

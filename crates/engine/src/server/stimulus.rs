@@ -49,7 +49,7 @@ pub enum ServerStimulus {
 
 impl ServerStimulus {
     /// Converts a kernel stimulus; `None` for inputs, which the owner converts.
-    pub fn from_kernel<P: Process<Frame = Frame>>(
+    pub(crate) fn from_kernel<P: Process<Frame = Frame>>(
         stimulus: Stimulus<P>,
         timer: impl FnOnce(P::Timer) -> Option<Timer>,
     ) -> Option<Self> {

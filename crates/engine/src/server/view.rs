@@ -23,7 +23,7 @@ impl Server {
         &self.cluster.assignments
     }
     /// Returns the answer to `STREAM.INFO`, as its replica of the stream knows it.
-    pub fn answer_info(
+    pub(crate) fn answer_info(
         &self,
         now: Time,
         endpoint: Endpoint<'_>,

@@ -153,7 +153,7 @@ impl Condition {
     }
 
     /// Returns its query, if it only asks for a value of one thing.
-    pub fn into_query(mut self) -> Option<Query> {
+    pub(crate) fn into_query(mut self) -> Option<Query> {
         let test = self.tests.pop()?;
         let asks = !self.negated && self.tests.is_empty() && test.right.is_none();
         Some(test.left).filter(|query| asks && query.is_single())

@@ -50,7 +50,7 @@ pub enum Operator {
 
 impl Value {
     /// Returns whether it is more than nothing, which is the test of a condition without a comparison.
-    pub fn is_truthy(&self) -> bool {
+    pub(crate) fn is_truthy(&self) -> bool {
         match self {
             Self::None => false,
             Self::Number(number) => *number > 0,

@@ -184,7 +184,7 @@ impl Playthrough {
     }
 
     /// Returns the items that were passed, each with its place and its entry.
-    pub fn passed_items(&self) -> impl Iterator<Item = ((usize, usize), &Item, &LogEntry)> {
+    pub(crate) fn passed_items(&self) -> impl Iterator<Item = ((usize, usize), &Item, &LogEntry)> {
         self.log_by_step().filter_map(|(step, entry)| match entry.event {
             LessonEvent::Passed(item) => {
                 Some(((step, item), self.lesson.item((step, item))?, entry))

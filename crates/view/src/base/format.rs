@@ -48,7 +48,7 @@ pub fn brief(span: Span) -> String {
 }
 
 /// Returns the time that is left, in whole seconds: more than nothing is at least a second.
-pub fn time_left(span: Span) -> String {
+pub(crate) fn time_left(span: Span) -> String {
     brief(Span::secs(span.0.div_ceil(1_000_000_000)))
 }
 
@@ -91,7 +91,7 @@ pub fn rounded(value: f64, decimals: i32) -> f64 {
 
 /// Returns [`rounded`] as text. A picture has thousands of numbers, and this is several times faster than
 /// formatting a float.
-pub fn decimal(value: f64, decimals: u32) -> String {
+pub(crate) fn decimal(value: f64, decimals: u32) -> String {
     let scaled = (value * f64::from(10_u32.pow(decimals))).round();
     let mut rest = if scaled.is_finite() { scaled.abs() as u64 } else { 0 };
     let is_negative = rest > 0 && value < 0.0;
@@ -173,7 +173,7 @@ fn push_visible(out: &mut String, c: char) {
 }
 
 /// Returns a small number as a word: `two`; others in digits.
-pub fn spelled(number: u64) -> String {
+pub(crate) fn spelled(number: u64) -> String {
     const WORDS: [&str; 11] =
         ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
     let word = usize::try_from(number).ok().and_then(|number| WORDS.get(number));
@@ -200,7 +200,7 @@ pub fn short(text: &str, most: usize) -> String {
 }
 
 /// Returns the properties of a link in a few words: "84 ms", "84 ms + 5 ms · 20 % lost".
-pub fn link_properties(spec: &LinkSpec) -> String {
+pub(crate) fn link_properties(spec: &LinkSpec) -> String {
     let mut text = spec.latency.to_string();
     if spec.jitter.0 > 0 {
         text.push_str(&format!(" + {}", spec.jitter));

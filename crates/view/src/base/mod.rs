@@ -5,5 +5,5 @@ mod entity_id;
 pub mod format;
 pub mod names;
 pub(crate) mod pace;
-pub mod palette;
-pub mod traffic_class;
+pub(crate) mod palette;
+pub(crate) mod traffic_class;

@@ -62,7 +62,7 @@ impl<'a> Names<'a> {
     }
 
     /// Returns whether a process is a server.
-    pub fn is_server(&self, process: ProcId) -> bool {
+    pub(crate) fn is_server(&self, process: ProcId) -> bool {
         self.world.server(process).is_some()
     }
 
@@ -153,7 +153,11 @@ impl<'a> Names<'a> {
     }
 
     /// Returns the stream in the JetStream of a process that stores a subject, and its leader.
-    pub fn stream_for(&self, member: ProcId, subject: &str) -> Option<(Entity, Option<ProcId>)> {
+    pub(crate) fn stream_for(
+        &self,
+        member: ProcId,
+        subject: &str,
+    ) -> Option<(Entity, Option<ProcId>)> {
         let jetstream = self.world.jetstream_of(member);
         let streams = self.world.streams();
         let found = streams.iter().find(|stream| {

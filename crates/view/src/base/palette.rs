@@ -45,11 +45,11 @@ pub enum Token {
 }
 
 /// The number of tints for subjects.
-pub const TINTS: u8 = 6;
+pub(crate) const TINTS: u8 = 6;
 
 /// The contrast that a token needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MinContrast {
+pub(crate) enum MinContrast {
     /// A background: it lies under everything else.
     Surface,
     /// Decoration without a meaning.
@@ -128,7 +128,7 @@ impl Token {
     }
 
     /// Returns the contrast that it needs.
-    pub const fn min_contrast(self) -> MinContrast {
+    pub(crate) const fn min_contrast(self) -> MinContrast {
         self.row().1
     }
 
@@ -148,7 +148,7 @@ impl Token {
     }
 
     /// Returns the tint of a subject: always the same for the same subject.
-    pub fn of_subject(subject: &str) -> Self {
+    pub(crate) fn of_subject(subject: &str) -> Self {
         // FNV-1a, folded once more because its low bits are weak for short texts. Among many good hashes,
         // this one gives different tints to subjects that scenes and lessons show together; a test names
         // them.
@@ -161,7 +161,7 @@ impl Token {
 }
 
 /// Returns the contrast between two colours as WCAG 2 defines it, 1 to 21.
-pub fn contrast(a: u32, b: u32) -> f64 {
+pub(crate) fn contrast(a: u32, b: u32) -> f64 {
     let a = luminance(a);
     let b = luminance(b);
     (a.max(b) + 0.05) / (a.min(b) + 0.05)

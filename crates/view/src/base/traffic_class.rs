@@ -76,7 +76,8 @@ impl Class {
     ];
 
     /// The traffic among servers that keeps replicas equal and leaders known: Raft, and heartbeats.
-    pub const INNER: [Self; 4] = [Self::Replicate, Self::ReplicateAck, Self::Vote, Self::Heartbeat];
+    pub(crate) const INNER: [Self; 4] =
+        [Self::Replicate, Self::ReplicateAck, Self::Vote, Self::Heartbeat];
 
     /// Returns its name, for the legend, the filter and screen readers.
     pub const fn label(self) -> &'static str {
@@ -158,7 +159,7 @@ impl Class {
 
     /// Returns the class of a frame without its history. Every answer of a Raft follower counts as one to new
     /// entries, though it may be to a heartbeat; [`Class::of`] tells them apart.
-    pub fn of_frame(frame: &Frame) -> Self {
+    pub(crate) fn of_frame(frame: &Frame) -> Self {
         // A consumer's idle heartbeats and flow control, and the end of a pull that has waited in vain.
         let status = frame.message().and_then(Message::status);
         if status.is_some_and(|(code, _)| matches!(code, 100 | 408)) {

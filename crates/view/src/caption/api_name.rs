@@ -4,7 +4,7 @@ use crate::base::traffic_class::is_api;
 
 /// Returns the readable name of an API subject: `$JS.API.STREAM.INFO.ORDERS` becomes `STREAM.INFO
 /// ORDERS`.
-pub fn api_name(subject: &str) -> String {
+pub(crate) fn api_name(subject: &str) -> String {
     let Some((_, rest)) = subject.split_once(".API.").filter(|_| is_api(subject)) else {
         return subject.to_owned();
     };

@@ -16,7 +16,7 @@ const MOST: usize = 40;
 
 /// Returns the chain of causes of an event, the event itself first. An arrival and its sending are listed
 /// once, as the sending, except at the very beginning of the chain.
-pub fn why(names: Names<'_>, event: EventId) -> Vec<Reason> {
+pub(crate) fn why(names: Names<'_>, event: EventId) -> Vec<Reason> {
     let mut reasons: Vec<Reason> = Vec::new();
     let mut left_out = 0_usize;
     for (n, event) in causes(names, event).enumerate() {

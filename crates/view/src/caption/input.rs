@@ -203,7 +203,7 @@ fn publishes(out: CaptionBuilder, message: &Draft) -> CaptionBuilder {
 }
 
 /// Adds the description of a call, to follow the client's name: " publishes orders.new".
-pub fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder {
+pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder {
     let times = |out: CaptionBuilder, n: u32| {
         if n == 1 { out } else { out.text(&format!(" {}", count(u64::from(n), "time"))) }
     };

@@ -6,7 +6,7 @@
 pub mod a11y;
 mod api_name;
 mod bucket;
-pub mod cause_chain;
+pub(crate) mod cause_chain;
 mod client_note;
 pub mod consumer;
 mod frames;
@@ -35,10 +35,11 @@ use super::events::step_index::Hop;
 use super::model::Caption;
 use super::model::caption_builder::CaptionBuilder;
 
-pub use api_name::api_name;
-pub use input::describe_call;
-pub use input_summary::describe_input;
-pub use pulls_and_acks::{AckMessage, Pull};
+pub(crate) use api_name::api_name;
+pub(crate) use input::describe_call;
+pub(crate) use input_summary::describe_input;
+pub(crate) use pulls_and_acks::AckMessage;
+pub use pulls_and_acks::Pull;
 pub use story::{Story, story};
 
 /// The number of earlier events that are searched for a similar one.

@@ -60,9 +60,9 @@ impl Pull {
 
 /// An ack, NAK, term or progress report for a delivered message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct AckMessage {
+pub(crate) struct AckMessage {
     /// The delivery it is for.
-    pub delivery: Delivery,
+    pub(crate) delivery: Delivery,
     kind: Kind,
 }
 
@@ -76,7 +76,7 @@ enum Kind {
 
 impl AckMessage {
     /// Parses one; none if the message is not one.
-    pub fn of(message: &Message) -> Option<Self> {
+    pub(crate) fn of(message: &Message) -> Option<Self> {
         let delivery = Delivery::parse(&message.subject)?;
         let text = message.text();
         let kind = match text.trim() {
@@ -89,7 +89,7 @@ impl AckMessage {
     }
 
     /// Returns a short label: "ack 3".
-    pub fn tag(&self) -> String {
+    pub(crate) fn tag(&self) -> String {
         let word = match self.kind {
             Kind::Ack => "ack",
             Kind::Nak => "nak",

@@ -12,10 +12,10 @@ const CURSOR: f64 = 0.78;
 
 /// A piecewise linear map from virtual time to a place on the axis.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Axis {
+pub(crate) struct Axis {
     knots: Vec<(Time, f64)>,
     /// Idle stretches: left edge, width, real length.
-    pub idle_gaps: Vec<(f64, f64, Span)>,
+    pub(crate) idle_gaps: Vec<(f64, f64, Span)>,
     left: f64,
     right: f64,
 }
@@ -23,7 +23,7 @@ pub struct Axis {
 impl Axis {
     /// Creates an axis that begins at `x0` and is `width` wide. `times` are the moments at which something
     /// happens, in order; `idle(n)` returns whether nothing was under way between the `n`th and the next one.
-    pub fn new(
+    pub(crate) fn new(
         times: &[Time],
         idle: impl Fn(usize) -> bool,
         cursor: Time,
@@ -71,24 +71,24 @@ impl Axis {
     }
 
     /// Returns the place of a moment, also beyond the edges.
-    pub fn x(&self, at: Time) -> f64 {
+    pub(crate) fn x(&self, at: Time) -> f64 {
         if self.knots.is_empty() { self.left } else { self.place(at) }
     }
 
     /// Returns whether a place is on the axis.
-    pub fn shows(&self, x: f64) -> bool {
+    pub(crate) fn shows(&self, x: f64) -> bool {
         x >= self.left - 0.5 && x <= self.right + 0.5
     }
 
     /// Returns the first and the last moment on the axis at which something happens.
-    pub fn window(&self) -> (Time, Time) {
+    pub(crate) fn window(&self) -> (Time, Time) {
         let mut shown = self.knots.iter().filter(|(_, x)| self.shows(*x)).map(|(at, _)| *at);
         let first = shown.next().unwrap_or_default();
         (first, shown.next_back().unwrap_or(first))
     }
 
     /// Returns the moments on the axis at which something happens, with their places.
-    pub fn moments(&self) -> impl Iterator<Item = (Time, f64)> {
+    pub(crate) fn moments(&self) -> impl Iterator<Item = (Time, f64)> {
         self.knots.iter().copied().filter(|(_, x)| self.shows(*x))
     }
 

@@ -18,7 +18,7 @@ pub struct Filter {
 impl Filter {
     /// Returns the default for a world with this number of clusters: heartbeats and protocol are hidden, and
     /// with more than one cluster also the Raft traffic.
-    pub fn for_clusters(clusters: usize) -> Self {
+    pub(crate) fn for_clusters(clusters: usize) -> Self {
         let mut hidden = BTreeSet::from([Class::Heartbeat, Class::Protocol]);
         if clusters > 1 {
             hidden.extend([Class::Replicate, Class::ReplicateAck, Class::Vote]);
@@ -32,7 +32,7 @@ impl Filter {
     }
 
     /// Returns whether all of [`Class::INNER`] is shown.
-    pub fn shows_inner(&self) -> bool {
+    pub(crate) fn shows_inner(&self) -> bool {
         Class::INNER.into_iter().all(|class| self.shows(class))
     }
 
@@ -80,7 +80,7 @@ impl Appearance {
     }
 
     /// Returns whether it is a step of its own.
-    pub fn is_step(self, filter: &Filter) -> bool {
+    pub(crate) fn is_step(self, filter: &Filter) -> bool {
         match self {
             Self::Leaves(_) => false,
             Self::Mark(_, step) => step && self.is_shown(filter),

@@ -17,7 +17,7 @@ const RECENT: usize = 20_000;
 
 /// The part of one server in a message's path.
 #[derive(Debug, Clone, Copy)]
-pub struct TraceHop<'a> {
+pub(crate) struct TraceHop<'a> {
     /// The server.
     pub at: ProcId,
     /// The process from which it got the message.
@@ -32,7 +32,7 @@ pub struct TraceHop<'a> {
 
 impl<'a> TraceHop<'a> {
     /// Reads an event; none if it is not part of a trace.
-    pub fn of(names: Names<'a>, event: &'a Event) -> Option<Self> {
+    pub(crate) fn of(names: Names<'a>, event: &'a Event) -> Option<Self> {
         let EventKind::Note(Note::Server(server::Note::Traced { subject, to, stream })) =
             &event.kind
         else {
@@ -46,7 +46,11 @@ impl<'a> TraceHop<'a> {
     }
 
     /// Adds the receivers: "n3 and to ORDERS".
-    pub fn describe_receivers(self, names: Names<'_>, out: CaptionBuilder) -> CaptionBuilder {
+    pub(crate) fn describe_receivers(
+        self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+    ) -> CaptionBuilder {
         let out = out.processes(names, self.to);
         let Some(stream) = self.stream else { return out };
         let out = if self.to.is_empty() { out } else { out.text(" and to ") };
@@ -54,13 +58,13 @@ impl<'a> TraceHop<'a> {
     }
 
     /// Returns whether no subscriber and no stream gets the message.
-    pub fn is_nowhere(self) -> bool {
+    pub(crate) fn is_nowhere(self) -> bool {
         self.to.is_empty() && self.stream.is_none()
     }
 }
 
 /// Returns the path of the messages that were traced since `began`, as far as they have come.
-pub fn since(names: Names<'_>, began: Time) -> Vec<TraceHop<'_>> {
+pub(crate) fn since(names: Names<'_>, began: Time) -> Vec<TraceHop<'_>> {
     let events = names.trace().iter().rev().take(RECENT).take_while(|event| event.at >= began);
     let mut parts: Vec<TraceHop<'_>> =
         events.filter_map(|event| TraceHop::of(names, event)).collect();
@@ -69,7 +73,7 @@ pub fn since(names: Names<'_>, began: Time) -> Vec<TraceHop<'_>> {
 }
 
 /// Returns the time at which a client traced a message, if that was its last operation and recent.
-pub fn last(world: &World) -> Option<Time> {
+pub(crate) fn last(world: &World) -> Option<Time> {
     let is_traced = |call: &Call| match call {
         Call::Publish { message, .. } => message.headers.iter().any(|(name, _)| name == TRACE_DEST),
         _ => false,
@@ -84,7 +88,11 @@ pub fn last(world: &World) -> Option<Time> {
 
 /// Describes the whole path: "The trace of orders.new leads from cli to n2, from n2 to n3 and to ORDERS, from
 /// n3 to audit".
-pub fn describe_path(names: Names<'_>, out: CaptionBuilder, began: Time) -> Option<CaptionBuilder> {
+pub(crate) fn describe_path(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    began: Time,
+) -> Option<CaptionBuilder> {
     let parts = since(names, began);
     let first = parts.first()?;
     let out = out.text("The trace of ").message(first.subject).text(" leads from ");

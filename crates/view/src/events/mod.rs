@@ -3,7 +3,7 @@
 pub mod filter;
 mod gateway_reply;
 pub(crate) mod kinds;
-pub mod message_trace;
+pub(crate) mod message_trace;
 pub(crate) mod related;
 pub(crate) mod routine;
 pub(crate) mod step_index;

@@ -74,7 +74,7 @@ impl Related {
     }
 
     /// Adds the path of the message that a client has just traced, as far as it has come.
-    pub fn add_traced(&mut self, names: Names<'_>) {
+    pub(crate) fn add_traced(&mut self, names: Names<'_>) {
         let Some(began) = message_trace::last(names.world()) else { return };
         for part in message_trace::since(names, began) {
             self.processes.insert(part.at);
@@ -109,7 +109,7 @@ impl Related {
     }
 
     /// Returns whether a thing is itself one of those.
-    pub fn is_focus(&self, thing: &Entity) -> bool {
+    pub(crate) fn is_focus(&self, thing: &Entity) -> bool {
         self.focus.contains(thing)
     }
 

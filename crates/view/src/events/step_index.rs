@@ -57,15 +57,15 @@ pub struct VisibleEvent {
 
 /// The stop or start of a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct LifecycleEvent {
+pub(crate) struct LifecycleEvent {
     /// The event.
-    pub event: EventId,
+    pub(crate) event: EventId,
     /// The process.
-    pub process: ProcId,
+    pub(crate) process: ProcId,
     /// The time.
-    pub at: Time,
+    pub(crate) at: Time,
     /// True if the process runs from then on.
-    pub up: bool,
+    pub(crate) up: bool,
 }
 
 /// The index of a branch.
@@ -109,7 +109,7 @@ impl StepIndex {
     }
 
     /// Rebuilds the remembered stretch with another filter. The index is that of the current branch.
-    pub fn refilter(&mut self, history: &History, filter: &Filter) {
+    pub(crate) fn refilter(&mut self, history: &History, filter: &Filter) {
         // The last few positions may lie beyond the last keyframe.
         let known = history.ahead_of(self.remembered_end()).position().saturating_sub(self.start);
         self.events.truncate(usize::try_from(known + 1).unwrap_or(usize::MAX));
@@ -141,7 +141,7 @@ impl StepIndex {
     }
 
     /// Forgets the details up to a position.
-    pub fn forget_until(&mut self, position: u64) {
+    pub(crate) fn forget_until(&mut self, position: u64) {
         let count = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
         let count = count.min(self.events.len() - 1);
         if count > 0 {
@@ -167,7 +167,7 @@ impl StepIndex {
     }
 
     /// Returns the number of hops up to a position.
-    pub fn hops_until(&self, position: u64) -> usize {
+    pub(crate) fn hops_until(&self, position: u64) -> usize {
         self.hops.partition_point(|hop| hop.position <= position)
     }
 
@@ -182,12 +182,12 @@ impl StepIndex {
     }
 
     /// Returns the stops and starts of processes, in order.
-    pub fn lifecycle(&self) -> &[LifecycleEvent] {
+    pub(crate) fn lifecycle(&self) -> &[LifecycleEvent] {
         &self.lifecycle
     }
 
     /// Returns the position just after an event of the remembered stretch.
-    pub fn position_of(&self, event: EventId) -> u64 {
+    pub(crate) fn position_of(&self, event: EventId) -> u64 {
         self.start + self.events.partition_point(|&events| events <= event.0) as u64
     }
 

@@ -93,7 +93,7 @@ pub const fn link(frame: &Frame) -> Option<&'static str> {
 }
 
 /// Returns the frame that was sent with an event as text, with the parts that depend on earlier events.
-pub fn sent_text(names: Names<'_>, event: &Event, frame: &Frame) -> WireText {
+pub(crate) fn sent_text(names: Names<'_>, event: &Event, frame: &Frame) -> WireText {
     wire_text(with_prefixes(names, event).as_ref().unwrap_or(frame))
 }
 
@@ -373,7 +373,7 @@ fn moved_text(stream: &str, consumer: Option<&Arc<str>>) -> String {
 }
 
 /// Describes an entry of a log.
-pub fn entry_text(entry: &Entry<GroupEntry>) -> String {
+pub(crate) fn entry_text(entry: &Entry<GroupEntry>) -> String {
     match entry {
         Entry::Normal(GroupEntry::Meta(command)) => meta_text(command),
         Entry::Normal(GroupEntry::Stream(command)) => command_text(command),

@@ -15,7 +15,7 @@ use super::player::Player;
 use super::player::command::{LessonCommand, PlayerCommand};
 
 pub use reporter::Reporter;
-pub use state::MAX_STATE_CHARS;
+pub(crate) use state::MAX_STATE_CHARS;
 
 /// A message from the host.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

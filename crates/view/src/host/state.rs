@@ -11,7 +11,7 @@ use windtunnel_lesson::link::{Link, SceneRef, pack, unpack};
 use windtunnel_lesson::{Lesson, Playthrough, page};
 
 /// The maximum length of a state: that of `cmi.suspend_data` in SCORM 1.2.
-pub const MAX_STATE_CHARS: usize = 4_096;
+pub(crate) const MAX_STATE_CHARS: usize = 4_096;
 
 const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
 

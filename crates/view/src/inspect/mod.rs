@@ -31,7 +31,7 @@ use super::base::palette::Token;
 use super::model::{Inspection, Section};
 
 /// The number of rows that a long list shows at first.
-pub const FEW_ROWS: usize = 12;
+pub(crate) const FEW_ROWS: usize = 12;
 
 /// Returns everything about a thing, with at most `rows` rows in long lists; none if it does not exist at
 /// this moment. Buckets and stores are shown as such, except those in `plain`.
@@ -75,7 +75,7 @@ fn ailing(world: &World, process: ProcId, inspection: Option<Inspection>) -> Opt
 }
 
 /// Marks the values in an inspection that changed since `before`.
-pub fn mark_changes(now: &mut Inspection, before: &Inspection) {
+pub(crate) fn mark_changes(now: &mut Inspection, before: &Inspection) {
     if now.entity != before.entity {
         return;
     }

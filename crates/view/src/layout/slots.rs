@@ -47,7 +47,7 @@ pub struct Row {
 
 impl Row {
     /// Returns whether the key or object existed after this number of events. If not, it is still to come.
-    pub fn was_there(&self, events: u64) -> bool {
+    pub(crate) fn was_there(&self, events: u64) -> bool {
         self.since.is_some_and(|since| since <= events)
     }
 }
@@ -76,7 +76,7 @@ impl Slots {
 
     /// Sets the cluster that is linked to all others.
     #[cfg(test)]
-    pub fn with_hub(mut self, hub: Option<usize>) -> Self {
+    pub(crate) fn with_hub(mut self, hub: Option<usize>) -> Self {
         if let Some(cluster) = hub.and_then(|hub| self.clusters.get_mut(hub)) {
             cluster.hub = true;
         }
@@ -84,7 +84,7 @@ impl Slots {
     }
 
     /// Makes room for exactly the clusters and servers of a topology, which changes as its world grows.
-    pub fn fit(&mut self, topology: &Topology) {
+    pub(crate) fn fit(&mut self, topology: &Topology) {
         let count = topology.clusters.len();
         let links =
             |name: &str| topology.links.iter().filter(|l| l.from == name || l.to == name).count();

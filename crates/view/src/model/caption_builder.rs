@@ -8,7 +8,7 @@ use crate::base::names::{GroupOwner, Names};
 use crate::base::traffic_class::Class;
 
 /// Returns the owner of a generated inbox, whose name means nothing to people; none for other subjects.
-pub fn inbox(subject: &str) -> Option<&'static str> {
+pub(crate) fn inbox(subject: &str) -> Option<&'static str> {
     match subject {
         _ if subject.starts_with("_INBOX.") || subject.starts_with("_R_.") => Some("a client"),
         _ if subject.starts_with("$JSC.R.") => Some("a server"),
@@ -20,19 +20,19 @@ pub fn inbox(subject: &str) -> Option<&'static str> {
 
 /// A sentence being built.
 #[derive(Debug, Clone, Default)]
-pub struct CaptionBuilder {
+pub(crate) struct CaptionBuilder {
     caption: Caption,
 }
 
 impl CaptionBuilder {
     /// Creates an empty sentence about an event.
-    pub fn about(event: EventId) -> Self {
+    pub(crate) fn about(event: EventId) -> Self {
         Self { caption: Caption { event: Some(event), ..Caption::default() } }
     }
 
     /// Adds words.
     #[must_use]
-    pub fn text(mut self, text: &str) -> Self {
+    pub(crate) fn text(mut self, text: &str) -> Self {
         // Words after words are one span.
         if let Some(CaptionSpan::Text(last)) = self.caption.spans.last_mut() {
             last.push_str(text);
@@ -44,14 +44,14 @@ impl CaptionBuilder {
 
     /// Adds code.
     #[must_use]
-    pub fn code(mut self, code: &str) -> Self {
+    pub(crate) fn code(mut self, code: &str) -> Self {
         self.caption.spans.push(CaptionSpan::Code(code.to_owned()));
         self
     }
 
     /// Adds a subject to subscribe to.
     #[must_use]
-    pub fn subject(self, subject: &str) -> Self {
+    pub(crate) fn subject(self, subject: &str) -> Self {
         match inbox(subject) {
             Some(whose) => self.text("the inbox of ").text(whose),
             None => self.code(subject),
@@ -60,7 +60,7 @@ impl CaptionBuilder {
 
     /// Adds a message, by its subject.
     #[must_use]
-    pub fn message(self, subject: &str) -> Self {
+    pub(crate) fn message(self, subject: &str) -> Self {
         match inbox(subject) {
             Some("a client" | "a server") => self.text("a reply"),
             // Only heartbeats have such a subject and no other.
@@ -71,20 +71,20 @@ impl CaptionBuilder {
 
     /// Adds the name of a thing.
     #[must_use]
-    pub fn entity(mut self, entity: Entity, name: &str) -> Self {
+    pub(crate) fn entity(mut self, entity: Entity, name: &str) -> Self {
         self.caption.spans.push(CaptionSpan::Entity { entity, text: name.to_owned() });
         self
     }
 
     /// Adds the name of a process.
     #[must_use]
-    pub fn process(self, names: Names<'_>, process: ProcId) -> Self {
+    pub(crate) fn process(self, names: Names<'_>, process: ProcId) -> Self {
         self.entity(names.entity(process), &names.name(process))
     }
 
     /// Adds several processes: `n2`, `n2 and n3`.
     #[must_use]
-    pub fn processes(mut self, names: Names<'_>, processes: &[ProcId]) -> Self {
+    pub(crate) fn processes(mut self, names: Names<'_>, processes: &[ProcId]) -> Self {
         for (n, process) in processes.iter().enumerate() {
             let between = match n {
                 0 => "",
@@ -98,14 +98,14 @@ impl CaptionBuilder {
 
     /// Adds a stream.
     #[must_use]
-    pub fn stream(self, cluster: usize, name: &std::sync::Arc<str>) -> Self {
+    pub(crate) fn stream(self, cluster: usize, name: &std::sync::Arc<str>) -> Self {
         let entity = Entity::Stream { cluster, name: std::sync::Arc::clone(name) };
         self.entity(entity, name)
     }
 
     /// Adds the owner of a Raft group: a stream's name, a consumer's, or "the meta group".
     #[must_use]
-    pub fn group(self, names: Names<'_>, group: &str, member: ProcId) -> Self {
+    pub(crate) fn group(self, names: Names<'_>, group: &str, member: ProcId) -> Self {
         match names.group(group, member) {
             GroupOwner::Meta => self.text("the meta group"),
             GroupOwner::Stream { cluster, name } => self.stream(cluster, &name),
@@ -117,7 +117,7 @@ impl CaptionBuilder {
     }
 
     /// Returns whether the next word begins a sentence.
-    pub fn begins_sentence(&self) -> bool {
+    pub(crate) fn begins_sentence(&self) -> bool {
         match self.caption.spans.last() {
             Some(CaptionSpan::Text(text)) => text.ends_with(". "),
             Some(_) => false,
@@ -127,20 +127,20 @@ impl CaptionBuilder {
 
     /// Sets its class of traffic.
     #[must_use]
-    pub fn class(mut self, class: Class) -> Self {
+    pub(crate) fn class(mut self, class: Class) -> Self {
         self.caption.class = Some(class);
         self
     }
 
     /// Marks it as one about a fault.
     #[must_use]
-    pub fn fault(mut self) -> Self {
+    pub(crate) fn fault(mut self) -> Self {
         self.caption.fault = true;
         self
     }
 
     /// Returns the sentence, with a full stop.
-    pub fn build(self) -> Caption {
+    pub(crate) fn build(self) -> Caption {
         let full = self.caption.text().ends_with(['.', '!', '?', '…']);
         if full { self.caption } else { self.text(".").caption }
     }

@@ -68,7 +68,7 @@ impl FlowLine {
     }
 
     /// Returns its tips: a triangle, or one at each end.
-    pub fn tip(&self) -> String {
+    pub(crate) fn tip(&self) -> String {
         let [.., before, last] = self.points[..] else { return String::new() };
         let mut d = triangle(before, last, self.tip_length());
         if let ([first, next, ..], true) = (&self.points[..], self.both) {
@@ -78,7 +78,7 @@ impl FlowLine {
     }
 
     /// Returns whether it crosses a box.
-    pub fn crosses(&self, rect: &Rect) -> bool {
+    pub(crate) fn crosses(&self, rect: &Rect) -> bool {
         self.points.windows(2).any(|leg| {
             let &[a, b] = leg else { return false };
             let corner = Point::new(a.x.min(b.x), a.y.min(b.y));

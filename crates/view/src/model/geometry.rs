@@ -97,7 +97,7 @@ impl Point {
     }
 
     /// Returns the point between this (0) and another (1).
-    pub fn lerp(self, other: Self, t: f64) -> Self {
+    pub(crate) fn lerp(self, other: Self, t: f64) -> Self {
         Self::new(self.x + (other.x - self.x) * t, self.y + (other.y - self.y) * t)
     }
 }
@@ -129,7 +129,7 @@ impl Rect {
     }
 
     /// Returns the smallest box around this one and another.
-    pub fn union(&self, other: &Self) -> Self {
+    pub(crate) fn union(&self, other: &Self) -> Self {
         let x = self.x.min(other.x);
         let y = self.y.min(other.y);
         Self::new(x, y, self.right().max(other.right()) - x, self.bottom().max(other.bottom()) - y)
@@ -163,7 +163,7 @@ impl TextStyle {
     }
 
     /// Returns the type weight.
-    pub const fn weight(self) -> u16 {
+    pub(crate) const fn weight(self) -> u16 {
         match self {
             Self::Title => 650,
             Self::Name | Self::Mono => 600,
@@ -172,7 +172,7 @@ impl TextStyle {
     }
 
     /// Returns whether it uses the fixed-width face.
-    pub const fn is_mono(self) -> bool {
+    pub(crate) const fn is_mono(self) -> bool {
         matches!(self, Self::Mono | Self::SmallMono)
     }
 

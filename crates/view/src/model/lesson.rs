@@ -68,7 +68,7 @@ impl LessonView {
 
     /// Returns the things that the open question or task names. Those of a hint are first, because it names
     /// what to press.
-    pub fn open_task_entities(&self) -> Vec<Entity> {
+    pub(crate) fn open_task_entities(&self) -> Vec<Entity> {
         let hint = match (self.next, self.items.last()) {
             (NextStep::Do, Some(LessonItem::Goal(goal))) => goal.hint.as_deref(),
             _ => None,

@@ -83,7 +83,7 @@ impl LinkLine {
 
     /// Returns whether frames between two processes go along it from start to end (true) or back (false);
     /// none if they don't use it.
-    pub fn carries(&self, from: ProcId, to: ProcId) -> Option<bool> {
+    pub(crate) fn carries(&self, from: ProcId, to: ProcId) -> Option<bool> {
         let mut pairs = std::iter::once(&self.ends).chain(&self.bundled);
         let pair = pairs.find(|pair| **pair == [from, to] || **pair == [to, from])?;
         Some(pair[0] == from)
@@ -108,7 +108,7 @@ impl LinkLine {
     }
 
     /// Returns its direction at a point, of length 1.
-    pub fn direction(&self, t: f64) -> Point {
+    pub(crate) fn direction(&self, t: f64) -> Point {
         let u = 1.0 - t;
         let part = |a: f64, c: f64, b: f64| u * (c - a) + t * (b - c);
         let a = self.from;

@@ -5,7 +5,7 @@
 //! animation frame while something moves.
 
 mod app;
-pub mod caption_builder;
+pub(crate) mod caption_builder;
 mod card;
 mod consumer;
 mod diagram;
@@ -171,7 +171,7 @@ impl CaptionSpan {
 
 impl Caption {
     /// Returns the things that it names, in order.
-    pub fn entities(&self) -> impl Iterator<Item = &Entity> {
+    pub(crate) fn entities(&self) -> impl Iterator<Item = &Entity> {
         self.spans.iter().filter_map(|span| match span {
             CaptionSpan::Entity { entity, .. } => Some(entity),
             _ => None,

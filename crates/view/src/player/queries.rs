@@ -30,7 +30,7 @@ impl Player {
     }
 
     /// Returns the first and the last position of the current branch.
-    pub fn positions(&self) -> (u64, u64) {
+    pub(crate) fn positions(&self) -> (u64, u64) {
         let history = self.playback.timeline().history();
         (history.start_position(), history.end_position())
     }

@@ -136,7 +136,7 @@ impl Player {
     }
 
     /// Returns whether it is still restoring a session.
-    pub fn is_restoring(&self) -> bool {
+    pub(crate) fn is_restoring(&self) -> bool {
         self.restore.is_some()
     }
 

@@ -15,7 +15,7 @@ use crate::base::format::{age, grouped};
 use crate::base::palette::Token;
 
 /// The longest silence that is normal: an origin sends heartbeats every second, which take a while from afar.
-pub const RECENT: Span = Span::secs(2);
+pub(crate) const RECENT: Span = Span::secs(2);
 /// The number of newest messages that are compared with the origin's.
 const LOOKED_AT: usize = 1_000;
 
@@ -78,7 +78,7 @@ impl FlowState {
     }
 
     /// Returns whether something is wrong.
-    pub const fn is_bad(self) -> bool {
+    pub(crate) const fn is_bad(self) -> bool {
         !matches!(self, Self::InStep | Self::CatchingUp | Self::Starting)
     }
 
@@ -126,7 +126,7 @@ impl<'a> Flow<'a> {
     }
 
     /// Does the same, given all streams of the world.
-    pub fn among(world: &'a World, streams: &[StreamView<'a>]) -> Vec<Self> {
+    pub(crate) fn among(world: &'a World, streams: &[StreamView<'a>]) -> Vec<Self> {
         let follows = |stream: &StreamView<'_>| {
             stream
                 .config()
@@ -196,14 +196,14 @@ impl<'a> Flow<'a> {
     }
 
     /// Returns the origin's entity, if a cluster has its domain.
-    pub fn origin_entity(&self) -> Option<Entity> {
+    pub(crate) fn origin_entity(&self) -> Option<Entity> {
         let name = self.source.name.as_str().into();
         self.origin_cluster.map(|cluster| Entity::Stream { cluster, name })
     }
 
     /// Returns the cluster to show the origin in. One that a super-cluster lacks could be in any of its
     /// clusters, so it has none.
-    pub fn origin_place(&self, world: &World) -> Option<usize> {
+    pub(crate) fn origin_place(&self, world: &World) -> Option<usize> {
         self.origin_cluster.filter(|cluster| {
             !world.is_in_super_cluster(*cluster)
                 || world.stream(*cluster, &self.source.name).is_some()
@@ -276,7 +276,7 @@ impl<'a> Flow<'a> {
     }
 
     /// Returns a message's sequence in the origin; none if it is not from there.
-    pub fn origin_seq(&self, message: &StoredMessage) -> Option<u64> {
+    pub(crate) fn origin_seq(&self, message: &StoredMessage) -> Option<u64> {
         if self.kind == Kind::Mirror {
             return Some(message.seq);
         }
@@ -292,7 +292,10 @@ impl<'a> Flow<'a> {
 
     /// Returns the messages that the origin has removed and the stream still has, newest first: deletes,
     /// purges and removals by limits are not replicated.
-    pub fn removed_at_origin(&self, streams: &[StreamView<'a>]) -> Vec<&'a Arc<StoredMessage>> {
+    pub(crate) fn removed_at_origin(
+        &self,
+        streams: &[StreamView<'a>],
+    ) -> Vec<&'a Arc<StoredMessage>> {
         let best = |cluster: usize, name: &str| {
             let mut all = streams.iter();
             all.find(|view| view.cluster == cluster && **view.name == *name)

@@ -11,5 +11,5 @@ pub(crate) mod in_use;
 pub(crate) mod overlap;
 pub(crate) mod partition;
 pub(crate) mod promotion;
-pub mod stream_content;
+pub(crate) mod stream_content;
 pub(crate) mod stream_move;

@@ -11,41 +11,41 @@ use windtunnel_engine::world::Replica;
 
 use crate::base::format::count;
 
-pub use windtunnel_engine::jetstream::store::StoredMessage;
-pub use windtunnel_engine::jetstream::stream::Stream;
+pub(crate) use windtunnel_engine::jetstream::store::StoredMessage;
+pub(crate) use windtunnel_engine::jetstream::stream::Stream;
 
 /// Returns the message with this sequence.
-pub fn get(stream: &Stream, seq: u64) -> Option<&Arc<StoredMessage>> {
+pub(crate) fn get(stream: &Stream, seq: u64) -> Option<&Arc<StoredMessage>> {
     stream.store().get(seq)
 }
 
 /// Returns all messages, newest first.
-pub fn newest(stream: &Stream) -> impl Iterator<Item = &Arc<StoredMessage>> {
+pub(crate) fn newest(stream: &Stream) -> impl Iterator<Item = &Arc<StoredMessage>> {
     stream.store().iter_back_from(u64::MAX)
 }
 
 /// Returns the numbers of messages, bytes and so on.
-pub fn state(stream: &Stream) -> StreamState {
+pub(crate) fn state(stream: &Stream) -> StreamState {
     stream.store().state()
 }
 
 /// Returns the highest sequence assigned so far.
-pub fn last_seq(stream: &Stream) -> u64 {
+pub(crate) fn last_seq(stream: &Stream) -> u64 {
     stream.store().last_seq()
 }
 
 /// Returns whether a message cannot be read on disk.
-pub fn is_damaged(stream: &Stream, seq: u64) -> bool {
+pub(crate) fn is_damaged(stream: &Stream, seq: u64) -> bool {
     stream.store().is_damaged(seq)
 }
 
 /// Returns the number of messages that cannot be read on disk.
-pub fn damaged(stream: &Stream) -> u64 {
+pub(crate) fn damaged(stream: &Stream) -> u64 {
     stream.store().damaged().iter().len() as u64
 }
 
 /// Describes a command in a stream's log in a few words.
-pub fn command_text(command: &StreamCommand) -> String {
+pub(crate) fn command_text(command: &StreamCommand) -> String {
     match command {
         StreamCommand::Publish(publication) => format!("publish {}", publication.message.subject),
         StreamCommand::Batch(batch) => {
@@ -69,7 +69,7 @@ pub fn command_text(command: &StreamCommand) -> String {
 
 /// Returns the sequence up to which a server has a stream's messages. Those in its log count as well: the
 /// leader counts them for its quorum, and they get into the stream with its next word.
-pub fn held_until(replica: &Replica<'_>) -> u64 {
+pub(crate) fn held_until(replica: &Replica<'_>) -> u64 {
     let last = last_seq(replica.stream);
     let Some(raft) = replica.raft else { return last };
     let entries = (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
@@ -85,7 +85,7 @@ pub fn held_until(replica: &Replica<'_>) -> u64 {
 }
 
 /// Describes a command in a consumer's log in a few words.
-pub fn consumer_command_text(command: &ConsumerCommand) -> String {
+pub(crate) fn consumer_command_text(command: &ConsumerCommand) -> String {
     match command {
         ConsumerCommand::Started { sseq } => format!("start at sequence {sseq}"),
         ConsumerCommand::Delivered { sseq, deliveries: 1, .. } => {
@@ -110,7 +110,7 @@ pub fn consumer_command_text(command: &ConsumerCommand) -> String {
 }
 
 /// Returns whether a message marks a deletion: in a key-value bucket, or in a stream with delete markers.
-pub fn is_tombstone(message: &StoredMessage) -> bool {
+pub(crate) fn is_tombstone(message: &StoredMessage) -> bool {
     message.headers.as_ref().is_some_and(|headers| {
         headers.get("KV-Operation").is_some_and(|op| op != "PUT")
             || headers.get("Nats-Marker-Reason").is_some()

@@ -130,7 +130,7 @@ impl Icon {
     }
 
     /// Returns the icon of an application.
-    pub const fn of_app(icon: AppIcon) -> Self {
+    pub(crate) const fn of_app(icon: AppIcon) -> Self {
         match icon {
             AppIcon::Publisher => Self::Cart,
             AppIcon::Subscriber => Self::Chart,

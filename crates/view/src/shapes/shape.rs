@@ -67,7 +67,7 @@ impl Shape {
     }
 
     /// Creates a circle.
-    pub fn circle(centre: Point, radius: f64) -> Self {
+    pub(crate) fn circle(centre: Point, radius: f64) -> Self {
         Self::new("circle").px_attr("cx", centre.x).px_attr("cy", centre.y).px_attr("r", radius)
     }
 
@@ -120,7 +120,7 @@ impl Shape {
     }
 
     /// Adds a part between 0 and 1 as an attribute.
-    pub fn fraction_attr(self, name: &'static str, value: f64) -> Self {
+    pub(crate) fn fraction_attr(self, name: &'static str, value: f64) -> Self {
         self.attr(name, decimal(value, 2))
     }
 

@@ -44,7 +44,7 @@ pub struct Flight {
 }
 
 /// Returns the visible frames in flight, in the order of their arrivals.
-pub fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
+pub(crate) fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
     let trace = world.sim().trace();
     let mut flights = Vec::new();
     for (sent, arrives) in world.sim().in_flight() {
@@ -234,7 +234,7 @@ pub(crate) fn tag(frame: &Frame, class: Class) -> Option<String> {
 }
 
 /// Returns the pulse around the place of an event, with its colour.
-pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<Pulse> {
+pub(crate) fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<Pulse> {
     let names = Names::new(world);
     let event = names.event(event)?;
     let appearance = Appearance::of(names.trace(), event)?;

@@ -53,9 +53,9 @@ impl Publisher {
     /// The shortest interval between messages.
     pub const EVERY_MIN: Span = Span::millis(1);
     /// The largest payload in bytes: the server accepts no more than 1 MiB.
-    pub const SIZE_MAX: u32 = 1024 * 1024;
+    pub(crate) const SIZE_MAX: u32 = 1024 * 1024;
     /// The most bytes per second: every message is kept in memory.
-    pub const RATE_MAX: u32 = 16 * 1024 * 1024;
+    pub(crate) const RATE_MAX: u32 = 16 * 1024 * 1024;
 
     pub(super) fn check(&self) -> Result<(), String> {
         let example = template::example(&self.subject)?;

@@ -86,9 +86,9 @@ impl Default for Worker {
 
 impl Worker {
     /// The most messages it can hold or ask for.
-    pub const IN_HAND_MAX: u32 = 1000;
+    pub(crate) const IN_HAND_MAX: u32 = 1000;
     /// The shortest interval between two `+WPI`.
-    pub const IN_PROGRESS_MIN: Span = Span::millis(1);
+    pub(crate) const IN_PROGRESS_MIN: Span = Span::millis(1);
 
     pub(super) fn check(&self) -> Result<(), String> {
         name("stream", &self.stream)?;

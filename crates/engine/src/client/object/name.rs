@@ -67,7 +67,7 @@ pub fn subject_kind(subject: &str) -> Option<SubjectKind<'_>> {
 ///
 /// # Errors
 /// The text says which names are valid.
-pub fn check_bucket(bucket: &str) -> Result<(), String> {
+pub(crate) fn check_bucket(bucket: &str) -> Result<(), String> {
     let good = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
     if !bucket.is_empty() && bucket.chars().all(good) {
         return Ok(());

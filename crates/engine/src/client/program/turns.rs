@@ -24,7 +24,7 @@ pub struct Turn {
 
 impl Turn {
     /// Returns whether a reply is the recorded one, or the first.
-    pub fn allows(&self, reply: &Reply) -> bool {
+    pub(crate) fn allows(&self, reply: &Reply) -> bool {
         self.reply.is_none_or(|recorded| recorded == digest_of(reply))
     }
 }
@@ -52,7 +52,7 @@ impl Turns {
     }
 
     /// Returns whether the latest turn was taken only because a timer was due.
-    pub fn ends_with_timer(&self) -> bool {
+    pub(crate) fn ends_with_timer(&self) -> bool {
         self.latest.last().is_some_and(|turn| turn.request.events.is_empty())
     }
 

@@ -192,7 +192,7 @@ impl Client {
     }
 
     /// Sets its behaviour without applying it, and returns the previous one.
-    pub fn set_behaviour(&mut self, behaviour: Behaviour) -> Option<Arc<Behaviour>> {
+    pub(crate) fn set_behaviour(&mut self, behaviour: Behaviour) -> Option<Arc<Behaviour>> {
         let Some(program) = &mut self.program else {
             self.program = Some(Box::new(Program::new(behaviour)));
             return None;

@@ -17,7 +17,7 @@ pub(super) const REQUIRED_API_LEVEL: &str = "Nats-Required-Api-Level";
 ///
 /// # Errors
 /// 10185 if it does not.
-pub fn check_api_level(headers: Option<&Headers>) -> Result<(), ApiError> {
+pub(crate) fn check_api_level(headers: Option<&Headers>) -> Result<(), ApiError> {
     match headers.and_then(|headers| headers.get(REQUIRED_API_LEVEL)) {
         Some(level) if !level.parse::<i64>().is_ok_and(|level| level <= API_LEVEL.into()) => {
             Err(ApiError::REQUIRED_API_LEVEL)

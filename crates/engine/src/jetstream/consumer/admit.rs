@@ -42,7 +42,7 @@ pub struct AdmissionContext<'a> {
 ///
 /// # Errors
 /// The first contradiction.
-pub fn check_create_request(
+pub(crate) fn check_create_request(
     call: ConsumerCall<'_>,
     stream: &str,
     clustered: bool,
@@ -242,7 +242,7 @@ fn set_required_level(config: &mut ConsumerConfig) {
 }
 
 /// Returns a configuration that pauses until then; none resumes.
-pub fn with_pause(config: &ConsumerConfig, until: Option<&ClientTime>) -> ConsumerConfig {
+pub(crate) fn with_pause(config: &ConsumerConfig, until: Option<&ClientTime>) -> ConsumerConfig {
     let mut config = config.clone();
     config.pause_until = until.map(ClientTime::utc);
     set_required_level(&mut config);
@@ -251,7 +251,7 @@ pub fn with_pause(config: &ConsumerConfig, until: Option<&ClientTime>) -> Consum
 
 /// Returns a configuration as in the responses to CREATE, INFO and RESET, with the server's version and API
 /// level.
-pub fn with_server(config: &ConsumerConfig) -> ConsumerConfig {
+pub(crate) fn with_server(config: &ConsumerConfig) -> ConsumerConfig {
     let mut config = config.clone();
     add_version(&mut config.metadata);
     config

@@ -49,7 +49,7 @@ impl Consumer {
     }
 
     /// Handles a flow control response.
-    pub fn flow_response(
+    pub(crate) fn flow_response(
         &mut self,
         cx: &mut ConsumerContext<'_>,
         subject: &str,
@@ -60,12 +60,12 @@ impl Consumer {
 
     /// Sets whether a push consumer has a subscriber: a subscription on literally the deliver subject, in its
     /// deliver group if it has one, in no group otherwise.
-    pub fn interest_changed(&mut self, cx: &mut ConsumerContext<'_>, active: bool) {
+    pub(crate) fn interest_changed(&mut self, cx: &mut ConsumerContext<'_>, active: bool) {
         self.with_leader(cx, |leader| leader.interest_changed(active));
     }
 
     /// Handles a delivery without a receiver: it does not count, and is repeated.
-    pub fn not_delivered(&mut self, cx: &mut ConsumerContext<'_>, to: &Subject, sseq: u64) {
+    pub(crate) fn not_delivered(&mut self, cx: &mut ConsumerContext<'_>, to: &Subject, sseq: u64) {
         self.with_leader(cx, |leader| leader.not_delivered(to, sseq));
     }
 
@@ -87,7 +87,7 @@ impl Consumer {
     }
 
     /// Returns the time of the next [`Consumer::tick`]. Only a leader has deadlines.
-    pub fn next_deadline(&self) -> Option<Time> {
+    pub(crate) fn next_deadline(&self) -> Option<Time> {
         self.lead.as_ref()?.next_deadline()
     }
 
@@ -130,7 +130,7 @@ impl Consumer {
     /// Tells waiting pull requests that the leader's server shuts down. Returns whether there are any. A
     /// consumer configured with several replicas sends nothing, as on the real server: its next leader will
     /// tell them.
-    pub fn shut_down(&self, cx: &mut ConsumerContext<'_>) -> bool {
+    pub(crate) fn shut_down(&self, cx: &mut ConsumerContext<'_>) -> bool {
         if self.config().num_replicas > 1 {
             return false;
         }

@@ -85,15 +85,14 @@ use leader::{Leader, LeaderState};
 use record::Record;
 use settings::Settings;
 
-pub use admit::{
-    Admission, AdmissionContext, admit, check_create_request, with_pause, with_server,
-};
+pub use admit::{Admission, AdmissionContext, admit};
+pub(crate) use admit::{check_create_request, with_pause, with_server};
 pub use command::ConsumerCommand;
 pub use context::ConsumerContext;
 pub use output::{ConsumerEvent, Output};
 pub use saved::{SavedConsumer, SavedPending, SavedState};
 pub use sequence::SequencePair;
-pub use settings::same_filters;
+pub(crate) use settings::same_filters;
 pub use view::{PendingView, WaitingView};
 
 /// A consumer on one server.
@@ -154,7 +153,7 @@ impl Consumer {
     }
 
     /// Ends this server's leadership. Sends nothing.
-    pub fn unlead(&mut self) {
+    pub(crate) fn unlead(&mut self) {
         self.lead = None;
     }
 
@@ -166,7 +165,7 @@ impl Consumer {
 
     /// Switches between a single replica and a group. Everything proposed must be applied. Waiting pull
     /// requests stay.
-    pub fn set_replicated(&mut self, replicated: bool) {
+    pub(crate) fn set_replicated(&mut self, replicated: bool) {
         if let Some(state) = &mut self.lead {
             state.set_replicated(replicated);
         }
@@ -187,7 +186,7 @@ impl Consumer {
 
     /// Applies a new configuration, already checked; also a new `pause_until`. Called on every replica.
     /// Returns the info as it is before deliveries continue, which is the response to the update.
-    pub fn reconfigure(
+    pub(crate) fn reconfigure(
         &mut self,
         cx: &mut ConsumerContext<'_>,
         config: Arc<ConsumerConfig>,

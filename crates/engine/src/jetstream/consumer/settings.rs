@@ -196,7 +196,7 @@ impl Settings {
 }
 
 /// Returns whether two configurations have the same filters, in any order.
-pub fn same_filters(a: &ConsumerConfig, b: &ConsumerConfig) -> bool {
+pub(crate) fn same_filters(a: &ConsumerConfig, b: &ConsumerConfig) -> bool {
     a.filters().count() == b.filters().count() && a.filters().all(|x| b.filters().any(|y| x == y))
 }
 

@@ -28,7 +28,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Drops the damaged entry and all after it. Returns the first index and the number of dropped entries.
     /// Call [`Raft::restart`] afterwards.
-    pub fn cut_damaged(&mut self) -> Option<(u64, u64)> {
+    pub(crate) fn cut_damaged(&mut self) -> Option<(u64, u64)> {
         let index = self.damaged()?;
         self.disk.log.damaged = None;
         let dropped = (self.disk.log.last().index + 1).saturating_sub(index);
@@ -40,13 +40,13 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Returns whether entries were applied that the log lacks since it was cut short.
-    pub fn lacks_applied(&self) -> bool {
+    pub(crate) fn lacks_applied(&self) -> bool {
         self.disk.log.done.index > self.volatile.applied
     }
 
     /// Goes back to an earlier state of the owner, in which only the entries up to `index` are applied. Call
     /// [`Raft::restart`] afterwards.
-    pub fn roll_back_to(&mut self, index: u64) {
+    pub(crate) fn roll_back_to(&mut self, index: u64) {
         self.disk.log.done = Position::default();
         self.volatile.applied = self.volatile.applied.min(index);
         self.volatile.commit = self.volatile.applied;

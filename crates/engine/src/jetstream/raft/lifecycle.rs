@@ -48,7 +48,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Returns the only member of a new group for existing state: `state` precedes its log. It need not wait
     /// for an election timeout: [`Raft::lead_alone`].
-    pub fn with_state(config: Config, rng: Rng, now: Time, state: S) -> Self {
+    pub(crate) fn with_state(config: Config, rng: Rng, now: Time, state: S) -> Self {
         let mut raft = Self::new(config, rng, now);
         raft.begin_after(state);
         raft
@@ -56,7 +56,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Puts `state` before the beginning of the log of this brand-new member. All initial members of its
     /// group do this; later ones get the state from the others.
-    pub fn begin_after(&mut self, state: S) {
+    pub(crate) fn begin_after(&mut self, state: S) {
         self.disk.log = Log::starting_at(Position { term: 0, index: 1 });
         self.disk.snapshot = Some(state);
         self.volatile.commit = 1;
@@ -64,14 +64,14 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Makes the only member lead at once, without an election timeout.
-    pub fn lead_alone(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
+    pub(crate) fn lead_alone(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
         if self.is_alone() && !self.is_leader() {
             self.campaign(now, out);
         }
     }
 
     /// Ends the group of this only member: commits everything in its log.
-    pub fn commit_all(&mut self, out: &mut Vec<Output<E, S>>) {
+    pub(crate) fn commit_all(&mut self, out: &mut Vec<Output<E, S>>) {
         if self.is_alone() {
             self.commit_up_to(self.disk.log.last().index, out);
         }
@@ -99,7 +99,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     ///
     /// Raft relies on disks: a member that forgets its vote can vote twice. nats-server accepts
     /// this, and only keeps such a member's vote from counting unless all members answered.
-    pub fn wipe(&mut self, now: Time) {
+    pub(crate) fn wipe(&mut self, now: Time) {
         self.disk.term = 0;
         self.disk.voted_for = None;
         self.lose_log(now);
@@ -107,7 +107,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Restarts the member without its log, which was in memory. Term and vote are in a file of their own and
     /// still there.
-    pub fn lose_log(&mut self, now: Time) {
+    pub(crate) fn lose_log(&mut self, now: Time) {
         self.disk.log = Log::starting_at(Position::default());
         self.disk.snapshot = None;
         self.disk.lost_log = true;
@@ -121,7 +121,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Restores the disk to its last synced state `synced`, after a power failure. Term and vote are in a
     /// file of their own, which is synced with every vote. Call [`Raft::restart`] afterwards. Acknowledged
     /// entries can be lost, as in reality.
-    pub fn lose_unsynced(&mut self, synced: &Self) {
+    pub(crate) fn lose_unsynced(&mut self, synced: &Self) {
         let now = &self.disk;
         let term = now.term;
         let voted_for = now.voted_for;
@@ -132,7 +132,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Biases the next election towards a possible outcome, or makes it random again.
-    pub fn set_bias(&mut self, now: Time, bias: Option<ElectionBias>) {
+    pub(crate) fn set_bias(&mut self, now: Time, bias: Option<ElectionBias>) {
         self.volatile.bias = bias;
         if !self.is_leader() {
             self.reset_election(now);

@@ -171,7 +171,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Returns the time at which [`Raft::tick`] has something to do next. It may change with every call of a
     /// method that takes `&mut self`.
-    pub fn next_deadline(&self) -> Time {
+    pub(crate) fn next_deadline(&self) -> Time {
         match &self.volatile.state {
             // It has nobody to send heartbeats to, and cannot lose its quorum.
             State::Leader(_) if self.volatile.progress.is_empty() => Time::MAX,
@@ -187,7 +187,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
 impl<E, S> Raft<E, S> {
     /// Notes that another member announced its stop: leadership is not transferred to it.
-    pub fn mark_stopped(&mut self, peer: PeerId) {
+    pub(crate) fn mark_stopped(&mut self, peer: PeerId) {
         if let Some(progress) = self.progress_mut(peer) {
             progress.has_left = true;
         }

@@ -26,7 +26,12 @@ use super::{Entry, Output, PeerId, Progress};
 
 impl<E: Clone, S: Clone> Raft<E, S> {
     /// Sets the servers that belong to the group, members or not yet.
-    pub fn set_contacts(&mut self, now: Time, contacts: Vec<PeerId>, out: &mut Vec<Output<E, S>>) {
+    pub(crate) fn set_contacts(
+        &mut self,
+        now: Time,
+        contacts: Vec<PeerId>,
+        out: &mut Vec<Output<E, S>>,
+    ) {
         let contacts = in_order(contacts);
         if self.disk.contacts == contacts {
             return;
@@ -43,7 +48,12 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Sets the servers that an operator has removed from the group. A candidate that can evict them
     /// campaigns again at once.
-    pub fn set_removed(&mut self, now: Time, removed: Vec<PeerId>, out: &mut Vec<Output<E, S>>) {
+    pub(crate) fn set_removed(
+        &mut self,
+        now: Time,
+        removed: Vec<PeerId>,
+        out: &mut Vec<Output<E, S>>,
+    ) {
         self.disk.removed = in_order(removed);
         if matches!(self.volatile.state, State::Candidate { .. }) && self.after_eviction().is_some()
         {
@@ -61,7 +71,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Tells contacts that were never heard from where the log ends: they may have started by now.
-    pub fn probe_contacts(&self, out: &mut Vec<Output<E, S>>) {
+    pub(crate) fn probe_contacts(&self, out: &mut Vec<Output<E, S>>) {
         if self.is_leader() {
             let unheard = |progress: &&Progress| progress.last_heard.is_none();
             let peers: Vec<PeerId> =
@@ -72,7 +82,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Proposes to add or remove one member. Returns whether it did: only a leader that has reported its
     /// leadership can, it cannot remove itself, and the previous change must be committed.
-    pub fn change_peers(
+    pub(crate) fn change_peers(
         &mut self,
         now: Time,
         peers: Vec<PeerId>,
@@ -92,7 +102,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Returns whether a change of the members is not committed yet.
-    pub fn is_changing_peers(&self) -> bool {
+    pub(crate) fn is_changing_peers(&self) -> bool {
         self.disk.peers_at > self.volatile.commit
     }
 

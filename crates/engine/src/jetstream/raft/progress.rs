@@ -41,7 +41,7 @@ impl Progress {
     }
 
     /// Returns whether it was heard from less than `window` ago.
-    pub fn was_heard_within(&self, now: Time, window: Span) -> bool {
+    pub(crate) fn was_heard_within(&self, now: Time, window: Span) -> bool {
         self.last_heard.is_some_and(|heard| now.since(heard) < window)
     }
 

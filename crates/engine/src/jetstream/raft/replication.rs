@@ -31,7 +31,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     ///
     /// # Errors
     /// [`NotLeader`], with the leader this member knows of.
-    pub fn propose(
+    pub(crate) fn propose(
         &mut self,
         now: Time,
         entry: E,

@@ -139,14 +139,14 @@ impl<E, S> Raft<E, S> {
     }
 
     /// Returns whether it has applied everything that a leader reported as committed since its last start.
-    pub const fn is_up_to_date(&self) -> bool {
+    pub(crate) const fn is_up_to_date(&self) -> bool {
         let commit = self.volatile.leader_commit;
         self.is_established() || (commit > 0 && self.volatile.applied >= commit)
     }
 
     /// Returns whether it leads, or has applied nine tenths of what a leader reported as committed since its
     /// last start. With constant writes, a member may never have everything.
-    pub const fn is_nearly_up_to_date(&self) -> bool {
+    pub(crate) const fn is_nearly_up_to_date(&self) -> bool {
         let Volatile { leader_commit: commit, applied, .. } = self.volatile;
         self.is_established()
             || (commit > 0 && applied.saturating_mul(10) >= commit.saturating_mul(9))

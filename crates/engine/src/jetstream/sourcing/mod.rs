@@ -22,7 +22,8 @@ use crate::nats::transform::Transform;
 
 pub use name::{Owner, Position, origin_id, position_of, source_id};
 pub use receive::{Incoming, Received};
-pub use request::{ResponseOutcome, Start};
+pub(crate) use request::ResponseOutcome;
+pub use request::Start;
 
 /// The shortest time between two requests for a consumer.
 const THROTTLE: Span = Span::secs(2);
@@ -197,11 +198,11 @@ impl Sourcing {
         self.lag
     }
     /// Returns whether a consumer of the origin delivers, and fewer messages than this are pending.
-    pub fn has_caught_up(&self, within: u64) -> bool {
+    pub(crate) fn has_caught_up(&self, within: u64) -> bool {
         matches!(self.phase, Phase::Following { .. }) && self.behind < within
     }
     /// Returns the time at which the origin was last heard from.
-    pub fn heard_at(&self) -> Option<Time> {
+    pub(crate) fn heard_at(&self) -> Option<Time> {
         self.heard_at
     }
     /// Returns the error with which the origin refused the last request, if it did.
@@ -213,7 +214,7 @@ impl Sourcing {
         self.fails
     }
     /// Returns whether the origin is not the same stream as before, and nothing was accepted from it yet.
-    pub fn is_origin_recreated(&self) -> bool {
+    pub(crate) fn is_origin_recreated(&self) -> bool {
         self.is_recreated
     }
 
@@ -278,7 +279,7 @@ impl Sourcing {
 
     /// Requests a consumer as soon as possible because a connection to the origin was restored, if it only
     /// waits for time or its consumer may be gone. Returns whether it will.
-    pub fn retry_soon(&mut self, now: Time, rng: &mut Rng) -> bool {
+    pub(crate) fn retry_soon(&mut self, now: Time, rng: &mut Rng) -> bool {
         let waits = match &self.phase {
             Phase::Waiting { .. } => true,
             Phase::Asking { .. } => false,
@@ -292,7 +293,7 @@ impl Sourcing {
     }
 
     /// Handles the news that the configured consumer was created, or has another leader.
-    pub fn consumer_created(&mut self, now: Time, rng: &mut Rng) {
+    pub(crate) fn consumer_created(&mut self, now: Time, rng: &mut Rng) {
         match self.phase {
             Phase::Waiting { .. } => {
                 self.fails = 0;

@@ -39,7 +39,7 @@ pub enum Start {
 
 /// The result of a response.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ResponseOutcome {
+pub(crate) enum ResponseOutcome {
     /// It was not the expected response.
     Nothing,
     /// The origin has a consumer, which delivers the messages after this sequence of the origin.
@@ -163,7 +163,7 @@ impl Sourcing {
     }
 
     /// Handles a response.
-    pub fn handle_response(
+    pub(crate) fn handle_response(
         &mut self,
         now: Time,
         answer: &Message,
@@ -211,7 +211,7 @@ impl Sourcing {
 
     /// Returns the request to delete the consumer, if there is one. A visible consumer is only deleted
     /// `for_good`: its undelivered messages would be lost with it. One that was created beforehand stays.
-    pub fn deletion(&self, for_good: bool) -> Option<Message> {
+    pub(crate) fn deletion(&self, for_good: bool) -> Option<Message> {
         let Phase::Following { consumer, .. } = &self.phase else { return None };
         if self.source.consumer.is_some() {
             return None;
@@ -235,7 +235,7 @@ impl Sourcing {
     }
 
     /// Sets the identity of the origin of earlier messages: it is sent with the next request.
-    pub fn set_identity(&mut self, identity: &Arc<str>) {
+    pub(crate) fn set_identity(&mut self, identity: &Arc<str>) {
         if !self.is_recreated && self.identity.is_empty() {
             self.identity = Arc::clone(identity);
         }

@@ -19,7 +19,7 @@ impl MessageStore {
     }
 
     /// Makes all messages readable again.
-    pub fn repair(&mut self) {
+    pub(crate) fn repair(&mut self) {
         self.damaged = BTreeSet::new();
         self.lost = None;
     }

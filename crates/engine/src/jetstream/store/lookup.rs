@@ -40,13 +40,13 @@ impl MessageStore {
     }
 
     /// Returns the first message stored at this time or later.
-    pub fn first_since(&self, at: Time) -> Option<&Arc<StoredMessage>> {
+    pub(crate) fn first_since(&self, at: Time) -> Option<&Arc<StoredMessage>> {
         self.messages.search(|_, message| message.at < at).map(|(_, message)| message)
     }
 
     /// Returns the last sequence before the first message stored at this time or later, whether its own
     /// message is still there or not; 0 if there was none before.
-    pub fn last_before(&self, at: Time) -> u64 {
+    pub(crate) fn last_before(&self, at: Time) -> u64 {
         match self.first_since(at) {
             Some(next) if next.seq <= self.first_seq() => 0,
             Some(next) => next.seq - 1,
@@ -55,12 +55,12 @@ impl MessageStore {
     }
 
     /// Returns the first message on a literal subject.
-    pub fn first_of(&self, subject: &str) -> Option<&Arc<StoredMessage>> {
+    pub(crate) fn first_of(&self, subject: &str) -> Option<&Arc<StoredMessage>> {
         self.next_of(subject, 0)
     }
 
     /// Returns the first message on a literal subject from this sequence on.
-    pub fn next_of(&self, subject: &str, from: u64) -> Option<&Arc<StoredMessage>> {
+    pub(crate) fn next_of(&self, subject: &str, from: u64) -> Option<&Arc<StoredMessage>> {
         let seq = self.place_from(self.subjects.get(subject)?, from)?;
         self.get(seq)
     }
@@ -78,7 +78,7 @@ impl MessageStore {
 
     /// Returns the last message that matches a pattern, as the server finds it: for `>` it checks the last
     /// sequence only, and finds nothing if that was deleted.
-    pub fn load_last(&self, pattern: &str) -> Option<&Arc<StoredMessage>> {
+    pub(crate) fn load_last(&self, pattern: &str) -> Option<&Arc<StoredMessage>> {
         if pattern == ">" {
             return self.get(self.last_seq);
         }
@@ -87,7 +87,7 @@ impl MessageStore {
     }
 
     /// Returns the first message from this sequence on that matches a pattern and can be read.
-    pub fn next_matching(&self, pattern: &str, from: u64) -> Option<&Arc<StoredMessage>> {
+    pub(crate) fn next_matching(&self, pattern: &str, from: u64) -> Option<&Arc<StoredMessage>> {
         let mut found = self.find_next(pattern, from)?;
         while self.is_damaged(found.seq) {
             found = self.find_next(pattern, found.seq.checked_add(1)?)?;
@@ -112,7 +112,11 @@ impl MessageStore {
 
     /// Returns the first message from this sequence on that matches one of several patterns; no patterns
     /// match everything.
-    pub fn next_of_any(&self, patterns: &[Subject], from: u64) -> Option<&Arc<StoredMessage>> {
+    pub(crate) fn next_of_any(
+        &self,
+        patterns: &[Subject],
+        from: u64,
+    ) -> Option<&Arc<StoredMessage>> {
         match patterns {
             [] => self.next_matching(">", from),
             patterns => patterns

@@ -68,7 +68,7 @@ impl StoredMessage {
 /// Returns the bytes that a message counts. In a file there is a record of 22 bytes before it and a checksum
 /// of 8 after it, and 4 more for the length of the headers if there are any; in memory there are 16 for
 /// sequence and time.
-pub fn message_size(
+pub(crate) fn message_size(
     storage: Storage,
     subject: usize,
     headers: Option<usize>,

@@ -18,7 +18,8 @@ use crate::kernel::Time;
 use crate::nats::Subject;
 use crate::nats::api::{LostData, ServerTime, Storage, StreamState};
 
-pub use message::{StoredId, StoredMessage, Ttl, message_size};
+pub(crate) use message::message_size;
+pub use message::{StoredId, StoredMessage, Ttl};
 
 /// The messages of a stream.
 #[derive(Debug, Clone, PartialEq)]
@@ -102,12 +103,12 @@ impl MessageStore {
     }
 
     /// Returns the sequence that the next message gets.
-    pub fn next_seq(&self) -> u64 {
+    pub(crate) fn next_seq(&self) -> u64 {
         self.last_seq.wrapping_add(1)
     }
 
     /// Returns the time at which the last message was stored.
-    pub fn last_at(&self) -> Option<Time> {
+    pub(crate) fn last_at(&self) -> Option<Time> {
         self.last_at
     }
 
@@ -233,7 +234,7 @@ impl MessageStore {
 
     /// Returns what is left after the process ends: nothing in memory, everything in a file.
     #[must_use]
-    pub fn after_crash(self, first_seq: u64) -> Self {
+    pub(crate) fn after_crash(self, first_seq: u64) -> Self {
         match self.storage {
             Storage::File => self,
             Storage::Memory => Self::new(Storage::Memory, first_seq),

@@ -45,13 +45,13 @@ pub struct Abandoned {
 
 impl Leader {
     /// Returns the time at which the next batch will be abandoned.
-    pub fn next_abandoned(&self) -> Option<Time> {
+    pub(crate) fn next_abandoned(&self) -> Option<Time> {
         let atomic = self.batches.open.values().map(|open| open.last + TIMEOUT).min();
         atomic.into_iter().chain(self.next_idle()).min()
     }
 
     /// Abandons the batches that have waited for too long, and returns them.
-    pub fn abandon(&mut self, now: Time) -> Vec<Abandoned> {
+    pub(crate) fn abandon(&mut self, now: Time) -> Vec<Abandoned> {
         let mut late = Vec::new();
         self.batches.open.retain(|id, open| {
             let is_late = open.last + TIMEOUT <= now;
@@ -65,7 +65,7 @@ impl Leader {
     }
 
     /// Returns the open batches, with the number of messages that wait in each.
-    pub fn open_batches(&self) -> impl Iterator<Item = (&Arc<str>, usize)> {
+    pub(crate) fn open_batches(&self) -> impl Iterator<Item = (&Arc<str>, usize)> {
         self.batches.open.iter().map(|(id, open)| (id, open.messages.len()))
     }
 }

@@ -84,7 +84,7 @@ impl Total {
 
 impl Stream {
     /// Returns the total in a stored message, if it is a counter.
-    pub fn counter_total(&self, message: &StoredMessage) -> Option<String> {
+    pub(crate) fn counter_total(&self, message: &StoredMessage) -> Option<String> {
         let counts = self.config.allow_msg_counter;
         let total = counts.then(|| value_of(&message.payload)).flatten()?;
         Some(total.to_string())

@@ -14,7 +14,7 @@ impl Stream {
     }
 
     /// Makes all messages readable again.
-    pub fn repair(&mut self) {
+    pub(crate) fn repair(&mut self) {
         self.store.repair();
     }
 
@@ -40,7 +40,7 @@ impl Stream {
     }
 
     /// Forgets what was lost at an earlier start.
-    pub fn forget_lost(&mut self) {
+    pub(crate) fn forget_lost(&mut self) {
         self.store.record_lost(None);
     }
 }

@@ -49,7 +49,7 @@ impl Dedupe {
 impl Stream {
     /// Reads the IDs from the stored messages when the server starts. That of the last message, too, is only
     /// known within the duplicate window.
-    pub fn recall_ids(&mut self, now: Time) {
+    pub(crate) fn recall_ids(&mut self, now: Time) {
         self.dedupe = Dedupe::default();
         self.last_msg_id = None;
         self.learn_ids(0, now);
@@ -75,7 +75,7 @@ impl Stream {
 
     /// Forgets the IDs outside the duplicate window. Those forgotten before a change of the window stay
     /// forgotten.
-    pub fn forget_old_ids(&mut self, now: Time) {
+    pub(crate) fn forget_old_ids(&mut self, now: Time) {
         self.dedupe.forget_old(now, self.config.duplicate_window().unwrap_or_default());
     }
 

@@ -14,11 +14,11 @@ use super::Stream;
 
 /// One message of the response to a direct get: headers and payload.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct DirectReply {
+pub(crate) struct DirectReply {
     /// Its headers.
-    pub headers: Option<Headers>,
+    pub(crate) headers: Option<Headers>,
     /// Its payload.
-    pub payload: Bytes,
+    pub(crate) payload: Bytes,
 }
 
 /// The limit of a response without `max_bytes`, in bytes.
@@ -33,15 +33,15 @@ impl DirectReply {
     }
 
     /// `408 Malformed Request`: the body is not JSON.
-    pub fn malformed() -> Self {
+    pub(crate) fn malformed() -> Self {
         Self::status(408, "Malformed Request", &[])
     }
     /// `408 Empty Request`: the request does not name any message.
-    pub fn empty() -> Self {
+    pub(crate) fn empty() -> Self {
         Self::status(408, "Empty Request", &[])
     }
     /// `412 Required Api Level`: the client requires a higher API level than this server has.
-    pub fn api_level() -> Self {
+    pub(crate) fn api_level() -> Self {
         Self::status(412, "Required Api Level", &[])
     }
     fn bad() -> Self {
@@ -61,7 +61,7 @@ struct Matches<'a> {
 
 impl Stream {
     /// Returns the response to a `DIRECT.GET.<stream>.<subject>`, whose body may only ask to omit headers.
-    pub fn direct_last(&self, subject: &str, request: &DirectGetRequest) -> DirectReply {
+    pub(crate) fn direct_last(&self, subject: &str, request: &DirectGetRequest) -> DirectReply {
         let no_hdr = request.no_hdr;
         if *request != (DirectGetRequest { no_hdr, ..DirectGetRequest::default() }) {
             return DirectReply::bad();
@@ -79,7 +79,7 @@ impl Stream {
     }
 
     /// Returns the response to a `DIRECT.GET.<stream>`, message by message.
-    pub fn direct_get(&self, request: &DirectGetRequest) -> Vec<DirectReply> {
+    pub(crate) fn direct_get(&self, request: &DirectGetRequest) -> Vec<DirectReply> {
         let last = !request.last_by_subj.is_empty();
         let next = !request.next_by_subj.is_empty();
         let multi = !request.multi_last.is_empty();

@@ -23,12 +23,12 @@ pub struct Expired {
 
 impl Stream {
     /// Returns whether the stream has delete markers. Then only the leader lets messages expire.
-    pub fn has_delete_markers(&self) -> bool {
+    pub(crate) fn has_delete_markers(&self) -> bool {
         self.config.delete_marker_ttl().is_some()
     }
 
     /// Returns the time at which the next message expires.
-    pub fn next_expiry(&self) -> Option<Time> {
+    pub(crate) fn next_expiry(&self) -> Option<Time> {
         let by_own_ttl = self.store.ttls().next().map(|(end, _)| end);
         let by_age = self.oldest_that_ages().map(|(_, end)| end);
         by_own_ttl.into_iter().chain(by_age).min()

@@ -84,7 +84,7 @@ pub fn is_fast(reply: &str) -> bool {
 }
 
 /// Returns the ID of the fast batch that a reply subject belongs to, and whether its message is to be stored.
-pub fn fast_batch_of(reply: &str) -> Option<(&str, bool)> {
+pub(crate) fn fast_batch_of(reply: &str) -> Option<(&str, bool)> {
     let ReplySubject { id, operation, .. } = ReplySubject::parse(reply)?;
     Some((id, !matches!(operation, Operation::End | Operation::Ping)))
 }
@@ -122,7 +122,7 @@ fn flow_reply(reply: &Subject, what: &FlowReply) -> (Subject, Bytes) {
 impl Leader {
     /// Handles a stored message of a fast batch. `ack` would be its acknowledgement outside a batch; returns
     /// the replies to send instead.
-    pub fn ack_fast_message(&mut self, reply: &Subject, ack: &PubAck) -> FastReplies {
+    pub(crate) fn ack_fast_message(&mut self, reply: &Subject, ack: &PubAck) -> FastReplies {
         let Some(control) = ReplySubject::parse(reply) else { return Vec::new() };
         let Some(open) = self.fast.open.get_mut(control.id) else { return Vec::new() };
         open.inflight = open.inflight.saturating_sub(1);

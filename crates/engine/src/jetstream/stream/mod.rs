@@ -45,16 +45,18 @@ use schedule::Schedules;
 
 pub use atomic_batch::Abandoned;
 pub use dedupe::MSG_ID;
-pub use direct::DirectReply;
+pub(crate) use direct::DirectReply;
 pub use expire::Expired;
-pub use fast_batch::{FastReplies, fast_batch_of, is_fast};
+pub(crate) use fast_batch::fast_batch_of;
+pub use fast_batch::{FastReplies, is_fast};
 pub use leader::Leader;
 pub use promotion::Promotion;
 pub use publish::{Arrival, PublishDecision};
-pub use store::ROLLUP;
-pub use update::{check_consumer_limits, check_update};
-pub use validate::{Limits, normalise, normalise_update};
-pub use validate_sources::{ConfigLookup, check_filters};
+pub(crate) use store::ROLLUP;
+pub(crate) use update::{check_consumer_limits, check_update};
+pub use validate::Limits;
+pub(crate) use validate::{normalise, normalise_update};
+pub(crate) use validate_sources::{ConfigLookup, check_filters};
 
 /// A command that changes a stream after its creation.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -98,7 +100,7 @@ pub enum StreamCommand {
 
 impl StreamCommand {
     /// Returns the messages that it stores, in order.
-    pub fn publications(&self) -> &[Publication] {
+    pub(crate) fn publications(&self) -> &[Publication] {
         match self {
             Self::Publish(publication) | Self::Copy { publication, .. } => {
                 std::slice::from_ref(publication)
@@ -258,7 +260,7 @@ impl Stream {
 
     /// Applies a new configuration, already checked with [`check_update`], and its limits. Returns the
     /// removed messages.
-    pub fn reconfigure(&mut self, config: Arc<StreamConfig>) -> Removed {
+    pub(crate) fn reconfigure(&mut self, config: Arc<StreamConfig>) -> Removed {
         self.note_promotion(&config);
         self.config = config;
         self.prepare();

@@ -18,7 +18,7 @@ impl Stream {
     ///
     /// # Errors
     /// The reason why it cannot be stored.
-    pub fn check_mirrored(
+    pub(crate) fn check_mirrored(
         &self,
         leader: &Leader,
         incoming: &Incoming,
@@ -40,7 +40,7 @@ impl Stream {
     ///
     /// # Errors
     /// The reason why it cannot be stored.
-    pub fn check_sourced(
+    pub(crate) fn check_sourced(
         &self,
         leader: &Leader,
         incoming: &Incoming,
@@ -98,7 +98,7 @@ impl Stream {
     }
 
     /// Returns the message of its origin with which a mirror continues.
-    pub fn mirror_start(&self, mirror: &StreamSource) -> Start {
+    pub(crate) fn mirror_start(&self, mirror: &StreamSource) -> Start {
         match self.store.last_seq() {
             0 => configured(mirror).unwrap_or(Start::All),
             last => Start::Seq(last.saturating_add(1)),
@@ -108,7 +108,7 @@ impl Stream {
     /// Returns the first message to request from a source without a position: if the configuration has a
     /// start time, never one before the stream's last message. If the origin is `is_recreated`, all its
     /// messages are new.
-    pub fn source_start(&self, source: &StreamSource, is_recreated: bool) -> Start {
+    pub(crate) fn source_start(&self, source: &StreamSource, is_recreated: bool) -> Start {
         // A stream that has lost messages does not know whether they came from there.
         let has_lost = self.store.first_seq() > 1 && !is_recreated;
         match (configured(source), self.store.last_at()) {

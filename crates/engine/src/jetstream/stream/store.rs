@@ -9,11 +9,11 @@ use crate::nats::{Headers, Message, Subject};
 use super::{Applied, Publication, Removed, Stored, Stream, ttl};
 
 /// The header of a message that replaces others.
-pub const ROLLUP: &str = "Nats-Rollup";
+pub(crate) const ROLLUP: &str = "Nats-Rollup";
 
 impl Stream {
     /// Returns the bytes that a message will count in this stream.
-    pub fn size_of(&self, message: &Message) -> u64 {
+    pub(crate) fn size_of(&self, message: &Message) -> u64 {
         let headers = message.headers.as_ref().map(Headers::len);
         let subject = message.subject.len();
         let payload = message.payload.len();
@@ -79,7 +79,7 @@ impl Stream {
 
     /// Returns the subject whose older messages a message with this `Nats-Rollup` replaces; empty for all of
     /// them.
-    pub fn rolled_up<'a>(&self, subject: &'a str, rollup: Option<&str>) -> Option<&'a str> {
+    pub(crate) fn rolled_up<'a>(&self, subject: &'a str, rollup: Option<&str>) -> Option<&'a str> {
         let rollup = rollup?;
         // A roll-up from an origin only applies in a mirror or a stream with sources that itself allows
         // roll-ups.

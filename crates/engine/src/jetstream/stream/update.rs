@@ -9,7 +9,7 @@ use super::validate::{COUNTER_WITH_TTL, Limits, check_replicas, check_resources}
 ///
 /// # Errors
 /// The first setting that cannot be changed, or that is beyond the server's `limits`.
-pub fn check_update(
+pub(crate) fn check_update(
     old: &StreamConfig,
     new: StreamConfig,
     limits: Limits,
@@ -71,7 +71,7 @@ pub fn check_update(
 ///
 /// # Errors
 /// 10069 with the names of those that are not.
-pub fn check_consumer_limits<'a>(
+pub(crate) fn check_consumer_limits<'a>(
     old: &ConsumerLimits,
     new: &ConsumerLimits,
     consumers: impl Iterator<Item = (&'a str, &'a ConsumerConfig)>,

@@ -33,7 +33,7 @@ pub struct Limits {
 ///
 /// # Errors
 /// The first error.
-pub fn normalise(
+pub(crate) fn normalise(
     request: StreamCreateRequest,
     limits: Limits,
     known: ConfigLookup<'_>,
@@ -52,7 +52,7 @@ pub fn normalise(
 ///
 /// # Errors
 /// The first error.
-pub fn normalise_update(
+pub(crate) fn normalise_update(
     request: StreamCreateRequest,
     known: ConfigLookup<'_>,
 ) -> Result<StreamConfig, ApiError> {

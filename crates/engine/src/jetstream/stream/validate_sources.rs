@@ -11,7 +11,7 @@ use crate::nats::transform::Transform;
 use super::validate::is_stream_name;
 
 /// Returns the configuration of a stream that this cluster knows, by name.
-pub type ConfigLookup<'a> = &'a dyn Fn(&str) -> Option<Arc<StreamConfig>>;
+pub(crate) type ConfigLookup<'a> = &'a dyn Fn(&str) -> Option<Arc<StreamConfig>>;
 
 /// Checks a configuration against those of the known origins, and copies settings that a mirror takes from
 /// its origin.
@@ -146,7 +146,7 @@ pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
 ///
 /// # Errors
 /// 10049, with different words for a mirror and a source.
-pub fn check_filters(config: &StreamConfig) -> Result<(), ApiError> {
+pub(crate) fn check_filters(config: &StreamConfig) -> Result<(), ApiError> {
     let of = |what, list: &[StreamSource]| {
         let wrong = |filter: &&String| !filter.is_empty() && !is_valid_pattern(filter);
         let wrong = list.iter().map(|source| &source.filter_subject).find(wrong)?;

@@ -7,67 +7,67 @@ use super::{ServerTime, to_json};
 
 /// An API request and its response.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct ApiAudit<'a> {
+pub(crate) struct ApiAudit<'a> {
     /// The type: [`ApiAudit::TYPE`].
-    pub r#type: &'static str,
+    pub(crate) r#type: &'static str,
     /// Its unique id.
-    pub id: &'a str,
+    pub(crate) id: &'a str,
     /// The time of the response.
-    pub timestamp: ServerTime,
+    pub(crate) timestamp: ServerTime,
     /// The server that responded.
-    pub server: &'a str,
+    pub(crate) server: &'a str,
     /// The client that sent the request.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub client: Option<AuditedClient<'a>>,
+    pub(crate) client: Option<AuditedClient<'a>>,
     /// The subject of the request.
-    pub subject: &'a str,
+    pub(crate) subject: &'a str,
     /// The body of the request.
     #[serde(skip_serializing_if = "str::is_empty")]
-    pub request: &'a str,
+    pub(crate) request: &'a str,
     /// The body of the response.
-    pub response: &'a str,
+    pub(crate) response: &'a str,
     /// The domain of the server, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub domain: Option<&'a str>,
+    pub(crate) domain: Option<&'a str>,
 }
 
 /// The client that sent a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct AuditedClient<'a> {
+pub(crate) struct AuditedClient<'a> {
     /// The time when it connected.
-    pub start: ServerTime,
+    pub(crate) start: ServerTime,
     /// Its address.
-    pub host: &'a str,
+    pub(crate) host: &'a str,
     /// Its connection's number on its server.
-    pub id: u64,
+    pub(crate) id: u64,
     /// Its account.
-    pub acc: &'a str,
+    pub(crate) acc: &'a str,
     /// Its connection's name.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub name: Option<&'a str>,
+    pub(crate) name: Option<&'a str>,
     /// The language of its client library.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub lang: Option<&'a str>,
+    pub(crate) lang: Option<&'a str>,
     /// The version of its client library.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub ver: Option<&'a str>,
+    pub(crate) ver: Option<&'a str>,
     /// The server it is connected to.
-    pub server: &'a str,
+    pub(crate) server: &'a str,
     /// The kind of connection: `Client`.
-    pub kind: &'a str,
+    pub(crate) kind: &'a str,
     /// The protocol: `nats`.
-    pub client_type: &'a str,
+    pub(crate) client_type: &'a str,
 }
 
 impl ApiAudit<'_> {
     /// The subject on which it is published.
-    pub const SUBJECT: &'static str = "$JS.EVENT.ADVISORY.API";
+    pub(crate) const SUBJECT: &'static str = "$JS.EVENT.ADVISORY.API";
 
     /// Its type.
-    pub const TYPE: &'static str = "io.nats.jetstream.advisory.v1.api_audit";
+    pub(crate) const TYPE: &'static str = "io.nats.jetstream.advisory.v1.api_audit";
 
     /// Returns its JSON.
-    pub fn to_json(&self) -> Bytes {
+    pub(crate) fn to_json(&self) -> Bytes {
         to_json(self)
     }
 }

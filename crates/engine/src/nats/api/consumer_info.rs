@@ -79,20 +79,20 @@ pub struct PriorityGroupState {
 
 /// The response to a request to create a consumer or to get its info.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct ConsumerInfoResponse {
+pub(crate) struct ConsumerInfoResponse {
     /// The consumer.
     #[serde(flatten)]
-    pub info: Option<ConsumerInfo>,
+    pub(crate) info: Option<ConsumerInfo>,
 }
 
 /// The response to a request to reset a consumer.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct ConsumerResetResponse {
+pub(crate) struct ConsumerResetResponse {
     /// The consumer.
     #[serde(flatten)]
-    pub info: Option<ConsumerInfo>,
+    pub(crate) info: Option<ConsumerInfo>,
     /// The sequence with which it begins again.
-    pub reset_seq: u64,
+    pub(crate) reset_seq: u64,
 }
 
 /// The response to a request to pause or resume a consumer.

@@ -23,85 +23,85 @@ pub struct ConsumerCreateRequest {
 /// A request to list the consumers of a stream or their names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiConsumersRequest")]
-pub struct ConsumerListRequest {
+pub(crate) struct ConsumerListRequest {
     /// The number of consumers to skip.
     #[serde(deserialize_with = "go_json::int")]
-    pub offset: i64,
+    pub(crate) offset: i64,
 }
 
 /// A request to pause or resume a consumer.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiConsumerPauseRequest")]
-pub struct PauseRequest {
+pub(crate) struct PauseRequest {
     /// The time until which it is paused; none to resume it.
-    pub pause_until: Option<ClientTime>,
+    pub(crate) pause_until: Option<ClientTime>,
 }
 
 /// A request to unpin the client that is pinned.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiConsumerUnpinRequest")]
-pub struct UnpinRequest {
+pub(crate) struct UnpinRequest {
     /// The priority group.
-    pub group: String,
+    pub(crate) group: String,
 }
 
 /// A request to reset a consumer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiConsumerResetRequest")]
-pub struct ResetRequest {
+pub(crate) struct ResetRequest {
     /// The sequence with which it begins again; 0 for the first that is not acknowledged.
-    pub seq: u64,
+    pub(crate) seq: u64,
 }
 
 /// A pull request: gets messages from a consumer. Unlike the others it may have unknown fields, and need
 /// not be JSON at all.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.")]
-pub struct NextRequest {
+pub(crate) struct NextRequest {
     /// The number of messages; anything below 1 means one.
     #[serde(deserialize_with = "go_json::int")]
-    pub batch: i64,
+    pub(crate) batch: i64,
     /// The nanoseconds after which it expires; 0 for never.
     #[serde(deserialize_with = "go_json::duration")]
-    pub expires: i64,
+    pub(crate) expires: i64,
     /// The maximum number of bytes; 0 for no limit.
     #[serde(deserialize_with = "go_json::int")]
-    pub max_bytes: i64,
+    pub(crate) max_bytes: i64,
     /// True if it does not wait for new messages.
-    pub no_wait: bool,
+    pub(crate) no_wait: bool,
     /// The nanoseconds between idle heartbeats; 0 for none.
     #[serde(deserialize_with = "go_json::duration")]
-    pub idle_heartbeat: i64,
+    pub(crate) idle_heartbeat: i64,
     /// Its priority group, and its priority there.
     #[serde(rename = "$embedded")]
-    pub priority: PriorityRequest,
+    pub(crate) priority: PriorityRequest,
     /// True if it was a JSON object: only then is anything checked.
     #[serde(skip)]
-    pub is_json: bool,
+    pub(crate) is_json: bool,
 }
 
 /// The fields of a pull request for priority groups.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.")]
-pub struct PriorityRequest {
+pub(crate) struct PriorityRequest {
     /// The client's priority group.
-    pub group: String,
+    pub(crate) group: String,
     /// The number of pending messages from which on it is served; 0 for any.
-    pub min_pending: i64,
+    pub(crate) min_pending: i64,
     /// The number of messages waiting for acknowledgement from which on it is served; 0 for any.
-    pub min_ack_pending: i64,
+    pub(crate) min_ack_pending: i64,
     /// The id of the client's pin.
-    pub id: String,
+    pub(crate) id: String,
     /// The priority, 0 to 9; 0 comes first.
     #[serde(deserialize_with = "go_json::int")]
-    pub priority: i64,
+    pub(crate) priority: i64,
 }
 
 decoded! { ConsumerCreateRequest: strict, ConsumerListRequest: optional, ResetRequest: optional }
 
 impl PauseRequest {
     /// Reads an optional body. The zero time counts as none.
-    pub fn decode(body: &[u8]) -> Result<Self, ApiError> {
+    pub(crate) fn decode(body: &[u8]) -> Result<Self, ApiError> {
         let Self { pause_until } = optional(body)?;
         Ok(Self { pause_until: pause_until.filter(|moment| !moment.is_zero()) })
     }
@@ -109,7 +109,7 @@ impl PauseRequest {
 
 impl UnpinRequest {
     /// Reads a body that must be there and name a group.
-    pub fn decode(body: &[u8]) -> Result<Self, ApiError> {
+    pub(crate) fn decode(body: &[u8]) -> Result<Self, ApiError> {
         let request: Self = go_json::from_slice(body)?;
         if request.group.is_empty() {
             return Err(ApiError::invalid_json("consumer group not specified"));
@@ -124,7 +124,7 @@ impl NextRequest {
     ///
     /// # Errors
     /// If it begins like an object but is not valid.
-    pub fn decode(body: &[u8]) -> Result<Self, go_json::Error> {
+    pub(crate) fn decode(body: &[u8]) -> Result<Self, go_json::Error> {
         let text = body.trim_ascii();
         if text.first() != Some(&b'{') {
             let number = std::str::from_utf8(text).ok().and_then(|text| text.parse().ok());

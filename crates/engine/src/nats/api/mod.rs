@@ -25,36 +25,39 @@ mod transfer_advisory;
 use std::collections::BTreeMap;
 
 pub use super::go_json::{to_json, to_json_text};
-pub use api_audit::{ApiAudit, AuditedClient};
+pub(crate) use api_audit::{ApiAudit, AuditedClient};
 pub use config::{ConsumerLimits, Placement, Republish, StreamConfig, limit};
 pub use consumer_advisory::{AdvisorySource, ConsumerAdvisory};
 pub use consumer_config::ConsumerConfig;
 pub use consumer_info::{
-    ConsumerInfo, ConsumerInfoResponse, ConsumerListResponse, ConsumerNamesResponse,
-    ConsumerPauseResponse, ConsumerResetResponse, PriorityGroupState, SequenceInfo,
+    ConsumerInfo, ConsumerListResponse, ConsumerNamesResponse, ConsumerPauseResponse,
+    PriorityGroupState, SequenceInfo,
 };
+pub(crate) use consumer_info::{ConsumerInfoResponse, ConsumerResetResponse};
 pub use consumer_policy::{AckPolicy, ConsumerAction, DeliverPolicy, PriorityPolicy, ReplayPolicy};
-pub use consumer_request::{
-    ConsumerCreateRequest, ConsumerListRequest, NextRequest, PauseRequest, PriorityRequest,
-    ResetRequest, UnpinRequest,
+pub use consumer_request::ConsumerCreateRequest;
+pub(crate) use consumer_request::{
+    ConsumerListRequest, NextRequest, PauseRequest, PriorityRequest, ResetRequest, UnpinRequest,
 };
 pub use error::ApiError;
 pub use info::{
     AccountInfo, AccountLimits, ApiStats, ClusterInfo, LostData, PeerInfo, SourceInfo,
     StreamAlternate, StreamInfo, StreamState,
 };
-pub use message_trace::{FeatureFlags, TraceEvent, TraceStep, TracedMessage, TracingServer};
+pub(crate) use message_trace::{FeatureFlags, TraceEvent, TraceStep, TracedMessage, TracingServer};
 pub use policy::{Compression, Discard, PersistMode, Retention, Storage};
-pub use puback::{FlowReply, PubAck};
-pub use request::{
-    DirectGetRequest, MsgDeleteRequest, MsgGetRequest, PeerRequest, PurgeRequest, RestoreRequest,
-    SnapshotRequest, StepdownRequest, StreamCreateRequest, StreamInfoRequest, StreamListRequest,
+pub(crate) use puback::FlowReply;
+pub use puback::PubAck;
+pub(crate) use request::{
+    DirectGetRequest, PeerRequest, RestoreRequest, SnapshotRequest, StepdownRequest,
+    StreamCreateRequest, StreamInfoRequest, StreamListRequest,
 };
+pub use request::{MsgDeleteRequest, MsgGetRequest, PurgeRequest};
 pub use response::Response;
 pub use source::{External, SourceConsumer, StreamSource, SubjectTransform};
-pub use stream_advisory::StreamAdvisory;
+pub(crate) use stream_advisory::StreamAdvisory;
 pub use timestamp::{ClientTime, ServerTime};
-pub use transfer_advisory::TransferAdvisory;
+pub(crate) use transfer_advisory::TransferAdvisory;
 
 /// The server's version, sent to clients and stored in metadata.
 pub const SERVER_VERSION: &str = "2.15.1";
@@ -62,13 +65,13 @@ pub const SERVER_VERSION: &str = "2.15.1";
 pub const API_LEVEL: u32 = 5;
 
 /// Adds the server's version and API level to the metadata of a configuration, as in responses.
-pub fn add_version(metadata: &mut BTreeMap<String, String>) {
+pub(crate) fn add_version(metadata: &mut BTreeMap<String, String>) {
     metadata.insert("_nats.ver".to_owned(), SERVER_VERSION.to_owned());
     metadata.insert("_nats.level".to_owned(), API_LEVEL.to_string());
 }
 
 /// Removes what [`add_version`] adds.
-pub fn remove_version(metadata: &mut BTreeMap<String, String>) {
+pub(crate) fn remove_version(metadata: &mut BTreeMap<String, String>) {
     metadata.remove("_nats.ver");
     metadata.remove("_nats.level");
 }

@@ -64,7 +64,7 @@ impl PubAck {
 /// A stream's response to messages of a fast batch before its end.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
-pub enum FlowReply {
+pub(crate) enum FlowReply {
     /// All messages up to this one are stored.
     Ack {
         /// The number of the message in its batch.
@@ -90,7 +90,7 @@ pub enum FlowReply {
 
 impl FlowReply {
     /// Returns its JSON.
-    pub fn to_json(&self) -> Bytes {
+    pub(crate) fn to_json(&self) -> Bytes {
         to_json(self)
     }
 }

@@ -18,36 +18,36 @@ impl From<go_json::Error> for ApiError {
 /// A request to create or update a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.StreamConfigRequest")]
-pub struct StreamCreateRequest {
+pub(crate) struct StreamCreateRequest {
     /// The wanted configuration.
     #[serde(rename = "$embedded")]
-    pub config: StreamConfig,
+    pub(crate) config: StreamConfig,
     /// True if the server is to refuse settings that it would otherwise change by itself.
-    pub pedantic: bool,
+    pub(crate) pedantic: bool,
 }
 
 /// A request to list streams or their names.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiStreamNamesRequest")]
-pub struct StreamListRequest {
+pub(crate) struct StreamListRequest {
     /// The number of streams to skip.
     #[serde(deserialize_with = "go_json::int")]
-    pub offset: i64,
+    pub(crate) offset: i64,
     /// A subject that the streams' subjects must overlap with.
-    pub subject: String,
+    pub(crate) subject: String,
 }
 
 /// A request for a stream's info.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiStreamInfoRequest")]
-pub struct StreamInfoRequest {
+pub(crate) struct StreamInfoRequest {
     /// The number of subjects to skip.
     #[serde(deserialize_with = "go_json::int")]
-    pub offset: i64,
+    pub(crate) offset: i64,
     /// True if the missing sequences are to be listed.
-    pub deleted_details: bool,
+    pub(crate) deleted_details: bool,
     /// The subjects for which to count messages; empty for none.
-    pub subjects_filter: String,
+    pub(crate) subjects_filter: String,
 }
 
 /// A request to purge a stream.
@@ -91,7 +91,7 @@ pub struct MsgGetRequest {
 }
 
 /// A direct get. It has the same fields.
-pub type DirectGetRequest = MsgGetRequest;
+pub(crate) type DirectGetRequest = MsgGetRequest;
 
 /// A request to delete one message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
@@ -106,46 +106,46 @@ pub struct MsgDeleteRequest {
 /// A request to the leader to step down.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiLeaderStepdownRequest")]
-pub struct StepdownRequest {
+pub(crate) struct StepdownRequest {
     /// The preferred new leader.
-    pub placement: Option<Placement>,
+    pub(crate) placement: Option<Placement>,
 }
 
 /// A request to remove a peer.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiStreamRemovePeerRequest")]
-pub struct PeerRequest {
+pub(crate) struct PeerRequest {
     /// The name or id of its server.
-    pub peer: String,
+    pub(crate) peer: String,
 }
 
 /// A request for a snapshot of a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default, rename = "server.JSApiStreamSnapshotRequest")]
-pub struct SnapshotRequest {
+pub(crate) struct SnapshotRequest {
     /// The subject to which its chunks are sent.
-    pub deliver_subject: String,
+    pub(crate) deliver_subject: String,
     /// True if consumers are left out.
     #[serde(skip_serializing_if = "is_default")]
-    pub no_consumers: bool,
+    pub(crate) no_consumers: bool,
     /// The size of a chunk in bytes; 0 for the default.
     #[serde(deserialize_with = "go_json::int", skip_serializing_if = "is_default")]
-    pub chunk_size: i64,
+    pub(crate) chunk_size: i64,
     /// The maximum number of bytes sent but not acknowledged; 0 for the default.
     #[serde(deserialize_with = "go_json::int", skip_serializing_if = "is_default")]
-    pub window_size: i64,
+    pub(crate) window_size: i64,
 }
 
 impl SnapshotRequest {
     /// Returns the size of a chunk in bytes: 128 KiB by default, 1 KiB to 1 MiB.
-    pub fn chunk(&self) -> usize {
+    pub(crate) fn chunk(&self) -> usize {
         let size = if self.chunk_size == 0 { 128 << 10 } else { self.chunk_size };
         usize::try_from(size.clamp(1 << 10, 1 << 20)).unwrap_or(1 << 10)
     }
 
     /// Returns the maximum number of chunks sent but not acknowledged: by default as many as fit into 8
     /// MiB; at least one.
-    pub fn window(&self) -> u64 {
+    pub(crate) fn window(&self) -> u64 {
         let size = if self.window_size == 0 { 8 << 20 } else { self.window_size };
         let size = u64::try_from(size.clamp(1 << 10, 32 << 20)).unwrap_or(1 << 10);
         (size / self.chunk() as u64).max(1)
@@ -155,11 +155,11 @@ impl SnapshotRequest {
 /// A request to restore a stream from a snapshot.
 #[derive(Debug, Clone, PartialEq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiStreamRestoreRequest")]
-pub struct RestoreRequest {
+pub(crate) struct RestoreRequest {
     /// The wanted configuration.
-    pub config: StreamConfig,
+    pub(crate) config: StreamConfig,
     /// The stream's state, which the snapshot has as well.
-    pub state: IgnoredAny,
+    pub(crate) state: IgnoredAny,
 }
 
 /// Defines how the bodies of requests are read: `required`, `optional` or `strict`.
@@ -168,7 +168,7 @@ macro_rules! decoded {
         $(
             impl $request {
                 /// Reads a body.
-                pub fn decode(body: &[u8]) -> Result<Self, ApiError> {
+                pub(crate) fn decode(body: &[u8]) -> Result<Self, ApiError> {
                     $how(body)
                 }
             }
@@ -196,14 +196,14 @@ impl PurgeRequest {
 
 impl MsgGetRequest {
     /// Reads the body of `DIRECT.GET`, which may have unknown fields.
-    pub fn decode_direct(body: &[u8]) -> Result<Self, go_json::Error> {
+    pub(crate) fn decode_direct(body: &[u8]) -> Result<Self, go_json::Error> {
         go_json::from_slice(body)
     }
 }
 
 impl PeerRequest {
     /// Reads the body of `STREAM.PEER.REMOVE` and its like.
-    pub fn decode(body: &[u8]) -> Result<Self, ApiError> {
+    pub(crate) fn decode(body: &[u8]) -> Result<Self, ApiError> {
         let request: Self = required(body)?;
         if request.peer.is_empty() { Err(ApiError::BAD_REQUEST) } else { Ok(request) }
     }

@@ -13,14 +13,14 @@ use super::{ApiError, ServerTime, StreamConfig, StreamInfo, StreamState, to_json
 use crate::nats::go_json::is_default;
 
 /// The maximum number of names in a response.
-pub const NAMES_LIMIT: u64 = 1024;
+pub(crate) const NAMES_LIMIT: u64 = 1024;
 /// The maximum number of infos in a response.
-pub const LIST_LIMIT: u64 = 256;
+pub(crate) const LIST_LIMIT: u64 = 256;
 /// The maximum number of subjects in a stream's info.
-pub const SUBJECTS_LIMIT: u64 = 100_000;
+pub(crate) const SUBJECTS_LIMIT: u64 = 100_000;
 
 /// The prefix of the types of all responses.
-pub const TYPE_PREFIX: &str = "io.nats.jetstream.api.v1.";
+pub(crate) const TYPE_PREFIX: &str = "io.nats.jetstream.api.v1.";
 
 /// A response: its type, an error if there is one, and its other fields.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -76,7 +76,7 @@ pub struct SuccessResponse {
 
 impl SuccessResponse {
     /// The response of success.
-    pub const DONE: Self = Self { success: true };
+    pub(crate) const DONE: Self = Self { success: true };
 }
 
 /// The response to a purge.
@@ -92,35 +92,35 @@ pub struct StreamPurgeResponse {
 
 /// The response to a request to create a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct StreamCreateResponse {
+pub(crate) struct StreamCreateResponse {
     /// The stream.
     #[serde(flatten)]
-    pub info: Option<StreamInfo>,
+    pub(crate) info: Option<StreamInfo>,
     /// True if the stream is new.
     #[serde(skip_serializing_if = "is_default")]
-    pub did_create: bool,
+    pub(crate) did_create: bool,
 }
 
 /// The response to a request to update a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct StreamUpdateResponse {
+pub(crate) struct StreamUpdateResponse {
     /// The stream.
     #[serde(flatten)]
-    pub info: Option<StreamInfo>,
+    pub(crate) info: Option<StreamInfo>,
 }
 
 /// The response to a request for a stream's info. The numbers are about its subjects, if requested.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct StreamInfoResponse {
+pub(crate) struct StreamInfoResponse {
     /// The total number.
-    pub total: u64,
+    pub(crate) total: u64,
     /// The number of those before the first one here.
-    pub offset: u64,
+    pub(crate) offset: u64,
     /// The maximum number in one response.
-    pub limit: u64,
+    pub(crate) limit: u64,
     /// The stream.
     #[serde(flatten)]
-    pub info: Option<StreamInfo>,
+    pub(crate) info: Option<StreamInfo>,
 }
 
 /// The response to a request for the names of streams.
@@ -160,21 +160,21 @@ pub struct StreamListResponse {
 /// The response to a request for a snapshot, which is sent after it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct SnapshotResponse {
+pub(crate) struct SnapshotResponse {
     /// The stream's configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub config: Option<Arc<StreamConfig>>,
+    pub(crate) config: Option<Arc<StreamConfig>>,
     /// The stream's state.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub state: Option<StreamState>,
+    pub(crate) state: Option<StreamState>,
 }
 
 /// The response to a request to restore a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct RestoreResponse {
+pub(crate) struct RestoreResponse {
     /// The subject to which its chunks must be sent.
-    pub deliver_subject: String,
+    pub(crate) deliver_subject: String,
 }
 
 /// The response to a request for a message.

@@ -10,7 +10,7 @@ use crate::kernel::Time;
 
 /// An advisory about a stream, without the fields that all have in common.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum StreamAdvisory {
+pub(crate) enum StreamAdvisory {
     /// The stream was created.
     Created,
     /// Its configuration was changed.
@@ -61,7 +61,7 @@ struct Event<'a> {
 
 impl StreamAdvisory {
     /// Returns the subject on which it is published.
-    pub fn subject(&self, stream: &str) -> String {
+    pub(crate) fn subject(&self, stream: &str) -> String {
         let what = match self {
             Self::Created => "CREATED",
             Self::Updated => "UPDATED",
@@ -85,7 +85,7 @@ impl StreamAdvisory {
     }
 
     /// Returns its JSON, with `id` as its unique id.
-    pub fn to_json(&self, id: &str, now: Time, stream: &str, domain: Option<&str>) -> Bytes {
+    pub(crate) fn to_json(&self, id: &str, now: Time, stream: &str, domain: Option<&str>) -> Bytes {
         let timestamp = now.into();
         let mut event =
             Event { r#type: self.kind(), id, timestamp, stream, domain, ..Event::default() };

@@ -77,7 +77,7 @@ impl ClientTime {
     }
 
     /// Returns Go's zero time, which means "no time".
-    pub fn zero() -> Self {
+    pub(crate) fn zero() -> Self {
         let unix_ns = parse_rfc3339(ZERO_TIME).unwrap_or_default();
         Self { text: ZERO_TIME.into(), unix_ns }
     }

@@ -8,7 +8,7 @@ use crate::nats::go_json::is_default;
 
 /// An advisory about a snapshot or restore, without the fields that all have in common.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum TransferAdvisory {
+pub(crate) enum TransferAdvisory {
     /// A snapshot began.
     SnapshotBegun {
         /// The stream's state.
@@ -70,12 +70,12 @@ impl TransferAdvisory {
     }
 
     /// Returns the subject on which it is published.
-    pub fn subject(&self, stream: &str) -> String {
+    pub(crate) fn subject(&self, stream: &str) -> String {
         format!("$JS.EVENT.ADVISORY.STREAM.{}.{stream}", self.word().to_ascii_uppercase())
     }
 
     /// Returns its JSON, with `id` as its unique id and the client that requested the transfer.
-    pub fn to_json(
+    pub(crate) fn to_json(
         &self,
         id: &str,
         timestamp: ServerTime,

@@ -80,7 +80,7 @@ impl ProtocolError {
     }
 
     /// Returns whether the server closes the connection.
-    pub const fn closes(&self) -> bool {
+    pub(crate) const fn closes(&self) -> bool {
         !matches!(
             self,
             Self::InvalidSubject

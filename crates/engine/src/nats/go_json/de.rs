@@ -53,7 +53,7 @@ pub fn from_slice<T: DeserializeOwned>(body: &[u8]) -> Result<T> {
 ///
 /// # Errors
 /// The first error of the first value that has one.
-pub fn from_slice_strict<T: DeserializeOwned>(body: &[u8]) -> Result<T> {
+pub(crate) fn from_slice_strict<T: DeserializeOwned>(body: &[u8]) -> Result<T> {
     let (values, syntax_error) = syntax::all_values(body);
     let read = Document::read(values, true)?;
     match syntax_error {

@@ -30,8 +30,10 @@ mod syntax;
 
 use serde::{Deserialize, Deserializer};
 
-pub use de::{Error, from_slice, from_slice_strict};
-pub use ser::{is_default, serialize_unless_default, to_json, to_json_pretty, to_json_text};
+pub(crate) use de::from_slice_strict;
+pub use de::{Error, from_slice};
+pub(crate) use ser::serialize_unless_default;
+pub use ser::{is_default, to_json, to_json_pretty, to_json_text};
 
 #[derive(Deserialize)]
 #[serde(rename = "int")]
@@ -57,6 +59,6 @@ pub fn duration<'de, D: Deserializer<'de>>(deserializer: D) -> Result<i64, D::Er
 }
 
 /// Deserializes a field that is a `[]time.Duration` in Go, as nanoseconds.
-pub fn durations<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<i64>, D::Error> {
+pub(crate) fn durations<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<i64>, D::Error> {
     Ok(Vec::deserialize(deserializer)?.into_iter().map(|Duration(nanos)| nanos).collect())
 }

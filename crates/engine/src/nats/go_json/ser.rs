@@ -59,7 +59,7 @@ pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 /// Serializes an entry of a map unless Go's `omitempty` leaves it out.
-pub fn serialize_unless_default<M: SerializeMap, T: Serialize + Default + PartialEq>(
+pub(crate) fn serialize_unless_default<M: SerializeMap, T: Serialize + Default + PartialEq>(
     map: &mut M,
     key: &str,
     value: &T,

@@ -124,7 +124,7 @@ impl<T: Clone + Ord> Interest<T> {
     }
 
     /// Returns the subscribers for a message on this subject, without using the cache.
-    pub fn look_up(&self, subject: &str) -> Subscribers<T> {
+    pub(crate) fn look_up(&self, subject: &str) -> Subscribers<T> {
         let mut plain = Vec::new();
         let mut queues: BTreeMap<&Subject, Vec<T>> = BTreeMap::new();
         if !has_empty_token(subject) {
@@ -144,13 +144,13 @@ impl<T: Clone + Ord> Interest<T> {
     }
 
     /// Returns whether anybody subscribes to this subject, by any pattern.
-    pub fn has_interest(&self, subject: &str) -> bool {
+    pub(crate) fn has_interest(&self, subject: &str) -> bool {
         !has_empty_token(subject) && self.root.visit(Some(subject), &mut |_| true)
     }
 
     /// Returns whether anybody has subscribed to exactly this pattern, as a member of this queue group or
     /// without one.
-    pub fn has_exactly(&self, pattern: &str, queue: Option<&str>) -> bool {
+    pub(crate) fn has_exactly(&self, pattern: &str, queue: Option<&str>) -> bool {
         let mut node = &self.root;
         for token in tokens(pattern) {
             let Some(child) = node.child(token) else { return false };

@@ -33,7 +33,7 @@ pub fn rfc3339(at: Time) -> String {
 }
 
 /// Does the same as [`rfc3339`], for a time given in nanoseconds since 1970.
-pub fn rfc3339_unix(unix_ns: i128) -> String {
+pub(crate) fn rfc3339_unix(unix_ns: i128) -> String {
     format!("{}Z", utc_unix(unix_ns))
 }
 

@@ -22,13 +22,13 @@ pub use gateway::{GatewayOp, Relayed};
 pub use leaf::{LeafInfo, LeafOp};
 
 /// The port on which servers listen for clients.
-pub const CLIENT_PORT: Port = Port(4222);
+pub(crate) const CLIENT_PORT: Port = Port(4222);
 /// The port on which servers listen for the other servers of their cluster.
-pub const ROUTE_PORT: Port = Port(6222);
+pub(crate) const ROUTE_PORT: Port = Port(6222);
 /// The port on which servers listen for leaf nodes, which are servers of other clusters.
-pub const LEAF_PORT: Port = Port(7422);
+pub(crate) const LEAF_PORT: Port = Port(7422);
 /// The port on which servers listen for the other clusters of their super-cluster.
-pub const GATEWAY_PORT: Port = Port(7222);
+pub(crate) const GATEWAY_PORT: Port = Port(7222);
 
 /// One frame on a connection.
 #[derive(Debug, Clone)]

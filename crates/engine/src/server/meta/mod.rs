@@ -36,7 +36,7 @@ pub struct Assignment {
 
 impl Assignment {
     /// Returns its consumers without those that serve mirrors and sources, which the API does not show.
-    pub fn listed_consumers(&self) -> impl Iterator<Item = &Arc<str>> {
+    pub(crate) fn listed_consumers(&self) -> impl Iterator<Item = &Arc<str>> {
         self.consumers.iter().filter(|(_, consumer)| !consumer.config.direct).map(|(name, _)| name)
     }
 }

@@ -335,7 +335,7 @@ impl Topology {
     ///
     /// # Errors
     /// The reason why it cannot.
-    pub fn check_new_client(&self, client: &ClientSpec) -> Result<(), TopologyError> {
+    pub(crate) fn check_new_client(&self, client: &ClientSpec) -> Result<(), TopologyError> {
         let known = self.clients.iter().find(|known| known.name == client.name);
         let mut names = known.iter().map(|known| known.name.as_str()).collect();
         unique(&mut names, "client", &client.name)?;

@@ -11,7 +11,7 @@ use windtunnel_engine::client::object::{Link, ObjectInfo};
 use windtunnel_engine::world::bucket::Revision;
 
 pub use losses::Loss;
-pub use watchers::Watcher;
+pub(crate) use watchers::Watcher;
 
 /// Returns the word on the cell of a revision; none for a value.
 pub fn word(revision: &Revision) -> Option<&'static str> {
@@ -37,7 +37,7 @@ pub fn state(revision: &Revision) -> &'static str {
 
 /// Returns what an application has said about an object, as names and values: its metadata, its headers, and
 /// its description unless that is empty.
-pub fn metadata(info: &ObjectInfo) -> Vec<(String, String)> {
+pub(crate) fn metadata(info: &ObjectInfo) -> Vec<(String, String)> {
     let description = info.description.clone().filter(|text| !text.is_empty());
     let pairs = info.metadata.clone().into_iter().chain(info.header_lines());
     pairs.chain(description.map(|text| ("description".to_owned(), text))).collect()

@@ -8,20 +8,20 @@ use windtunnel_engine::world::bucket::SubjectKind;
 
 /// A consumer of a bucket or store.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Watcher {
+pub(crate) struct Watcher {
     /// The application that receives its messages; none if it has stopped: then the server removes the
     /// consumer after a while.
-    pub app: Option<ProcId>,
+    pub(crate) app: Option<ProcId>,
     /// Its purpose: "watches", or "reads" for an object's chunks.
-    pub does: &'static str,
+    pub(crate) does: &'static str,
     /// The keys or objects it reads: "db.*", ">".
-    pub what: String,
+    pub(crate) what: String,
 }
 
 impl Watcher {
     /// Describes a consumer. Returns none for a durable one, whose name says enough, and for one of a mirror
     /// or source.
-    pub fn of(names: Names<'_>, consumer: &ConsumerView<'_>) -> Option<Self> {
+    pub(crate) fn of(names: Names<'_>, consumer: &ConsumerView<'_>) -> Option<Self> {
         let config: &ConsumerConfig =
             consumer.config().filter(|config| !config.is_durable() && !config.sourcing)?;
         let reader = names.reader(&config.deliver_subject);
@@ -44,7 +44,7 @@ impl Watcher {
     }
 
     /// Returns a short text: "api watches db.*".
-    pub fn text(&self, names: Names<'_>) -> String {
+    pub(crate) fn text(&self, names: Names<'_>) -> String {
         let who = self.app.map(|app| format!("{} ", names.name(app)));
         let what = if self.what == ">" { "everything" } else { &self.what };
         format!("{}{} {what}", who.unwrap_or_default(), self.does)

@@ -206,7 +206,7 @@ impl Behaviour {
 
     /// Returns the settings with another value in `other`, by their labels, with those values; empty if
     /// `other` is of another kind.
-    pub fn changed_settings(&self, other: &Self) -> Vec<(&'static str, String)> {
+    pub(crate) fn changed_settings(&self, other: &Self) -> Vec<(&'static str, String)> {
         if self.kind() != other.kind() {
             return Vec::new();
         }

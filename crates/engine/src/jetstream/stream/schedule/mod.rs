@@ -135,7 +135,7 @@ pub(super) fn rolled_up(message: Message, known: &KnownHeaders<'_>) -> Message {
 
 impl Stream {
     /// Returns the time at which the next scheduled message is due.
-    pub fn next_schedule(&self) -> Option<Time> {
+    pub(crate) fn next_schedule(&self) -> Option<Time> {
         self.schedules.due.first().map(|((at, _), _)| *at)
     }
 

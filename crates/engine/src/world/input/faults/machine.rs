@@ -8,7 +8,7 @@ use crate::world::{Input, InputError, NodeInput, World};
 use super::{Fault, FaultKind};
 
 /// The getter and the setter of a condition of a server's machine.
-pub struct MachineCondition {
+pub(crate) struct MachineCondition {
     /// Returns the change that sets a value.
     pub(super) change: fn(i64) -> Condition,
     /// Returns the value that a change sets; `None` if it changes another condition.

@@ -8,7 +8,7 @@ use crate::world::{InputError, World};
 use super::{BLACK_HOLE, CUT, Fault, FaultKind, Switch, Target, ValueKind, link};
 
 /// The links between two or more sides are cut or blocked.
-pub static PARTITION: FaultKind = FaultKind {
+pub(crate) static PARTITION: FaultKind = FaultKind {
     value_kind: ValueKind::Switch(Switch {
         name: "silent",
         field: "silent",
