@@ -168,7 +168,8 @@ macro_rules! decoded {
         $(
             impl $request {
                 /// Reads a body.
-                pub(crate) fn decode(body: &[u8]) -> Result<Self, ApiError> {
+                #[allow(unreachable_pub, reason = "other crates decode only some of the requests")]
+                pub fn decode(body: &[u8]) -> Result<Self, ApiError> {
                     $how(body)
                 }
             }
