@@ -17,9 +17,9 @@ class Ports(unittest.TestCase):
         self.assertEqual(len(set(chosen)), len(chosen))
 
     def test_another_process_cannot_reserve_a_chosen_port(self):
-        code = "from goldenlib import ports; print(ports.reserve(%d))" % ports.free_port()
+        code = f"from goldenlib import ports; print(ports.reserve({ports.free_port()}))"
         self.assertEqual(
-            subprocess.check_output([sys.executable, "-c", code], cwd=HERE, text=True).strip(), "False"
+            subprocess.check_output([sys.executable, "-c", code], cwd=HERE, encoding="utf-8").strip(), "False"
         )
 
     def test_a_server_can_listen_on_a_chosen_port(self):

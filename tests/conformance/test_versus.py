@@ -1,4 +1,5 @@
-"""Tests the verdict of versus.py, with a scripted player and clock in place of the servers, and what its histories contain."""
+"""Tests the verdict of versus.py, with a scripted player and clock in place of the servers, and what its
+histories contain."""
 
 import contextlib
 import io
@@ -16,7 +17,7 @@ SRC = os.path.join(versus.HERE, "..", "..", "src")
 
 
 def at_step(step):
-    return Difference("step %d: the answers differ" % step, None)
+    return Difference(f"step {step}: the answers differ", None)
 
 
 def exit_code(results, *args, seconds_each=0):
@@ -69,7 +70,7 @@ class Verdict(unittest.TestCase):
 
 
 def read(*path):
-    with open(os.path.join(SRC, *path)) as f:
+    with open(os.path.join(SRC, *path), encoding="utf-8") as f:
         return f.read()
 
 
@@ -80,7 +81,7 @@ class Histories(unittest.TestCase):
             (fields.ORIGIN, "source.rs", "StreamSource"),
             (fields.CONSUMER, "consumer_config.rs", "ConsumerConfig"),
         ):
-            body = re.search(r"pub struct %s \{(.*?)\n\}" % struct, read("nats", "api", file), re.S).group(1)
+            body = re.search(rf"pub struct {struct} \{{(.*?)\n\}}", read("nats", "api", file), re.S).group(1)
             self.assertEqual(set(re.findall(r"pub (\w+):", body)), set(table) - {"pedantic"})
 
     def test_every_header_that_the_engine_knows_is_drawn(self):
@@ -101,7 +102,7 @@ class Histories(unittest.TestCase):
             calls = iter([repr(one) for move in versus.KINDS[kind](seed).moves for one in move])
             if all(any(re.search(pattern, one) for one in calls) for pattern in patterns):
                 return
-        self.fail("no history has %s" % (patterns,))
+        self.fail(f"no history has {patterns}")
 
     def test_the_dead_leader_of_two_replicas_is_removed(self):
         self.happens(

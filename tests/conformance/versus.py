@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Plays random histories on the real nats-server and on the engine, and tells where they differ. See README.md."""
+"""Plays random histories on the real nats-server and on the engine, and tells where they differ. See
+README.md."""
 
 import argparse
 import concurrent.futures
@@ -32,9 +33,9 @@ SHRINKING = 240
 
 
 def known():
-    """The list of known differences. `seen` is a pattern for what the engine's replay tells of one; those without it
-    do not come up, because the histories avoid them."""
-    with open(os.path.join(HERE, "known.json")) as f:
+    """The list of known differences. `seen` is a pattern for what the engine's replay tells of one; those
+    without it do not come up, because the histories avoid them."""
+    with open(os.path.join(HERE, "known.json"), encoding="utf-8") as f:
         return json.load(f)
 
 
@@ -87,11 +88,13 @@ class Versus:
         return play(moves, topo, self.clusters, self.options.replay)
 
     def attempts(self, history):
-        """-> the verdict, and the difference that it is about. Only the real server gets more than one attempt: the
-        engine says the same every time. A history that has begun gets all its attempts, also after the deadline.
+        """-> the verdict, and the difference that it is about. Only the real server gets more than one
+        attempt: the engine says the same every time. A history that has begun gets all its attempts, also
+        after the deadline.
 
-        Of the differences only the latest in the history counts, since the engine agreed with that recording on all
-        steps before. It has to come up twice, and the real server gets as many attempts again for that."""
+        Of the differences only the latest in the history counts, since the engine agreed with that recording
+        on all steps before. It has to come up twice, and the real server gets as many attempts again for
+        that."""
         found = []
         for n in range(1, 2 * self.options.attempts + 1):
             try:
@@ -131,21 +134,18 @@ class Versus:
         if verdict == "known":
             return verdict, self.reason(difference)["about"]
         if self.options.keep:
-            with open(os.path.join(self.options.keep, history.name + ".json"), "w") as f:
+            with open(os.path.join(self.options.keep, history.name + ".json"), "w", encoding="utf-8") as f:
                 f.write(dumps(difference.case))
         if verdict == "unsteady":
             return verdict, difference.text
         with self.lock:
             first = self.seen.setdefault(difference.kind, seed)
         if first != seed:
-            return "differs", "as seed %d does" % first
+            return "differs", f"as seed {first} does"
         if not self.options.shrink:
             return "differs", difference.text
         difference, moves = self.shrink(history, difference)
-        return "differs", "%s\n\n%s\n" % (
-            difference.text,
-            source(history.name, history.topo, moves, difference),
-        )
+        return "differs", f"{difference.text}\n\n{source(history.name, history.topo, moves, difference)}\n"
 
     def shrink(self, history, difference):
         end = time.monotonic() + SHRINKING
@@ -177,20 +177,14 @@ class Versus:
                 (what, text), seed = one.result(), played[one]
                 self.count[what] += 1
                 if text or what == "same later":
-                    print("seed %d: %s%s" % (seed, what, ": " + text if text else ""), flush=True)
+                    print(f"seed {seed}: {what}{': ' + text if text else ''}", flush=True)
         self.clusters.stop()
         played = sum(self.count.values()) - self.count["no time"] - self.count["not played"]
-        print(
-            "%d histories in %.0f s: %s"
-            % (
-                played,
-                time.monotonic() - start,
-                ", ".join("%d %s" % (n, what) for what, n in self.count.items() if n),
-            )
-        )
+        verdicts = ", ".join(f"{n} {what}" for what, n in self.count.items() if n)
+        print(f"{played} histories in {time.monotonic() - start:.0f} s: {verdicts}")
         required = max(1, o.seeds if o.at_least is None else o.at_least)
         if played < required:
-            print("too few histories were played: %d are required (--at-least)" % required)
+            print(f"too few histories were played: {required} are required (--at-least)")
         return 1 if self.count["differs"] or played < required else 0
 
 

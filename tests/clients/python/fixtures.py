@@ -20,7 +20,7 @@ async def api(nc, subject, body=None):
     answer = await nc.request("$JS.API." + subject, json.dumps(body).encode() if body else b"", timeout=10)
     answer = json.loads(answer.data)
     if "error" in answer:
-        raise Refused("%s: %s" % (subject, answer["error"]))
+        raise Refused(f"{subject}: {answer['error']}")
     return answer
 
 
@@ -30,7 +30,8 @@ def cluster_of(snippet, wanted):
 
 
 def bare(config):
-    """A configuration without what the server adds by itself, and without the seal: no stream can be created with it."""
+    """A configuration without what the server adds by itself, and without the seal: no stream can be created
+    with it."""
     return {k: v for k, v in config.items() if k not in ("metadata", "sealed")}
 
 
@@ -44,7 +45,7 @@ async def clean(nc):
         for name in names:
             answer = await nc.request("$JS.API.STREAM.DELETE." + name, b"", timeout=10)
             if json.loads(answer.data).get("error", {}).get("code", 404) != 404:
-                raise RuntimeError("%s is not deleted: %s" % (name, answer.data))
+                raise RuntimeError(f"{name} is not deleted: {answer.data}")
         await asyncio.sleep(0.05)
 
 
@@ -58,7 +59,7 @@ async def set_up_change(nc, snippet, wanted):
         for consumer in stream["consumers"]:
             if consumer.get("durable_name"):
                 body = {"stream_name": config["name"], "config": bare(consumer)}
-                await api(nc, "CONSUMER.CREATE.%s.%s" % (config["name"], consumer["name"]), body)
+                await api(nc, f"CONSUMER.CREATE.{config['name']}.{consumer['name']}", body)
 
 
 async def set_up(nc, js, snippet, wanted):
@@ -77,13 +78,13 @@ async def set_up(nc, js, snippet, wanted):
             if not consumer.get("durable_name"):
                 continue  # one that a library made for itself
             body = {"stream_name": config["name"], "config": bare(consumer)}
-            await api(nc, "CONSUMER.CREATE.%s.%s" % (config["name"], consumer["name"]), body)
+            await api(nc, f"CONSUMER.CREATE.{config['name']}.{consumer['name']}", body)
         # What a mirror or source brought comes from elsewhere.
         copies = config.get("mirror") or config.get("sources")
         last = 0
         for message in stream["messages"] if not copies else []:
-            # A message has the sequence that it has in the lesson, and a key its revision: others come before it, if
-            # the stream takes any subject.
+            # A message has the sequence that it has in the lesson, and a key its revision: others come before
+            # it, if the stream takes any subject.
             filler = config["subjects"][0].replace(">", "filler").replace("*", "filler")
             if message["seq"] > last + 1 and filler != config["subjects"][0]:
                 for _ in range(last + 1, message["seq"]):
@@ -97,7 +98,7 @@ async def set_up(nc, js, snippet, wanted):
                 # The snippet is to store its message, which would otherwise be a duplicate.
                 headers.pop("Nats-Msg-Id", None)
             ack = await js.publish(message["subject"], data, headers=headers or None)
-            if "Get" == wanted[0] and ack.seq != message["seq"]:
+            if wanted[0] == "Get" and ack.seq != message["seq"]:
                 raise RuntimeError("the world's messages are not numbered without gaps")
         if wanted[0] == "Work" and config["name"] == wanted[1]["stream"]:
             consumer = next(c for c in stream["consumers"] if c["name"] == wanted[1]["consumer"])
@@ -119,7 +120,8 @@ def objects(stream):
 
 
 def is_broken(snippet, wanted):
-    """Whether the snippet gets an object of which something is missing: then it must fail, as in the lesson."""
+    """Whether the snippet gets an object of which something is missing: then it must fail, as in the
+    lesson."""
     if wanted[0] != "Object" or wanted[1]["call"] != "Get":
         return False
     store = next(s for s in snippet["streams"] if s["config"]["name"] == "OBJ_" + wanted[1]["store"])
@@ -130,7 +132,7 @@ def is_broken(snippet, wanted):
 def same(shown, real, keys):
     for key in keys:
         if shown.get(key) != real.get(key):
-            raise AssertionError("%s is %r, the lesson has %r" % (key, real.get(key), shown.get(key)))
+            raise AssertionError(f"{key} is {real.get(key)!r}, the lesson has {shown.get(key)!r}")
 
 
 async def listed(store):
@@ -219,7 +221,7 @@ async def look(nc, snippet, wanted, before, language):
     elif kind == "Call":
         names = (await api(nc, "STREAM.NAMES"))["streams"] or []
         if sorted(names) != sorted(streams):
-            raise AssertionError("the streams are %r, the lesson has %r" % (names, list(streams)))
+            raise AssertionError(f"the streams are {names!r}, the lesson has {list(streams)!r}")
         for name, stream in streams.items():
             real = (await api(nc, "STREAM.INFO." + name))["config"]
             same(
@@ -235,21 +237,21 @@ async def look(nc, snippet, wanted, before, language):
             ]
             own = [consumer for consumer in stream["consumers"] if consumer.get("durable_name")]
             if sorted(consumers) != sorted(consumer["name"] for consumer in own):
-                raise AssertionError("the consumers of %s are %r" % (name, consumers))
+                raise AssertionError(f"the consumers of {name} are {consumers!r}")
             for consumer in own:
-                real = (await api(nc, "CONSUMER.INFO.%s.%s" % (name, consumer["name"])))["config"]
+                real = (await api(nc, f"CONSUMER.INFO.{name}.{consumer['name']}"))["config"]
                 same(consumer, real, ["ack_wait", "max_deliver"])
             # Objects have random names below, and a mirror follows in its own time.
             if not name.startswith("OBJ_") and not stream["config"].get("mirror"):
                 found, wanted = await stored(nc, name), entries(stream)
                 if found != wanted:
-                    raise AssertionError("%s has %r, the lesson has %r" % (name, found[-2:], wanted[-2:]))
+                    raise AssertionError(f"{name} has {found[-2:]!r}, the lesson has {wanted[-2:]!r}")
     elif kind == "Key":
         info = await api(nc, "STREAM.INFO.KV_" + names["bucket"])
         writes = {"Put": 1, "Update": 1, "Delete": 1, "Purge": 1, "Create": None}.get(names["call"], 0)
         after = info["state"]["last_seq"] - before["KV_" + names["bucket"]]
         if writes is not None and after != writes:
-            raise AssertionError("it stores %d messages in the bucket" % after)
+            raise AssertionError(f"it stores {after} messages in the bucket")
         if after:
             subject, data, headers = (await stored(nc, "KV_" + names["bucket"]))[-1]
             marks = {
@@ -258,7 +260,7 @@ async def look(nc, snippet, wanted, before, language):
             }.get(names["call"], [])
             values = [m[1] for m in entries(streams["KV_" + names["bucket"]]) if m[0] == subject and not m[2]]
             if headers != marks or data != ("" if marks else values[-1]):
-                raise AssertionError("it stores %r with %r" % (data, headers))
+                raise AssertionError(f"it stores {data!r} with {headers!r}")
     elif kind == "Object":
         store = await nc.jetstream().object_store(names["store"])
         if names["call"] == "Put":
@@ -267,16 +269,15 @@ async def look(nc, snippet, wanted, before, language):
                 objects(streams["OBJ_" + names["store"]])[names["name"]],
             )
             if (real.size, real.chunks, real.digest) != (meta["size"], meta["chunks"], meta["digest"]):
-                raise AssertionError("it puts %r, the lesson has %r" % (real, meta))
+                raise AssertionError(f"it puts {real!r}, the lesson has {meta!r}")
             # Not through nats-py, which does not know all fields.
-            request = {"last_by_subj": "$O.%s.M.>" % names["store"]}
+            request = {"last_by_subj": f"$O.{names['store']}.M.>"}
             message = (await api(nc, "STREAM.MSG.GET.OBJ_" + names["store"], request))["message"]
             said = json.loads(base64.b64decode(message["data"]))
             keys = [key for key in ("description", "headers", "metadata") if meta.get(key)]
             same(meta, said, [key for key in keys if language != "python" or key not in left_out(snippet)])
-        elif names["call"] == "Delete":
-            if any(info.name == names["name"] for info in await listed(store)):
-                raise AssertionError("the object is still there")
+        elif names["call"] == "Delete" and any(info.name == names["name"] for info in await listed(store)):
+            raise AssertionError("the object is still there")
     elif kind == "Stream":
         real = (await api(nc, "STREAM.INFO." + names["name"]))["config"]
         shown = streams[names["name"]]["config"]
@@ -285,25 +286,25 @@ async def look(nc, snippet, wanted, before, language):
         skipped = OF_OTHERS + left_out(snippet) + (["duplicate_window"] if copies else [])
         same(shown, real, [key for key in shown if key not in skipped])
     elif kind == "Consumer":
-        real = (await api(nc, "CONSUMER.INFO.%s.%s" % (names["stream"], names["name"])))["config"]
+        real = (await api(nc, f"CONSUMER.INFO.{names['stream']}.{names['name']}"))["config"]
         shown = next(c for c in streams[names["stream"]]["consumers"] if c["name"] == names["name"])
         same(shown, real, [key for key in shown if key not in OF_OTHERS + left_out(snippet)])
     elif kind == "Publish":
         after = {name: (await api(nc, "STREAM.INFO." + name))["state"]["last_seq"] for name in streams}
         if sum(after.values()) != sum(before.values()) + 1:
-            raise AssertionError("it stores %r after %r" % (after, before))
+            raise AssertionError(f"it stores {after!r} after {before!r}")
         name = next(name for name in streams if after[name] != before[name])
         found = (await stored(nc, name))[-1]
         if found not in entries(streams[name]):
-            raise AssertionError("it stores %r, which the lesson does not have" % (found,))
+            raise AssertionError(f"it stores {found!r}, which the lesson does not have")
     elif kind == "Work":
         # An acknowledgement is not answered; the server may need a moment.
         for _ in range(50):
-            info = await api(nc, "CONSUMER.INFO.%s.%s" % (names["stream"], names["consumer"]))
+            info = await api(nc, f"CONSUMER.INFO.{names['stream']}.{names['consumer']}")
             if info["num_ack_pending"] == 0 or names["answer"] == "Nak":
                 return
             await asyncio.sleep(0.1)
-        raise AssertionError("the message is still out: %r" % info)
+        raise AssertionError(f"the message is still out: {info!r}")
 
 
 def parse(shows):

@@ -2,9 +2,10 @@
 
     interop.py BRIDGE
 
-Each writes what the other reads: values, histories, markers, watches; objects, with their digests. A simulated application types command
-lines ('app> nats kv …', see 'bridge type'): it speaks as nats-py; 'cli' speaks as Go's client, of which the CLI is
-made. Everything is checked here; the first thing that is wrong ends the programme.
+Each writes what the other reads: values, histories, markers, watches; objects, with their digests. A
+simulated application types command lines ('app> nats kv …', see 'bridge type'): it speaks as nats-py; 'cli'
+speaks as Go's client, of which the CLI is made. Everything is checked here; the first thing that is wrong
+ends the programme.
 """
 
 import asyncio
@@ -29,12 +30,12 @@ class Bridge:
     def __init__(self, program, folder):
         self.program = program
         self.topology = os.path.join(folder, "topology.json")
-        servers = [{"name": "n%d" % n, "host": "127.0.0.1", "port": free_port()} for n in (1, 2, 3)]
-        with open(self.topology, "w") as f:
+        servers = [{"name": f"n{n}", "host": "127.0.0.1", "port": free_port()} for n in (1, 2, 3)]
+        with open(self.topology, "w", encoding="utf-8") as f:
             json.dump({"clusters": [{"name": "c1", "servers": servers}]}, f)
-        self.url = "nats://127.0.0.1:%d" % servers[0]["port"]
+        self.url = f"nats://127.0.0.1:{servers[0]['port']}"
         self.process = subprocess.Popen(
-            [program, "--topology", self.topology], stdout=subprocess.PIPE, text=True
+            [program, "--topology", self.topology], stdout=subprocess.PIPE, encoding="utf-8"
         )
         for line in self.process.stdout:
             if line.strip() == "READY":
@@ -55,7 +56,7 @@ class Bridge:
 
 def equal(what, found, expected):
     if found != expected:
-        sys.exit("%s:\n  found    %r\n  expected %r" % (what, found, expected))
+        sys.exit(f"{what}:\n  found    {found!r}\n  expected {expected!r}")
     print("  " + what, flush=True)
 
 
@@ -74,8 +75,8 @@ async def snapshot(watcher):
 
 async def engine_writes(bridge, js, who, bucket):
     """The engine's client makes a bucket and writes; nats-py reads, history and watch included."""
-    print("section %s writes, nats-py reads" % who, flush=True)
-    made = await bridge.types("%s nats kv add %s --history 5 --replicas 3" % (who, bucket))
+    print(f"section {who} writes, nats-py reads", flush=True)
+    made = await bridge.types(f"{who} nats kv add {bucket} --history 5 --replicas 3")
     equal("a bucket is made", "History Kept: 5" in made, True)
     kv = await js.key_value(bucket)
     status = await kv.status()
@@ -91,7 +92,7 @@ async def engine_writes(bridge, js, who, bucket):
         "purge %s mail -f",
         "create %s mail again",
     ):
-        await bridge.types("%s nats kv %s" % (who, line % bucket))
+        await bridge.types(f"{who} nats kv {line % bucket}")
     found = [entry(await asyncio.wait_for(live.__anext__(), 5)) for _ in range(7)]
     equal(
         "nats-py's watch sees all of it",
@@ -136,9 +137,9 @@ async def engine_writes(bridge, js, who, bucket):
 
 async def python_writes(bridge, js, who, bucket):
     """nats-py makes a bucket and writes; the engine's client reads."""
-    print("section nats-py writes, %s reads" % who, flush=True)
+    print(f"section nats-py writes, {who} reads", flush=True)
     kv = await js.create_key_value(bucket=bucket, history=5)
-    watching = asyncio.ensure_future(bridge.types("%s nats kv watch %s" % (who, bucket)))
+    watching = asyncio.ensure_future(bridge.types(f"{who} nats kv watch {bucket}"))
     for _ in range(100):
         if (await js.stream_info("KV_" + bucket)).state.consumer_count:
             break
@@ -167,17 +168,15 @@ async def python_writes(bridge, js, who, bucket):
     )
 
     async def says(line):
-        return await bridge.types("%s nats kv %s" % (who, line))
+        return await bridge.types(f"{who} nats kv {line}")
 
-    equal("it gets a value", await says("get %s db.host --raw" % bucket), "db1")
-    equal("it gets an old one", await says("get %s db.host --revision 1 --raw" % bucket), "localhost")
-    equal(
-        "it finds no deleted key", await says("get %s db.port" % bucket), "nats: error: nats: key not found"
-    )
-    equal("it lists the keys", await says("ls %s" % bucket), "db.host")
+    equal("it gets a value", await says(f"get {bucket} db.host --raw"), "db1")
+    equal("it gets an old one", await says(f"get {bucket} db.host --revision 1 --raw"), "localhost")
+    equal("it finds no deleted key", await says(f"get {bucket} db.port"), "nats: error: nats: key not found")
+    equal("it lists the keys", await says(f"ls {bucket}"), "db.host")
     history = [
         line.split("│")[1:4]
-        for line in (await says("history %s db.port" % bucket)).split("\n")
+        for line in (await says(f"history {bucket} db.port")).split("\n")
         if "db.port │" in line
     ]
     equal(
@@ -185,10 +184,10 @@ async def python_writes(bridge, js, who, bucket):
         [[cell.strip() for cell in row] for row in history],
         [["db.port", "2", "PUT"], ["db.port", "4", "DELETE"]],
     )
-    equal("it creates over nats-py's marker", await says("create %s db.port 6543" % bucket), "6543")
+    equal("it creates over nats-py's marker", await says(f"create {bucket} db.port 6543"), "6543")
     got = await kv.get("db.port")
     equal("nats-py reads that", (got.value, got.revision), (b"6543", 7))
-    late = await says("update %s db.host late 1" % bucket)
+    late = await says(f"update {bucket} db.host late 1")
     equal("it loses against nats-py", "wrong last sequence: 3" in late, True)
 
 
@@ -200,14 +199,14 @@ def digest_of(data):
 
 async def engine_puts(bridge, js, who, bucket):
     """The engine's client makes a store and puts objects; nats-py gets them."""
-    print("section %s puts objects, nats-py gets them" % who, flush=True)
-    made = await bridge.types("%s nats object add %s --replicas 3" % (who, bucket))
-    equal("a store is made", "JetStream Stream: OBJ_%s" % bucket in made, True)
+    print(f"section {who} puts objects, nats-py gets them", flush=True)
+    made = await bridge.types(f"{who} nats object add {bucket} --replicas 3")
+    equal("a store is made", f"JetStream Stream: OBJ_{bucket}" in made, True)
     store = await js.object_store(bucket)
     live = await store.watch()
     equal("nothing is in it", await asyncio.wait_for(live.updates(), 5), None)
     await bridge.types(
-        "%s nats object put %s hello.txt --text hello --description 'A greeting' -H 'A: b'" % (who, bucket)
+        f"{who} nats object put {bucket} hello.txt --text hello --description 'A greeting' -H 'A: b'"
     )
     got = await store.get("hello.txt")
     equal(
@@ -216,7 +215,7 @@ async def engine_puts(bridge, js, who, bucket):
         (b"hello", "A greeting", {"A": ["b"]}),
     )
     equal("its digest", got.info.digest, digest_of(b"hello")[0])
-    said = await bridge.types("%s nats object put %s blob.bin --size 300000" % (who, bucket))
+    said = await bridge.types(f"{who} nats object put {bucket} blob.bin --size 300000")
     got = await store.get("blob.bin")
     equal("nats-py gets three chunks", (len(got.data), got.info.chunks, got.info.size), (300000, 3, 300000))
     stored, printed = digest_of(got.data)
@@ -225,12 +224,10 @@ async def engine_puts(bridge, js, who, bucket):
         (got.info.digest, printed in said),
         (stored, True),
     )
-    await bridge.types(
-        "%s nats object put %s blob.bin --size 1000 --seed 9 --chunk-size 300 -f" % (who, bucket)
-    )
+    await bridge.types(f"{who} nats object put {bucket} blob.bin --size 1000 --seed 9 --chunk-size 300 -f")
     got = await store.get("blob.bin")
     equal("nats-py gets what replaced it", (len(got.data), got.info.chunks), (1000, 4))
-    await bridge.types("%s nats object rm %s hello.txt -f" % (who, bucket))
+    await bridge.types(f"{who} nats object rm {bucket} hello.txt -f")
     try:
         await store.get("hello.txt")
         sys.exit("a deleted object is got")
@@ -257,47 +254,45 @@ async def engine_puts(bridge, js, who, bucket):
 
 async def python_puts(bridge, js, who, bucket):
     """nats-py makes a store and puts objects; the engine's client gets them."""
-    print("section nats-py puts objects, %s gets them" % who, flush=True)
+    print(f"section nats-py puts objects, {who} gets them", flush=True)
     store = await js.create_object_store(bucket)
 
     async def says(line):
-        return await bridge.types("%s nats object %s" % (who, line))
+        return await bridge.types(f"{who} nats object {line}")
 
-    watching = asyncio.ensure_future(says("watch %s" % bucket))
+    watching = asyncio.ensure_future(says(f"watch {bucket}"))
     for _ in range(100):
         if (await js.stream_info("OBJ_" + bucket)).state.consumer_count:
             break
         await asyncio.sleep(0.02)
     await store.put("small", b"x")
     lines = [line.split("] ", 1)[-1] for line in (await watching).split("\n")]
-    equal("its watch sees what comes", lines, ["PUT %s > small: 1 B bytes in 1 chunks" % bucket])
+    equal("its watch sees what comes", lines, [f"PUT {bucket} > small: 1 B bytes in 1 chunks"])
     await store.delete("small")
     data = bytes(n * 7 % 251 for n in range(300000))
     await store.put("blob.bin", data, meta=ObjectMeta(description="Bytes", headers={"A": ["b"]}))
     equal(
         "it gets three chunks",
-        (await says("get %s blob.bin" % bucket)).startswith("Wrote: 293 KiB to blob.bin in "),
+        (await says(f"get {bucket} blob.bin")).startswith("Wrote: 293 KiB to blob.bin in "),
         True,
     )
-    said = await says("info %s blob.bin" % bucket)
+    said = await says(f"info {bucket} blob.bin")
     told = [what in said for what in ("Description: Bytes", "Chunks: 3", digest_of(data)[1], "Headers: A: b")]
     equal("it reads the meta, digest included", told, [True] * 4)
-    equal("it lists it", (await says("ls %s -n" % bucket)).split("\n")[-1], "blob.bin")
-    chunk = (await js.get_last_msg("OBJ_" + bucket, "$O.%s.C.>" % bucket)).seq
+    equal("it lists it", (await says(f"ls {bucket} -n")).split("\n")[-1], "blob.bin")
+    chunk = (await js.get_last_msg("OBJ_" + bucket, f"$O.{bucket}.C.>")).seq
     await js.delete_msg("OBJ_" + bucket, chunk)
     equal(
         "it finds that a chunk is missing",
-        "digests do not match" in await says("get %s blob.bin" % bucket),
+        "digests do not match" in await says(f"get {bucket} blob.bin"),
         True,
     )
     await store.put("blob.bin", b"")
-    equal(
-        "it gets an empty object", (await says("get %s blob.bin" % bucket)).startswith("Wrote: 0 B to"), True
-    )
+    equal("it gets an empty object", (await says(f"get {bucket} blob.bin")).startswith("Wrote: 0 B to"), True)
     await store.delete("blob.bin")
     equal(
         "it gets no deleted object",
-        (await says("get %s blob.bin" % bucket)).split("\n")[0],
+        (await says(f"get {bucket} blob.bin")).split("\n")[0],
         "nats: error: nats: object not found"
         if who == "app>"
         else "nats: error: nats: object-store meta information invalid",
@@ -311,10 +306,10 @@ async def main(program):
             nc = await nats.connect(bridge.url)
             js = nc.jetstream()
             for n, who in enumerate(("app>", "cli>")):
-                await engine_writes(bridge, js, who, "config-%d" % n)
-                await python_writes(bridge, js, who, "services-%d" % n)
-                await engine_puts(bridge, js, who, "files-%d" % n)
-                await python_puts(bridge, js, who, "assets-%d" % n)
+                await engine_writes(bridge, js, who, f"config-{n}")
+                await python_writes(bridge, js, who, f"services-{n}")
+                await engine_puts(bridge, js, who, f"files-{n}")
+                await python_puts(bridge, js, who, f"assets-{n}")
             await nc.close()
         finally:
             bridge.end()

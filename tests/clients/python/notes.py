@@ -1,7 +1,7 @@
 """Runs the forms of calls that the page warns of, and the right ones beside them, against a real server.
 
-A form works if it raises nothing, and its value, if it has one, is not empty. The first form of a note must fail
-as `FAILS` says; the second must work.
+A form works if it raises nothing, and its value, if it has one, is not empty. The first form of a note must
+fail as `FAILS` says; the second must work.
 """
 
 import ast
@@ -9,11 +9,11 @@ import asyncio
 import warnings
 
 import nats
-from nats.js.api import ExternalStream, ObjectMeta, StreamSource
 from nats.js import errors
+from nats.js.api import ExternalStream, ObjectMeta, StreamSource
 
-# How the first form of each note fails: with this exception, because its value is empty (None), or because this
-# does not hold afterwards.
+# How the first form of each note fails: with this exception, because its value is empty (None), or because
+# this does not hold afterwards.
 FAILS = {
     'await js.create_key_value("config")': AttributeError,
     'await kv.put("db.host", "localhost")': TypeError,
@@ -30,7 +30,9 @@ FAILS = {
     'await kv.keys(filters=["db.*"])': errors.NoKeysError,
     'js.create_object_store("assets").put': AttributeError,
     'await obj.put("logo.png", "logo.png")': '(await obj.get_info("logo.png")).size == 300',
-    'await obj.put("logo.png", file, meta=ObjectMeta(headers={"Type": "png"}))': 'type((await obj.get_info("logo.png")).headers["Type"]) is list',
+    'await obj.put("logo.png", file, meta=ObjectMeta(headers={"Type": "png"}))': (
+        'type((await obj.get_info("logo.png")).headers["Type"]) is list'
+    ),
     'obj.get("logo.png").data': AttributeError,
     'await obj.info("logo.png")': AttributeError,
     "async for info in obj.list(): pass": TypeError,
@@ -79,7 +81,7 @@ async def things(home, leaf, text):
         "StreamSource": StreamSource,
         "ExternalStream": ExternalStream,
         "ObjectMeta": ObjectMeta,
-        "file": open("logo.png", "rb"),
+        "file": open("logo.png", "rb"),  # noqa: SIM115 (the note reads it later)
     }
     if "us-east" in text:
         # From another region.
@@ -89,7 +91,8 @@ async def things(home, leaf, text):
 
 
 async def works(urls, note, form):
-    """Whether a form does what it seems to do. One that fails otherwise than expected raises its exception."""
+    """Whether a form does what it seems to do. One that fails otherwise than expected raises its
+    exception."""
     # With connections of its own, so that its watchers end with it.
     home, leaf = [await nats.connect(url, allow_reconnect=False) for url in urls]
     scope = await things(home, leaf, note["seen"] + note["right"])
@@ -117,7 +120,7 @@ async def check(home, leaf, clean, note):
                     await clean(each)
                 found.append(await works([each.connected_url.geturl() for each in (home, leaf)], note, form))
             except Exception as why:
-                print("    %s: %r" % (form, why))
+                print(f"    {form}: {why!r}")
                 found.append(None)
         if found == [False, True]:
             return True

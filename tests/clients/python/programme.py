@@ -41,7 +41,7 @@ async def attempt(what, awaitable):
     except APIError as e:
         parts = [getattr(e, part, None) for part in ("code", "err_code", "description")]
         say(what, "->", type(e).__name__, *parts)
-    except (NatsTimeout, asyncio.TimeoutError):
+    except (TimeoutError, NatsTimeout):
         say(what, "-> timeout")
         # The server's own clock for it may have begun a little later.
         await asyncio.sleep(0.05)
@@ -56,38 +56,27 @@ def text(m):
 def place(m):
     """Where in its stream and consumer a message is."""
     d = m.metadata
-    return "%s/%s stream %d consumer %d delivered %d pending %d" % (
-        d.stream,
-        d.consumer,
-        d.sequence.stream,
-        d.sequence.consumer,
-        d.num_delivered,
-        d.num_pending,
+    return (
+        f"{d.stream}/{d.consumer} stream {d.sequence.stream} consumer {d.sequence.consumer}"
+        f" delivered {d.num_delivered} pending {d.num_pending}"
     )
 
 
 def numbers(info):
     """The numbers of a consumer."""
-    return "delivered %d/%d floor %d/%d ack_pending %d redelivered %s waiting %d pending %d" % (
-        info.delivered.consumer_seq,
-        info.delivered.stream_seq,
-        info.ack_floor.consumer_seq,
-        info.ack_floor.stream_seq,
-        info.num_ack_pending,
-        info.num_redelivered,
-        info.num_waiting,
-        info.num_pending,
+    return (
+        f"delivered {info.delivered.consumer_seq}/{info.delivered.stream_seq}"
+        f" floor {info.ack_floor.consumer_seq}/{info.ack_floor.stream_seq}"
+        f" ack_pending {info.num_ack_pending} redelivered {info.num_redelivered}"
+        f" waiting {info.num_waiting} pending {info.num_pending}"
     )
 
 
 def state(info):
     s = info.state
-    return "messages %d bytes %d first %d last %d consumers %d" % (
-        s.messages,
-        s.bytes,
-        s.first_seq,
-        s.last_seq,
-        s.consumer_count,
+    return (
+        f"messages {s.messages} bytes {s.bytes} first {s.first_seq} last {s.last_seq}"
+        f" consumers {s.consumer_count}"
     )
 
 
@@ -117,7 +106,7 @@ async def acked(sub, pending=0):
     async def ready():
         return (await sub.consumer_info()).num_ack_pending == pending
 
-    await until("%d pending" % pending, ready)
+    await until(f"{pending} pending", ready)
 
 
 async def patient(look):
@@ -137,12 +126,13 @@ async def filled(js, name, n, **config):
             await js.add_stream(name=name, subjects=[name.lower() + ".>"], **config)
             break
         except APIError as e:
-            # A busy real server may still be removing the folder of a stream of that name that was deleted just now.
+            # A busy real server may still be removing the folder of a stream of that name that was deleted
+            # just now.
             if e.err_code != 10049 or left == 0:
                 raise
             await asyncio.sleep(0.1)
     for i in range(1, n + 1):
-        await js.publish("%s.%s" % (name.lower(), "odd" if i % 2 else "even"), b"m%d" % i)
+        await js.publish(f"{name.lower()}.{'odd' if i % 2 else 'even'}", b"m%d" % i)
 
 
 @section
@@ -544,7 +534,7 @@ async def object_store(nc, js):
 
 
 def entry(e):
-    return "%s=%s revision %s delta %s %s" % (e.key, e.value, e.revision, e.delta, e.operation)
+    return f"{e.key}={e.value} revision {e.revision} delta {e.delta} {e.operation}"
 
 
 async def watched(watcher, n):
@@ -572,7 +562,7 @@ async def key_value_in_full(nc, js):
     say(sorted(await patient(kv.keys)))
     say([entry(e) for e in await patient(lambda: kv.history("db.host"))])
     for key in ("a key", "", ".a", "a.", "*"):
-        await attempt("key %r" % key, kv.put(key, b"x"))
+        await attempt(f"key {key!r}", kv.put(key, b"x"))
     await attempt("too large", kv.put("a", b"x" * 101))
     await attempt("another key's revision", kv.get("db.port", revision=3))
     await attempt("lost revision", kv.get("db.host", revision=1))

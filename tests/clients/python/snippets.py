@@ -2,8 +2,8 @@
 
     snippets.py NATS-SERVER FOLDER RUST-PROGRAM
 
-Each program finds what the lesson's world had at that moment: the streams with their messages and consumers. It
-runs as it is shown. Afterwards the server must have what the program says it makes.
+Each program finds what the lesson's world had at that moment: the streams with their messages and consumers.
+It runs as it is shown. Afterwards the server must have what the program says it makes.
 """
 
 import asyncio
@@ -25,52 +25,42 @@ from goldenlib.ports import free_port
 
 
 class Cluster:
-    """Three servers, since streams of the lessons have three copies: the hub, or a leaf of it, each its own domain."""
+    """Three servers, since streams of the lessons have three copies: the hub, or a leaf of it, each its own
+    domain."""
 
     def __init__(self, program, folder, name, hub=None):
         self.processes, self.logs = [], []
         ports, routes, self.leafs = [[free_port() for _ in range(3)] for _ in range(3)]
-        self.urls = ["nats://127.0.0.1:%d" % port for port in ports]
+        self.urls = [f"nats://127.0.0.1:{port}" for port in ports]
         for n in range(3):
-            base = os.path.join(folder, "%s-n%d" % (name, n))
+            base = os.path.join(folder, f"{name}-n{n}")
             if hub is None:
-                leafnodes = 'listen: "127.0.0.1:%d"' % self.leafs[n]
+                leafnodes = f'listen: "127.0.0.1:{self.leafs[n]}"'
             else:
-                leafnodes = 'remotes: [{ url: "nats-leaf://127.0.0.1:%d" }]' % hub.leafs[n]
-            with open(base + ".conf", "w") as f:
-                f.write(
-                    """
-                    server_name: %s-n%d
-                    listen: "127.0.0.1:%d"
-                    jetstream { store_dir: "%s", domain: "%s" }
-                    cluster { name: "%s", listen: "127.0.0.1:%d", routes: [%s] }
-                    leafnodes { %s }
-                """
-                    % (
-                        name,
-                        n,
-                        ports[n],
-                        base,
-                        name,
-                        name,
-                        routes[n],
-                        ", ".join('"nats://127.0.0.1:%d"' % r for r in routes),
-                        leafnodes,
-                    )
-                )
+                leafnodes = f'remotes: [{{ url: "nats-leaf://127.0.0.1:{hub.leafs[n]}" }}]'
+            route_urls = ", ".join(f'"nats://127.0.0.1:{port}"' for port in routes)
+            with open(base + ".conf", "w", encoding="utf-8") as f:
+                f.write(f"""
+                    server_name: {name}-n{n}
+                    listen: "127.0.0.1:{ports[n]}"
+                    jetstream {{ store_dir: "{base}", domain: "{name}" }}
+                    cluster {{ name: "{name}", listen: "127.0.0.1:{routes[n]}", routes: [{route_urls}] }}
+                    leafnodes {{ {leafnodes} }}
+                """)
             self.logs.append(base + ".log")
-            with open(base + ".log", "w") as log:
+            with open(base + ".log", "w", encoding="utf-8") as log:
                 self.processes.append(
                     subprocess.Popen([program, "-c", base + ".conf"], stdout=log, stderr=log)
                 )
 
     def wait(self):
-        """Waits until every server is ready. Raises an error with the log of one that ends, or takes minutes."""
+        """Waits until every server is ready. Raises an error with the log of one that ends, or takes
+        minutes."""
         end = time.monotonic() + 180
-        for process, path in zip(self.processes, self.logs):
+        for process, path in zip(self.processes, self.logs, strict=True):
             while True:
                 has_ended = process.poll() is not None
-                with open(path) as file:
+                with open(path, encoding="utf-8") as file:
                     log = file.read()
                 if has_ended or time.monotonic() > end:
                     raise RuntimeError("a server does not start:\n" + log[-2000:])
@@ -101,7 +91,7 @@ async def connect(cluster):
             return nc
         except Exception as why:
             if time.monotonic() > end:
-                raise RuntimeError("the cluster does not start: %r" % why)
+                raise RuntimeError(f"the cluster does not start: {why!r}") from why
             await asyncio.sleep(0.5)
 
 
@@ -111,19 +101,19 @@ class Runner:
     def __init__(self, name, words, folder):
         self.name = name
         self.process = subprocess.Popen(
-            words, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+            words, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8"
         )
 
     def run(self, number, url, limit):
         """Runs a program. Returns whether it has ended, rather than being stopped."""
-        self.process.stdin.write("%d %s %d\n" % (number, url, limit * 1000))
+        self.process.stdin.write(f"{number} {url} {limit * 1000}\n")
         self.process.stdin.flush()
         for line in self.process.stdout:
             if line.startswith("@ "):
                 if line.strip() not in ("@ ok", "@ runs"):
                     raise Shown(line.strip())
                 return line.strip() == "@ ok"
-        raise RuntimeError("%s ends" % self.name)
+        raise RuntimeError(f"{self.name} ends")
 
     def stop(self):
         self.process.kill()
@@ -143,8 +133,8 @@ async def run_python(program, url):
         try:
             return await scope["main"]()
         except nats.js.errors.NoKeysError:
-            # nats-py takes a bucket for empty if the consumer has sent everything and nothing has come yet; in a
-            # cluster its own question is sometimes quicker than the messages. Asked again, it is right.
+            # nats-py takes a bucket for empty if the consumer has sent everything and nothing has come yet;
+            # in a cluster its own question is sometimes quicker than the messages. Asked again, it is right.
             if left == 0:
                 raise
 
@@ -195,7 +185,7 @@ async def run(nc, everywhere, snippet, language, runner):
             ended = await asyncio.to_thread(runner.run, snippet["number"], url, limit)
         if ended and is_endless or not ended and not is_endless:
             raise AssertionError("it ends" if ended else "it does not end")
-    except asyncio.TimeoutError:
+    except TimeoutError:
         if not is_endless:
             raise
     except (nats.js.errors.DigestMismatchError, Shown):
@@ -209,9 +199,9 @@ async def run(nc, everywhere, snippet, language, runner):
     await look(nc, snippet, wanted, before, language)
 
 
-# What a real cluster answers when a stream's leader changes at just that moment, or while a busy server does not know yet
-# what another one does. Nothing is wrong with the snippet then: it runs again, from the beginning. One that is wrong fails
-# each time.
+# What a real cluster answers when a stream's leader changes at just that moment, or while a busy server does
+# not know yet what another one does. Nothing is wrong with the snippet then: it runs again, from the
+# beginning. One that is wrong fails each time.
 TRANSIENT = (
     nats.errors.TimeoutError,
     nats.errors.NoRespondersError,
@@ -235,7 +225,7 @@ async def run_patiently(nc, everywhere, snippet, language, runner):
 
 async def main():
     program, shown, rust = [os.path.abspath(path) for path in sys.argv[1:]]
-    with open(os.path.join(shown, "snippets.json")) as f:
+    with open(os.path.join(shown, "snippets.json"), encoding="utf-8") as f:
         told = json.load(f)
     count, wrong = 0, []
     here = os.path.dirname(os.path.abspath(__file__))
@@ -260,13 +250,13 @@ async def main():
                 # In the other languages, the same program runs once.
                 for language in ["python"] if snippet["again"] else runners:
                     count += 1
-                    what = "%-6s %s %s" % (language, snippet["at"], snippet["shows"])
+                    what = f"{language:<6} {snippet['at']} {snippet['shows']}"
                     try:
                         nc = home if at_home else other
                         await run_patiently(nc, [home, other], snippet, language, runners[language])
                         print("ok    ", what, flush=True)
                     except Exception as why:
-                        wrong.append("%s, program %d: %r" % (what, snippet["number"], why))
+                        wrong.append(f"{what}, program {snippet['number']}: {why!r}")
             for note in told["notes"]:
                 count += 1
                 if await notes.check(home, other, clean, note):
@@ -284,7 +274,7 @@ async def main():
             # At the end, where they are not lost among the output of the programs.
             for what in wrong:
                 print("WRONG ", what)
-    print("%d passed, %d failed" % (count - len(wrong), len(wrong)))
+    print(f"{count - len(wrong)} passed, {len(wrong)} failed")
     return not wrong and count > 0
 
 

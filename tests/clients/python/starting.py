@@ -2,8 +2,8 @@
 
     starting.py PROGRAM
 
-PROGRAM is the real nats-server or the bridge: what is printed must be the same, without ports, times and names
-that servers make up.
+PROGRAM is the real nats-server or the bridge: what is printed must be the same, without ports, times and
+names that servers make up.
 """
 
 import asyncio
@@ -19,9 +19,10 @@ import sys
 import tempfile
 import time
 import urllib.error
-import urllib.request
 
 import nats
+
+from goldenlib.ports import LOOPBACK_HTTP
 
 PROGRAM = os.path.abspath(sys.argv[1])
 LINE = re.compile(r"^\[\d+\] \d{4}/\d\d/\d\d \d\d:\d\d:\d\d\.\d{6} \[(INF|WRN|ERR|FTL|DBG|TRC)\] ?(.*)$")
@@ -39,25 +40,26 @@ class Server:
         self.dir = tempfile.mkdtemp(prefix="starting-")
         flags = [f.replace("DIR", self.dir) for f in flags]
         if config:
-            with open(self.path("server.conf"), "w") as f:
+            with open(self.path("server.conf"), "w", encoding="utf-8") as f:
                 f.write(config.replace("DIR", self.dir))
             flags += ["-c", self.path("server.conf")]
-        self.err = open(self.path("stderr"), "w")
-        self.process = subprocess.Popen([PROGRAM, *flags], stdout=self.err, stderr=self.err, cwd=self.dir)
+        self._spawn([PROGRAM, *flags])
+
+    def _spawn(self, command):
+        with open(self.path("stderr"), "wb") as log:
+            self.process = subprocess.Popen(command, stdout=log, stderr=log, cwd=self.dir)
 
     def restart(self, sig):
         """Ends the process with a signal, and starts it again with the same flags."""
         self.end(sig)
-        self.err.close()
-        self.err = open(self.path("stderr"), "w")
-        self.process = subprocess.Popen(self.process.args, stdout=self.err, stderr=self.err, cwd=self.dir)
+        self._spawn(self.process.args)
 
     def path(self, name):
         return os.path.join(self.dir, name)
 
     def read(self, name):
         try:
-            with open(self.path(name)) as f:
+            with open(self.path(name), encoding="utf-8") as f:
                 return f.read()
         except OSError:
             return ""
@@ -79,10 +81,11 @@ class Server:
         raise SystemExit("not ready: " + self.read(name) + self.read("stderr"))
 
     def ports(self):
-        """What the ports file says. The real server writes it beside everything else, perhaps after it is ready."""
+        """What the ports file says. The real server writes it beside everything else, perhaps after it is
+        ready."""
         end = time.monotonic() + 10
         while time.monotonic() < end:
-            text = self.read("nats-server_%d.ports" % self.process.pid)
+            text = self.read(f"nats-server_{self.process.pid}.ports")
             if text.endswith("}"):
                 return json.loads(text)
             time.sleep(0.02)
@@ -91,7 +94,7 @@ class Server:
     def monitor(self):
         at = [t for _, t in self.lines() if t.startswith("Starting http monitor on ")][0]
         host, port = at.split(" on ")[1].rsplit(":", 1)
-        return "http://%s:%s" % (host.replace("0.0.0.0", "127.0.0.1"), port)
+        return f"http://{host.replace('0.0.0.0', '127.0.0.1')}:{port}"
 
     def end(self, sig=signal.SIGTERM):
         self.process.send_signal(sig)
@@ -103,7 +106,6 @@ class Server:
         if self.process.poll() is None:
             self.process.kill()
         self.process.wait()
-        self.err.close()
         shutil.rmtree(self.dir, ignore_errors=True)
 
     def __enter__(self):
@@ -151,9 +153,13 @@ class Client:
         self.socket.close()
 
 
+def nats_url(host, port):
+    return f"nats://{host}:{port}"
+
+
 def get(url):
     try:
-        with urllib.request.urlopen(url, timeout=5) as r:
+        with LOOPBACK_HTTP.open(url, timeout=5) as r:
             return r.status, r.headers["Content-Type"], r.read().decode()
     except urllib.error.HTTPError as e:
         return e.code, e.headers["Content-Type"], e.read().decode()
@@ -194,7 +200,7 @@ def flags():
             )
         )
         say("pid", s.read("pid") == str(s.process.pid))
-        say("ports", s.ports() == {"nats": ["nats://127.0.0.1:%d" % port]})
+        say("ports", s.ports() == {"nats": [f"nats://127.0.0.1:{port}"]})
         say("log form", all(LINE.match(line) for line in s.read("log").splitlines()), s.read("stderr") == "")
         say("first line", s.lines("log")[0])
         say(c.request("$JS.API.INFO"))
@@ -268,7 +274,8 @@ def connections(host, port, url):
     c = Client((host, port))
     c.send(
         b'CONNECT {"verbose":false,"pedantic":false,"name":"me","lang":"py","version":"1.2","headers":true,'
-        b'"no_responders":true,"protocol":1}\r\nSUB talk 1\r\nSUB more some 2\r\nUNSUB 2 4\r\nPUB talk 5\r\nhello\r\n'
+        b'"no_responders":true,"protocol":1}\r\n'
+        b"SUB talk 1\r\nSUB more some 2\r\nUNSUB 2 4\r\nPUB talk 5\r\nhello\r\n"
         b"HPUB more 12 14\r\nNATS/1.0\r\n\r\nhi\r\nPUB nobody talk 2\r\nhi\r\nPING\r\n"
     )
     while c.line() != "PONG":
@@ -313,7 +320,7 @@ def sent_all(url, cid):
     """Waits until nothing is pending: the real server counts bytes for a moment that have arrived already."""
     end = time.monotonic() + 10
     while time.monotonic() < end:
-        if json.loads(get(url + "/connz?cid=%d" % cid)[2])["connections"][0]["pending_bytes"] == 0:
+        if json.loads(get(url + f"/connz?cid={cid}")[2])["connections"][0]["pending_bytes"] == 0:
             return
         time.sleep(0.02)
     raise SystemExit("bytes are pending")
@@ -414,7 +421,7 @@ def restarts():
             json.loads(get(s.monitor() + "/varz")[2])["port"] == address[1],
         )
         c.close()
-        nc = await nats.connect("nats://%s:%d" % address, allow_reconnect=False)
+        nc = await nats.connect(nats_url(*address), allow_reconnect=False)
         return nc, nc.jetstream()
 
     async def run(s):
@@ -471,7 +478,7 @@ def lame_duck():
 
         address = s.ready()
         nc = await nats.connect(
-            "nats://%s:%d" % address,
+            nats_url(*address),
             allow_reconnect=False,
             lame_duck_mode_cb=on_warning,
             closed_cb=on_close,
@@ -497,7 +504,10 @@ def lame_duck():
         raw.close()
         say([text for _, text in s.lines() if text.startswith(("Trapped", "Entering", "Server Exiting"))])
 
-    config = 'listen: "127.0.0.1:-1", jetstream { store_dir: "DIR/js" }, lame_duck_grace_period: "2s", lame_duck_duration: "30s"'
+    config = (
+        'listen: "127.0.0.1:-1", jetstream { store_dir: "DIR/js" }, '
+        'lame_duck_grace_period: "2s", lame_duck_duration: "30s"'
+    )
     with Server(config=config + "\n") as s:
         asyncio.run(run(s))
         s.restart(signal.SIGTERM)

@@ -9,11 +9,11 @@ MOVING = {"json.state": ANY, "json.mirror": {"$optional": ANY}, "json.sources": 
 
 
 def origin(name, domain, **more):
-    return dict(name=name, external={"api": "$JS.%s.API" % domain}, **more)
+    return dict(name=name, external={"api": f"$JS.{domain}.API"}, **more)
 
 
 def configure(c, conn, verb, name, **config):
-    c.api("STREAM.%s.%s" % (verb, name), dict(name=name, **config), conn=conn, mask=MOVING, within=PATIENCE)
+    c.api(f"STREAM.{verb}.{name}", dict(name=name, **config), conn=conn, mask=MOVING, within=PATIENCE)
 
 
 def await_message(c, conn, name, seq):
@@ -29,8 +29,9 @@ def await_link(c, conn, domain):
 
 @case("domain-fail-over-and-back", "mirrors", "domain", topo=HUB_EDGE)
 def _(c):
-    """A mirror that lacks a message is promoted, and gives its sequence to another one. The old origin is fenced, and
-    sourced from that sequence on. Then it is replaced by a mirror of the promoted stream, which is promoted in turn."""
+    """A mirror that lacks a message is promoted, and gives its sequence to another one. The old origin is
+    fenced, and sourced from that sequence on. Then it is replaced by a mirror of the promoted stream, which
+    is promoted in turn."""
     c.connect("h", "hub")
     c.connect("e", "edge")
     configure(c, "h", "CREATE", "ORDERS", subjects=["orders.>"])
@@ -68,14 +69,18 @@ def _(c):
     c.api("STREAM.MSG.GET.COPY", {"seq": 4}, conn="e")
 
 
-BUCKET = dict(
-    max_msgs_per_subject=5, discard="new", deny_delete=True, allow_rollup_hdrs=True, allow_direct=True
-)
+BUCKET = {
+    "max_msgs_per_subject": 5,
+    "discard": "new",
+    "deny_delete": True,
+    "allow_rollup_hdrs": True,
+    "allow_direct": True,
+}
 
 
 def get(c, bucket, key, conn):
     c.poll_api(
-        "DIRECT.GET.KV_%s.$KV.%s.%s" % (bucket, bucket, key),
+        f"DIRECT.GET.KV_{bucket}.$KV.{bucket}.{key}",
         until={"headers.Nats-Stream": "KV_" + bucket},
         conn=conn,
         within=PATIENCE,
@@ -84,9 +89,10 @@ def get(c, bucket, key, conn):
 
 @case("domain-bucket-promotion", "mirrors", "domain", topo=HUB_EDGE)
 def _(c):
-    """A mirror that has the name of its bucket takes puts once it is promoted, and has the old keys and revisions.
-    One with another name has the old keys under the old name, so a get does not find them, until it sources them
-    from itself and renames them. That is no cycle if the source has a filter, and the stream has the transform."""
+    """A mirror that has the name of its bucket takes puts once it is promoted, and has the old keys and
+    revisions. One with another name has the old keys under the old name, so a get does not find them, until
+    it sources them from itself and renames them. That is no cycle if the source has a filter, and the stream
+    has the transform."""
     c.connect("h", "hub")
     c.connect("e", "edge")
     configure(c, "h", "CREATE", "KV_config", subjects=["$KV.config.>"], **BUCKET)
@@ -104,7 +110,7 @@ def _(c):
     own = dict(name="KV_copy", subjects=["$KV.copy.>"], **BUCKET)
     c.api(
         "STREAM.UPDATE.KV_copy",
-        dict(own, sources=[dict(name="KV_copy", subject_transforms=[rename])]),
+        dict(own, sources=[{"name": "KV_copy", "subject_transforms": [rename]}]),
         conn="e",
     )
     configure(
@@ -112,7 +118,7 @@ def _(c):
         "e",
         "UPDATE",
         **own,
-        sources=[dict(name="KV_copy", filter_subject=rename["src"])],
+        sources=[{"name": "KV_copy", "filter_subject": rename["src"]}],
         subject_transform=rename,
     )
     get(c, "copy", "host", "e")

@@ -1,7 +1,7 @@
 """Super-clusters: what crosses a gateway, one meta group for all clusters, and the loss of a region.
 
-Interest and assignments reach other clusters in their own time, and a busy machine may cost the meta group its leader.
-So whatever can be asked twice is polled, with limits that are reached only if a case fails.
+Interest and assignments reach other clusters in their own time, and a busy machine may cost the meta group
+its leader. So whatever can be asked twice is polled, with limits that are reached only if a case fails.
 """
 
 from goldenlib.dsl import HUB_TWO, case, regions
@@ -40,9 +40,7 @@ def create(c, conn, name, **config):
 
 
 def refused(c, conn, verb, name, code, **config):
-    ask(
-        c, conn, "STREAM.%s.%s" % (verb, name), dict(name=name, **config), until={"json.error.err_code": code}
-    )
+    ask(c, conn, f"STREAM.{verb}.{name}", dict(name=name, **config), until={"json.error.err_code": code})
 
 
 def holds(c, conn, name, messages):
@@ -55,7 +53,8 @@ def store(c, conn, subject, text):
 
 
 def store_afar(c, conn, subject, text):
-    """Publishes to a stream in another cluster, whose interest may be on its way. The ID keeps it to one message."""
+    """Publishes to a stream in another cluster, whose interest may be on its way. The ID keeps it to one
+    message."""
     c.poll(
         subject,
         text,
@@ -68,8 +67,8 @@ def store_afar(c, conn, subject, text):
 
 
 def await_interest(c, of, at, mark):
-    """Waits until cluster `at` knows the subscriptions of cluster `of`: it learns of them in order, so it does once it
-    reaches a stream that was created after them."""
+    """Waits until cluster `at` knows the subscriptions of cluster `of`: it learns of them in order, so it
+    does once it reaches a stream that was created after them."""
     create(c, of, mark, subjects=[mark.lower()])
     store_afar(c, at, mark.lower(), "mark")
 
@@ -97,11 +96,12 @@ def kill(c, cluster):
     servers = next(one["servers"] for one in c.topo["clusters"] if one["name"] == cluster)
     c.close(cluster)
     for number in range(servers):
-        c.fault("kill_server", server="%s-%d" % (cluster, number))
+        c.fault("kill_server", server=f"{cluster}-{number}")
 
 
 def stays_leaderless(c, conn):
-    """Waits for 10008, and then for longer than an election takes: an election that succeeds begins with 10008, too."""
+    """Waits for 10008, and then for longer than an election takes: an election that succeeds begins with
+    10008, too."""
     ask(c, conn, "STREAM.NAMES", until={"json.error.err_code": 10008})
     c.sleep(10000)
 
@@ -131,8 +131,8 @@ def _(c):
 
 @case("gateway-queue-prefers-own-cluster", "gateways", "gateways", topo=TWO)
 def _(c):
-    """A queue group is served in the cluster of the publisher, and in another only if it has no member there. A plain
-    subscription in the other cluster gets everything."""
+    """A queue group is served in the cluster of the publisher, and in another only if it has no member there.
+    A plain subscription in the other cluster gets everything."""
     connect(c, "us", "eu")
     c.sub("us-worker", "jobs", queue="workers", conn="us")
     c.sub("eu-worker", "jobs", queue="workers", conn="eu")
@@ -151,8 +151,8 @@ def _(c):
 
 @case("gateway-one-meta-group", "gateways", "gateways", topo=TWO)
 def _(c):
-    """All clusters share one JetStream: a stream is listed, written, consumed and deleted from another cluster, without
-    a domain."""
+    """All clusters share one JetStream: a stream is listed, written, consumed and deleted from another
+    cluster, without a domain."""
     connect(c, "us", "eu")
     create(c, "us", "A", subjects=["a"])
     create(c, "eu", "B", subjects=["b"])
@@ -175,8 +175,8 @@ def _(c):
 
 @case("gateway-names-and-subjects-unique", "gateways", "gateways", topo=TWO)
 def _(c):
-    """The name (10058) and the subjects (10065) of a stream are taken in all clusters. The same configuration, sent
-    from another cluster, finds the stream where it is."""
+    """The name (10058) and the subjects (10065) of a stream are taken in all clusters. The same
+    configuration, sent from another cluster, finds the stream where it is."""
     connect(c, "us", "eu")
     create(c, "us", "ORDERS", subjects=["orders.*"])
     refused(c, "eu", "CREATE", "ORDERS", 10058, subjects=["eu.orders.*"])
@@ -189,8 +189,8 @@ def _(c):
 
 @case("gateway-placement-by-cluster", "gateways", "gateways", topo=regions(us=1, eu=2))
 def _(c):
-    """A stream goes to the cluster that its placement names, else to that of the client, else to one with enough
-    servers. Its replicas never span clusters."""
+    """A stream goes to the cluster that its placement names, else to that of the client, else to one with
+    enough servers. Its replicas never span clusters."""
     connect(c, "us", "eu")
     create(c, "us", "HOME-US")
     create(c, "eu", "HOME-EU")
@@ -209,7 +209,8 @@ def _(c):
 
 @case("gateway-placement-by-tags", "gateways", "gateways", topo=regions(us=1, eu=2))
 def _(c):
-    """A stream goes to a server that has all the tags of its placement, in whichever cluster and letter case."""
+    """A stream goes to a server that has all the tags of its placement, in whichever cluster and letter
+    case."""
     connect(c, "us")
     create(c, "us", "REGION", placement={"tags": ["region:eu"]})
     create(c, "us", "CAPITALS", placement={"tags": ["REGION:EU"]})
@@ -222,8 +223,8 @@ def _(c):
 
 @case("gateway-move-stream", "gateways", "gateways", topo=TWO)
 def _(c):
-    """An update of the placement moves a stream to another cluster, with its messages, its consumer and what that has
-    had acknowledged."""
+    """An update of the placement moves a stream to another cluster, with its messages, its consumer and what
+    that has had acknowledged."""
 
     def arrived(cluster):
         return cluster.get("leader") == "eu-0" and not {"replicas", "desired"} & set(cluster)
@@ -255,10 +256,11 @@ def _(c):
 
 
 def regional_orders(c, clusters):
-    """A stream with one message in each cluster, and ALL in the first, which names them as sources without a domain."""
+    """A stream with one message in each cluster, and ALL in the first, which names them as sources without a
+    domain."""
     connect(c, *clusters)
     names = ["ORDERS-" + cluster.upper() for cluster in clusters]
-    for cluster, name in zip(clusters, names):
+    for cluster, name in zip(clusters, names, strict=True):
         create(c, cluster, name, subjects=["orders." + cluster])
         store(c, cluster, "orders." + cluster, "from " + cluster)
     create(c, clusters[0], "ALL", sources=[{"name": name} for name in names])
@@ -279,7 +281,8 @@ def _(c):
 
 @case("leaf-copies-by-name", "gateways", "gateways", topo=HUB_TWO)
 def _(c):
-    """Over leaf links, a name alone means a stream of the own domain: the other two sources and a mirror report 10059."""
+    """Over leaf links, a name alone means a stream of the own domain: the other two sources and a mirror
+    report 10059."""
 
     def not_found(sources):
         return sum(source.get("error", {}).get("err_code") == 10059 for source in sources) == 2
@@ -292,8 +295,8 @@ def _(c):
 
 @case("gateway-direct-get-nearest", "gateways", "gateways", topo=TWO)
 def _(c):
-    """A direct get is answered in the cluster of the client, by the origin or by its mirror, and each client finds its
-    own cluster first among the alternates. STREAM.MSG.GET goes to the origin."""
+    """A direct get is answered in the cluster of the client, by the origin or by its mirror, and each client
+    finds its own cluster first among the alternates. STREAM.MSG.GET goes to the origin."""
     connect(c, "us", "eu")
     origin_and_mirror(c)
     await_interest(c, "eu", "us", "MARK")
@@ -311,8 +314,8 @@ def _(c):
 
 @case("gateway-lose-one-of-two", "gateways", "gateways", topo=TWO)
 def _(c):
-    """Two equal regions lose their meta leader with either of them. The survivor's streams take messages and its mirror
-    answers direct gets, but the API says 10008, so the mirror cannot be promoted."""
+    """Two equal regions lose their meta leader with either of them. The survivor's streams take messages and
+    its mirror answers direct gets, but the API says 10008, so the mirror cannot be promoted."""
     connect(c, "us", "eu")
     origin_and_mirror(c)
     create(c, "eu", "LOCAL", subjects=["local"])
@@ -326,9 +329,10 @@ def _(c):
 
 @case("gateway-lose-one-of-three", "gateways", "gateways", topo=THREE)
 def _(c):
-    """Two of three regions keep a meta leader. A mirror cannot be promoted while its dead origin owns the subjects
-    (10065). An update that takes them away gets no reply but takes effect, and the origin obeys it when it returns."""
-    promoted = dict(subjects=["orders.*"], allow_direct=True)
+    """Two of three regions keep a meta leader. A mirror cannot be promoted while its dead origin owns the
+    subjects (10065). An update that takes them away gets no reply but takes effect, and the origin obeys it
+    when it returns."""
+    promoted = {"subjects": ["orders.*"], "allow_direct": True}
     connect(c, "us", "eu")
     origin_and_mirror(c)
     kill(c, "us")
@@ -362,8 +366,8 @@ def lose_us(c):
 
 @case("gateway-servers-vote-3-1-1", "gateways", "gateways", topo=regions(us=3, eu=1, ap=1))
 def _(c):
-    """Servers vote, not regions: two regions of three live, but only two servers of five. No stream can be created
-    (10008); one that exists takes messages."""
+    """Servers vote, not regions: two regions of three live, but only two servers of five. No stream can be
+    created (10008); one that exists takes messages."""
     lose_us(c)
     stays_leaderless(c, "ap")
     refused(c, "ap", "CREATE", "NEW", 10008, subjects=["new"])
@@ -394,8 +398,8 @@ def _(c):
 
 @case("gateway-placement-changes", "gateways", "gateways", topo=regions(us=1, eu=2))
 def _(c):
-    """A tag with ! excludes servers. More replicas are looked for in the stream's own cluster and by its tags, and a
-    stream cannot move and get more replicas at once (10123)."""
+    """A tag with ! excludes servers. More replicas are looked for in the stream's own cluster and by its
+    tags, and a stream cannot move and get more replicas at once (10123)."""
     connect(c, "us")
     create(c, "us", "AWAY", placement={"tags": ["!region:us", "!server:eu-0"]})
     refused(c, "us", "CREATE", "NO", 10005, placement={"cluster": "us", "tags": ["!region:us"]})
@@ -419,7 +423,8 @@ WITH_LEAF = {
 
 @case("gateway-with-leaf", "gateways", "gateways", topo=WITH_LEAF)
 def _(c):
-    """A leaf of one cluster publishes to a stream in the other and mirrors it, and is mirrored there in turn."""
+    """A leaf of one cluster publishes to a stream in the other and mirrors it, and is mirrored there in
+    turn."""
 
     def created(conn, **config):
         # a cluster of the engine names its domain here: see docs/simplified.md

@@ -1,5 +1,7 @@
 """Awkward JSON: how the server's library reads it, and the words in which it refuses it."""
 
+import contextlib
+
 from goldenlib.dsl import case
 
 
@@ -8,14 +10,12 @@ def create_streams(c, bodies):
     c.connect()
     for n, body in enumerate(bodies):
         body = body.encode() if isinstance(body, str) else body
-        send(c, "STREAM.CREATE.S%d" % n, body.replace(b"@", b'"name":"S%d"' % n))
+        send(c, f"STREAM.CREATE.S{n}", body.replace(b"@", b'"name":"S%d"' % n))
 
 
 def send(c, endpoint, body):
-    try:
+    with contextlib.suppress(UnicodeDecodeError):
         body = body.decode() if isinstance(body, bytes) else body
-    except UnicodeDecodeError:
-        pass
     c.req("$JS.API." + endpoint, body, exact=True)
 
 
@@ -61,7 +61,8 @@ def _(c):
 
 @case("json-null", "json", "stream")
 def _(c):
-    """Null leaves numbers, texts and structs as they are, empties lists, maps and pointers, and is no word."""
+    """Null leaves numbers, texts and structs as they are, empties lists, maps and pointers, and is no
+    word."""
     create_streams(
         c,
         [
@@ -124,7 +125,7 @@ def _(c):
         '"mirror":{"opt_start_time":5}',
         '"mirror":{"opt_start_time":"soon"}',
     ]
-    create_streams(c, ["{@,%s}" % field for field in fields] + ["[]", "5", '"a"', "true"])
+    create_streams(c, [f"{{@,{field}}}" for field in fields] + ["[]", "5", '"a"', "true"])
 
 
 @case("json-numbers", "json", "stream")
@@ -133,7 +134,7 @@ def _(c):
     create_streams(
         c,
         [
-            "{@,%s}" % field
+            f"{{@,{field}}}"
             for field in [
                 '"max_msgs":-0',
                 '"first_seq":-0',
@@ -235,8 +236,8 @@ def _(c):
     ):
         send(
             c,
-            "CONSUMER.CREATE.S.C%d" % n,
-            '{"stream_name":"S","config":{"durable_name":"C%d",%s}}' % (n, config),
+            f"CONSUMER.CREATE.S.C{n}",
+            f'{{"stream_name":"S","config":{{"durable_name":"C{n}",{config}}}}}',
         )
     send(
         c,

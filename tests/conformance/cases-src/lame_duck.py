@@ -5,7 +5,8 @@ from goldenlib.dsl import CLUSTER3, case, lead
 
 @case("lame-duck-alone", "cluster", "cluster")
 def _(c):
-    """JetStream stops at once, core NATS works until the clients are closed, and SIGTERM does not hurry that."""
+    """JetStream stops at once, core NATS works until the clients are closed, and SIGTERM does not hurry
+    that."""
     c.connect()
     c.stream("S", ["s.*"], allow_direct=True)
     c.consumer("S", "C", ack_policy="explicit")
@@ -29,7 +30,8 @@ def _(c):
 
 @case("lame-duck-cluster", "cluster", "cluster", topo=CLUSTER3)
 def _(c):
-    """Leaders move at once and the server counts as offline, but its clients still reach the other servers."""
+    """Leaders move at once and the server counts as offline, but its clients still reach the other
+    servers."""
     c.connect(server=1)
     c.stream("S", ["s.*"], num_replicas=3)
     c.consumer("S", "C", ack_policy="explicit")

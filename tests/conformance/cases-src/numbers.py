@@ -33,9 +33,9 @@ def _(c):
         ["max_msgs", "max_age", "max_msgs_per_subject", "max_consumers", "duplicate_window"]
     ):
         for m, value in enumerate([MAX, MIN, -2]):
-            name = "S%d%d" % (n, m)
-            c.stream(name, ["s%d%d.*" % (n, m)], **{field: value})
-            c.req("s%d%d.a" % (n, m), "1")
+            name = f"S{n}{m}"
+            c.stream(name, [f"s{n}{m}.*"], **{field: value})
+            c.req(f"s{n}{m}.a", "1")
     c.stream("B", ["b.*"], max_bytes=MAX)
 
 
@@ -57,13 +57,13 @@ def _(c):
     ]
     for n, field in enumerate(fields):
         for m, value in enumerate([MAX, MIN]):
-            c.consumer("S", "C%d%d" % (n, m), ack_policy="explicit", **{field: value})
+            c.consumer("S", f"C{n}{m}", ack_policy="explicit", **{field: value})
 
 
 @case("numbers-pull", "numbers", "pull")
 def _(c):
-    """Pull requests with the largest and smallest numbers: a batch below zero is one message, but the smallest
-    number is followed by the largest."""
+    """Pull requests with the largest and smallest numbers: a batch below zero is one message, but the
+    smallest number is followed by the largest."""
     c.connect()
     c.stream("S", ["s.*"])
     for n in range(3):
@@ -81,8 +81,8 @@ def _(c):
             ({"batch": LAST, "no_wait": True}, 1),
         ]
     ):
-        c.consumer("S", "C%d" % n, ack_policy="explicit")
-        c.pull("in.%d" % n, "S", "C%d" % n, **req)
+        c.consumer("S", f"C{n}", ack_policy="explicit")
+        c.pull(f"in.{n}", "S", f"C{n}", **req)
         c.expect("in", count)
 
 
@@ -98,10 +98,10 @@ def _(c):
     c.expect("in", 1)
     c.none("in", 1500)
     for n, delay in enumerate([MAX, -1]):
-        c.consumer("S", "N%d" % n, ack_policy="explicit")
-        c.pull("in.%d" % n, "S", "N%d" % n, batch=2)
-        c.expect("in", 1, capture={"0.reply": "a%d" % n})
-        c.ack_nowait("a%d" % n, '-NAK {"delay": %d}' % delay)
+        c.consumer("S", f"N{n}", ack_policy="explicit")
+        c.pull(f"in.{n}", "S", f"N{n}", batch=2)
+        c.expect("in", 1, capture={"0.reply": f"a{n}"})
+        c.ack_nowait(f"a{n}", f'-NAK {{"delay": {delay}}}')
         if delay > 0:
             c.none("in", 500)
         else:
@@ -129,9 +129,9 @@ def _(c):
         "9007199254740993.0",
     ):
         for field in ("max_msgs", "first_seq", "max_msg_size", "description"):
-            c.api("STREAM.CREATE.T", '{"name":"T","description":"e 1","%s":%s}' % (field, number), exact=True)
-        c.api("STREAM.PURGE.S", '{"keep":%s}' % number, exact=True)
-        c.api("CONSUMER.CREATE.S.C", '{"stream_name":"S","config":{"backoff":[1,%s]}}' % number, exact=True)
-        c.api("CONSUMER.UNPIN.S.C", '{"group":%s}' % number, exact=True)
-        c.pub("$JS.API.CONSUMER.MSG.NEXT.S.C", '{"batch":%s}' % number, reply="in")
+            c.api("STREAM.CREATE.T", f'{{"name":"T","description":"e 1","{field}":{number}}}', exact=True)
+        c.api("STREAM.PURGE.S", f'{{"keep":{number}}}', exact=True)
+        c.api("CONSUMER.CREATE.S.C", f'{{"stream_name":"S","config":{{"backoff":[1,{number}]}}}}', exact=True)
+        c.api("CONSUMER.UNPIN.S.C", f'{{"group":{number}}}', exact=True)
+        c.pub("$JS.API.CONSUMER.MSG.NEXT.S.C", f'{{"batch":{number}}}', reply="in")
         c.expect("in", exact=True)

@@ -15,7 +15,8 @@ def batch(number, **more):
 
 @case("odd-schedule-headers", "streams", "stream")
 def _(c):
-    """Only a schedule can be ended, not an ordinary message purged. Without a pattern, only a time zone is checked."""
+    """Only a schedule can be ended, not an ordinary message purged. Without a pattern, only a time zone is
+    checked."""
     c.connect()
     c.stream("S", ["s.*"], allow_msg_schedules=True, allow_atomic=True)
     c.stream("T", ["t.*"])
@@ -82,12 +83,14 @@ def _(c):
 
 @case("odd-stream-fields", "streams", "stream")
 def _(c):
-    """Which of two errors a configuration gets, what is refused as pedantic, and republishing after a transform."""
+    """Which of two errors a configuration gets, what is refused as pedantic, and republishing after a
+    transform."""
     wrong = {"api": "a.*", "deliver": "d.*"}
     both = [{"src": "s.*.a", "dest": ""}, {"src": "s.a.*", "dest": ""}]
-    transformed = dict(
-        subject_transform={"src": "t.*", "dest": "u.{{wildcard(1)}}"}, republish={"src": ">", "dest": ">"}
-    )
+    transformed = {
+        "subject_transform": {"src": "t.*", "dest": "u.{{wildcard(1)}}"},
+        "republish": {"src": ">", "dest": ">"},
+    }
     whole = dict(transformed, subject_transform={"src": "t.>", "dest": "u.>"})
     c.connect()
     c.stream("S", ["s.>"], allow_direct=True)
@@ -132,7 +135,7 @@ def _(c):
         for increment in ("+5", "+2"):
             c.req(name.lower(), headers={"Nats-Incr": increment})
     sources = [{"name": name, "subject_transforms": [{"src": name.lower(), "dest": "n"}]} for name in "AB"]
-    config = dict(name="ALL", subjects=["n"], allow_msg_counter=True, allow_direct=True)
+    config = {"name": "ALL", "subjects": ["n"], "allow_msg_counter": True, "allow_direct": True}
     moving = {"json.sources": {"$any": True}, "json.state": {"$any": True}}
     c.api("STREAM.CREATE.ALL", dict(config, sources=sources[:1]), mask=moving)
     total("7")
@@ -171,25 +174,25 @@ def _(c):
 
 @case("cluster-consumers-follow-retention", "cluster", "cluster", topo=CLUSTER3)
 def _(c):
-    """With interest retention, a consumer of one replica gets as many as its stream: when that is scaled up, and when it
-    gets that retention."""
+    """With interest retention, a consumer of one replica gets as many as its stream: when that is scaled up,
+    and when it gets that retention."""
 
     def has_three(info):
         return len(info.get("cluster", {}).get("replicas", [])) == 2 and at_rest(info)
 
     c.connect()
-    for name, before in (("S", dict(retention="interest")), ("T", dict(num_replicas=3))):
+    for name, before in (("S", {"retention": "interest"}), ("T", {"num_replicas": 3})):
         c.stream(name, **before)
         c.look(name)
         c.consumer(name, "C", ack_policy="explicit", num_replicas=1)
         c.api(
             "STREAM.UPDATE." + name,
-            dict(name=name, retention="interest", num_replicas=3),
+            {"name": name, "retention": "interest", "num_replicas": 3},
             mask={
                 "json.cluster": {"$any": True},
                 "json.state": {"$any": True},
                 "json.config.retention": {"$str": True},
             },
         )
-        c.poll_api("CONSUMER.INFO.%s.C" % name, until={"json": has_three}, within=60000)
+        c.poll_api(f"CONSUMER.INFO.{name}.C", until={"json": has_three}, within=60000)
     c.consumer("S", "D", durable=False, direct=True, deliver_subject="d", num_replicas=3)

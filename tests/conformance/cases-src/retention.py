@@ -65,8 +65,10 @@ def _(c):
 
 @case("worker-deleted-cluster", "mirrors", "source", topo=CLUSTER3)
 def _(c):
-    """A work queue of three copies keeps the message of a deleted worker, although a stream has sourced it."""
-    # the real server loses it if it checks its consumers, as it does some seconds after their start (known.json)
+    """A work queue of three copies keeps the message of a deleted worker, although a stream has sourced
+    it."""
+    # the real server loses it if it checks its consumers, as it does some seconds after their start
+    # (known.json)
     copied(c, "workqueue", SOURCE, wait=12000, num_replicas=3)
     c.api("CONSUMER.DELETE.Q.W")
     next_worker(c)
@@ -103,7 +105,8 @@ def _(c):
 
 @case("ack-after-refilter", "consumers", "consumer")
 def _(c):
-    """A work queue gives up an acknowledged message, also if its worker has got another filter since the delivery."""
+    """A work queue gives up an acknowledged message, also if its worker has got another filter since the
+    delivery."""
     c.connect()
     c.stream("Q", ["q.*"], retention="workqueue")
     c.consumer("Q", "W", ack_policy="explicit", filter_subject="q.a")

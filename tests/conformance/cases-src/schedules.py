@@ -12,7 +12,8 @@ def schedule(c, pattern, zone=None):
 
 @case("schedule-time-zones", "streams", "stream")
 def _(c):
-    """A schedule takes any zone of the IANA database, by its exact name. The real server reads them from the system (tzdata)."""
+    """A schedule takes any zone of the IANA database, by its exact name. The real server reads them from the
+    system (tzdata)."""
     c.connect()
     c.stream("S", ["s.*"], allow_msg_schedules=True)
     for zone in (

@@ -1,4 +1,5 @@
-"""What clients see when servers stop and return: who leads then, what is offline, open pulls and direct reads."""
+"""What clients see when servers stop and return: who leads then, what is offline, open pulls and direct
+reads."""
 
 from goldenlib.dsl import CLUSTER3, case, lead, sec
 
@@ -293,9 +294,9 @@ def _(c):
         c.consumer(stream, "NEW", ack_policy="explicit", deliver_policy="new")
         c.consumer(stream, "A", ack_policy="explicit", filter_subject=subject + ".a")
         for name in names:
-            lead(c, "%s.%s" % (stream, name), "us-east-1")
+            lead(c, f"{stream}.{name}", "us-east-1")
         for token in "abcabc":
-            c.req("%s.%s" % (subject, token), "x")
+            c.req(f"{subject}.{token}", "x")
         c.sub("in", "in")
         c.pull("in", stream, "ALL", batch=4)
         c.expect("in", 4)
@@ -305,7 +306,7 @@ def _(c):
             for name in names:
                 c.cinfo(stream, name)
         for name in names:
-            lead(c, "%s.%s" % (stream, name), "us-east-0")
+            lead(c, f"{stream}.{name}", "us-east-0")
         c.req(subject + ".a", "x")
         for name in names:
             c.cinfo(stream, name)
@@ -313,7 +314,8 @@ def _(c):
 
 @case("cluster-pull-next-leaders", "cluster", "consumer", topo=CLUSTER3)
 def _(c):
-    """Every server that did not lead a consumer when a pull request came says once, when it does, that the request is lost."""
+    """Every server that did not lead a consumer when a pull request came says once, when it does, that the
+    request is lost."""
     c.connect()
     c.stream("S", ["s.*"], num_replicas=3)
     c.sleep(500)
@@ -322,7 +324,7 @@ def _(c):
     c.sub("in", "in")
     c.pull("in", "S", "C", batch=2, expires=600 * sec)
     for server, told in ((1, True), (0, False), (2, True), (1, False), (0, False), (2, False)):
-        lead(c, "S.C", "us-east-%d" % server)
+        lead(c, "S.C", f"us-east-{server}")
         if told:
             c.expect("in")
         c.none("in", 300)
@@ -346,7 +348,8 @@ def _(c):
 
 @case("cluster-peer-remove-dead", "cluster", "cluster", topo=CLUSTER3)
 def _(c):
-    """Streams of two copies go on when their dead server is removed, whether it led them or only a consumer."""
+    """Streams of two copies go on when their dead server is removed, whether it led them or only a
+    consumer."""
     c.connect(server=0)
     for name in "ST":
         stream_on(c, name, "us-east-1", 2)

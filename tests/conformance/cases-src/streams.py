@@ -98,9 +98,9 @@ def consumers_after(c, stop):
     c.consumer("S", "eph", durable=False, ack_policy="explicit", inactive_threshold=60 * sec)
     names = ("C", "A", "N", "mem", "eph")
     for n in range(6):
-        c.req("s.%d" % n, "%d" % n)
+        c.req(f"s.{n}", f"{n}")
     c.sub("in", "in")
-    for name, count in zip(names, (4, 3, 3, 3, 2)):
+    for name, count in zip(names, (4, 3, 3, 3, 2), strict=True):
         c.pull("in", "S", name, batch=count)
         c.expect("in", count, capture=acks(name + "1", name + "2"))
     c.ack("C1")
@@ -224,59 +224,64 @@ def _(c):
     many(c, lambda name: c.stream(name, [name.lower()]), 1000)
 
 
+def get_up_to_time(c, storage):
+    name, s = "S" + storage, storage[0]
+    c.stream(name, [s + ".*"], storage=storage, allow_direct=True)
+    c.sub("in" + s, "in." + s)
+
+    def ask(at, **more):
+        c.pub(
+            "$JS.API.DIRECT.GET." + name,
+            dict({"multi_last": [s + ".*"], "up_to_time": at}, **more),
+            reply="in." + s,
+        )
+
+    ask("2026-01-01T00:00:00Z")
+    c.expect("in" + s, 1)
+    for n, subject in enumerate(("a", "b", "a", "c", "b"), 1):
+        c.req(f"{s}.{subject}", f"{n}")
+        c.api("STREAM.MSG.GET." + name, {"seq": n}, capture={"json.message.time": f"{s}{n}"})
+        c.sleep(20)
+    c.note("at the time of the first message there was nothing")
+    ask(f"${{{s}1}}")
+    c.expect("in" + s, 1)
+    ask(f"${{{s}2}}")
+    c.expect("in" + s, 2)
+    ask(f"${{{s}4}}")
+    c.expect("in" + s, 3)
+    ask({"$time_add": [f"${{{s}4}}", 5]})
+    c.expect("in" + s, 4)
+    ask({"$time_add": [f"${{{s}5}}", 60000]})
+    c.expect("in" + s, 4)
+    c.api("STREAM.MSG.DELETE." + name, {"seq": 3})
+    c.note("a message that is gone")
+    ask(f"${{{s}3}}")
+    c.expect("in" + s, 3)
+    ask(f"${{{s}4}}")
+    c.expect("in" + s, 3)
+    c.api("STREAM.PURGE." + name)
+    ask({"$time_add": [f"${{{s}5}}", 60000]})
+    c.expect("in" + s, 1)
+
+
 @case("direct-get-up-to-time", "streams", "messages")
 def _(c):
     """The last messages of subjects up to a time: what was stored at that time is not among them."""
     c.connect()
     for storage in ("file", "memory"):
-        name, s = "S" + storage, storage[0]
-        c.stream(name, [s + ".*"], storage=storage, allow_direct=True)
-        c.sub("in" + s, "in." + s)
-
-        def ask(at, **more):
-            c.pub(
-                "$JS.API.DIRECT.GET." + name,
-                dict({"multi_last": [s + ".*"], "up_to_time": at}, **more),
-                reply="in." + s,
-            )
-
-        ask("2026-01-01T00:00:00Z")
-        c.expect("in" + s, 1)
-        for n, subject in enumerate(("a", "b", "a", "c", "b"), 1):
-            c.req("%s.%s" % (s, subject), "%d" % n)
-            c.api("STREAM.MSG.GET." + name, {"seq": n}, capture={"json.message.time": "%s%d" % (s, n)})
-            c.sleep(20)
-        c.note("at the time of the first message there was nothing")
-        ask("${%s1}" % s)
-        c.expect("in" + s, 1)
-        ask("${%s2}" % s)
-        c.expect("in" + s, 2)
-        ask("${%s4}" % s)
-        c.expect("in" + s, 3)
-        ask({"$time_add": ["${%s4}" % s, 5]})
-        c.expect("in" + s, 4)
-        ask({"$time_add": ["${%s5}" % s, 60000]})
-        c.expect("in" + s, 4)
-        c.api("STREAM.MSG.DELETE." + name, {"seq": 3})
-        c.note("a message that is gone")
-        ask("${%s3}" % s)
-        c.expect("in" + s, 3)
-        ask("${%s4}" % s)
-        c.expect("in" + s, 3)
-        c.api("STREAM.PURGE." + name)
-        ask({"$time_add": ["${%s5}" % s, 60000]})
-        c.expect("in" + s, 1)
+        get_up_to_time(c, storage)
 
 
 @case("direct-get-multi", "streams", "messages")
 def _(c):
-    """Batches by time, and the last messages of subjects from a sequence on, in parts, and for a pattern that none has."""
+    """Batches by time, and the last messages of subjects from a sequence on, in parts, and for a pattern that
+    none has."""
     c.connect()
     c.stream("S", ["s.*"], allow_direct=True)
     c.sub("in", "in")
     for n, subject in enumerate("abcab", 1):
-        c.req("s." + subject, "%d" % n)
-        c.api("STREAM.MSG.GET.S", {"seq": n}, capture={"json.message.time": "t%d" % n})
+        c.req("s." + subject, f"{n}")
+        c.api("STREAM.MSG.GET.S", {"seq": n}, capture={"json.message.time": f"t{n}"})
         c.sleep(20)
     late = {"$time_add": ["${t5}", 5000]}
     for count, request in (
@@ -297,49 +302,54 @@ def _(c):
     c.api("STREAM.MSG.GET.S", {"next_by_subj": "s.a", "start_time": "${t2}"})
 
 
+def update_limits(c, storage):
+    name, s = storage[0].upper(), storage[0]
+
+    def update(subject="*", **config):
+        c.update(name, [f"{s}.{subject}"], storage=storage, **config)
+
+    c.stream(name, [s + ".*"], storage=storage)
+    for n in range(12):
+        c.req(f"{s}.{'abc'[n % 3]}", f"{n}")
+    c.consumer(name, "C", ack_policy="explicit")
+    c.sub("in" + s, "in" + s)
+    c.pull("in" + s, name, "C", batch=3)
+    c.expect("in" + s, 3)
+    update(max_msgs_per_subject=2)
+    c.cinfo(name, "C")
+    update(max_msgs=3)
+    update(max_bytes=60)
+    c.cinfo(name, "C")
+    update(subject="x")
+    c.req(s + ".x", "new")
+    c.info(name, {"subjects_filter": ">"})
+    update(discard="new", max_msgs=1)
+    c.req(s + ".x", "new")
+    update(discard="new", max_msgs=9, discard_new_per_subject=True, max_msgs_per_subject=1)
+    c.req(s + ".x", "new")
+    c.req(s + ".y", "new")
+    update(retention="interest")
+    c.info(name)
+    c.cinfo(name, "C")
+    update(retention="workqueue")
+    update(first_seq=50)
+    update(sealed=True)
+    c.req(s + ".x", "new")
+    update()
+
+
 @case("stream-update-limits", "streams", "stream")
 def _(c):
     """What updates remove, and what a consumer that was before all of it tells meanwhile."""
     c.connect()
     for storage in ("file", "memory"):
-        name, s = storage[0].upper(), storage[0]
-
-        def update(subject="*", **config):
-            c.update(name, ["%s.%s" % (s, subject)], storage=storage, **config)
-
-        c.stream(name, [s + ".*"], storage=storage)
-        for n in range(12):
-            c.req("%s.%s" % (s, "abc"[n % 3]), "%d" % n)
-        c.consumer(name, "C", ack_policy="explicit")
-        c.sub("in" + s, "in" + s)
-        c.pull("in" + s, name, "C", batch=3)
-        c.expect("in" + s, 3)
-        update(max_msgs_per_subject=2)
-        c.cinfo(name, "C")
-        update(max_msgs=3)
-        update(max_bytes=60)
-        c.cinfo(name, "C")
-        update(subject="x")
-        c.req(s + ".x", "new")
-        c.info(name, {"subjects_filter": ">"})
-        update(discard="new", max_msgs=1)
-        c.req(s + ".x", "new")
-        update(discard="new", max_msgs=9, discard_new_per_subject=True, max_msgs_per_subject=1)
-        c.req(s + ".x", "new")
-        c.req(s + ".y", "new")
-        update(retention="interest")
-        c.info(name)
-        c.cinfo(name, "C")
-        update(retention="workqueue")
-        update(first_seq=50)
-        update(sealed=True)
-        c.req(s + ".x", "new")
-        update()
+        update_limits(c, storage)
 
 
 @case("rollup-consumers", "streams", "publish")
 def _(c):
-    """For consumers a message that replaces others is a purge, and on a stream that does not store it, too."""
+    """For consumers a message that replaces others is a purge, and on a stream that does not store it,
+    too."""
     c.connect()
     c.stream("S", ["s.*"], allow_rollup_hdrs=True)
     c.consumer("S", "A", ack_policy="explicit", filter_subject="s.a")
@@ -380,7 +390,7 @@ def _(c):
         c.stream(name, [subject + ".*"], storage=storage, max_msgs_per_subject=3, allow_rollup_hdrs=True)
         c.sub("in." + name, "in." + name)
         for token in "aab":
-            c.req("%s.%s" % (subject, token), "x")
+            c.req(f"{subject}.{token}", "x")
         c.consumer(name, "P", ack_policy="explicit", deliver_subject="in." + name)
         c.expect("in." + name, 3)
         c.req(subject + ".b", "x", headers={"Nats-Rollup": "sub"})
@@ -393,12 +403,13 @@ def _(c):
 
 @case("stream-to-interest", "streams", "retention")
 def _(c):
-    """When a stream begins to keep messages for its consumers, what they are done with goes, and what none wanted stays."""
+    """When a stream begins to keep messages for its consumers, what they are done with goes, and what none
+    wanted stays."""
     c.connect()
     for name in ("S", "NONE"):
         c.stream(name, [name + ".*"])
         for n in range(6):
-            c.req("%s.%s" % (name, "abc"[n % 3]), "%d" % n)
+            c.req(f"{name}.{'abc'[n % 3]}", f"{n}")
     c.consumer("S", "A", ack_policy="explicit", filter_subject="S.a")
     c.consumer("S", "B", ack_policy="explicit", filter_subject="S.b")
     c.sub("in", "in")
@@ -445,9 +456,9 @@ def _(c):
     for storage in ("file", "memory"):
         name, s = "S" + storage, storage[0]
         c.stream(name, [s + ".*"], storage=storage, max_age=3600 * sec)
-        c.pub("%s.a" % s, "x", times=5)
+        c.pub(f"{s}.a", "x", times=5)
         c.sleep(1500)
-        c.req("%s.b" % s, "x")
+        c.req(f"{s}.b", "x")
         c.update(name, [s + ".*"], storage=storage, max_age=1 * sec, duplicate_window=1 * sec)
         c.info(name)
     c.stream(
@@ -557,7 +568,7 @@ def _(c):
         '"sealed":0',
         '"x":{"y":1}',
     ):
-        c.api("STREAM.CREATE.S", '{"name":"S",%s}' % field, exact=True)
+        c.api("STREAM.CREATE.S", f'{{"name":"S",{field}}}', exact=True)
     for body in ("null", "[]", "5"):
         c.api("STREAM.CREATE.S", body, exact=True)
     for field in (
@@ -573,7 +584,7 @@ def _(c):
         '"durable_name":[]',
         '"x":5',
     ):
-        c.api("CONSUMER.CREATE.S.C", '{"stream_name":"S","config":{%s}}' % field, exact=True)
+        c.api("CONSUMER.CREATE.S.C", f'{{"stream_name":"S","config":{{{field}}}}}', exact=True)
     for path, body in (
         ("STREAM.MSG.GET.S", '{"seq":"x"}'),
         ("STREAM.MSG.GET.S", "null"),
@@ -612,7 +623,8 @@ def _(c):
 
 @case("source-late-start-time", "mirrors", "source")
 def _(c):
-    """A stream that has messages of its own takes none from a source that are older, if the source has a start time."""
+    """A stream that has messages of its own takes none from a source that are older, if the source has a
+    start time."""
     c.connect()
     c.stream("A", ["a"])
     for payload in "12":
@@ -637,14 +649,15 @@ def _(c):
 
 @case("cluster-message-delete", "cluster", "cluster", topo=CLUSTER3)
 def _(c):
-    """What deleting a message says that is gone already, or was never there, of a stream with three copies."""
+    """What deleting a message says that is gone already, or was never there, of a stream with three
+    copies."""
     c.connect()
     for storage in ("file", "memory"):
         name = storage[0].upper()
         c.stream(name, [storage], num_replicas=3, storage=storage)
         c.sleep(1000)
         for n in range(8):
-            c.req(storage, "%d" % n)
+            c.req(storage, f"{n}")
         for seq in (3, 3, 1, 1, 2, 3, 8, 8, 9, 99, 0):
             c.api("STREAM.MSG.DELETE." + name, {"seq": seq})
         c.api("STREAM.PURGE." + name)
@@ -654,7 +667,8 @@ def _(c):
 
 @case("cluster-dedupe-after-restart", "cluster", "cluster", topo=CLUSTER3)
 def _(c):
-    """Each server has a memory of ids of its own; one that was restarted knows only those of the messages it has."""
+    """Each server has a memory of ids of its own; one that was restarted knows only those of the messages it
+    has."""
     c.connect()
     c.stream("Q", ["q"], num_replicas=3)
 
@@ -809,10 +823,11 @@ def _(c):
 
 @case("cluster-purge-new", "cluster", "cluster", topo=CLUSTER3)
 def _(c):
-    """A purge of a stream that never had a message changes its first sequence, but not that of one with three copies."""
+    """A purge of a stream that never had a message changes its first sequence, but not that of one with three
+    copies."""
     c.connect()
     for replicas in (1, 3):
-        name = "R%d" % replicas
+        name = f"R{replicas}"
         c.stream(name, [name], num_replicas=replicas)
         c.sleep(1000)
         c.api("STREAM.PURGE." + name)
@@ -854,7 +869,7 @@ def _(c):
     """A stream with three copies refuses what it has no room for, even if no consumer wants it."""
     c.connect()
     for replicas in (1, 3):
-        name = "R%d" % replicas
+        name = f"R{replicas}"
         c.stream(name, [name], num_replicas=replicas, retention="interest", discard="new", max_bytes=100)
         c.sleep(1000)
         c.req(name, ("x", 100))
@@ -863,13 +878,14 @@ def _(c):
 
 @case("interest-consumer-updated", "consumers", "retention")
 def _(c):
-    """An update of a consumer lets messages go that nobody needs only if it changes the filter, and only from there on."""
+    """An update of a consumer lets messages go that nobody needs only if it changes the filter, and only from
+    there on."""
     c.connect()
     c.stream("S", ["s.*"], retention="interest")
     start = {"ack_policy": "explicit", "deliver_policy": "by_start_sequence", "opt_start_seq": 4}
     c.consumer("S", "C", **start)
     for n in range(6):
-        c.req("s.%d" % (n % 2), "x")
+        c.req(f"s.{n % 2}", "x")
     for changed in ({}, {"description": "d"}, {"filter_subject": "s.1"}, {"filter_subject": "s.0"}):
         c.consumer("S", "C", **dict(start, **changed))
         c.sleep(200)
@@ -912,10 +928,11 @@ def _(c):
 
 @case("cluster-pull-bytes-left", "cluster", "consumer", topo=CLUSTER3)
 def _(c):
-    """That a batch is complete is told before its messages, where those wait for the other copies of the consumer."""
+    """That a batch is complete is told before its messages, where those wait for the other copies of the
+    consumer."""
     c.connect()
     for replicas in (1, 3):
-        name = "R%d" % replicas
+        name = f"R{replicas}"
         c.stream(name, [name], num_replicas=replicas)
         c.consumer(name, "C", ack_policy="explicit")
         c.consumer(name, "N", ack_policy="none")
@@ -929,7 +946,8 @@ def _(c):
 
 @case("cluster-push-nothing-yet", "cluster", "consumer", topo=CLUSTER3)
 def _(c):
-    """Where a consumer says it is that has looked through a stream and found nothing depends on where it keeps its state."""
+    """Where a consumer says it is that has looked through a stream and found nothing depends on where it
+    keeps its state."""
     c.connect()
     for storage in ("file", "memory"):
         s = storage[0]
@@ -961,7 +979,8 @@ def _(c):
 
 @case("interest-after-restart", "consumers", "retention")
 def _(c):
-    """Messages that only a consumer in memory wanted are still there when a restart has ended it; new ones are not kept."""
+    """Messages that only a consumer in memory wanted are still there when a restart has ended it; new ones
+    are not kept."""
     c.connect()
     c.stream("S", ["s"], retention="interest")
     c.consumer("S", "E", ack_policy="explicit", mem_storage=True)
@@ -1017,11 +1036,12 @@ def _(c):
 
 
 def corrupt(c, stop, indexed):
-    """A crash after the stream was created and an orderly restart, so that there is no index of its files or an old one."""
+    """A crash after the stream was created and an orderly restart, so that there is no index of its files or
+    an old one."""
     c.connect()
     c.stream("S", ["s.*"], allow_direct=True)
     for n in range(10):
-        c.req("s.%d" % (n % 3), "%d" % n)
+        c.req(f"s.{n % 3}", f"{n}")
     c.consumer("S", "C", ack_policy="explicit")
     c.consumer("S", "late", ack_policy="none")
     c.sub("in", "in")

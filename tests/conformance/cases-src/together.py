@@ -7,7 +7,7 @@ from goldenlib.dsl import case
 
 def pull(consumer, reply, **request):
     body = json.dumps(request, separators=(",", ":"))
-    return "PUB $JS.API.CONSUMER.MSG.NEXT.S.%s %s %d\r\n%s\r\n" % (consumer, reply, len(body), body)
+    return f"PUB $JS.API.CONSUMER.MSG.NEXT.S.{consumer} {reply} {len(body)}\r\n{body}\r\n"
 
 
 def write(c, *lines):
@@ -57,7 +57,8 @@ def _(c):
 
 @case("consumer-together-push", "consumers", "consumer", requires=["tcp"])
 def _(c):
-    """Who subscribes and unsubscribes in one write gets nothing of a push consumer; who stays gets everything."""
+    """Who subscribes and unsubscribes in one write gets nothing of a push consumer; who stays gets
+    everything."""
     begin(c, 3)
     c.consumer("S", "C", ack_policy="none", deliver_subject="d", deliver_group="g")
     c.raw("SUB d g 1\r\nSUB d g 2\r\nUNSUB 1\r\nPING\r\n", 7, conn="raw")

@@ -194,7 +194,7 @@ def _(c):
     # which of the two is the first hop is chance
     hop = "json.request.header.Nats-Trace-Hop.0"
     c.expect("t", 3, order="any", mask={"0." + hop: NUMBER, "1." + hop: NUMBER})
-    c.expect(["a", "b"], 2, order="any", mask={"%d.headers.Nats-Trace-Hop" % n: NUMBER for n in range(2)})
+    c.expect(["a", "b"], 2, order="any", mask={f"{n}.headers.Nats-Trace-Hop": NUMBER for n in range(2)})
 
 
 @case("trace-route-stream", "trace", "trace", topo=CLUSTER3)

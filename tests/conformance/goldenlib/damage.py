@@ -7,7 +7,8 @@ CHECKSUM = 8  # the length of that at the end of each record
 
 
 def corrupt_message(directory, stream):
-    """Flips a bit in the payload of the message in the middle of a stream without replicas, as far as it is in one file."""
+    """Flips a bit in the payload of the message in the middle of a stream without replicas, as far as it is
+    in one file."""
     pattern = os.path.join(directory, "**", "streams", stream, "msgs", "*.blk")
     (path,) = glob.glob(pattern, recursive=True)
     with open(path, "r+b") as file:

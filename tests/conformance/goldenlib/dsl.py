@@ -234,14 +234,14 @@ class Builder:
         return self.add(op="sleep", ms=ms)
 
     def fault(self, kind, server=None, frm=None, to=None, stream=None):
-        step = dict(op="fault", kind=kind, server=server, stream=stream)
+        step = {"op": "fault", "kind": kind, "server": server, "stream": stream}
         if frm:
             step["from"], step["to"] = frm, to
         return self.add(**step)
 
     # -- JetStream -----------------------------------------------------------------
     def _api(self, path, domain):
-        return ("$JS.%s.API." % domain if domain else "$JS.API.") + path
+        return (f"$JS.{domain}.API." if domain else "$JS.API.") + path
 
     def api(self, path, payload=None, domain=None, **kw):
         return self.req(self._api(path, domain), payload, **kw)
@@ -277,33 +277,33 @@ class Builder:
         body = {"stream_name": stream, "config": conf}
         if action is not None:
             body["action"] = action
-        path = "CONSUMER.CREATE.%s.%s" % (stream, name)
+        path = f"CONSUMER.CREATE.{stream}.{name}"
         if cfg.get("filter_subject"):
             path += "." + cfg["filter_subject"]
         return self.api(path, body, domain=domain, conn=conn, capture=capture, mask=mask)
 
     def cinfo(self, stream, name, **kw):
         self.settle()
-        return self.api("CONSUMER.INFO.%s.%s" % (stream, name), **kw)
+        return self.api(f"CONSUMER.INFO.{stream}.{name}", **kw)
 
     def look(self, asset, conn="c"):
         """The info of a stream (`S`) or a consumer (`S.C`), once that is at rest."""
-        path = "%s.INFO.%s" % ("CONSUMER" if "." in asset else "STREAM", asset)
+        path = f"{'CONSUMER' if '.' in asset else 'STREAM'}.INFO.{asset}"
         return self.poll_api(path, until={"json": at_rest}, conn=conn, within=40000)
 
     def pull(self, reply, stream, name, domain=None, conn="c", **req):
         """A pull request; the replies go to the subject `reply`."""
         self.settle()
         return self.pub(
-            self._api("CONSUMER.MSG.NEXT.%s.%s" % (stream, name), domain), req or None, reply=reply, conn=conn
+            self._api(f"CONSUMER.MSG.NEXT.{stream}.{name}", domain), req or None, reply=reply, conn=conn
         )
 
     def ack(self, ref, kind="+ACK", conn="c"):
         """Acknowledge and wait until the server has taken it in."""
-        return self.req("${%s}" % ref, kind, conn=conn)
+        return self.req(f"${{{ref}}}", kind, conn=conn)
 
     def ack_nowait(self, ref, kind="+ACK", conn="c"):
-        return self.pub("${%s}" % ref, kind, conn=conn)
+        return self.pub(f"${{{ref}}}", kind, conn=conn)
 
 
 def is_gone(replica):
@@ -311,7 +311,8 @@ def is_gone(replica):
 
 
 def at_rest(info):
-    """Whether a stream or consumer is absent, or has a leader, the replicas that it is to have and all that it copies."""
+    """Whether a stream or consumer is absent, or has a leader, the replicas that it is to have and all that
+    it copies."""
     if "error" in info:
         return info["error"]["code"] == 404
     cluster = info.get("cluster", {"leader": "alone"})
@@ -326,15 +327,15 @@ def at_rest(info):
 
 def acks(*names):
     """captures for the reply subjects of consecutive messages; None skips one"""
-    return {"%d.reply" % i: n for i, n in enumerate(names) if n}
+    return {f"{i}.reply": n for i, n in enumerate(names) if n}
 
 
 def lead(c, asset, server):
     """Lets `server` lead a stream (`S`) or consumer (`S.C`)."""
     kind = "CONSUMER" if "." in asset else "STREAM"
-    info = "%s.INFO.%s" % (kind, asset)
+    info = f"{kind}.INFO.{asset}"
     # a leader hands over only to whom it has heard of
     c.sleep(1000)
     # the answer is chance: perhaps it leads already
-    c.pub("$JS.API.%s.LEADER.STEPDOWN.%s" % (kind, asset), {"placement": {"preferred": server}})
+    c.pub(f"$JS.API.{kind}.LEADER.STEPDOWN.{asset}", {"placement": {"preferred": server}})
     c.poll_api(info, until={"json.cluster.leader": server}, mask={"json.cluster.leader": server})

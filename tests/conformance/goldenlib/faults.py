@@ -27,15 +27,13 @@ class Faults:
         ]
 
     def lead(self, server):
-        """Lets one server lead everything. Who does after an election is chance, and much depends on it: whose open
-        pulls end, which message IDs are known, when direct gets are answered."""
-        return [
-            call("lead", asset, "us-east-%d" % server) for asset in ("S", *("S." + name for name in PULL))
-        ]
+        """Lets one server lead everything. Who does after an election is chance, and much depends on it:
+        whose open pulls end, which message IDs are known, when direct gets are answered."""
+        return [call("lead", asset, f"us-east-{server}") for asset in ("S", *("S." + name for name in PULL))]
 
     def gather(self, server):
         """Leaves the only copy of the stream to one server."""
-        name, subjects = "us-east-%d" % server, self.moves[1][0][1][1]
+        name, subjects = f"us-east-{server}", self.moves[1][0][1][1]
         three = dict(self.config, num_replicas=3)
         return [
             call("update", "S", subjects, **three),
@@ -52,8 +50,8 @@ class Faults:
         ]
 
     def cluster_fault(self):
-        """One of three servers shuts down or crashes, and is back some moves later. The client stays with another.
-        Once is enough: it takes long."""
+        """One of three servers shuts down or crashes, and is back some moves later. The client stays with
+        another. Once is enough: it takes long."""
         self.faults = False
         client = self.r.choice([n for n in range(3) if n != self.leader])
         lost = self.r.choice([n for n in range(3) if n != client] + [self.leader])
@@ -61,7 +59,7 @@ class Faults:
         if alone:  # nobody has another copy
             lost, client = self.only, (self.only + 1) % 3
             self.stale = set(self.consumers)
-        server = "us-east-%d" % lost
+        server = f"us-east-{lost}"
         how = "stop_server" if alone else self.r.choice(("stop_server", "kill_server"))
         # a consumer in memory may or may not be on that server
         out = [

@@ -1,7 +1,8 @@
 """Every field of a stream's and a consumer's configuration, and every `Nats-*` header, with values to draw.
 
-Each has two lists: values that make sense at least somewhere, and values that make none. Times are either refused or
-so long that they never run out in a history. test_versus.py checks that nothing that the engine knows is missing."""
+Each has two lists: values that make sense at least somewhere, and values that make none. Times are either
+refused or so long that they never run out in a history. test_versus.py checks that nothing that the engine
+knows is missing."""
 
 from .dsl import ms, sec
 

@@ -1,7 +1,8 @@
 """Random histories: what one client, and whoever starts and stops servers, does to streams, from a seed.
 
-A history is a list of moves. A move is a list of calls of the language of cases (dsl.py) that belong together, each
-(method, arguments, named arguments), so that a history can lose moves and be printed as a case."""
+A history is a list of moves. A move is a list of calls of the language of cases (dsl.py) that belong
+together, each (method, arguments, named arguments), so that a history can lose moves and be printed as a
+case."""
 
 from .copies import Copies
 from .dsl import CLUSTER3, SINGLE, sec
@@ -26,7 +27,8 @@ def allowed(config):
 
 
 class History(Moves, Faults, Copies, Stores):
-    """Makes the moves of one seed. It remembers what it has made, so that most of what it asks for makes sense."""
+    """Makes the moves of one seed. It remembers what it has made, so that most of what it asks for makes
+    sense."""
 
     def __init__(self, seed):
         super().__init__("history", seed)
@@ -76,7 +78,8 @@ class History(Moves, Faults, Copies, Stores):
     def stream_theme(self):
         r = self.r
         can_copy = not self.three and self.chance(0.3)
-        # a mirror takes what is consumed from other streams at its own pace, and answers direct gets for its origin
+        # a mirror takes what is consumed from other streams at its own pace, and answers direct gets for its
+        # origin
         self.never = ("allow_direct",) if can_copy else ()
         self.config = {
             "storage": r.choice(("file", "memory")),
@@ -201,11 +204,11 @@ class History(Moves, Faults, Copies, Stores):
         return [call("req", self.r.choice(SUBJECTS), self.payload(), headers=self.headers())]
 
     def publish_many(self):
-        return [call("req", self.r.choice(SUBJECTS), "m%d" % n) for n in range(self.r.randint(2, 6))]
+        return [call("req", self.r.choice(SUBJECTS), f"m{n}") for n in range(self.r.randint(2, 6))]
 
     def batch(self):
         """An atomic batch; now and then one that cannot be."""
-        name, count = "b%d" % self.r.randrange(1000), self.r.randint(1, 4)
+        name, count = f"b{self.r.randrange(1000)}", self.r.randint(1, 4)
         out = []
         for n in range(1, count + 1):
             h = {"Nats-Batch-Id": name, "Nats-Batch-Sequence": str(n + (self.chance(0.03)))}
@@ -330,8 +333,9 @@ class History(Moves, Faults, Copies, Stores):
             config.update({k: had[k] for k in FIXED if k in had})
         else:
             config.update(self.some({"max_waiting": [1, 2], "max_batch": [2], "mem_storage": True}, 0.12))
-            # not last_per_subject, which pauses at a message that was deleted, nor a start that is yet to come: a restart
-            # forgets it, purges count what lies before it, and it can cost a stream its messages (known.json)
+            # not last_per_subject, which pauses at a message that was deleted, nor a start that is yet to
+            # come: a restart forgets it, purges count what lies before it, and it can cost a stream its
+            # messages (known.json)
             config.update(
                 r.choice(
                     ({},) * 5
@@ -346,7 +350,7 @@ class History(Moves, Faults, Copies, Stores):
         if self.config.get("retention") == "workqueue" and (self.three or self.chance(0.9)):
             config = {k: v for k, v in config.items() if not k.startswith(("filter", "deliver", "opt"))}
             config.update(
-                ack_policy="explicit", filter_subject=dict(C="s.a", D="s.b", E="s.c", P="s.z")[name]
+                ack_policy="explicit", filter_subject={"C": "s.a", "D": "s.b", "E": "s.c", "P": "s.z"}[name]
             )
         if name == "P":
             config["deliver_subject"] = "in.P"
@@ -360,7 +364,7 @@ class History(Moves, Faults, Copies, Stores):
         out = [call("consumer", "S", name, **config), call("sleep", 100 * self.three)]
         if self.leader is not None and name != "P" and not had:
             # only who leads hears of purges
-            out.append(call("lead", "S." + name, "us-east-%d" % self.leader))
+            out.append(call("lead", "S." + name, f"us-east-{self.leader}"))
         return out
 
     def consumer_info(self):

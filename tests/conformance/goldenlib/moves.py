@@ -30,8 +30,8 @@ class HistoryBuilder(Builder):
         return self.add(op="lead", asset=asset, server=server)
 
     def change(self, asset, name, fields, conn="c", mask=None, only_if_there=False):
-        """Update a stream (`S`) or a consumer (`S.C`) as clients do: read its configuration, set the fields, remove
-        those that are None, and send it back. The request is known as NAME then."""
+        """Update a stream (`S`) or a consumer (`S.C`) as clients do: read its configuration, set the fields,
+        remove those that are None, and send it back. The request is known as NAME then."""
         return self.add(
             op="change",
             asset=asset,
@@ -44,11 +44,12 @@ class HistoryBuilder(Builder):
 
 
 class Moves:
-    """What all kinds of histories have: a topology `topo`, their `moves`, and the chance that these are drawn with."""
+    """What all kinds of histories have: a topology `topo`, their `moves`, and the chance that these are drawn
+    with."""
 
     def __init__(self, kind, seed):
-        self.r = random.Random("%s %d" % (kind, seed))
-        self.name = "versus-%d" % seed
+        self.r = random.Random(f"{kind} {seed}")
+        self.name = f"versus-{seed}"
         self.takes = []
         self.changes = 0
 
@@ -67,10 +68,10 @@ class Moves:
 
     def change(self, asset, fields, **named):
         self.changes += 1
-        return call("change", asset, "u%d" % self.changes, fields, **named)
+        return call("change", asset, f"u{self.changes}", fields, **named)
 
     def take(self, sub, quiet=150):
-        name = "t%d" % len(self.takes)
+        name = f"t{len(self.takes)}"
         self.takes.append(name)
         return call("take", "in." + sub, name, quiet=quiet)
 
@@ -82,4 +83,4 @@ class Moves:
         kind = self.r.choice(
             ("+ACK",) * 5 + ("-NAK", "+TERM", "+WPI", "+TERM why", '-NAK {"delay": 600000000000}')
         )
-        return [call("ack", "%s_%d" % (take, self.r.randrange(3)), kind)]
+        return [call("ack", f"{take}_{self.r.randrange(3)}", kind)]

@@ -1,5 +1,5 @@
-"""Random histories of what an operator does to a stream in use: scaling, replacing servers, copying it to another
-region and promoting the copy, deleting consumers."""
+"""Random histories of what an operator does to a stream in use: scaling, replacing servers, copying it to
+another region and promoting the copy, deleting consumers."""
 
 from .dsl import CLUSTER3, HUB_EDGE, SINGLE, regions
 from .fields import LONGER
@@ -11,7 +11,8 @@ VICTIM = "us-east-1"
 
 
 class Operations(Moves):
-    """S has the workers C and D. M mirrors it or has it as a source. Each region has a connection of its name."""
+    """S has the workers C and D. M mirrors it or has it as a source. Each region has a connection of its
+    name."""
 
     kind, topologies = "operations", (SINGLE, CLUSTER3, CLUSTER3)
 
@@ -92,12 +93,12 @@ class Operations(Moves):
     # -- clients -----------------------------------------------------------------
     def publish(self):
         self.ids += 1
-        headers = self.some({"Nats-Msg-Id": ["m%d" % self.ids, "m%d" % (self.ids - 1)]}, 0.3)
+        headers = self.some({"Nats-Msg-Id": [f"m{self.ids}", f"m{self.ids - 1}"]}, 0.3)
         return [
             call(
                 "req",
                 self.r.choice(SUBJECTS),
-                "m%d" % self.ids,
+                f"m{self.ids}",
                 headers=headers or None,
                 conn=self.publisher(),
             )
@@ -135,7 +136,8 @@ class Operations(Moves):
         ]
 
     def retain(self):
-        """Another retention or limit. Not after a copy: its consumer is made for the old retention, and outlives it."""
+        """Another retention or limit. Not after a copy: its consumer is made for the old retention, and
+        outlives it."""
         fields = {"max_msgs": self.r.choice((1, 3, -1))}
         if not self.was_copied and self.retention != "workqueue" and self.chance(0.7):
             self.retention = "limits" if self.retention == "interest" else "interest"
@@ -268,8 +270,9 @@ class Operations(Moves):
         return [self.calm(), call("api", path), call("sleep", 1000), *self.look()]
 
     def remove_peer(self):
-        """Takes the stream from a server that leads it or only its workers, and that may have died. Where a stream of
-        fewer than three replicas lives is chance, so it first gets three, and then keeps its leader."""
+        """Takes the stream from a server that leads it or only its workers, and that may have died. Where a
+        stream of fewer than three replicas lives is chance, so it first gets three, and then keeps its
+        leader."""
         replicas, dies = self.r.choice((1, 2, 2, 3)), self.can_fail
         workers = ["S." + name for name in WORKERS]
         out = [
@@ -292,7 +295,7 @@ class Operations(Moves):
             ]
         verb = "REMOVE" if dies else self.r.choice(("REMOVE", "EVACUATE"))
         out += [
-            call("api", "STREAM.PEER.%s.S" % verb, {"peer": VICTIM}),
+            call("api", f"STREAM.PEER.{verb}.S", {"peer": VICTIM}),
             call("sleep", 2000),
             *self.look(),
             *self.publish(),
@@ -333,7 +336,7 @@ class Domains(Operations):
     def origin(self):
         if self.away == self.home:  # with the prefix of its own domain, it would never come to rest
             return super().origin()
-        external = {"api": "$JS.%s.API" % self.home, **self.some({"deliver": "far"}, 0.3)}
+        external = {"api": f"$JS.{self.home}.API", **self.some({"deliver": "far"}, 0.3)}
         return dict(super().origin(), external=external)
 
     def contested(self):

@@ -49,7 +49,8 @@ class Player(Recorder):
         out = super().norm(v, key, parent)
         if key == "alternates" and isinstance(v, list):
             # they may be equally near: in the same cluster, or both away from the client
-            if len({one["cluster"] for one in v}) < len(v) or len(self.source["topology"]["clusters"]) > 2:
+            share_cluster = len({one["cluster"] for one in v}) < len(v)
+            if share_cluster or len(self.source["topology"]["clusters"]) > 2:
                 return {"$unordered": out}
         if key == "state" and isinstance(v, dict) and v.get("deleted") == [0]:
             # the real server says so of an empty stream (known.json); that is no reason to end a history
@@ -107,25 +108,23 @@ class Player(Recorder):
         if not got:
             return [nothing]
         capture = {
-            "%d.reply" % n: "%s_%d" % (step["name"], n)
-            for n, ok in enumerate(self.replies[step["name"]])
-            if ok
+            f"{n}.reply": f"{step['name']}_{n}" for n, ok in enumerate(self.replies[step["name"]]) if ok
         }
         expected = self.decorate({"capture": capture}, [self.message(m)[0] for m in got], None)
         out = {"op": "expect", "sub": step["sub"], "messages": expected}
         diffs, caps = verify(out, {"msgs": got}, self.ex.env)
         if diffs:
-            raise RecordError("what was recorded does not match itself: %s" % diffs)
+            raise RecordError(f"what was recorded does not match itself: {diffs}")
         self.ex.env.update(caps)
         return [out, nothing]
 
     def changed(self, step):
         """Updates what the server has; if it has nothing, asks for just the fields."""
         stream, _, consumer = step["asset"].partition(".")
-        info = "$JS.API.%s.INFO.%s" % ("CONSUMER" if consumer else "STREAM", step["asset"])
+        info = f"$JS.API.{'CONSUMER' if consumer else 'STREAM'}.INFO.{step['asset']}"
         message = self.ex.op_request({"conn": step["conn"], "subject": info}, None)["msg"]
         if message is None:
-            raise RecordError("%s does not answer" % step["asset"])
+            raise RecordError(f"{step['asset']} does not answer")
         had = scrub(json.loads(message.payload or "{}")).get("config")
         if not had and step["only_if_there"]:
             return []
@@ -155,7 +154,7 @@ class Player(Recorder):
                 self.absent.add(step["asset"])
                 return []
             time.sleep(0.5)
-        raise RecordError("%s has no leader" % step["asset"])
+        raise RecordError(f"{step['asset']} has no leader")
 
 
 class Unplayable(Exception):
@@ -174,13 +173,13 @@ class Difference:
         # the same difference has other numbers elsewhere
         paths = sorted({line.split(":")[0] for line in text.splitlines()[1:]})
         subject = re.search(r'"subject":"([^"]*)"', text)
-        self.kind = re.sub(r"\d+", "#", "%s %s" % (subject.group(1) if subject else "", paths))
+        self.kind = re.sub(r"\d+", "#", f"{subject.group(1) if subject else ''} {paths}")
         self.kind += " ".join(re.findall(r"err_code\D+(\d+)", text.partition("\n")[2]))
 
 
 class Clusters:
-    """Running clusters of real servers. To start one takes seconds, so that a history that stops none of its servers
-    leaves them to the next."""
+    """Running clusters of real servers. To start one takes seconds, so that a history that stops none of its
+    servers leaves them to the next."""
 
     def __init__(self, nats_server):
         self.nats_server = nats_server
@@ -226,9 +225,9 @@ def play(moves, topo, clusters, replay):
         raise Unplayable(str(e)) from e
     with tempfile.TemporaryDirectory(prefix="versus-") as folder:
         path = os.path.join(folder, "case.json")
-        with open(path, "w") as f:
+        with open(path, "w", encoding="utf-8") as f:
             f.write(dumps(case))
-        told = subprocess.run([replay, path], capture_output=True, text=True, timeout=300)
+        told = subprocess.run([replay, path], capture_output=True, encoding="utf-8", timeout=300)
     if told.returncode == 0:
         return None
     text = told.stdout.partition("\n")[2] + told.stderr
@@ -241,8 +240,8 @@ def play(moves, topo, clusters, replay):
 def source(name, topo, moves, difference):
     """What there is to write into cases-src/ to have a history as a case."""
     used = {ref for move in moves for method, args, _ in move if method == "ack" for ref in args[:1]}
-    where = "" if topo == SINGLE else ", topo=%s" % ("CLUSTER3" if topo == CLUSTER3 else topo)
-    lines = ['@case("%s", "streams", "versus"%s)' % (name, where), "def _(c):", '    """What this shows."""']
+    where = "" if topo == SINGLE else f", topo={'CLUSTER3' if topo == CLUSTER3 else topo}"
+    lines = [f'@case("{name}", "streams", "versus"{where})', "def _(c):", '    """What this shows."""']
     for move in moves:
         for method, args, named in move:
             if method == "take":
@@ -256,12 +255,12 @@ def source(name, topo, moves, difference):
                 continue
             if method == "lead":
                 if args[0] not in difference.player.absent:
-                    lines.append("    lead(c, %s, %s)" % (literal(args[0]), literal(args[1])))
+                    lines.append(f"    lead(c, {literal(args[0])}, {literal(args[1])})")
                 continue
             words = [literal(a) for a in args] + [
-                "%s=%s" % (k, literal(v)) for k, v in named.items() if v is not None
+                f"{k}={literal(v)}" for k, v in named.items() if v is not None
             ]
-            lines.append("    c.%s(%s)" % (method, ", ".join(words)))
+            lines.append(f"    c.{method}({', '.join(words)})")
     return "\n".join(lines)
 
 
@@ -270,9 +269,7 @@ def taken(args, named, used, player):
     replies = player.replies.get(name, [])
     if not replies:
         return "none", (sub, named["quiet"]), {}
-    capture = {
-        "%d.reply" % n: "%s_%d" % (name, n) for n in range(len(replies)) if "%s_%d" % (name, n) in used
-    }
+    capture = {f"{n}.reply": f"{name}_{n}" for n in range(len(replies)) if f"{name}_{n}" in used}
     return "expect", (sub, len(replies)), {"capture": capture or None}
 
 

@@ -1,7 +1,7 @@
 """Free ports for servers that must know them before they start.
 
-A port that is free now may be chosen a second time before its server listens, by this process or by a test that runs
-beside it. So a chosen port is reserved: its number is bound for UDP, which the servers do not use.
+A port that is free now may be chosen a second time before its server listens, by this process or by a test
+that runs beside it. So a chosen port is reserved: its number is bound for UDP, which the servers do not use.
 """
 
 import collections
@@ -9,13 +9,18 @@ import itertools
 import os
 import socket
 import threading
+import urllib.request
 
 HOST = "127.0.0.1"
+
+# Opens URLs of that host. `urlopen` would send even those to the machine's proxy.
+LOOPBACK_HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 # Below those that systems give to outgoing connections.
 PORTS = range(10000, 32000)
 
-# The number of ports that stay reserved, the latest ones. Each costs a file descriptor, of which macOS allows 256.
+# The number of ports that stay reserved, the latest ones. Each costs a file descriptor, of which macOS allows
+# 256.
 RESERVED = 128
 
 _lock = threading.Lock()
@@ -30,7 +35,7 @@ def free_port():
         for port in itertools.islice(_candidates, len(PORTS)):
             if reserve(port):
                 return port
-    raise RuntimeError("no port from %d to %d is free" % (PORTS[0], PORTS[-1]))
+    raise RuntimeError(f"no port from {PORTS[0]} to {PORTS[-1]} is free")
 
 
 def reserve(port):

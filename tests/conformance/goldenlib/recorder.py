@@ -5,7 +5,7 @@ import json
 import re
 
 from .client import ClientError
-from .match import ZERO_TIME, format_time, parse_time, payload_bytes, scrub, show, subst
+from .match import ZERO_TIME, parse_time, payload_bytes, scrub, show, subst
 from .runner import Executor, describe, verify
 
 ACK_RE = re.compile(r"^(\$JS\.ACK\.[^.]+\.[^.]+\.\d+\.\d+\.\d+)\.\d+\.(\d+)$")
@@ -17,11 +17,10 @@ SOURCE_HDR_RE = re.compile(r"^([^ ]+?)(:[0-9A-Za-z]{8})? (\d+) ([^ ]+) ([^ ]+) (
 
 def source_pattern(v):
     m = SOURCE_HDR_RE.match(v)
-    return (
-        "%s%s %s %s %s %s{ident}" % (m.group(1), ":{token}" if m.group(2) else "", *m.group(3, 4, 5, 6))
-        if m
-        else v
-    )
+    if not m:
+        return v
+    token = ":{token}" if m[2] else ""
+    return f"{m[1]}{token} {m[3]} {m[4]} {m[5]} {m[6]}{{ident}}"
 
 
 SOURCE_ONLY = ("count", "capture", "mask", "until", "sort", "exact")
@@ -62,14 +61,14 @@ class Recorder:
         env = self.ex.env
         for name, val in env.items():
             if isinstance(val, str) and val == s:
-                return "${%s}" % name
+                return f"${{{name}}}"
         ns = parse_time(s)
         if ns is not None:
             if s == ZERO_TIME:
                 return s
             for name, val in env.items():
                 if isinstance(val, str) and parse_time(val) == ns:
-                    return {"$time_add": ["${%s}" % name, 0]}
+                    return {"$time_add": [f"${{{name}}}", 0]}
             if ns in self.time_exprs:
                 return {"$time_add": self.time_exprs[ns]}
             if s in self.literals:
@@ -78,10 +77,10 @@ class Recorder:
         out = s
         for name, val in sorted(env.items(), key=lambda kv: -len(str(kv[1]))):
             if isinstance(val, str) and len(val) >= 6 and val in out:
-                out = out.replace(val, "${%s}" % name)
+                out = out.replace(val, f"${{{name}}}")
         m = ACK_RE.match(out)
         if m:
-            return {"$pattern": "%s.{int}.%s" % m.groups()}
+            return {"$pattern": f"{m[1]}.{{int}}.{m[2]}"}
         m = FC_RE.match(out)
         if m:
             return {"$pattern": m.group(1) + ".{token}"}
@@ -89,7 +88,7 @@ class Recorder:
 
     def norm_line(self, line):
         m = RAW_ACK_RE.match(line)
-        return {"$pattern": "%s.{int}%s" % m.groups()} if m else self.norm_str(line)
+        return {"$pattern": f"{m[1]}.{{int}}{m[2]}"} if m else self.norm_str(line)
 
     def norm(self, v, key=None, parent=None):
         if isinstance(v, str):
@@ -305,7 +304,7 @@ class Recorder:
             elif isinstance(v, dict) and p in v:
                 v = v[p]
             else:
-                raise RecordError("path %s: no %r in %s" % (path, p, show(v)))
+                raise RecordError(f"path {path}: no {p!r} in {show(v)}")
         return v
 
     def _set(self, v, parts, path, fn):
@@ -317,12 +316,12 @@ class Recorder:
             if isinstance(fn(None), dict) and "$optional" in fn(None):
                 holder[last] = fn(None)
                 return
-            raise RecordError("path %s: no %r in %s" % (path, last, show(holder)))
+            raise RecordError(f"path {path}: no {last!r} in {show(holder)}")
         holder[last] = fn(holder[last])
 
     def decorate(self, step, exp, plain):
         for path, m in (step.get("mask") or {}).items():
-            self._set(exp, self._parts(path), path, lambda old: m)
+            self._set(exp, self._parts(path), path, lambda _old, mask=m: mask)
         caps = {}
         for path, name in (step.get("capture") or {}).items():
             parts = self._parts(path)
@@ -386,7 +385,10 @@ class Recorder:
         self.exact = step.get("exact", False)  # the JSON library is what is tested
         done = None
         if step["op"] == "poll":
-            done = lambda obs: self.until_ok(step["until"], obs)
+
+            def done(obs):
+                return self.until_ok(step["until"], obs)
+
         self.restarted |= step["op"] == "fault" and step["kind"] == "start_server"
         self.settled = step["op"] == "poll"  # replica health is only meant when it was waited for
         obs = self.ex.observe(step, done)
@@ -399,7 +401,7 @@ class Recorder:
             if op == "poll":
                 if not self.until_ok(step["until"], obs):
                     raise RecordError(
-                        "poll: never became %s, last: %s" % (step["until"], obs["msg"] and obs["msg"].payload)
+                        f"poll: never became {step['until']}, last: {obs['msg'] and obs['msg'].payload}"
                     )
                 import time
 
@@ -407,12 +409,12 @@ class Recorder:
                 obs = self.ex._request(step, 5000)
                 if not self.until_ok(step["until"], obs):
                     raise RecordError(
-                        "poll: not stable: %s" % show(obs["msg"].brief() if obs["msg"] else None, 900)
+                        f"poll: not stable: {show(obs['msg'].brief() if obs['msg'] else None, 900)}"
                     )
             m = obs["msg"]
             if step.get("expect", {}).get("no_reply"):
                 if m is not None:
-                    raise RecordError("no reply was meant to come, got %s" % show(m.brief(), 600))
+                    raise RecordError(f"no reply was meant to come, got {show(m.brief(), 600)}")
             elif m is None:
                 out["expect"] = self.unanswered()
             else:
@@ -421,8 +423,8 @@ class Recorder:
         elif op == "expect":
             if len(obs["msgs"]) < step["count"]:
                 raise RecordError(
-                    "wanted %d messages, got %d: %s"
-                    % (step["count"], len(obs["msgs"]), [show(m.brief(), 300) for m in obs["msgs"]])
+                    f"wanted {step['count']} messages, got {len(obs['msgs'])}:"
+                    f" {[show(m.brief(), 300) for m in obs['msgs']]}"
                 )
             exps = [self.message(m)[0] for m in obs["msgs"]]
             if step.get("order") == "any":
@@ -431,7 +433,7 @@ class Recorder:
         elif op == "expect_none":
             if obs["msgs"]:
                 raise RecordError(
-                    "no message was meant to come, got %s" % [show(m.brief(), 600) for m in obs["msgs"]]
+                    f"no message was meant to come, got {[show(m.brief(), 600) for m in obs['msgs']]}"
                 )
         elif op == "expect_err":
             if obs["err"] is None:
@@ -442,12 +444,12 @@ class Recorder:
                 raise RecordError("the server did not close the connection")
         elif op == "raw":
             if len(obs["lines"]) < step["count"]:
-                raise RecordError("wanted %d lines, got %s" % (step["count"], obs["lines"]))
+                raise RecordError(f"wanted {step['count']} lines, got {obs['lines']}")
             out["expect"] = [self.norm_line(x) for x in obs["lines"]]
         if obs is not None:
             diffs, caps = verify(out, obs, self.ex.env)
             if diffs:
-                raise RecordError("what was recorded does not match itself: %s" % diffs)
+                raise RecordError(f"what was recorded does not match itself: {diffs}")
             self.ex.env.update(caps)
         return out
 
@@ -463,14 +465,14 @@ class Recorder:
         steps = []
         i, step = 0, {"op": "start"}
         try:
-            for i, step in enumerate(self.source["steps"], 1):
+            for i, step in enumerate(self.source["steps"], 1):  # noqa: B007 (the error names it)
                 steps += [order_keys(out) for out in self.recorded(step)]
             stray = self.ex.stray_errors()
             if stray:
                 raise RecordError("; ".join(stray))
         except (RecordError, ClientError, OSError, KeyError, ValueError, IndexError, TypeError) as e:
             raise RecordError(
-                "%s: step %d: %s: %s: %s" % (self.source["name"], i, describe(step), type(e).__name__, e)
+                f"{self.source['name']}: step {i}: {describe(step)}: {type(e).__name__}: {e}"
             ) from e
         finally:
             self.ex.close()
@@ -519,7 +521,7 @@ KEY_ORDER = (
 def order_keys(step):
     unknown = set(step) - set(KEY_ORDER)
     if unknown:
-        raise RecordError("unknown step fields %s" % unknown)
+        raise RecordError(f"unknown step fields {unknown}")
     return {k: step[k] for k in KEY_ORDER if k in step}
 
 
@@ -535,7 +537,7 @@ def dumps(v, width=116):
             return "[\n" + ",\n".join(pad + fmt(y, ind + 1) for y in x) + "\n" + " " * ind + "]"
         return (
             "{\n"
-            + ",\n".join("%s%s: %s" % (pad, json.dumps(k), fmt(y, ind + 1)) for k, y in x.items())
+            + ",\n".join(f"{pad}{json.dumps(k)}: {fmt(y, ind + 1)}" for k, y in x.items())
             + "\n"
             + " " * ind
             + "}"

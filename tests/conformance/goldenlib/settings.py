@@ -1,4 +1,5 @@
-"""Random histories that draw from every configuration field and header (fields.py), whether they fit or not."""
+"""Random histories that draw from every configuration field and header (fields.py), whether they fit or
+not."""
 
 from .dsl import CLUSTER3, SINGLE
 from .fields import CONSUMER, HEADERS, LONG, ORIGIN, PAST, STREAM
@@ -34,7 +35,8 @@ UNLOCKS = {
     "allow_msg_ttl": "Nats-TTL",
     "allow_rollup_hdrs": "Nats-Rollup",
 }
-# With these, what a consumer delivers or how long it lives is a matter of time. Only X gets them, which is deleted at once.
+# With these, what a consumer delivers or how long it lives is a matter of time. Only X gets them, which is
+# deleted at once.
 TIMED = ("replay_policy", "direct", "sourcing")
 
 
@@ -257,7 +259,7 @@ class Settings(Moves):
         out = [
             self.calm(),
             call("settle"),
-            call("api", "CONSUMER.%s.S.%s" % (path, name), body, mask=mask),
+            call("api", f"CONSUMER.{path}.S.{name}", body, mask=mask),
             call("sleep", 100 * self.three),
         ]
         if name == "X":

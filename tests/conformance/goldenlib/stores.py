@@ -104,12 +104,12 @@ class Stores:
 
     def upload(self):
         """Chunks, then what there is to know of them, then the chunks of the one before are purged."""
-        name, chunk = self.r.choice("ab"), "s.C.%d" % len(self.uploads)
+        name, chunk = self.r.choice("ab"), f"s.C.{len(self.uploads)}"
         old = [c for n, c in self.uploads if n == name][-1:]
         self.uploads.append((name, chunk))
         self.removed |= bool(old)
-        out = [call("req", chunk, "%d" % n * 20) for n in range(self.r.randint(1, 4))]
-        out.append(call("req", "s.M." + name, '{"name":"%s"}' % name, headers={"Nats-Rollup": "sub"}))
+        out = [call("req", chunk, f"{n}" * 20) for n in range(self.r.randint(1, 4))]
+        out.append(call("req", "s.M." + name, f'{{"name":"{name}"}}', headers={"Nats-Rollup": "sub"}))
         return out + [call("api", "STREAM.PURGE.S", {"filter": c}) for c in old]
 
     def read_meta(self):
@@ -140,6 +140,6 @@ class Stores:
         name = self.r.choice("ab")
         old = [c for n, c in self.uploads if n == name][-1:]
         out = [
-            call("req", "s.M." + name, '{"name":"%s","deleted":true}' % name, headers={"Nats-Rollup": "sub"})
+            call("req", "s.M." + name, f'{{"name":"{name}","deleted":true}}', headers={"Nats-Rollup": "sub"})
         ]
         return out + [call("api", "STREAM.PURGE.S", {"filter": c}) for c in old]

@@ -6,7 +6,8 @@ the text to put in its place. The rest of the fragment stays as the user wrote i
 
 import ast
 import re
-from typing import Callable, NamedTuple
+from collections.abc import Callable
+from typing import NamedTuple
 
 from .rewrite import called_name, parse
 
@@ -100,11 +101,12 @@ def _(node, source):
     watches = any(_is_method(other, "watch", "watchall") for other in source.nodes)
     entry, first, loop = node.target.id, node.body[0], source.text(node)
     is_checked = re.search(rf"\b{entry} (is|==|!=) |\b(if|not) {entry}\b(?!\.)", loop)
-    if (watches or "watch" in source.text(node.iter)) and not is_checked and first.lineno > node.lineno:
-        if re.search(rf"\b{entry}\.(operation|key|value|revision|name)\b", loop):
-            indent = source.indentation(first)
-            step = indent.removeprefix(source.indentation(node))
-            yield first, f"if {entry} is None:\n{indent}{step}continue\n{indent}{source.text(first)}"
+    is_watcher = watches or "watch" in source.text(node.iter)
+    is_read = re.search(rf"\b{entry}\.(operation|key|value|revision|name)\b", loop)
+    if is_watcher and is_read and not is_checked and first.lineno > node.lineno:
+        indent = source.indentation(first)
+        step = indent.removeprefix(source.indentation(node))
+        yield first, f"if {entry} is None:\n{indent}{step}continue\n{indent}{source.text(first)}"
 
 
 @_form("'async for' requires .* got coroutine", "watch() and watchall() must be awaited to get the watcher.")
@@ -153,13 +155,16 @@ def _(node, source):
         prefix = f'"$JS.{name.value}.API"' if _is_text(name) else f'f"$JS.{{{source.text(name)}}}.API"'
         module = source.text(node.func).removesuffix("StreamSource")
         yield domain, f"external={module}ExternalStream(api={prefix})"
-    elif isinstance(node, ast.ImportFrom) and "ExternalStream" not in source.code:
-        if any("domain" in _keywords(other, "StreamSource") for other in source.nodes):
-            yield from (
-                (name, "ExternalStream, StreamSource")
-                for name in node.names
-                if source.text(name) == "StreamSource"
-            )
+    elif (
+        isinstance(node, ast.ImportFrom)
+        and "ExternalStream" not in source.code
+        and any("domain" in _keywords(other, "StreamSource") for other in source.nodes)
+    ):
+        yield from (
+            (name, "ExternalStream, StreamSource")
+            for name in node.names
+            if source.text(name) == "StreamSource"
+        )
 
 
 @_form("keyword argument 'replicas'", "In nats-py, a stream's replicas are called num_replicas.")

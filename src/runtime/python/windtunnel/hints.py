@@ -10,28 +10,53 @@ from . import corrections, lines, rewrite
 _DOMAIN = ' If it is in another region, use nc.jetstream(domain="REGION").'
 # Patterns for the last line of a traceback, each with its advice. `\1` is the pattern's first group.
 _ADVICE = {
-    r"ModuleNotFoundError: .*?'(nats\.(client|jetstream))'": r"\1 belongs to another client library. Programs here use nats-py, which begins with nats.connect().",
-    r"ModuleNotFoundError: .*?'([\w.]+)'": r"The package \1 is not available here. Programs can use nats-py and Python's standard library.",
-    r"NameError: name '(\w+)'": r"Nothing has defined \1 here. A fragment sees the globals of earlier ones, but not the variables"
-    r" inside a function such as main().",
+    r"ModuleNotFoundError: .*?'(nats\.(client|jetstream))'": (
+        r"\1 belongs to another client library. Programs here use nats-py,"
+        " which begins with nats.connect()."
+    ),
+    r"ModuleNotFoundError: .*?'([\w.]+)'": (
+        r"The package \1 is not available here. Programs can use nats-py and Python's standard library."
+    ),
+    r"NameError: name '(\w+)'": (
+        r"Nothing has defined \1 here. A fragment sees the globals of earlier ones, but not the variables"
+        r" inside a function such as main()."
+    ),
     r"FileNotFoundError: .*'(.+)'": r"There is no file \1. Drop it on the page, or use the sample model.pkl.",
     r"BucketNotFoundError": "This bucket does not exist here. Create it first." + _DOMAIN,
-    r"^NotFoundError": "The stream, consumer or message does not exist here. Create it first, or check its name."
-    + _DOMAIN,
+    r"^NotFoundError": (
+        "The stream, consumer or message does not exist here. Create it first, or check its name." + _DOMAIN
+    ),
     r"'coroutine' object (has no attribute|is not)": "An await is missing: this is not the result yet.",
     r"can't start new thread": "There are no threads here. Use asyncio.create_task() instead.",
-    r"asyncio.run\(\) cannot be called|event loop is already running": "The event loop is already running here. Use await instead.",
+    r"asyncio.run\(\) cannot be called|event loop is already running": (
+        "The event loop is already running here. Use await instead."
+    ),
 }
 # The same for errors from the client. A pattern sees the error's class and the function that was called.
 _CLIENT_ADVICE = {
-    r"TimeoutError .*:(fetch|next_msg|updates)$": "No message came in time, which is normal when there is none: catch the TimeoutError, and ask again.",
-    r"^TimeoutError /aio/client.py:request$": "No reply came in time, usually because the application that replies is slow, down or cut off.",
-    r"TimeoutError ": "No answer came in time, usually because a server is down or cut off, or a leader is being elected.",
-    r"NoRespondersError /aio/": "No application is subscribed to this subject. Start the one that replies first.",
-    r"NoStreamResponseError|NoRespondersError": "No stream answered: either none has this subject, or it has no leader now.",
-    r"ServiceUnavailableError": "JetStream cannot answer now, usually because a leader is being elected or too few servers can be reached.",
+    r"TimeoutError .*:(fetch|next_msg|updates)$": (
+        "No message came in time, which is normal when there is none: catch the TimeoutError, and ask again."
+    ),
+    r"^TimeoutError /aio/client.py:request$": (
+        "No reply came in time, usually because the application that replies is slow, down or cut off."
+    ),
+    r"TimeoutError ": (
+        "No answer came in time, usually because a server is down or cut off, or a leader is being elected."
+    ),
+    r"NoRespondersError /aio/": (
+        "No application is subscribed to this subject. Start the one that replies first."
+    ),
+    r"NoStreamResponseError|NoRespondersError": (
+        "No stream answered: either none has this subject, or it has no leader now."
+    ),
+    r"ServiceUnavailableError": (
+        "JetStream cannot answer now, usually because a leader is being elected or too few servers can be"
+        " reached."
+    ),
     r"NoServersError|ConnectionRefusedError": "No server could be reached: they are down or cut off.",
-    r"ConnectionClosedError|ConnectionDrainingError": "The connection has ended, by close() or drain(), or because no server was reached for too long.",
+    r"ConnectionClosedError|ConnectionDrainingError": (
+        "The connection has ended, by close() or drain(), or because no server was reached for too long."
+    ),
 }
 # The errors that say what has happened in the cluster. Where the libraries noticed that helps nobody.
 _FROM_CLUSTER = ("nats.", "TimeoutError", "ConnectionRefusedError")
