@@ -47,7 +47,8 @@ async def main(url, name):
     await work.fetch(1)
     await asyncio.sleep(0.5)
 
-    chunks, done = [], asyncio.Event()
+    chunks = []
+    done = asyncio.Event()
 
     async def chunk(message):
         chunks.append(message.data)

@@ -22,7 +22,8 @@ def at_step(step):
 
 def exit_code(results, *args, seconds_each=0):
     """Runs versus.py for one minute. Each attempt takes `seconds_each` and gives the next of the results."""
-    results, now = iter(results), [0]
+    results = iter(results)
+    now = [0]
 
     def play(*_):
         now[0] += seconds_each

@@ -39,7 +39,7 @@ def known():
         return json.load(f)
 
 
-def fewest(items, fails):
+def shrink_list(items, fails):
     """Leaves out ever shorter runs of items, the last ones first, as long as it still fails."""
     size = len(items) // 2
     while size:
@@ -53,7 +53,7 @@ def fewest(items, fails):
     return items
 
 
-def plainest(moves, fails):
+def shrink_arguments(moves, fails):
     """Leaves out named arguments, and fields of requests, as long as it still fails."""
     for m, move in enumerate(moves):
         for c, (_, args, named) in enumerate(move):
@@ -163,9 +163,9 @@ class Versus:
             last[0] = found
             return True
 
-        moves = fewest(history.moves, fails)
-        moves = fewest([[call] for move in moves for call in move], fails)
-        moves = plainest(moves, fails)
+        moves = shrink_list(history.moves, fails)
+        moves = shrink_list([[call] for move in moves for call in move], fails)
+        moves = shrink_arguments(moves, fails)
         return last[0], moves
 
     def run(self):
@@ -174,7 +174,8 @@ class Versus:
         with concurrent.futures.ThreadPoolExecutor(o.jobs) as pool:
             played = {pool.submit(self.one, seed): seed for seed in range(o.first, o.first + o.seeds)}
             for one in concurrent.futures.as_completed(played):
-                (what, text), seed = one.result(), played[one]
+                (what, text) = one.result()
+                seed = played[one]
                 self.count[what] += 1
                 if text or what == "same later":
                     print(f"seed {seed}: {what}{': ' + text if text else ''}", flush=True)

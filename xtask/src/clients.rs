@@ -20,11 +20,11 @@ pub(crate) fn python(sh: &Shell) -> Result<()> {
     let servers = servers(sh)?;
     let [_, bridge] = &servers;
     all([
-        compare_servers("starting", &servers, |program| {
-            Ok(python_script(sh, "starting.py")?.arg(program).read()?)
+        compare_servers("options", &servers, |program| {
+            Ok(python_script(sh, "server_options.py")?.arg(program).read()?)
         }),
         compare_servers("nats-py", &servers, |program| {
-            run_client(python_script(sh, "programme.py")?, program)
+            run_client(python_script(sh, "api_tour.py")?, program)
         }),
         python_script(sh, "interop.py")?.arg(bridge).run().map_err(Into::into),
     ])
@@ -32,7 +32,7 @@ pub(crate) fn python(sh: &Shell) -> Result<()> {
 
 /// Runs async-nats on both servers.
 pub(crate) fn rust(sh: &Shell) -> Result<()> {
-    let client = build_rust_client(sh, "programme", false)?;
+    let client = build_rust_client(sh, "api-tour", false)?;
     compare_servers("async-nats", &servers(sh)?, |program| {
         run_client(cmd!(sh, "{client}"), program)
     })
@@ -41,7 +41,7 @@ pub(crate) fn rust(sh: &Shell) -> Result<()> {
 /// Runs nats.js on both servers.
 pub(crate) fn node(sh: &Shell) -> Result<()> {
     compare_servers("nats.js", &servers(sh)?, |program| {
-        run_client(cmd!(sh, "node tests/clients/node/programme.mjs"), program)
+        run_client(cmd!(sh, "node tests/clients/node/api-tour.mjs"), program)
     })
 }
 

@@ -7,11 +7,12 @@ import asyncio
 import base64
 import json
 import re
+from typing import NamedTuple
 
 import nats.js.errors
 
 
-class Refused(Exception):
+class ApiError(Exception):
     """An error of the JetStream API."""
 
 
@@ -20,22 +21,22 @@ async def api(nc, subject, body=None):
     answer = await nc.request("$JS.API." + subject, json.dumps(body).encode() if body else b"", timeout=10)
     answer = json.loads(answer.data)
     if "error" in answer:
-        raise Refused(f"{subject}: {answer['error']}")
+        raise ApiError(f"{subject}: {answer['error']}")
     return answer
 
 
-def cluster_of(snippet, wanted):
+def cluster_of(snippet, target):
     """The cluster that a snippet is about."""
-    return wanted[1].get("cluster", snippet["home"])
+    return target.fields.get("cluster", snippet["home"])
 
 
-def bare(config):
+def creatable_config(config):
     """A configuration without what the server adds by itself, and without the seal: no stream can be created
     with it."""
     return {k: v for k, v in config.items() if k not in ("metadata", "sealed")}
 
 
-async def clean(nc):
+async def delete_streams(nc):
     """No streams are left."""
     # A busy cluster may name a stream once more that is being deleted, or not yet one that was just made.
     quiet = 0
@@ -49,35 +50,35 @@ async def clean(nc):
         await asyncio.sleep(0.05)
 
 
-async def set_up_change(nc, snippet, wanted):
+async def set_up_change(nc, snippet, target):
     """The streams and consumers as the step found them: the snippet changes one of them."""
     for stream in snippet["before"]:
-        if stream["cluster"] != cluster_of(snippet, wanted):
+        if stream["cluster"] != cluster_of(snippet, target):
             continue
-        config = bare(stream["config"])
+        config = creatable_config(stream["config"])
         await api(nc, "STREAM.CREATE." + config["name"], config)
         for consumer in stream["consumers"]:
             if consumer.get("durable_name"):
-                body = {"stream_name": config["name"], "config": bare(consumer)}
+                body = {"stream_name": config["name"], "config": creatable_config(consumer)}
                 await api(nc, f"CONSUMER.CREATE.{config['name']}.{consumer['name']}", body)
 
 
-async def set_up(nc, js, snippet, wanted):
+async def set_up(nc, js, snippet, target):
     """The streams of the lesson's world; of what the snippet itself makes, only what it needs."""
-    if wanted[0] in ("Stream", "Bucket", "Store", "Consumer") and snippet["title"].startswith("Change "):
-        return await set_up_change(nc, snippet, wanted)
-    if wanted[0] in ("Stream", "Bucket", "Store"):
+    if target.kind in ("Stream", "Bucket", "Store", "Consumer") and snippet["title"].startswith("Change "):
+        return await set_up_change(nc, snippet, target)
+    if target.kind in ("Stream", "Bucket", "Store"):
         return
     # A call that a client made finds what was there before it.
-    for stream in snippet["before" if wanted[0] == "Call" else "streams"]:
-        if stream["cluster"] != cluster_of(snippet, wanted):
+    for stream in snippet["before" if target.kind == "Call" else "streams"]:
+        if stream["cluster"] != cluster_of(snippet, target):
             continue
-        config = bare(stream["config"])
+        config = creatable_config(stream["config"])
         await api(nc, "STREAM.CREATE." + config["name"], config)
-        for consumer in stream["consumers"] if wanted[0] != "Consumer" else []:
+        for consumer in stream["consumers"] if target.kind != "Consumer" else []:
             if not consumer.get("durable_name"):
                 continue  # one that a library made for itself
-            body = {"stream_name": config["name"], "config": bare(consumer)}
+            body = {"stream_name": config["name"], "config": creatable_config(consumer)}
             await api(nc, f"CONSUMER.CREATE.{config['name']}.{consumer['name']}", body)
         # What a mirror or source brought comes from elsewhere.
         copies = config.get("mirror") or config.get("sources")
@@ -94,23 +95,25 @@ async def set_up(nc, js, snippet, wanted):
             data = base64.b64decode(message["data"])
             # What was expected of the stream when it was published, it need not be any more.
             headers = {k: v for k, v in message["headers"] if not k.startswith("Nats-Expected-")}
-            if wanted[0] == "Publish":
+            if target.kind == "Publish":
                 # The snippet is to store its message, which would otherwise be a duplicate.
                 headers.pop("Nats-Msg-Id", None)
             ack = await js.publish(message["subject"], data, headers=headers or None)
-            if wanted[0] == "Get" and ack.seq != message["seq"]:
+            if target.kind == "Get" and ack.seq != message["seq"]:
                 raise RuntimeError("the world's messages are not numbered without gaps")
-        if wanted[0] == "Work" and config["name"] == wanted[1]["stream"]:
-            consumer = next(c for c in stream["consumers"] if c["name"] == wanted[1]["consumer"])
+        if target.kind == "Work" and config["name"] == target.fields["stream"]:
+            consumer = next(c for c in stream["consumers"] if c["name"] == target.fields["consumer"])
             pattern = consumer.get("filter_subject") or config["subjects"][0]
             await js.publish(pattern.replace(">", "x").replace("*", "x"), b"something to do")
 
 
 def objects(stream):
     """The objects of a store's stream: what their meta messages say, and their data."""
-    found, chunks = {}, {}
+    found = {}
+    chunks = {}
     for message in stream["messages"]:
-        data, tokens = base64.b64decode(message["data"]), message["subject"].split(".")
+        data = base64.b64decode(message["data"])
+        tokens = message["subject"].split(".")
         if tokens[2] == "M":
             meta = json.loads(data)
             found[meta["name"]] = (meta, b"".join(chunks.get(meta["nuid"], [])))
@@ -119,23 +122,23 @@ def objects(stream):
     return found
 
 
-def is_broken(snippet, wanted):
+def is_broken(snippet, target):
     """Whether the snippet gets an object of which something is missing: then it must fail, as in the
     lesson."""
-    if wanted[0] != "Object" or wanted[1]["call"] != "Get":
+    if target.kind != "Object" or target.fields["call"] != "Get":
         return False
-    store = next(s for s in snippet["streams"] if s["config"]["name"] == "OBJ_" + wanted[1]["store"])
-    meta, data = objects(store)[wanted[1]["name"]]
+    store = next(s for s in snippet["streams"] if s["config"]["name"] == "OBJ_" + target.fields["store"])
+    meta, data = objects(store)[target.fields["name"]]
     return len(data) != meta["size"]
 
 
-def same(shown, real, keys):
+def assert_same(shown, real, keys):
     for key in keys:
         if shown.get(key) != real.get(key):
             raise AssertionError(f"{key} is {real.get(key)!r}, the lesson has {shown.get(key)!r}")
 
 
-async def listed(store):
+async def live_objects(store):
     """The objects of a store that are not deleted."""
     try:
         return await store.list(ignore_deletes=True)
@@ -144,32 +147,33 @@ async def listed(store):
 
 
 # What nats-py sets in the stream of a bucket, and others do not, or the other way round.
-OF_PYTHON = ["allow_direct", "deny_delete", "duplicate_window", "allow_msg_ttl"]
+SET_BY_PYTHON = ["allow_direct", "deny_delete", "duplicate_window", "allow_msg_ttl"]
 
 # What the CLI sets in each stream, and the server in all.
-OF_OTHERS = ["allow_direct", "mirror_direct", "metadata"]
+SET_BY_CLI_OR_SERVER = ["allow_direct", "mirror_direct", "metadata"]
 
 
-def left_out(snippet):
+def omitted_options(snippet):
     """The options that the program in Python names in a comment, as it cannot have them."""
     return re.findall(r"# Not included: (\w+)", snippet["python"])
 
 
-async def stored(nc, stream):
+async def stored_messages(nc, stream):
     """The messages of a stream: subject, payload and headers, in order."""
-    state, found = (await api(nc, "STREAM.INFO." + stream))["state"], []
+    state = (await api(nc, "STREAM.INFO." + stream))["state"]
+    found = []
     for sequence in range(state["first_seq"], state["last_seq"] + 1):
         try:
             message = (await api(nc, "STREAM.MSG.GET." + stream, {"seq": sequence}))["message"]
-        except Refused:
+        except ApiError:
             continue  # It is deleted.
         lines = base64.b64decode(message.get("hdrs", "")).decode().split("\r\n")[1:]
         headers = [[part.strip() for part in line.split(":", 1)] for line in lines if line]
-        found.append(entry(message["subject"], message.get("data", ""), headers))
+        found.append(comparable_message(message["subject"], message.get("data", ""), headers))
     return found
 
 
-def entry(subject, data, headers):
+def comparable_message(subject, data, headers):
     """A message without what the clients expected of the stream."""
     headers = [
         [k, seconds(v) if k == "Nats-TTL" else v] for k, v in headers if not k.startswith("Nats-Expected-")
@@ -183,17 +187,17 @@ def seconds(ttl):
     return str(sum(int(n) * {"h": 3600, "m": 60, "s": 1}[unit] for n, unit in parts)) if parts else ttl
 
 
-def entries(stream):
+def lesson_messages(stream):
     """The messages of a stream in the lesson's world."""
-    return [entry(m["subject"], m["data"], m["headers"]) for m in stream["messages"]]
+    return [comparable_message(m["subject"], m["data"], m["headers"]) for m in stream["messages"]]
 
 
-async def look(nc, snippet, wanted, before, language):
+async def check_result(nc, snippet, target, before, language):
     """Whether the server has what the snippet makes."""
-    kind, names = wanted
-    own = [stream for stream in snippet["streams"] if stream["cluster"] == cluster_of(snippet, wanted)]
+    kind, names = target
+    own = [stream for stream in snippet["streams"] if stream["cluster"] == cluster_of(snippet, target)]
     streams = {stream["config"]["name"]: stream for stream in own}
-    if kind in ("Bucket", "Call") and language == "python" and "mirror" in left_out(snippet):
+    if kind in ("Bucket", "Call") and language == "python" and "mirror" in omitted_options(snippet):
         return
     if kind in ("Bucket", "Store"):
         name = "KV_" + names["bucket"] if kind == "Bucket" else "OBJ_" + names["store"]
@@ -213,10 +217,10 @@ async def look(nc, snippet, wanted, before, language):
             "mirror",
         ]
         keys += ["deny_delete", "max_msg_size"] if kind == "Bucket" else []
-        same(
+        assert_same(
             streams[name]["config"],
             real,
-            [key for key in keys if language == "python" or key not in OF_PYTHON],
+            [key for key in keys if language == "python" or key not in SET_BY_PYTHON],
         )
     elif kind == "Call":
         names = (await api(nc, "STREAM.NAMES"))["streams"] or []
@@ -224,7 +228,7 @@ async def look(nc, snippet, wanted, before, language):
             raise AssertionError(f"the streams are {names!r}, the lesson has {list(streams)!r}")
         for name, stream in streams.items():
             real = (await api(nc, "STREAM.INFO." + name))["config"]
-            same(
+            assert_same(
                 stream["config"],
                 real,
                 ["subjects", "max_msgs", "max_age", "max_msgs_per_subject", "num_replicas"],
@@ -240,12 +244,13 @@ async def look(nc, snippet, wanted, before, language):
                 raise AssertionError(f"the consumers of {name} are {consumers!r}")
             for consumer in own:
                 real = (await api(nc, f"CONSUMER.INFO.{name}.{consumer['name']}"))["config"]
-                same(consumer, real, ["ack_wait", "max_deliver"])
+                assert_same(consumer, real, ["ack_wait", "max_deliver"])
             # Objects have random names below, and a mirror follows in its own time.
             if not name.startswith("OBJ_") and not stream["config"].get("mirror"):
-                found, wanted = await stored(nc, name), entries(stream)
-                if found != wanted:
-                    raise AssertionError(f"{name} has {found[-2:]!r}, the lesson has {wanted[-2:]!r}")
+                found = await stored_messages(nc, name)
+                expected = lesson_messages(stream)
+                if found != expected:
+                    raise AssertionError(f"{name} has {found[-2:]!r}, the lesson has {expected[-2:]!r}")
     elif kind == "Key":
         info = await api(nc, "STREAM.INFO.KV_" + names["bucket"])
         writes = {"Put": 1, "Update": 1, "Delete": 1, "Purge": 1, "Create": None}.get(names["call"], 0)
@@ -253,21 +258,23 @@ async def look(nc, snippet, wanted, before, language):
         if writes is not None and after != writes:
             raise AssertionError(f"it stores {after} messages in the bucket")
         if after:
-            subject, data, headers = (await stored(nc, "KV_" + names["bucket"]))[-1]
+            subject, data, headers = (await stored_messages(nc, "KV_" + names["bucket"]))[-1]
             marks = {
                 "Delete": [["KV-Operation", "DEL"]],
                 "Purge": [["KV-Operation", "PURGE"], ["Nats-Rollup", "sub"]],
             }.get(names["call"], [])
-            values = [m[1] for m in entries(streams["KV_" + names["bucket"]]) if m[0] == subject and not m[2]]
+            values = [
+                m[1]
+                for m in lesson_messages(streams["KV_" + names["bucket"]])
+                if m[0] == subject and not m[2]
+            ]
             if headers != marks or data != ("" if marks else values[-1]):
                 raise AssertionError(f"it stores {data!r} with {headers!r}")
     elif kind == "Object":
         store = await nc.jetstream().object_store(names["store"])
         if names["call"] == "Put":
-            real, (meta, _) = (
-                await store.get_info(names["name"]),
-                objects(streams["OBJ_" + names["store"]])[names["name"]],
-            )
+            real = await store.get_info(names["name"])
+            (meta, _) = objects(streams["OBJ_" + names["store"]])[names["name"]]
             if (real.size, real.chunks, real.digest) != (meta["size"], meta["chunks"], meta["digest"]):
                 raise AssertionError(f"it puts {real!r}, the lesson has {meta!r}")
             # Not through nats-py, which does not know all fields.
@@ -275,27 +282,35 @@ async def look(nc, snippet, wanted, before, language):
             message = (await api(nc, "STREAM.MSG.GET.OBJ_" + names["store"], request))["message"]
             said = json.loads(base64.b64decode(message["data"]))
             keys = [key for key in ("description", "headers", "metadata") if meta.get(key)]
-            same(meta, said, [key for key in keys if language != "python" or key not in left_out(snippet)])
-        elif names["call"] == "Delete" and any(info.name == names["name"] for info in await listed(store)):
+            assert_same(
+                meta,
+                said,
+                [key for key in keys if language != "python" or key not in omitted_options(snippet)],
+            )
+        elif names["call"] == "Delete" and any(
+            info.name == names["name"] for info in await live_objects(store)
+        ):
             raise AssertionError("the object is still there")
     elif kind == "Stream":
         real = (await api(nc, "STREAM.INFO." + names["name"]))["config"]
         shown = streams[names["name"]]["config"]
         # The server sets no window for duplicates if messages come from other streams; the CLI does.
         copies = shown.get("mirror") or shown.get("sources")
-        skipped = OF_OTHERS + left_out(snippet) + (["duplicate_window"] if copies else [])
-        same(shown, real, [key for key in shown if key not in skipped])
+        skipped = SET_BY_CLI_OR_SERVER + omitted_options(snippet) + (["duplicate_window"] if copies else [])
+        assert_same(shown, real, [key for key in shown if key not in skipped])
     elif kind == "Consumer":
         real = (await api(nc, f"CONSUMER.INFO.{names['stream']}.{names['name']}"))["config"]
         shown = next(c for c in streams[names["stream"]]["consumers"] if c["name"] == names["name"])
-        same(shown, real, [key for key in shown if key not in OF_OTHERS + left_out(snippet)])
+        assert_same(
+            shown, real, [key for key in shown if key not in SET_BY_CLI_OR_SERVER + omitted_options(snippet)]
+        )
     elif kind == "Publish":
         after = {name: (await api(nc, "STREAM.INFO." + name))["state"]["last_seq"] for name in streams}
         if sum(after.values()) != sum(before.values()) + 1:
             raise AssertionError(f"it stores {after!r} after {before!r}")
         name = next(name for name in streams if after[name] != before[name])
-        found = (await stored(nc, name))[-1]
-        if found not in entries(streams[name]):
+        found = (await stored_messages(nc, name))[-1]
+        if found not in lesson_messages(streams[name]):
             raise AssertionError(f"it stores {found!r}, which the lesson does not have")
     elif kind == "Work":
         # An acknowledgement is not answered; the server may need a moment.
@@ -307,11 +322,18 @@ async def look(nc, snippet, wanted, before, language):
         raise AssertionError(f"the message is still out: {info!r}")
 
 
+class Target(NamedTuple):
+    """What a snippet is about: a kind such as `Stream`, and fields such as its name."""
+
+    kind: str
+    fields: dict[str, str]
+
+
 def parse(shows):
     """`Stream { cluster: "us-east", name: "TASKS" }` into its kind and its fields."""
     fields = dict(re.findall(r'(\w+): "([^"]*)"', shows))
     fields.update(re.findall(r"(answer|call): (\w+)", shows))
-    return shows.split(" ")[0], fields
+    return Target(shows.split(" ")[0], fields)
 
 
 async def answer(msg):

@@ -5,7 +5,7 @@
 Each writes what the other reads: values, histories, markers, watches; objects, with their digests. A
 simulated application types command lines ('app> nats kv …', see 'bridge type'): it speaks as nats-py; 'cli'
 speaks as Go's client, of which the CLI is made. Everything is checked here; the first thing that is wrong
-ends the programme.
+ends the program.
 """
 
 import asyncio
@@ -41,7 +41,7 @@ class Bridge:
             if line.strip() == "READY":
                 break
 
-    async def types(self, line):
+    async def run_command(self, line):
         child = await asyncio.create_subprocess_exec(
             self.program, "type", self.topology, line, stdout=asyncio.subprocess.PIPE
         )
@@ -54,7 +54,7 @@ class Bridge:
         self.process.wait()
 
 
-def equal(what, found, expected):
+def assert_equal(what, found, expected):
     if found != expected:
         sys.exit(f"{what}:\n  found    {found!r}\n  expected {expected!r}")
     print("  " + what, flush=True)
@@ -76,13 +76,13 @@ async def snapshot(watcher):
 async def engine_writes(bridge, js, who, bucket):
     """The engine's client makes a bucket and writes; nats-py reads, history and watch included."""
     print(f"section {who} writes, nats-py reads", flush=True)
-    made = await bridge.types(f"{who} nats kv add {bucket} --history 5 --replicas 3")
-    equal("a bucket is made", "History Kept: 5" in made, True)
+    made = await bridge.run_command(f"{who} nats kv add {bucket} --history 5 --replicas 3")
+    assert_equal("a bucket is made", "History Kept: 5" in made, True)
     kv = await js.key_value(bucket)
     status = await kv.status()
-    equal("nats-py binds it", (status.history, status.stream_info.config.num_replicas), (5, 3))
+    assert_equal("nats-py binds it", (status.history, status.stream_info.config.num_replicas), (5, 3))
     live = await kv.watchall()
-    equal("nothing is in it", await snapshot(live), [])
+    assert_equal("nothing is in it", await snapshot(live), [])
     for line in (
         "put %s db.host localhost",
         "create %s db.port 5432",
@@ -92,9 +92,9 @@ async def engine_writes(bridge, js, who, bucket):
         "purge %s mail -f",
         "create %s mail again",
     ):
-        await bridge.types(f"{who} nats kv {line % bucket}")
+        await bridge.run_command(f"{who} nats kv {line % bucket}")
     found = [entry(await asyncio.wait_for(live.__anext__(), 5)) for _ in range(7)]
-    equal(
+    assert_equal(
         "nats-py's watch sees all of it",
         found,
         [
@@ -109,37 +109,37 @@ async def engine_writes(bridge, js, who, bucket):
     )
     await live.stop()
     got = await kv.get("db.host")
-    equal("nats-py gets a value", (got.value, got.revision), (b"db1", 3))
+    assert_equal("nats-py gets a value", (got.value, got.revision), (b"db1", 3))
     old = await kv.get("db.host", revision=1)
-    equal("nats-py gets an old one", old.value, b"localhost")
+    assert_equal("nats-py gets an old one", old.value, b"localhost")
     try:
         await kv.get("db.port")
         sys.exit("a deleted key has a value")
     except KeyNotFoundError:
-        equal("nats-py finds no deleted key", True, True)
-    equal(
+        assert_equal("nats-py finds no deleted key", True, True)
+    assert_equal(
         "nats-py reads a history",
         [entry(e) for e in await kv.history("db.port")],
         [("db.port", "5432", 2, None), ("db.port", "", 4, "DEL")],
     )
-    equal(
+    assert_equal(
         "nats-py reads a purged one",
         [entry(e) for e in await kv.history("mail")],
         [("mail", "", 6, "PURGE"), ("mail", "again", 7, None)],
     )
-    equal("nats-py lists the keys", await kv.keys(), ["db.host", "mail"])
+    assert_equal("nats-py lists the keys", await kv.keys(), ["db.host", "mail"])
     try:
         await kv.update("db.host", b"late", last=1)
         sys.exit("an update with an old revision is taken")
     except KeyWrongLastSequenceError as e:
-        equal("nats-py loses against the engine", str(e), "nats: wrong last sequence: 3")
+        assert_equal("nats-py loses against the engine", str(e), "nats: wrong last sequence: 3")
 
 
 async def python_writes(bridge, js, who, bucket):
     """nats-py makes a bucket and writes; the engine's client reads."""
     print(f"section nats-py writes, {who} reads", flush=True)
     kv = await js.create_key_value(bucket=bucket, history=5)
-    watching = asyncio.ensure_future(bridge.types(f"{who} nats kv watch {bucket}"))
+    watching = asyncio.ensure_future(bridge.run_command(f"{who} nats kv watch {bucket}"))
     for _ in range(100):
         if (await js.stream_info("KV_" + bucket)).state.consumer_count:
             break
@@ -151,7 +151,7 @@ async def python_writes(bridge, js, who, bucket):
     await kv.put("mail", b"m1")
     await kv.purge("mail")
     lines = [line.split("] ", 1)[-1] for line in (await watching).split("\n")]
-    equal(
+    assert_equal(
         "its watch sees all of it",
         lines,
         [
@@ -167,28 +167,30 @@ async def python_writes(bridge, js, who, bucket):
         ],
     )
 
-    async def says(line):
-        return await bridge.types(f"{who} nats kv {line}")
+    async def run_cli(line):
+        return await bridge.run_command(f"{who} nats kv {line}")
 
-    equal("it gets a value", await says(f"get {bucket} db.host --raw"), "db1")
-    equal("it gets an old one", await says(f"get {bucket} db.host --revision 1 --raw"), "localhost")
-    equal("it finds no deleted key", await says(f"get {bucket} db.port"), "nats: error: nats: key not found")
-    equal("it lists the keys", await says(f"ls {bucket}"), "db.host")
+    assert_equal("it gets a value", await run_cli(f"get {bucket} db.host --raw"), "db1")
+    assert_equal("it gets an old one", await run_cli(f"get {bucket} db.host --revision 1 --raw"), "localhost")
+    assert_equal(
+        "it finds no deleted key", await run_cli(f"get {bucket} db.port"), "nats: error: nats: key not found"
+    )
+    assert_equal("it lists the keys", await run_cli(f"ls {bucket}"), "db.host")
     history = [
         line.split("│")[1:4]
-        for line in (await says(f"history {bucket} db.port")).split("\n")
+        for line in (await run_cli(f"history {bucket} db.port")).split("\n")
         if "db.port │" in line
     ]
-    equal(
+    assert_equal(
         "it reads a history",
         [[cell.strip() for cell in row] for row in history],
         [["db.port", "2", "PUT"], ["db.port", "4", "DELETE"]],
     )
-    equal("it creates over nats-py's marker", await says(f"create {bucket} db.port 6543"), "6543")
+    assert_equal("it creates over nats-py's marker", await run_cli(f"create {bucket} db.port 6543"), "6543")
     got = await kv.get("db.port")
-    equal("nats-py reads that", (got.value, got.revision), (b"6543", 7))
-    late = await says(f"update {bucket} db.host late 1")
-    equal("it loses against nats-py", "wrong last sequence: 3" in late, True)
+    assert_equal("nats-py reads that", (got.value, got.revision), (b"6543", 7))
+    late = await run_cli(f"update {bucket} db.host late 1")
+    assert_equal("it loses against nats-py", "wrong last sequence: 3" in late, True)
 
 
 def digest_of(data):
@@ -200,43 +202,47 @@ def digest_of(data):
 async def engine_puts(bridge, js, who, bucket):
     """The engine's client makes a store and puts objects; nats-py gets them."""
     print(f"section {who} puts objects, nats-py gets them", flush=True)
-    made = await bridge.types(f"{who} nats object add {bucket} --replicas 3")
-    equal("a store is made", f"JetStream Stream: OBJ_{bucket}" in made, True)
+    made = await bridge.run_command(f"{who} nats object add {bucket} --replicas 3")
+    assert_equal("a store is made", f"JetStream Stream: OBJ_{bucket}" in made, True)
     store = await js.object_store(bucket)
     live = await store.watch()
-    equal("nothing is in it", await asyncio.wait_for(live.updates(), 5), None)
-    await bridge.types(
+    assert_equal("nothing is in it", await asyncio.wait_for(live.updates(), 5), None)
+    await bridge.run_command(
         f"{who} nats object put {bucket} hello.txt --text hello --description 'A greeting' -H 'A: b'"
     )
     got = await store.get("hello.txt")
-    equal(
+    assert_equal(
         "nats-py gets a text",
         (got.data, got.info.description, got.info.headers),
         (b"hello", "A greeting", {"A": ["b"]}),
     )
-    equal("its digest", got.info.digest, digest_of(b"hello")[0])
-    said = await bridge.types(f"{who} nats object put {bucket} blob.bin --size 300000")
+    assert_equal("its digest", got.info.digest, digest_of(b"hello")[0])
+    output = await bridge.run_command(f"{who} nats object put {bucket} blob.bin --size 300000")
     got = await store.get("blob.bin")
-    equal("nats-py gets three chunks", (len(got.data), got.info.chunks, got.info.size), (300000, 3, 300000))
+    assert_equal(
+        "nats-py gets three chunks", (len(got.data), got.info.chunks, got.info.size), (300000, 3, 300000)
+    )
     stored, printed = digest_of(got.data)
-    equal(
+    assert_equal(
         "their digest is the one of the meta, and the one printed",
-        (got.info.digest, printed in said),
+        (got.info.digest, printed in output),
         (stored, True),
     )
-    await bridge.types(f"{who} nats object put {bucket} blob.bin --size 1000 --seed 9 --chunk-size 300 -f")
+    await bridge.run_command(
+        f"{who} nats object put {bucket} blob.bin --size 1000 --seed 9 --chunk-size 300 -f"
+    )
     got = await store.get("blob.bin")
-    equal("nats-py gets what replaced it", (len(got.data), got.info.chunks), (1000, 4))
-    await bridge.types(f"{who} nats object rm {bucket} hello.txt -f")
+    assert_equal("nats-py gets what replaced it", (len(got.data), got.info.chunks), (1000, 4))
+    await bridge.run_command(f"{who} nats object rm {bucket} hello.txt -f")
     try:
         await store.get("hello.txt")
         sys.exit("a deleted object is got")
     except ObjectNotFoundError:
-        equal("nats-py gets no deleted object", True, True)
+        assert_equal("nats-py gets no deleted object", True, True)
     listed = [(info.name, info.deleted) for info in await store.list()]
-    equal("nats-py lists them", listed, [("blob.bin", False), ("hello.txt", True)])
+    assert_equal("nats-py lists them", listed, [("blob.bin", False), ("hello.txt", True)])
     seen = [await asyncio.wait_for(live.updates(), 5) for _ in range(4)]
-    equal(
+    assert_equal(
         "nats-py's watch sees all of it",
         [(info.name, info.size, info.deleted) for info in seen],
         [
@@ -246,10 +252,10 @@ async def engine_puts(bridge, js, who, bucket):
             ("hello.txt", 0, True),
         ],
     )
-    equal("with the digests", [info.digest for info in seen[:2]], [digest_of(b"hello")[0], stored])
+    assert_equal("with the digests", [info.digest for info in seen[:2]], [digest_of(b"hello")[0], stored])
     await live.stop()
     state = (await js.stream_info("OBJ_" + bucket)).state
-    equal("nothing else is left", state.messages, 6)
+    assert_equal("nothing else is left", state.messages, 6)
 
 
 async def python_puts(bridge, js, who, bucket):
@@ -257,42 +263,46 @@ async def python_puts(bridge, js, who, bucket):
     print(f"section nats-py puts objects, {who} gets them", flush=True)
     store = await js.create_object_store(bucket)
 
-    async def says(line):
-        return await bridge.types(f"{who} nats object {line}")
+    async def run_cli(line):
+        return await bridge.run_command(f"{who} nats object {line}")
 
-    watching = asyncio.ensure_future(says(f"watch {bucket}"))
+    watching = asyncio.ensure_future(run_cli(f"watch {bucket}"))
     for _ in range(100):
         if (await js.stream_info("OBJ_" + bucket)).state.consumer_count:
             break
         await asyncio.sleep(0.02)
     await store.put("small", b"x")
     lines = [line.split("] ", 1)[-1] for line in (await watching).split("\n")]
-    equal("its watch sees what comes", lines, [f"PUT {bucket} > small: 1 B bytes in 1 chunks"])
+    assert_equal("its watch sees what comes", lines, [f"PUT {bucket} > small: 1 B bytes in 1 chunks"])
     await store.delete("small")
     data = bytes(n * 7 % 251 for n in range(300000))
     await store.put("blob.bin", data, meta=ObjectMeta(description="Bytes", headers={"A": ["b"]}))
-    equal(
+    assert_equal(
         "it gets three chunks",
-        (await says(f"get {bucket} blob.bin")).startswith("Wrote: 293 KiB to blob.bin in "),
+        (await run_cli(f"get {bucket} blob.bin")).startswith("Wrote: 293 KiB to blob.bin in "),
         True,
     )
-    said = await says(f"info {bucket} blob.bin")
-    told = [what in said for what in ("Description: Bytes", "Chunks: 3", digest_of(data)[1], "Headers: A: b")]
-    equal("it reads the meta, digest included", told, [True] * 4)
-    equal("it lists it", (await says(f"ls {bucket} -n")).split("\n")[-1], "blob.bin")
+    output = await run_cli(f"info {bucket} blob.bin")
+    found = [
+        what in output for what in ("Description: Bytes", "Chunks: 3", digest_of(data)[1], "Headers: A: b")
+    ]
+    assert_equal("it reads the meta, digest included", found, [True] * 4)
+    assert_equal("it lists it", (await run_cli(f"ls {bucket} -n")).split("\n")[-1], "blob.bin")
     chunk = (await js.get_last_msg("OBJ_" + bucket, f"$O.{bucket}.C.>")).seq
     await js.delete_msg("OBJ_" + bucket, chunk)
-    equal(
+    assert_equal(
         "it finds that a chunk is missing",
-        "digests do not match" in await says(f"get {bucket} blob.bin"),
+        "digests do not match" in await run_cli(f"get {bucket} blob.bin"),
         True,
     )
     await store.put("blob.bin", b"")
-    equal("it gets an empty object", (await says(f"get {bucket} blob.bin")).startswith("Wrote: 0 B to"), True)
+    assert_equal(
+        "it gets an empty object", (await run_cli(f"get {bucket} blob.bin")).startswith("Wrote: 0 B to"), True
+    )
     await store.delete("blob.bin")
-    equal(
+    assert_equal(
         "it gets no deleted object",
-        (await says(f"get {bucket} blob.bin")).split("\n")[0],
+        (await run_cli(f"get {bucket} blob.bin")).split("\n")[0],
         "nats: error: nats: object not found"
         if who == "app>"
         else "nats: error: nats: object-store meta information invalid",

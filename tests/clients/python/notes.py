@@ -55,7 +55,7 @@ async def evaluate(text, scope):
     return await value if asyncio.iscoroutine(value) else value
 
 
-async def things(home, leaf, text):
+async def make_scope(home, leaf, text):
     """What the notes name: a bucket, a store, a stream, an entry and a watcher."""
     js = home.jetstream(timeout=10)
     await js.add_stream(name="TASKS", subjects=["tasks.>"])
@@ -95,13 +95,13 @@ async def works(urls, note, form):
     exception."""
     # With connections of its own, so that its watchers end with it.
     home, leaf = [await nats.connect(url, allow_reconnect=False) for url in urls]
-    scope = await things(home, leaf, note["seen"] + note["right"])
+    scope = await make_scope(home, leaf, note["seen"] + note["right"])
     fails = FAILS[note["seen"]]
     try:
         value = await asyncio.wait_for(evaluate(note[form], scope), 10)
         return bool(await evaluate(fails, scope) if isinstance(fails, str) else value)
-    except Exception as why:
-        if form == "seen" and type(why) is fails:
+    except Exception as error:
+        if form == "seen" and type(error) is fails:
             return False
         raise
     finally:
@@ -109,7 +109,7 @@ async def works(urls, note, form):
         await leaf.close()
 
 
-async def check(home, leaf, clean, note):
+async def check(home, leaf, delete_streams, note):
     """Whether a note is right. A busy cluster may not answer in time: a wrong one fails in every attempt."""
     warnings.simplefilter("ignore", RuntimeWarning)  # a call that is not awaited is what some notes are about
     for _ in range(3):
@@ -117,10 +117,10 @@ async def check(home, leaf, clean, note):
         for form in ("seen", "right"):
             try:
                 for each in (home, leaf):
-                    await clean(each)
+                    await delete_streams(each)
                 found.append(await works([each.connected_url.geturl() for each in (home, leaf)], note, form))
-            except Exception as why:
-                print(f"    {form}: {why!r}")
+            except Exception as error:
+                print(f"    {form}: {error!r}")
                 found.append(None)
         if found == [False, True]:
             return True

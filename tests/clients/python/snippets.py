@@ -20,7 +20,18 @@ import nats.errors
 import nats.js.errors
 
 import notes
-from fixtures import Refused, answer, api, clean, cluster_of, is_broken, look, objects, parse, set_up
+from fixtures import (
+    ApiError,
+    answer,
+    api,
+    check_result,
+    cluster_of,
+    delete_streams,
+    is_broken,
+    objects,
+    parse,
+    set_up,
+)
 from goldenlib.ports import free_port
 
 
@@ -29,7 +40,8 @@ class Cluster:
     domain."""
 
     def __init__(self, program, folder, name, hub=None):
-        self.processes, self.logs = [], []
+        self.processes = []
+        self.logs = []
         ports, routes, self.leafs = [[free_port() for _ in range(3)] for _ in range(3)]
         self.urls = [f"nats://127.0.0.1:{port}" for port in ports]
         for n in range(3):
@@ -89,9 +101,9 @@ async def connect(cluster):
             await api(nc, "STREAM.CREATE.READY", config)
             await api(nc, "STREAM.DELETE.READY")
             return nc
-        except Exception as why:
+        except Exception as error:
             if time.monotonic() > end:
-                raise RuntimeError(f"the cluster does not start: {why!r}") from why
+                raise RuntimeError(f"the cluster does not start: {error!r}") from error
             await asyncio.sleep(0.5)
 
 
@@ -111,7 +123,7 @@ class Runner:
         for line in self.process.stdout:
             if line.startswith("@ "):
                 if line.strip() not in ("@ ok", "@ runs"):
-                    raise Shown(line.strip())
+                    raise ProgramError(line.strip())
                 return line.strip() == "@ ok"
         raise RuntimeError(f"{self.name} ends")
 
@@ -120,7 +132,7 @@ class Runner:
         self.process.wait()
 
 
-class Shown(Exception):
+class ProgramError(Exception):
     """An error of a program in another language."""
 
 
@@ -153,28 +165,30 @@ ENDLESS = {
 }
 
 
-async def run(nc, everywhere, snippet, language, runner):
+async def run(nc, connections, snippet, language, runner):
     js = nc.jetstream(timeout=10)
-    wanted = parse(snippet["shows"])
+    target = parse(snippet["shows"])
     if snippet["python"] is None:
         raise AssertionError("there is nothing to show at this moment")
-    for each in everywhere:
-        await clean(each)
-    await set_up(nc, js, snippet, wanted)
-    if wanted[0] == "Object" and wanted[1]["call"] == "Put":
+    for each in connections:
+        await delete_streams(each)
+    await set_up(nc, js, snippet, target)
+    if target.kind == "Object" and target.fields["call"] == "Put":
         # The file that the snippet opens, in the folder where it runs.
-        store = next(s for s in snippet["streams"] if s["config"]["name"] == "OBJ_" + wanted[1]["store"])
-        _, data = objects(store)[wanted[1]["name"]]
-        with open(wanted[1]["name"], "wb") as f:
+        store = next(s for s in snippet["streams"] if s["config"]["name"] == "OBJ_" + target.fields["store"])
+        _, data = objects(store)[target.fields["name"]]
+        with open(target.fields["name"], "wb") as f:
             f.write(data)
-    own = [stream for stream in snippet["streams"] if stream["cluster"] == cluster_of(snippet, wanted)]
-    names = [stream["config"]["name"] for stream in own] if wanted[0] in ("Publish", "Key") else []
+    own = [stream for stream in snippet["streams"] if stream["cluster"] == cluster_of(snippet, target)]
+    names = [stream["config"]["name"] for stream in own] if target.kind in ("Publish", "Key") else []
     before = {name: (await api(nc, "STREAM.INFO." + name))["state"]["last_seq"] for name in names}
-    broken = is_broken(snippet, wanted)
+    broken = is_broken(snippet, target)
     is_endless = language in ENDLESS.get(snippet["title"], ())
     limit = 1 if is_endless else 20
     publishing = (
-        asyncio.ensure_future(publish_soon(nc, wanted[1]["subject"])) if wanted[0] == "Subscribe" else None
+        asyncio.ensure_future(publish_soon(nc, target.fields["subject"]))
+        if target.kind == "Subscribe"
+        else None
     )
     url = nc.connected_url.geturl()
     try:
@@ -188,7 +202,7 @@ async def run(nc, everywhere, snippet, language, runner):
     except TimeoutError:
         if not is_endless:
             raise
-    except (nats.js.errors.DigestMismatchError, Shown):
+    except (nats.js.errors.DigestMismatchError, ProgramError):
         if not broken:
             raise
         broken = False
@@ -196,7 +210,7 @@ async def run(nc, everywhere, snippet, language, runner):
         await publishing
     if broken:
         raise AssertionError("it gets an object that is not whole")
-    await look(nc, snippet, wanted, before, language)
+    await check_result(nc, snippet, target, before, language)
 
 
 # What a real cluster answers when a stream's leader changes at just that moment, or while a busy server does
@@ -209,15 +223,15 @@ TRANSIENT = (
     nats.js.errors.ServiceUnavailableError,
     asyncio.TimeoutError,
     AssertionError,
-    Refused,
-    Shown,
+    ApiError,
+    ProgramError,
 )
 
 
-async def run_patiently(nc, everywhere, snippet, language, runner):
+async def run_with_attempts(nc, connections, snippet, language, runner):
     for left in reversed(range(3)):
         try:
-            return await run(nc, everywhere, snippet, language, runner)
+            return await run(nc, connections, snippet, language, runner)
         except TRANSIENT:
             if left == 0:
                 raise
@@ -226,8 +240,9 @@ async def run_patiently(nc, everywhere, snippet, language, runner):
 async def main():
     program, shown, rust = [os.path.abspath(path) for path in sys.argv[1:]]
     with open(os.path.join(shown, "snippets.json"), encoding="utf-8") as f:
-        told = json.load(f)
-    count, wrong = 0, []
+        manifest = json.load(f)
+    count = 0
+    wrong = []
     here = os.path.dirname(os.path.abspath(__file__))
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
@@ -245,7 +260,7 @@ async def main():
                 cluster.wait()
             home, other = [await connect(cluster) for cluster in clusters]
             await home.subscribe("svc.>", cb=answer)
-            for snippet in told["snippets"]:
+            for snippet in manifest["snippets"]:
                 at_home = cluster_of(snippet, parse(snippet["shows"])) == snippet["home"]
                 # In the other languages, the same program runs once.
                 for language in ["python"] if snippet["again"] else runners:
@@ -253,13 +268,13 @@ async def main():
                     what = f"{language:<6} {snippet['at']} {snippet['shows']}"
                     try:
                         nc = home if at_home else other
-                        await run_patiently(nc, [home, other], snippet, language, runners[language])
+                        await run_with_attempts(nc, [home, other], snippet, language, runners[language])
                         print("ok    ", what, flush=True)
-                    except Exception as why:
-                        wrong.append(f"{what}, program {snippet['number']}: {why!r}")
-            for note in told["notes"]:
+                    except Exception as error:
+                        wrong.append(f"{what}, program {snippet['number']}: {error!r}")
+            for note in manifest["notes"]:
                 count += 1
-                if await notes.check(home, other, clean, note):
+                if await notes.check(home, other, delete_streams, note):
                     print("ok     note  ", note["seen"], flush=True)
                 else:
                     wrong.append("note   " + note["seen"])

@@ -52,7 +52,7 @@ def store(c, conn, subject, text):
     c.req(subject, text, conn=conn, within=PATIENCE)
 
 
-def store_afar(c, conn, subject, text):
+def store_remotely(c, conn, subject, text):
     """Publishes to a stream in another cluster, whose interest may be on its way. The ID keeps it to one
     message."""
     c.poll(
@@ -70,7 +70,7 @@ def await_interest(c, of, at, mark):
     """Waits until cluster `at` knows the subscriptions of cluster `of`: it learns of them in order, so it
     does once it reaches a stream that was created after them."""
     create(c, of, mark, subjects=[mark.lower()])
-    store_afar(c, at, mark.lower(), "mark")
+    store_remotely(c, at, mark.lower(), "mark")
 
 
 def read_from(c, conn, stream, answering):
@@ -158,7 +158,7 @@ def _(c):
     create(c, "eu", "B", subjects=["b"])
     for conn in ("us", "eu"):
         ask(c, conn, "STREAM.NAMES", until={"json.total": 2})
-    store_afar(c, "eu", "a", "one")
+    store_remotely(c, "eu", "a", "one")
     holds(c, "eu", "A", 1)
     c.note("the consumer lives with its stream")
     ask(
@@ -252,7 +252,7 @@ def _(c):
     ask(c, "eu", "STREAM.INFO.S", until={"json.cluster": arrived}, mask={"json.cluster.leader": "eu-0"})
     ask(c, "eu", "CONSUMER.INFO.S.C", until={"json.cluster": arrived}, mask={"json.cluster.leader": "eu-0"})
     c.api("CONSUMER.MSG.NEXT.S.C", {"batch": 1}, conn="eu", within=PATIENCE)
-    store_afar(c, "us", "s.3", "three")
+    store_remotely(c, "us", "s.3", "three")
 
 
 def regional_orders(c, clusters):
@@ -355,7 +355,7 @@ def _(c):
         until={"json.config.subjects": ["fenced"]},
         mask={"json.state.consumer_count": {"$int": [0, 1]}},
     )
-    store_afar(c, "us", "orders.3", "three")
+    store_remotely(c, "us", "orders.3", "three")
 
 
 def lose_us(c):
@@ -433,7 +433,7 @@ def _(c):
 
     connect(c, "eu", "edge")
     created("eu", name="S", subjects=["s"])
-    store_afar(c, "edge", "s", "one")
+    store_remotely(c, "edge", "s", "one")
     created("edge", name="DOWN", mirror={"name": "S", "external": {"api": "$JS.hub.API"}})
     created("eu", name="UP", mirror={"name": "DOWN", "external": {"api": "$JS.edge.API"}})
     holds(c, "eu", "UP", 1)

@@ -323,9 +323,9 @@ def _(c):
     lead(c, "S.C", "us-east-0")
     c.sub("in", "in")
     c.pull("in", "S", "C", batch=2, expires=600 * sec)
-    for server, told in ((1, True), (0, False), (2, True), (1, False), (0, False), (2, False)):
+    for server, is_notified in ((1, True), (0, False), (2, True), (1, False), (0, False), (2, False)):
         lead(c, "S.C", f"us-east-{server}")
-        if told:
+        if is_notified:
             c.expect("in")
         c.none("in", 300)
 

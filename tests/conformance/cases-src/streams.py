@@ -225,7 +225,8 @@ def _(c):
 
 
 def get_up_to_time(c, storage):
-    name, s = "S" + storage, storage[0]
+    name = "S" + storage
+    s = storage[0]
     c.stream(name, [s + ".*"], storage=storage, allow_direct=True)
     c.sub("in" + s, "in." + s)
 
@@ -303,7 +304,8 @@ def _(c):
 
 
 def update_limits(c, storage):
-    name, s = storage[0].upper(), storage[0]
+    name = storage[0].upper()
+    s = storage[0]
 
     def update(subject="*", **config):
         c.update(name, [f"{s}.{subject}"], storage=storage, **config)
@@ -454,7 +456,8 @@ def _(c):
     """What a shorter max_age makes too old is gone when the update is answered."""
     c.connect()
     for storage in ("file", "memory"):
-        name, s = "S" + storage, storage[0]
+        name = "S" + storage
+        s = storage[0]
         c.stream(name, [s + ".*"], storage=storage, max_age=3600 * sec)
         c.pub(f"{s}.a", "x", times=5)
         c.sleep(1500)

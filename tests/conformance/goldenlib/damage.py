@@ -13,7 +13,8 @@ def corrupt_message(directory, stream):
     (path,) = glob.glob(pattern, recursive=True)
     with open(path, "r+b") as file:
         data = file.read()
-        ends, at = [], 0
+        ends = []
+        at = 0
         while at < len(data):
             at += int.from_bytes(data[at : at + 4], "little") & 0x7FFFFFFF
             ends.append(at)

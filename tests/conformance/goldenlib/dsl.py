@@ -75,7 +75,11 @@ def as_payload(p, api=False):
 
 class Builder:
     def __init__(self, name, area, about, topo, requires):
-        self.name, self.area, self.about, self.topo, self.requires = name, area, about, topo, requires
+        self.name = name
+        self.area = area
+        self.about = about
+        self.topo = topo
+        self.requires = requires
         self.steps = []
         self._note = None
         self._fresh = False
@@ -84,7 +88,8 @@ class Builder:
         """A consumer learns of a new message a moment after the publisher has its ack, so its
         pending counts may lag: give it time before they are looked at."""
         if self._fresh:
-            note, self._note = self._note, None
+            note = self._note
+            self._note = None
             self.sleep(100)
             self._note = note
 
@@ -108,7 +113,8 @@ class Builder:
             step["note"] = self._note
             self._note = None
         self.steps.append(step)
-        op, subject = step["op"], step.get("subject", "")
+        op = step["op"]
+        subject = step.get("subject", "")
         if op in ("publish", "request") and not subject.startswith(("$JS.API", "${")):
             self._fresh = True
         elif op == "poll" or step.get("ms", 0) >= 100 or step.get("for_ms", 0) >= 100:
@@ -236,7 +242,8 @@ class Builder:
     def fault(self, kind, server=None, frm=None, to=None, stream=None):
         step = {"op": "fault", "kind": kind, "server": server, "stream": stream}
         if frm:
-            step["from"], step["to"] = frm, to
+            step["from"] = frm
+            step["to"] = to
         return self.add(**step)
 
     # -- JetStream -----------------------------------------------------------------

@@ -33,7 +33,8 @@ class Faults:
 
     def gather(self, server):
         """Leaves the only copy of the stream to one server."""
-        name, subjects = f"us-east-{server}", self.moves[1][0][1][1]
+        name = f"us-east-{server}"
+        subjects = self.moves[1][0][1][1]
         three = dict(self.config, num_replicas=3)
         return [
             call("update", "S", subjects, **three),
@@ -57,7 +58,8 @@ class Faults:
         lost = self.r.choice([n for n in range(3) if n != client] + [self.leader])
         alone = self.only is not None
         if alone:  # nobody has another copy
-            lost, client = self.only, (self.only + 1) % 3
+            lost = self.only
+            client = (self.only + 1) % 3
             self.stale = set(self.consumers)
         server = f"us-east-{lost}"
         how = "stop_server" if alone else self.r.choice(("stop_server", "kill_server"))

@@ -6,8 +6,10 @@ knows is missing."""
 
 from .dsl import ms, sec
 
-LONG, LONGER = 600 * sec, 3600 * sec
-PAST, FUTURE = "2020-01-01T00:00:00Z", "2035-01-01T00:00:00Z"
+LONG = 600 * sec
+LONGER = 3600 * sec
+PAST = "2020-01-01T00:00:00Z"
+FUTURE = "2035-01-01T00:00:00Z"
 FLAG = [True, True, True, False], ["yes"]
 METADATA = [{"k": "v"}, {"k": "w", "l": ""}], [{"_nats.mine": "x"}, {"": "x"}, {}]
 

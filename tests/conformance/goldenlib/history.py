@@ -60,7 +60,8 @@ class History(Moves, Faults, Copies, Stores):
             self.pulls = [{"no_wait": True}]
             self.leader = self.r.randrange(3)
             if self.config["num_replicas"] == 1:
-                self.only, self.leader = self.leader, None
+                self.only = self.leader
+                self.leader = None
                 self.moves.append(self.gather(self.only))
         for _ in range(self.r.choice((20, 40, 60))):
             if self.faults and self.chance(0.06 if self.three else 0.04):
@@ -208,7 +209,8 @@ class History(Moves, Faults, Copies, Stores):
 
     def batch(self):
         """An atomic batch; now and then one that cannot be."""
-        name, count = f"b{self.r.randrange(1000)}", self.r.randint(1, 4)
+        name = f"b{self.r.randrange(1000)}"
+        count = self.r.randint(1, 4)
         out = []
         for n in range(1, count + 1):
             h = {"Nats-Batch-Id": name, "Nats-Batch-Sequence": str(n + (self.chance(0.03)))}
@@ -307,7 +309,8 @@ class History(Moves, Faults, Copies, Stores):
     # -- consumers ---------------------------------------------------------------
     def consumer(self):
         """A new consumer, or an update of one that is there; most change only what may change."""
-        r, name = self.r, self.r.choice(PULL + ("P",))
+        r = self.r
+        name = self.r.choice(PULL + ("P",))
         config = self.some(
             {
                 "max_ack_pending": [1, 2, 5],

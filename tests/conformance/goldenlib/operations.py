@@ -14,13 +14,15 @@ class Operations(Moves):
     """S has the workers C and D. M mirrors it or has it as a source. Each region has a connection of its
     name."""
 
-    kind, topologies = "operations", (SINGLE, CLUSTER3, CLUSTER3)
+    kind = "operations"
+    topologies = (SINGLE, CLUSTER3, CLUSTER3)
 
     def __init__(self, seed):
         super().__init__(self.kind, seed)
         self.topo = self.r.choice(self.topologies)
         self.regions = [cluster["name"] for cluster in self.topo["clusters"]]
-        self.home, self.away = self.r.choice(self.regions), self.r.choice(self.regions)
+        self.home = self.r.choice(self.regions)
+        self.away = self.r.choice(self.regions)
         if self.chance(0.8):
             self.away = self.regions[self.regions.index(self.home) - 1]
         self.three = self.topo == CLUSTER3
@@ -79,13 +81,13 @@ class Operations(Moves):
             *(call("sub", "in." + name, "in." + name) for name in (*WORKERS, "W")),
         ]
 
-    def calm(self):
+    def let_settle(self):
         """Lets a copy take what is new, and acknowledge it with its next heartbeat."""
         return call("sleep", 200 if not self.copied else 500 if self.retention == "limits" else 2500)
 
     def look(self):
         return [
-            self.calm(),
+            self.let_settle(),
             *(call("look", asset) for asset in ("S", "S.C", "S.D")),
             call("look", "M", conn=self.away),
         ]
@@ -117,18 +119,19 @@ class Operations(Moves):
         )
         config = {"ack_policy": "explicit", "ack_wait": LONGER, **config}
         return [
-            self.calm(),
+            self.let_settle(),
             call("consumer", "S", name, mask=self.answer, **config),
             call("look", "S." + name),
         ]
 
     def refilter(self):
-        name, subject = self.r.choice("CD"), self.r.choice(SUBJECTS)
+        name = self.r.choice("CD")
+        subject = self.r.choice(SUBJECTS)
         self.filters.setdefault(
             name, subject
         )  # without one from now on, it would receive nothing (known.json)
         return [
-            self.calm(),
+            self.let_settle(),
             self.change("S." + name, {"filter_subject": subject}, mask=self.answer),
             call("sleep", 500),
             call("look", "S." + name),
@@ -142,11 +145,11 @@ class Operations(Moves):
         if not self.was_copied and self.retention != "workqueue" and self.chance(0.7):
             self.retention = "limits" if self.retention == "interest" else "interest"
             fields = {"retention": self.retention}
-        return [self.calm(), self.change("S", fields, mask=MOVING), call("sleep", 1000), *self.look()]
+        return [self.let_settle(), self.change("S", fields, mask=MOVING), call("sleep", 1000), *self.look()]
 
     def drop_worker(self):
         return [
-            self.calm(),
+            self.let_settle(),
             call("api", "CONSUMER.DELETE.S." + self.r.choice("CD")),
             call("sleep", 500),
             call("look", "S"),
@@ -161,7 +164,7 @@ class Operations(Moves):
 
     def read(self):
         return [
-            self.calm(),
+            self.let_settle(),
             self.r.choice(
                 (
                     call("look", "S"),
@@ -174,7 +177,7 @@ class Operations(Moves):
 
     def trim(self):
         return [
-            self.calm(),
+            self.let_settle(),
             self.r.choice(
                 (
                     call("api", "STREAM.MSG.DELETE.S", {"seq": self.r.randint(1, 6)}),
@@ -190,9 +193,11 @@ class Operations(Moves):
 
     def copy(self):
         if self.copied:
-            out, self.copied = [self.calm()], None
+            out = [self.let_settle()]
+            self.copied = None
             return out + [call("api", "STREAM.DELETE.M", conn=self.away), call("sleep", 1000)]
-        self.copied, self.was_copied = self.r.choice(("mirror", "mirror", "sources")), True
+        self.copied = self.r.choice(("mirror", "mirror", "sources"))
+        self.was_copied = True
         config = {"name": "M", self.copied: self.origin() if self.copied == "mirror" else [self.origin()]}
         config.update(
             self.some({"retention": ["interest", "workqueue"], "storage": "memory", "max_msgs": [2]}, 0.15)
@@ -218,11 +223,11 @@ class Operations(Moves):
             fields = {}  # with another filter, it would go on elsewhere (docs/simplified.md)
         edit = self.change("M", fields, conn=self.away, mask=MOVING)
         purge = call("api", "STREAM.PURGE.M", conn=self.away)
-        return [self.calm(), edit if self.chance(0.7) else purge, call("sleep", 2000), *self.look()]
+        return [self.let_settle(), edit if self.chance(0.7) else purge, call("sleep", 2000), *self.look()]
 
     def consume_copy(self):
         return [
-            self.calm(),
+            self.let_settle(),
             call("consumer", "M", "W", ack_policy="explicit", ack_wait=LONGER, conn=self.away, mask=MOVING),
             call("look", "M.W", conn=self.away),
             call("pull", "in.W", "M", "W", batch=2, no_wait=True, conn=self.away),
@@ -233,7 +238,7 @@ class Operations(Moves):
         """M stops copying and takes messages itself: on subjects of its own, or on those that S still has."""
         subjects = self.r.choice((None, ["m.*"], ["m.*"], self.contested()))
         out = [
-            self.calm(),
+            self.let_settle(),
             self.change("M", {self.copied: None, "subjects": subjects}, conn=self.away, mask=MOVING),
             call("sleep", 1000),
             call("req", "m.a", "own", conn=self.away),
@@ -250,7 +255,7 @@ class Operations(Moves):
     def scale(self, replicas=None):
         self.replicas = replicas or self.r.choice([n for n in (1, 2, 3) if n != self.replicas])
         return [
-            self.calm(),
+            self.let_settle(),
             self.change("S", {"num_replicas": self.replicas}, mask=MOVING),
             call("sleep", 1000),
             *self.look(),
@@ -259,7 +264,7 @@ class Operations(Moves):
     def scale_worker(self):
         asset = "S." + self.r.choice("CD")
         return [
-            self.calm(),
+            self.let_settle(),
             self.change(asset, {"num_replicas": self.r.randint(0, 3)}, mask=MOVING),
             call("sleep", 1000),
             call("look", asset),
@@ -267,13 +272,14 @@ class Operations(Moves):
 
     def step_down(self):
         path = self.r.choice(("STREAM.LEADER.STEPDOWN.S", "CONSUMER.LEADER.STEPDOWN.S.C"))
-        return [self.calm(), call("api", path), call("sleep", 1000), *self.look()]
+        return [self.let_settle(), call("api", path), call("sleep", 1000), *self.look()]
 
     def remove_peer(self):
         """Takes the stream from a server that leads it or only its workers, and that may have died. Where a
         stream of fewer than three replicas lives is chance, so it first gets three, and then keeps its
         leader."""
-        replicas, dies = self.r.choice((1, 2, 2, 3)), self.can_fail
+        replicas = self.r.choice((1, 2, 2, 3))
+        dies = self.can_fail
         workers = ["S." + name for name in WORKERS]
         out = [
             self.change(
@@ -286,7 +292,8 @@ class Operations(Moves):
         if self.replicas > 1 and self.chance(0.4):
             out += [call("api", "STREAM.LEADER.STEPDOWN.S"), call("sleep", 1000), call("look", "S")]
         if dies:
-            self.can_fail, self.copied = False, None
+            self.can_fail = False
+            self.copied = None
             out += [
                 call("api", "STREAM.DELETE.M"),
                 call("sleep", 1000),
@@ -312,7 +319,7 @@ class Operations(Moves):
         self.answer = {"json": {"$any": True}}  # its state at the start (known.json)
         region = self.r.choice(self.regions)
         out = [
-            self.calm(),
+            self.let_settle(),
             call("sleep", 1000),
             call("fault", "stop_server", server=region + "-0"),
             call("fault", "start_server", server=region + "-0"),
@@ -324,11 +331,12 @@ class Operations(Moves):
 class Domains(Operations):
     """The same over a leaf link, with a domain on each side."""
 
-    kind, topologies = "domains", (HUB_EDGE,)
+    kind = "domains"
+    topologies = (HUB_EDGE,)
 
     def operations(self):
         return super().operations() + [
-            (self.ask_afar, 6),
+            (self.request_remotely, 6),
             (self.cut, 1.5 * self.can_fail),
             (self.restart, 1 * self.can_fail),
         ]
@@ -343,7 +351,7 @@ class Domains(Operations):
         # Another domain may take the subjects of S, but then it is chance which stream answers first.
         return super().contested() if self.away == self.home else None
 
-    def ask_afar(self):
+    def request_remotely(self):
         """A request in any region for any domain, or none."""
         path, body = self.r.choice(
             (
@@ -360,7 +368,7 @@ class Domains(Operations):
         )
         domain = self.r.choice(self.regions * 2 + [None, "mars"])
         return [
-            self.calm(),
+            self.let_settle(),
             call("api", path, body, domain=domain, conn=self.r.choice(self.regions), within=1500),
         ]
 
@@ -370,7 +378,7 @@ class Domains(Operations):
         link = {"frm": "edge", "to": "hub"}
         during = [one for _ in range(3) for one in self.publish()]
         return [
-            self.calm(),
+            self.let_settle(),
             call("fault", "cut_link", **link),
             *during,
             call("sleep", 3000),
@@ -384,12 +392,13 @@ class Domains(Operations):
 class Gateways(Operations):
     """The same in a super-cluster, where a stream can also move to another region."""
 
-    kind, topologies = "gateways", (regions(us=1, eu=1), regions(us=1, eu=1, ap=1))
+    kind = "gateways"
+    topologies = (regions(us=1, eu=1), regions(us=1, eu=1, ap=1))
 
     def operations(self):
         return super().operations() + [
             (self.move, 3),
-            (self.ask_afar, 4),
+            (self.request_remotely, 4),
             (self.place, 3),
             (self.restart, 1.5 * self.can_fail),
         ]
@@ -409,7 +418,7 @@ class Gateways(Operations):
 
     def move(self):
         return [
-            self.calm(),
+            self.let_settle(),
             self.change("S", {"placement": self.placement()}, mask=MOVING),
             call("sleep", 2000),
             *self.look(),
@@ -429,7 +438,7 @@ class Gateways(Operations):
             call("api", "STREAM.DELETE.T", conn=self.r.choice(self.regions)),
         ]
 
-    def ask_afar(self):
+    def request_remotely(self):
         path, body = self.r.choice(
             (
                 ("STREAM.NAMES", None),
@@ -439,4 +448,4 @@ class Gateways(Operations):
                 ("CONSUMER.MSG.NEXT.S.D", {"batch": 1, "no_wait": True}),
             )
         )
-        return [self.calm(), call("api", path, body, conn=self.r.choice(self.regions))]
+        return [self.let_settle(), call("api", path, body, conn=self.r.choice(self.regions))]

@@ -15,7 +15,7 @@ from .match import scrub
 from .moves import HistoryBuilder
 from .recorder import Recorder, RecordError, dumps
 from .runner import verify
-from .topo import RealServers
+from .servers import RealServers
 
 VIOLATED_RE = re.compile(r"(change to limits violates consumers: ).*,")
 REF_RE = re.compile(r"\$\{(t\d+)_(\d+)\}")
@@ -97,7 +97,9 @@ class Player(Recorder):
 
     def taken(self, step):
         """The messages that are there, and that no more come."""
-        got, quiet, self.exact = [], step["quiet"], False
+        got = []
+        quiet = step["quiet"]
+        self.exact = False
         while not got or time.monotonic() - got[-1].at < quiet / 2000:
             more = self.ex.collect({"sub": step["sub"], "within_ms": quiet}, 10**6)
             got += more
@@ -227,10 +229,10 @@ def play(moves, topo, clusters, replay):
         path = os.path.join(folder, "case.json")
         with open(path, "w", encoding="utf-8") as f:
             f.write(dumps(case))
-        told = subprocess.run([replay, path], capture_output=True, encoding="utf-8", timeout=300)
-    if told.returncode == 0:
+        result = subprocess.run([replay, path], capture_output=True, encoding="utf-8", timeout=300)
+    if result.returncode == 0:
         return None
-    text = told.stdout.partition("\n")[2] + told.stderr
+    text = result.stdout.partition("\n")[2] + result.stderr
     return Difference(text.rstrip(), player, case)
 
 
@@ -249,7 +251,8 @@ def source(name, topo, moves, difference):
             if method == "change":
                 if args[1] not in difference.player.changes:
                     continue
-                method, args = "api", difference.player.changes[args[1]]
+                method = "api"
+                args = difference.player.changes[args[1]]
                 named = {key: value for key, value in named.items() if key != "only_if_there"}
             if method == "ack" and not difference.player.can_answer(*args[0].split("_")):
                 continue

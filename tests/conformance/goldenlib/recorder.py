@@ -255,7 +255,8 @@ class Recorder:
 
     def message(self, m, inbox=None):
         """-> (expected, plain)"""
-        exp, plain = {}, {}
+        exp = {}
+        plain = {}
         if m.subject != inbox:
             exp["subject"] = self.norm_str(m.subject)
             plain["subject"] = m.subject
@@ -463,7 +464,8 @@ class Recorder:
 
     def record(self):
         steps = []
-        i, step = 0, {"op": "start"}
+        i = 0
+        step = {"op": "start"}
         try:
             for i, step in enumerate(self.source["steps"], 1):  # noqa: B007 (the error names it)
                 steps += [order_keys(out) for out in self.recorded(step)]

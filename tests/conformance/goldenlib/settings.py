@@ -62,7 +62,7 @@ class Settings(Moves):
         self.asked.update(feature)
         for count in (5, 2, 0):  # until one is accepted
             config = {"name": "S", "subjects": ["s.*"], **feature, **self.stream_fields("S", count, odd=0.05)}
-            self.moves.append([call("api", "STREAM.CREATE.S", config), self.calm(500)])
+            self.moves.append([call("api", "STREAM.CREATE.S", config), self.let_settle(500)])
         moves = [
             (self.publish, 25),
             (self.create, 8),
@@ -78,7 +78,7 @@ class Settings(Moves):
         ]
         for _ in range(50):
             self.moves.append(self.pick(moves + [(self.copy, 5 * self.copying)]))
-        self.moves += [[self.calm(), call("info", name, {"subjects_filter": ">"})] for name in "SM"]
+        self.moves += [[self.let_settle(), call("info", name, {"subjects_filter": ">"})] for name in "SM"]
 
     def draw(self, table, count, odd, needs=None, without=()):
         """So many fields of a table; `odd` is the probability of a value that makes no sense."""
@@ -91,7 +91,7 @@ class Settings(Moves):
                     out = {**(needs or {}).get(name, {}), **out}
         return out
 
-    def calm(self, cluster_ms=100):
+    def let_settle(self, cluster_ms=100):
         """Lets other servers hear of a change, and copies take and acknowledge what is new."""
         return call("sleep", 2200 if self.copying else cluster_ms * self.three)
 
@@ -132,7 +132,7 @@ class Settings(Moves):
             **self.some({name: True for name in UNLOCKS if name in self.asked}, 0.5),
             **self.r.choice(({"mirror": origin}, {"sources": [origin]})),
         }
-        return [call("api", "STREAM.CREATE.M", config, mask=MOVING), self.calm()]
+        return [call("api", "STREAM.CREATE.M", config, mask=MOVING), self.let_settle()]
 
     def update_missing(self):
         return [self.change("X", self.stream_fields("X", self.r.randint(1, 8), 0.1))]
@@ -146,7 +146,7 @@ class Settings(Moves):
         if name == "S" and fields.get("retention") in ("limits", "interest", None):
             fields.pop("retention", None)  # consumers without acks go by the old one (known.json)
         moving = MOVING if self.three or name == "M" else None
-        out = [self.calm(), self.change(name, fields, mask=moving), self.calm()]
+        out = [self.let_settle(), self.change(name, fields, mask=moving), self.let_settle()]
         if self.three and {"num_replicas", "placement"} & set(fields):
             out += [call("sleep", 1500), *(call("look", asset) for asset in ("S", "S.C", "S.D", "S.P"))]
         return out
@@ -187,11 +187,11 @@ class Settings(Moves):
         ]
         if not self.copying:  # whether a mirror or its origin answers is chance
             reads.append([call("pub", "$JS.API.DIRECT.GET.S", body, reply="in.get"), self.take("get")])
-        return [self.calm(), *self.r.choice(reads)]
+        return [self.let_settle(), *self.r.choice(reads)]
 
     def remove(self):
         return [
-            self.calm(),
+            self.let_settle(),
             self.r.choice(
                 (
                     call("api", "STREAM.MSG.DELETE.S", {"seq": self.r.randint(1, 8)}),
@@ -213,7 +213,7 @@ class Settings(Moves):
         headers.update(
             self.some({"Nats-Required-Api-Level": sum(HEADERS["Nats-Required-Api-Level"], [])}, 0.5)
         )
-        return [self.calm(), call("settle"), call("api", path, headers=headers)]
+        return [self.let_settle(), call("settle"), call("api", path, headers=headers)]
 
     # -- consumers ---------------------------------------------------------------
     def consumer_fields(self, name, count):
@@ -257,7 +257,7 @@ class Settings(Moves):
             else None
         )
         out = [
-            self.calm(),
+            self.let_settle(),
             call("settle"),
             call("api", f"CONSUMER.{path}.S.{name}", body, mask=mask),
             call("sleep", 100 * self.three),

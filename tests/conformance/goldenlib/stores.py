@@ -104,7 +104,8 @@ class Stores:
 
     def upload(self):
         """Chunks, then what there is to know of them, then the chunks of the one before are purged."""
-        name, chunk = self.r.choice("ab"), f"s.C.{len(self.uploads)}"
+        name = self.r.choice("ab")
+        chunk = f"s.C.{len(self.uploads)}"
         old = [c for n, c in self.uploads if n == name][-1:]
         self.uploads.append((name, chunk))
         self.removed |= bool(old)

@@ -99,7 +99,9 @@ def _(node, source):
     if not (isinstance(node, ast.AsyncFor) and isinstance(node.target, ast.Name)):
         return
     watches = any(_is_method(other, "watch", "watchall") for other in source.nodes)
-    entry, first, loop = node.target.id, node.body[0], source.text(node)
+    entry = node.target.id
+    first = node.body[0]
+    loop = source.text(node)
     is_checked = re.search(rf"\b{entry} (is|==|!=) |\b(if|not) {entry}\b(?!\.)", loop)
     is_watcher = watches or "watch" in source.text(node.iter)
     is_read = re.search(rf"\b{entry}\.(operation|key|value|revision|name)\b", loop)
@@ -201,7 +203,8 @@ def _(node, source):
 @_form("no attribute 'publish_request'", "Since nats-py 2, publish() takes the subject for the reply.")
 def _(node, source):
     if _is_method(node, "publish_request") and len(node.args) == 3:
-        client, (subject, reply, payload) = source.text(node.func.value), map(source.text, node.args)
+        client = source.text(node.func.value)
+        (subject, reply, payload) = map(source.text, node.args)
         reply = f"{client}.{reply}" if reply == "new_inbox()" else reply
         yield node, f"{client}.publish({subject}, {payload}, reply={reply})"
 

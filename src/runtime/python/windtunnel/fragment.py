@@ -69,7 +69,8 @@ class Fragment:
             if future:
                 future.remove_done_callback(self.wake)
             self._awaited = self._wakeup = None
-        thrown, self._thrown = self._thrown, None
+        thrown = self._thrown
+        self._thrown = None
         if thrown:
             raise thrown
 

@@ -75,7 +75,8 @@ def running():
 
 def waiting(task):
     """Returns the user's innermost line at which a task waits, or None."""
-    line, awaited = None, task.get_coro()
+    line = None
+    awaited = task.get_coro()
     while frame := getattr(awaited, "cr_frame", None):
         line = _line_of(frame) or line
         awaited = awaited.cr_await

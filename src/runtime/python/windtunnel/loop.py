@@ -86,7 +86,8 @@ class Loop(asyncio.BaseEventLoop):
     def call_as_signal(self, callback, *args, context):
         """Calls a function at once, even in a frozen loop. The sleeper sleeps on, unless it is cancelled."""
         if self._frozen:
-            (end, future), self._frozen = self._frozen, None
+            (end, future) = self._frozen
+            self._frozen = None
             self.call_at(end / host.SECOND, _resolve, future)
         self.call_soon(callback, *args, context=context)
         self._ready.rotate()

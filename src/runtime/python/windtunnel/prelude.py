@@ -89,7 +89,8 @@ def _instructions(code):
 
 def _free_names(code):
     """Returns the global names that code reads and never assigns, in order."""
-    read, assigned = set(), set()
+    read = set()
+    assigned = set()
     for instruction in _instructions(code):
         if instruction.opname in ("LOAD_NAME", "LOAD_GLOBAL", "LOAD_FROM_DICT_OR_GLOBALS"):
             read.add(instruction.argval)

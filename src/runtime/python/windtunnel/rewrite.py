@@ -77,7 +77,8 @@ class Rewriter(ast.NodeTransformer):
             self._blocking |= found
 
     def _visit_scope(self, node, awaited=frozenset()):
-        outer, self._awaited = self._awaited, awaited
+        outer = self._awaited
+        self._awaited = awaited
         self.generic_visit(node)
         self._awaited = outer
         return node

@@ -1,6 +1,6 @@
 //! A program as a user of async-nats would write it: streams, consumers of every kind, buckets, errors.
 //!
-//! `programme URL [SECTION...]` prints the result of everything, without times and without names and ids that
+//! `api-tour URL [SECTION...]` prints the result of everything, without times and without names and ids that
 //! servers generate, so that its output on the bridge must equal that on the real nats-server. Every section
 //! cleans up after itself.
 
@@ -60,7 +60,7 @@ async fn clean(nats: &Nats) -> Outcome {
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Outcome {
     let mut words = std::env::args().skip(1);
-    let url = words.next().ok_or("programme URL [SECTION...]")?;
+    let url = words.next().ok_or("api-tour URL [SECTION...]")?;
     let only: Vec<String> = words.collect();
     let client = async_nats::connect(url).await?;
     let mut js = jetstream::new(client.clone());

@@ -1,6 +1,6 @@
-// A programme as a user of NATS's client for JavaScript would write it: buckets and object stores.
+// A program as a user of NATS's client for JavaScript would write it: buckets and object stores.
 //
-//     node programme.mjs URL [SECTION...]
+//     node api-tour.mjs URL [SECTION...]
 //
 // It prints what came of everything, without times, names and ids that servers or the client make up, so that
 // what it prints over the bridge must be what it prints over the real nats-server. Every section cleans up

@@ -1,6 +1,6 @@
 """Starts a server program in every way the bridge knows, and prints what came of it.
 
-    starting.py PROGRAM
+    server_options.py PROGRAM
 
 PROGRAM is the real nats-server or the bridge: what is printed must be the same, without ports, times and
 names that servers make up.
@@ -29,7 +29,7 @@ LINE = re.compile(r"^\[\d+\] \d{4}/\d\d/\d\d \d\d:\d\d:\d\d\.\d{6} \[(INF|WRN|ER
 CONNECT = b'CONNECT {"verbose":false,"headers":true,"no_responders":true,"protocol":1}\r\n'
 
 
-def say(*what):
+def report(*what):
     print("  " + " ".join(str(w) for w in what), flush=True)
 
 
@@ -68,7 +68,7 @@ class Server:
         found = [LINE.match(line) for line in self.read(name).splitlines()]
         return [m.groups() for m in found if m]
 
-    def ready(self, name="stderr"):
+    def wait_ready(self, name="stderr"):
         """Where clients find it, as the log says."""
         end = time.monotonic() + 10
         while time.monotonic() < end and self.process.poll() is None:
@@ -102,7 +102,7 @@ class Server:
         code = self.process.wait(10)
         return code, time.monotonic() - begun < 2
 
-    def gone(self):
+    def close(self):
         if self.process.poll() is None:
             self.process.kill()
         self.process.wait()
@@ -112,7 +112,7 @@ class Server:
         return self
 
     def __exit__(self, *_):
-        self.gone()
+        self.close()
 
 
 class Client:
@@ -145,7 +145,8 @@ class Client:
         words = self.line().split()
         sizes = [int(w) for w in words[3:]] if words[0] == "HMSG" else [0, int(words[3])]
         data = self.file.read(sizes[-1] + 2)[:-2]
-        head, body = data[: sizes[0]], data[sizes[0] :]
+        head = data[: sizes[0]]
+        body = data[sizes[0] :]
         return head.decode().replace("\r\n", "|"), json.loads(body) if body else None
 
     def close(self):
@@ -165,7 +166,7 @@ def get(url):
         return e.code, e.headers["Content-Type"], e.read().decode()
 
 
-def some(document, *names):
+def pick(document, *names):
     return {n: document.get(n, "(absent)") for n in names}
 
 
@@ -184,11 +185,11 @@ def flags():
         "--ports_file_dir",
         "DIR",
     ) as s:
-        host, port = s.ready("log")
+        host, port = s.wait_ready("log")
         c = Client((host, port))
-        say(host, c.info["host"], c.info["port"] == port, c.info["server_name"], c.info.get("jetstream"))
-        say(
-            some(
+        report(host, c.info["host"], c.info["port"] == port, c.info["server_name"], c.info.get("jetstream"))
+        report(
+            pick(
                 c.info,
                 "version",
                 "proto",
@@ -199,45 +200,47 @@ def flags():
                 "auth_required",
             )
         )
-        say("pid", s.read("pid") == str(s.process.pid))
-        say("ports", s.ports() == {"nats": [f"nats://127.0.0.1:{port}"]})
-        say("log form", all(LINE.match(line) for line in s.read("log").splitlines()), s.read("stderr") == "")
-        say("first line", s.lines("log")[0])
-        say(c.request("$JS.API.INFO"))
-        say("ends", s.end(), "ports file left", glob.glob(s.path("*.ports")))
-        say("last lines", [t for _, t in s.lines("log")[-1:]])
-        say("connection closed", c.file.read(1) == b"")
+        report("pid", s.read("pid") == str(s.process.pid))
+        report("ports", s.ports() == {"nats": [f"nats://127.0.0.1:{port}"]})
+        report(
+            "log form", all(LINE.match(line) for line in s.read("log").splitlines()), s.read("stderr") == ""
+        )
+        report("first line", s.lines("log")[0])
+        report(c.request("$JS.API.INFO"))
+        report("ends", s.end(), "ports file left", glob.glob(s.path("*.ports")))
+        report("last lines", [t for _, t in s.lines("log")[-1:]])
+        report("connection closed", c.file.read(1) == b"")
         c.close()
 
 
-def other_ways_of_writing():
+def flag_spellings():
     for words in (
         ["--port=-1", "--addr=127.0.0.1", "--jetstream", "-sd=DIR/js", "--server_name", "x"],
         ["-port", "-1", "-net", "127.0.0.1", "-js=true", "--store_dir", "DIR/js", "-name=x"],
         ["-p=-1", "-a=127.0.0.1", "-js", "--js=false", "-n", "x", "-DV"],
     ):
         with Server(*words) as s:
-            c = Client(s.ready())
-            say(c.info["server_name"], c.info.get("jetstream"))
+            c = Client(s.wait_ready())
+            report(c.info["server_name"], c.info.get("jetstream"))
             c.close()
-            say("ends", s.end(signal.SIGINT))
+            report("ends", s.end(signal.SIGINT))
 
 
 def monitoring():
     with Server("-p", "-1", "-m", "-1", "-js", "-sd", "DIR/js", "-n", "watched") as s:
-        host, port = s.ready()
+        host, port = s.wait_ready()
         url = s.monitor()
         c = Client((host, port))
         c.request("$JS.API.STREAM.CREATE.A", b'{"name":"A","subjects":["a"]}')
         c.request("a", b"hello")
-        say(get(url + "/healthz"))
-        say(get(url + "/nothing")[:2])
+        report(get(url + "/healthz"))
+        report(get(url + "/nothing")[:2])
         status, kind, body = get(url + "/varz")
         varz = json.loads(body)
-        say(
+        report(
             status,
             kind,
-            some(
+            pick(
                 varz,
                 "server_name",
                 "version",
@@ -252,21 +255,21 @@ def monitoring():
                 "system_account",
             ),
         )
-        say(
+        report(
             varz["port"] == port,
             sorted(varz["jetstream"]),
-            some(varz["jetstream"]["stats"], "storage", "memory"),
+            pick(varz["jetstream"]["stats"], "storage", "memory"),
         )
-        say(varz["jetstream"]["config"]["store_dir"] == s.path("js/jetstream"))
+        report(varz["jetstream"]["config"]["store_dir"] == s.path("js/jetstream"))
         jsz = json.loads(get(url + "/jsz")[2])
-        say(some(jsz, "streams", "consumers", "messages", "bytes", "memory", "storage", "disabled"))
+        report(pick(jsz, "streams", "consumers", "messages", "bytes", "memory", "storage", "disabled"))
         connz = json.loads(get(url + "/connz?x=1")[2])
-        say(some(connz, "num_connections", "total", "offset", "limit"), len(connz["connections"]))
+        report(pick(connz, "num_connections", "total", "offset", "limit"), len(connz["connections"]))
         c.close()
         connections(host, port, url)
     with Server("-p", "-1", "-m", "-1") as s:
-        s.ready()
-        say(some(json.loads(get(s.monitor() + "/jsz")[2]), "disabled", "streams"))
+        s.wait_ready()
+        report(pick(json.loads(get(s.monitor() + "/jsz")[2]), "disabled", "streams"))
 
 
 def connections(host, port, url):
@@ -286,10 +289,10 @@ def connections(host, port, url):
         one = connz["connections"][0]
         # The real server lists them in any order.
         one.get("subscriptions_list", []).sort()
-        say(some(connz, "limit", "offset"))
-        say(sorted(set(one) - {"rtt"}))
-        say(
-            some(
+        report(pick(connz, "limit", "offset"))
+        report(sorted(set(one) - {"rtt"}))
+        report(
+            pick(
                 one,
                 "kind",
                 "type",
@@ -307,12 +310,12 @@ def connections(host, port, url):
                 "subscriptions_list",
             )
         )
-        say(one["port"] == c.socket.getsockname()[1], one["cid"] == c.info["client_id"])
+        report(one["port"] == c.socket.getsockname()[1], one["cid"] == c.info["client_id"])
         for sub in sorted(one.get("subscriptions_list_detail", []), key=lambda sub: sub["sid"]):
-            say(some(sub, "subject", "qgroup", "sid", "msgs", "max"))
-    say(json.loads(get(url + "/connz?offset=7")[2])["num_connections"])
+            report(pick(sub, "subject", "qgroup", "sid", "msgs", "max"))
+    report(json.loads(get(url + "/connz?offset=7")[2])["num_connections"])
     for wrong in ("limit=x", "subs=maybe", "sort=size", "offset=1.5"):
-        say(get(url + "/connz?" + wrong))
+        report(get(url + "/connz?" + wrong))
     c.close()
 
 
@@ -353,29 +356,29 @@ debug: false
 
 def configuration():
     with Server(config=CONFIG) as s:
-        c = Client(s.ready())
-        say(some(c.info, "server_name", "host", "max_payload", "domain", "jetstream"))
+        c = Client(s.wait_ready())
+        report(pick(c.info, "server_name", "host", "max_payload", "domain", "jetstream"))
         c.send(CONNECT)
-        say("pings", [c.line() for _ in range(3)], c.file.read(1) == b"")
+        report("pings", [c.line() for _ in range(3)], c.file.read(1) == b"")
         c.close()
         varz = json.loads(get(s.monitor() + "/varz")[2])
-        say(some(varz, "ping_interval", "ping_max", "max_payload", "tags"))
-        say(some(varz["jetstream"]["config"], "max_memory", "max_storage", "domain", "strict"))
+        report(pick(varz, "ping_interval", "ping_max", "max_payload", "tags"))
+        report(pick(varz["jetstream"]["config"], "max_memory", "max_storage", "domain", "strict"))
         ports = s.ports()
-        say("ports", [len(ports[k]) for k in ("nats", "monitoring")])
-        c = Client(s.ready())
-        say(c.request("$JS.hub.API.INFO")[1]["domain"], c.request("$JS.API.INFO")[1]["type"])
-        say(c.request("$JS.other.API.INFO"))
+        report("ports", [len(ports[k]) for k in ("nats", "monitoring")])
+        c = Client(s.wait_ready())
+        report(c.request("$JS.hub.API.INFO")[1]["domain"], c.request("$JS.API.INFO")[1]["type"])
+        report(c.request("$JS.other.API.INFO"))
         for storage, size in (("memory", 3 << 20), ("memory", (3 << 20) + 1), ("file", 501 << 20)):
             body = {"name": "S", "subjects": ["s"], "storage": storage, "max_bytes": size}
-            say(
+            report(
                 storage, size, c.request("$JS.API.STREAM.CREATE.S", json.dumps(body).encode())[1].get("error")
             )
             c.request("$JS.API.STREAM.DELETE.S")
         body = b'{"name":"S","subjects":["s"],"surplus":1}'
-        say("strict", c.request("$JS.API.STREAM.CREATE.S", body)[1].get("error", {}).get("err_code"))
+        report("strict", c.request("$JS.API.STREAM.CREATE.S", body)[1].get("error", {}).get("err_code"))
         c.send(b"PUB s 131073\r\n")
-        say(c.line())
+        report(c.line())
         c.close()
     with Server(
         "-p",
@@ -387,8 +390,8 @@ def configuration():
         config="port: 4222\nserver_name: file\njetstream: enabled\n"
         "max_payload: 1k\njetstream { strict: false, store_dir: 'DIR/js' }",
     ) as s:
-        c = Client(s.ready())
-        say(some(c.info, "server_name", "host", "max_payload", "jetstream"), c.info["port"] != 4222)
+        c = Client(s.wait_ready())
+        report(pick(c.info, "server_name", "host", "max_payload", "jetstream"), c.info["port"] != 4222)
         c.close()
 
 
@@ -404,8 +407,8 @@ def tuning():
             jetstream { store_dir: "DIR/js", request_queue_limit: 5000, limits { max_ha_assets: 10 } }
             """
     ) as s:
-        c = Client(s.ready())
-        say(some(c.info, "jetstream"))
+        c = Client(s.wait_ready())
+        report(pick(c.info, "jetstream"))
         c.close()
 
 
@@ -413,9 +416,9 @@ def restarts():
     """Streams, consumers and buckets in files come back, on another port; those in memory do not."""
 
     async def connect(s):
-        address = s.ready()
+        address = s.wait_ready()
         c = Client(address)
-        say(
+        report(
             "port",
             c.info["port"] == address[1],
             json.loads(get(s.monitor() + "/varz")[2])["port"] == address[1],
@@ -440,15 +443,17 @@ def restarts():
             s.restart(sig)
             await nc.close()
             nc, js = await connect(s)
-            say(sig.name, sorted(info.config.name for info in await js.streams_info()))
-            say(
+            report(sig.name, sorted(info.config.name for info in await js.streams_info()))
+            report(
                 ack.seq,
                 (await js.get_msg("FILE", ack.seq)).data,
                 (await (await js.key_value("config")).get("round")).value,
             )
-            say("duplicate", (await js.publish("file", b"again", headers={"Nats-Msg-Id": str(n)})).duplicate)
+            report(
+                "duplicate", (await js.publish("file", b"again", headers={"Nats-Msg-Id": str(n)})).duplicate
+            )
             worker = await js.consumer_info("FILE", "worker")
-            say(
+            report(
                 "worker",
                 worker.ack_floor.stream_seq,
                 worker.num_ack_pending,
@@ -465,7 +470,8 @@ def lame_duck():
     """SIGUSR2 warns the clients and closes them later; the stream is there after the next start."""
 
     async def run(s):
-        warned, closed = asyncio.Event(), asyncio.Event()
+        warned = asyncio.Event()
+        closed = asyncio.Event()
 
         async def on_warning():
             warned.set()
@@ -476,7 +482,7 @@ def lame_duck():
         async def on_error(_):
             pass
 
-        address = s.ready()
+        address = s.wait_ready()
         nc = await nats.connect(
             nats_url(*address),
             allow_reconnect=False,
@@ -488,21 +494,21 @@ def lame_duck():
         await nc.jetstream().publish("s", b"kept")
         raw = Client(address)
         raw.send(CONNECT + b"PING\r\n")
-        say(raw.line())
+        report(raw.line())
         s.process.send_signal(signal.SIGUSR2)
         await asyncio.wait_for(warned.wait(), 10)
         info = {}
         while not info.get("ldm"):
             info = json.loads(raw.file.readline().split(b" ", 1)[1])
-        say(some(info, "ldm", "jetstream"), "connect_urls" in info)
+        report(pick(info, "ldm", "jetstream"), "connect_urls" in info)
         with socket.socket() as late:
-            say("accepts", late.connect_ex(address) == 0)
+            report("accepts", late.connect_ex(address) == 0)
         s.process.terminate()
         await asyncio.wait_for(closed.wait(), 20)
         # The real server may have sent a PING meanwhile.
-        say("closed", raw.file.read().replace(b"PING\r\n", b""), "exit", s.process.wait(20))
+        report("closed", raw.file.read().replace(b"PING\r\n", b""), "exit", s.process.wait(20))
         raw.close()
-        say([text for _, text in s.lines() if text.startswith(("Trapped", "Entering", "Server Exiting"))])
+        report([text for _, text in s.lines() if text.startswith(("Trapped", "Entering", "Server Exiting"))])
 
     config = (
         'listen: "127.0.0.1:-1", jetstream { store_dir: "DIR/js" }, '
@@ -511,45 +517,45 @@ def lame_duck():
     with Server(config=config + "\n") as s:
         asyncio.run(run(s))
         s.restart(signal.SIGTERM)
-        c = Client(s.ready())
-        say("messages", c.request("$JS.API.STREAM.INFO.S")[1]["state"]["messages"])
+        c = Client(s.wait_ready())
+        report("messages", c.request("$JS.API.STREAM.INFO.S")[1]["state"]["messages"])
         c.close()
 
 
 def refusals():
-    def refused(what, *words, config=None, must_say=()):
+    def refused(what, *words, config=None, expected=()):
         with Server(*words, config=config) as s:
             code = s.process.wait(10)
-            told = s.read("stderr")
-            say(what, "refused", [w in told for w in must_say])
+            stderr = s.read("stderr")
+            report(what, "refused", [w in stderr for w in expected])
             return code
 
-    refused("unknown flag", "--no_such_flag", must_say=["flag provided but not defined: -no_such_flag"])
-    refused("flag without value", "-p", must_say=["flag needs an argument: -p"])
-    refused("value of the wrong kind", "-p", "many", must_say=['invalid value "many" for flag -p'])
-    refused("a word", "start", must_say=['unrecognized command: "start"'])
-    refused("missing file", "-c", "DIR/none.conf", must_say=["none.conf"])
+    refused("unknown flag", "--no_such_flag", expected=["flag provided but not defined: -no_such_flag"])
+    refused("flag without value", "-p", expected=["flag needs an argument: -p"])
+    refused("value of the wrong kind", "-p", "many", expected=['invalid value "many" for flag -p'])
+    refused("a word", "start", expected=['unrecognized command: "start"'])
+    refused("missing file", "-c", "DIR/none.conf", expected=["none.conf"])
     refused(
         "unknown key",
         config="port: -1\nno_such_key: 1\n",
-        must_say=['server.conf:2:1: unknown field "no_such_key"'],
+        expected=['server.conf:2:1: unknown field "no_such_key"'],
     )
     refused(
         "unknown key in jetstream",
         config="jetstream { no_such_key: 1 }\n",
-        must_say=['unknown field "no_such_key"'],
+        expected=['unknown field "no_such_key"'],
     )
     refused(
         "short lame duck",
         config='lame_duck_duration: "29s"\n',
-        must_say=["invalid lame_duck_duration of 29s, minimum is 30"],
+        expected=["invalid lame_duck_duration of 29s, minimum is 30"],
     )
     refused(
         "long grace period",
         config='port: -1, lame_duck_grace_period: "3m"\n',
-        must_say=["grace period (3m0s) should be strictly lower than lame duck duration (2m0s)"],
+        expected=["grace period (3m0s) should be strictly lower than lame duck duration (2m0s)"],
     )
-    refused("unclosed block", config="jetstream {\n", must_say=[])
+    refused("unclosed block", config="jetstream {\n", expected=[])
     busy = socket.socket()
     busy.bind(("127.0.0.1", 0))
     busy.listen(1)
@@ -559,11 +565,11 @@ def refusals():
         "127.0.0.1",
         "-p",
         str(busy.getsockname()[1]),
-        must_say=["[FTL]", "Error listening on port"],
+        expected=["[FTL]", "Error listening on port"],
     )
     busy.close()
 
 
-for part in (flags, other_ways_of_writing, monitoring, configuration, tuning, restarts, lame_duck, refusals):
+for part in (flags, flag_spellings, monitoring, configuration, tuning, restarts, lame_duck, refusals):
     print("section", part.__name__, flush=True)
     part()
