@@ -13,9 +13,9 @@ from .client import ClientError
 from .dsl import CLUSTER3, HUB_EDGE, SINGLE, Builder, lead
 from .match import scrub
 from .moves import HistoryBuilder
+from .real_servers import RealServers
 from .recorder import Recorder, RecordError, dumps
 from .runner import verify
-from .servers import RealServers
 
 VIOLATED_RE = re.compile(r"(change to limits violates consumers: ).*,")
 REF_RE = re.compile(r"\$\{(t\d+)_(\d+)\}")
