@@ -82,7 +82,7 @@ function licenceOf(folder) {
     .filter((file) => LEGAL.test(file))
     .sort()
     .map(read);
-  const text = texts.join("\n\n") || read(main).match(/\/\*[^]*?Copyright[^]*?\*\//)?.[0];
+  const text = texts.join("\n\n") || read(main).match(/\/\*[\s\S]*?Copyright[\s\S]*?\*\//)?.[0];
   if (!text) throw new Error(`the package ${name} has no text of its licence`);
   return `===== ${name} ${version} (${license}) =====\n\n${text}\n`;
 }

@@ -12,7 +12,7 @@ const RUNTIME = pathOf("../src/runtime/python");
 const REQUIREMENTS = join(RUNTIME, "requirements.txt");
 const COMPILER = pathOf("compile_python.py");
 /** The files of Pyodide that are used as they come. */
-const AS_THEY_COME = ["pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm"];
+const UNCHANGED = ["pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm"];
 /** The files that the compiler makes. */
 const COMPILED = ["python_stdlib.zip", "nats.zip", "LICENSE-nats-py.txt"];
 
@@ -63,15 +63,10 @@ export async function pythonFiles(cacheDir) {
   const json = (value) => Buffer.from(JSON.stringify(value));
   const { info } = JSON.parse(fs.readFileSync(join(PYODIDE, "pyodide-lock.json"), "utf8"));
   const ours = join(RUNTIME, "windtunnel");
-  const modules = read(
-    ours,
-    fs
-      .readdirSync(ours)
-      .filter((name) => name.endsWith(".py"))
-      .sort(),
-  );
+  const names = fs.readdirSync(ours).filter((name) => name.endsWith(".py"));
+  const modules = read(ours, names.sort());
   return new Map([
-    ...read(PYODIDE, AS_THEY_COME),
+    ...read(PYODIDE, UNCHANGED),
     // Without Pyodide's packages, none of which could be loaded.
     ["pyodide-lock.json", json({ info, packages: {} })],
     ["windtunnel.json", json(Object.fromEntries(modules.map(([name, text]) => [name, String(text)])))],

@@ -8,7 +8,15 @@ const READING = 1000;
 /** The locale of a program that names none. */
 const LOCALE = "en-US";
 /** The parts of a date that have a getter and a setter for local time, and one for UTC. */
-const PARTS = ["FullYear", "Month", "Date", "Hours", "Minutes", "Seconds", "Milliseconds"];
+const PARTS = /** @type {const} */ ([
+  "FullYear",
+  "Month",
+  "Date",
+  "Hours",
+  "Minutes",
+  "Seconds",
+  "Milliseconds",
+]);
 /** A time in ISO's format without a zone, which JavaScript takes for local time. */
 const ZONELESS = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d(\.\d+)?)?$/;
 
@@ -20,7 +28,10 @@ export class Clock {
   epoch = 0;
   #readings = 0;
 
-  /** Moves on to `time`, in nanoseconds, unless the clock is ahead of it already. */
+  /**
+   * Moves on to `time`, in nanoseconds, unless the clock is ahead of it already.
+   * @param {number} time
+   */
   advanceTo(time) {
     this.now = Math.max(this.now, Math.min(Math.ceil(time), Number.MAX_SAFE_INTEGER));
     this.#readings = 0;
@@ -33,16 +44,20 @@ export class Clock {
   }
 }
 
-/** Makes `Date` and `performance` follow a clock. `Date.now()` has a fraction, which Python needs. */
+/**
+ * Makes `Date` and `performance` follow a clock. `Date.now()` has a fraction, which Python needs.
+ * @param {Clock} clock
+ */
 export function installClock(clock) {
   const now = () => clock.epoch + clock.read();
   const { parse, UTC } = Date;
   Date.now = now;
   Date.parse = (text) => parse(ZONELESS.test(text) ? `${text}Z` : text);
 
+  /** @param {unknown[]} parts */
   function timeOf(parts) {
     if (parts.length === 0) return now();
-    if (parts.length > 1) return UTC(...parts);
+    if (parts.length > 1) return Reflect.apply(UTC, undefined, parts);
     return typeof parts[0] === "string" ? Date.parse(parts[0]) : parts[0];
   }
 
@@ -58,7 +73,10 @@ export function installClock(clock) {
   fixLocale();
 }
 
-/** Makes local time the same as UTC. */
+/**
+ * Makes local time the same as UTC.
+ * @param {Date} date
+ */
 function useUtc(date) {
   for (const part of PARTS) {
     date[`get${part}`] = date[`getUTC${part}`];
@@ -67,34 +85,41 @@ function useUtc(date) {
   Object.assign(date, {
     getDay: date.getUTCDay,
     getTimezoneOffset: () => 0,
+    /** @this {Date} */
     toDateString() {
       const [weekday, day, month, year] = this.toUTCString().replace(",", "").split(" ");
-      return isNaN(this) ? "Invalid Date" : `${weekday} ${month} ${day} ${year}`;
+      return Number.isNaN(Number(this)) ? "Invalid Date" : `${weekday} ${month} ${day} ${year}`;
     },
+    /** @this {Date} */
     toTimeString() {
       const time = this.toUTCString().split(" ")[4];
-      return isNaN(this) ? "Invalid Date" : `${time} GMT+0000 (Coordinated Universal Time)`;
+      return Number.isNaN(Number(this)) ? "Invalid Date" : `${time} GMT+0000 (Coordinated Universal Time)`;
     },
+    /** @this {Date} */
     toString() {
-      return isNaN(this) ? "Invalid Date" : `${this.toDateString()} ${this.toTimeString()}`;
+      return Number.isNaN(Number(this)) ? "Invalid Date" : `${this.toDateString()} ${this.toTimeString()}`;
     },
   });
 }
 
 /** Makes dates and numbers look the same for every user, unless the program asks for a locale or a zone. */
 function fixLocale() {
-  const settled = ([locale = LOCALE, options]) => [locale, { timeZone: "UTC", ...options }];
-  for (const [owner, name] of [
+  /** @param {unknown[]} settings */
+  const withDefaults = ([locale = LOCALE, options]) => [locale, { timeZone: "UTC", ...Object(options) }];
+  /** @type {[owner: object, name: string][]} */
+  const formatters = [
     [Date.prototype, "toLocaleString"],
     [Date.prototype, "toLocaleDateString"],
     [Date.prototype, "toLocaleTimeString"],
     [Number.prototype, "toLocaleString"],
     [Intl, "DateTimeFormat"],
     [Intl, "NumberFormat"],
-  ]) {
-    owner[name] = new Proxy(owner[name], {
-      apply: (format, value, settings) => format.apply(value, settled(settings)),
-      construct: (Format, settings) => new Format(...settled(settings)),
+  ];
+  for (const [owner, name] of formatters) {
+    const fixed = new Proxy(Reflect.get(owner, name), {
+      apply: (format, value, settings) => format.apply(value, withDefaults(settings)),
+      construct: (Format, settings) => new Format(...withDefaults(settings)),
     });
+    Reflect.set(owner, name, fixed);
   }
 }

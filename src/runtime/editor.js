@@ -5,8 +5,8 @@ import { defaultKeymap, history, historyKeymap, indentLess, indentMore } from "@
 import { javascript } from "@codemirror/lang-javascript";
 import { python } from "@codemirror/lang-python";
 import {
-  HighlightStyle,
   bracketMatching,
+  HighlightStyle,
   indentOnInput,
   indentUnit,
   syntaxHighlighting,
@@ -22,6 +22,10 @@ import {
   placeholder,
 } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
+
+/** @import { StateEffectType } from "@codemirror/state" */
+/** @import { Command } from "@codemirror/view" */
+/** @import { LanguageName } from "./types.js" */
 
 const LANGUAGES = {
   python: () => [python(), indentUnit.of("    ")],
@@ -65,45 +69,49 @@ const theme = EditorView.theme({
 });
 
 class LineClass extends GutterMarker {
+  /** @param {string} name */
   constructor(name) {
     super();
     this.elementClass = name;
   }
 }
 
+/** @typedef {{ from: number, kind: string }} MarkedLine */
+
+/** @type {StateEffectType<MarkedLine[]>} */
 const showMarks = StateEffect.define();
 
-/** The marked lines, as `{ from, kind }` in their order. A change of the text removes them. */
+/** The marked lines, in their order. A change of the text removes them. */
 const markedLines = StateField.define({
+  /** @returns {MarkedLine[]} */
   create: () => [],
   update: (marked, { effects, docChanged }) =>
     effects.find((effect) => effect.is(showMarks))?.value ?? (docChanged ? [] : marked),
-  provide: (field) => {
-    const ranges = (value) => (marked) =>
-      RangeSet.of(marked.map(({ from, kind }) => value(kind).range(from)));
-    return [
-      EditorView.decorations.from(
-        field,
-        ranges((kind) => Decoration.line({ class: kind })),
-      ),
-      gutterLineClass.from(
-        field,
-        ranges((kind) => new LineClass(kind)),
-      ),
-    ];
-  },
+  provide: (field) => [
+    EditorView.decorations.from(field, (marked) =>
+      RangeSet.of(marked.map(({ from, kind }) => Decoration.line({ class: kind }).range(from))),
+    ),
+    gutterLineClass.from(field, (marked) =>
+      RangeSet.of(marked.map(({ from, kind }) => new LineClass(kind).range(from))),
+    ),
+  ],
 });
 
 /** Lets Tab indent once the user works in the text. On arrival and after Escape, it moves the focus on. */
 function tabKey() {
   let indents = false;
   const watch = EditorView.domEventObservers({
-    blur: () => void (indents = false),
-    click: () => void (indents = true),
+    blur: () => {
+      indents = false;
+    },
+    click: () => {
+      indents = true;
+    },
     keydown: ({ key }) => {
       if (!["Tab", "Shift"].includes(key)) indents = key !== "Escape";
     },
   });
+  /** @type {(command: Command) => Command} */
   const when = (command) => (view) => indents && command(view);
   return [watch, keymap.of([{ key: "Tab", run: when(indentMore), shift: when(indentLess) }])];
 }
@@ -120,6 +128,7 @@ function tabKey() {
 export function createEditor(host, label, hint, onChange, onRun) {
   const root = host.attachShadow({ mode: "open" });
   const syntax = new Compartment();
+  /** @type {{ file?: string, language?: LanguageName }} */
   let shown = {};
   const run = () => {
     onRun();
@@ -144,7 +153,7 @@ export function createEditor(host, label, hint, onChange, onRun) {
       tabindex: "0",
     }),
     // The page takes dropped files: CodeMirror would insert any of them as text.
-    EditorView.domEventHandlers({ drop: (event) => event.dataTransfer.files.length > 0 }),
+    EditorView.domEventHandlers({ drop: (event) => Boolean(event.dataTransfer?.files.length) }),
     EditorView.updateListener.of(({ docChanged, state, transactions }) => {
       if (!docChanged || transactions.some((one) => one.isUserEvent("page"))) return;
       onChange(
@@ -153,6 +162,7 @@ export function createEditor(host, label, hint, onChange, onRun) {
       );
     }),
   ];
+  /** @type {(doc: string, language: LanguageName) => EditorState} */
   const stateOf = (doc, language) =>
     EditorState.create({ doc, extensions: [extensions, syntax.of(LANGUAGES[language]())] });
   const view = new EditorView({ parent: root, root });
@@ -160,7 +170,12 @@ export function createEditor(host, label, hint, onChange, onRun) {
   host.addEventListener("keydown", (event) => event.stopPropagation());
 
   return {
-    /** Shows code. Undo leads back to the code before it, unless that was another `file`. */
+    /**
+     * Shows code. Undo leads back to the code before it, unless that was another `file`.
+     * @param {string} file
+     * @param {string} code
+     * @param {LanguageName} language
+     */
     show(file, code, language) {
       if (file !== shown.file) {
         view.setState(stateOf(code, language));
@@ -172,14 +187,19 @@ export function createEditor(host, label, hint, onChange, onRun) {
       view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: code }, userEvent: "page" });
     },
 
-    /** Marks lines, which count from 1, and scrolls to the most important one. Any may be undefined. */
+    /**
+     * Marks lines, which count from 1, and scrolls to the most important one. Any may be undefined.
+     * @param {number} [waiting]
+     * @param {number} [source]
+     * @param {number} [error]
+     */
     mark(waiting, source, error) {
       const { doc } = view.state;
-      const kinds = Object.entries({ waiting, source, error })
-        .filter(([, line]) => line >= 1 && line <= doc.lines)
-        .map(([kind, line]) => [doc.line(line).from, kind]);
-      const marked = [...new Map(kinds)].map(([from, kind]) => ({ from, kind }));
-      const scroll = kinds.slice(-1).map(([from]) => EditorView.scrollIntoView(from, { yMargin: 24 }));
+      const marks = Object.entries({ waiting, source, error }).flatMap(([kind, line = 0]) =>
+        line >= 1 && line <= doc.lines ? [{ from: doc.line(line).from, kind }] : [],
+      );
+      const marked = [...new Map(marks.map((mark) => [mark.from, mark])).values()];
+      const scroll = marks.slice(-1).map(({ from }) => EditorView.scrollIntoView(from, { yMargin: 24 }));
       view.dispatch({ effects: [showMarks.of(marked.sort((a, b) => a.from - b.from)), ...scroll] });
     },
 

@@ -5,25 +5,35 @@
 
 "use strict";
 
-/** Starts the worker. A classic one, because Chromium starts no module worker without an origin. */
+/** @type {Worker} Held, so that it is not collected. */
+let worker;
+
+/**
+ * Starts the worker. A classic one, because Chromium starts no module worker without an origin.
+ * @param {Blob} script
+ * @param {MessagePort[]} ports
+ */
 function startWorker(script, ports) {
   const url = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
-  // Held, so that it is not collected.
-  self.worker = new Worker(url);
-  self.worker.postMessage(null, ports);
+  worker = new Worker(url);
+  worker.postMessage(null, ports);
 }
 
+/**
+ * @param {Blob} script
+ * @param {MessagePort[]} ports
+ */
 function passToSandboxedCopy(script, ports) {
   const copy = document.createElement("iframe");
   copy.sandbox = "allow-scripts";
   copy.srcdoc = document.documentElement.outerHTML;
-  copy.onload = () => copy.contentWindow.postMessage(script, "*", ports);
+  copy.onload = () => copy.contentWindow?.postMessage(script, "*", ports);
   document.body.append(copy);
 }
 
-onmessage = ({ source, data, ports }) => {
+self.onmessage = ({ source, data, ports }) => {
   if (source !== parent) return;
-  onmessage = null;
-  if (origin === "null") startWorker(data, ports);
-  else passToSandboxedCopy(data, ports);
+  self.onmessage = null;
+  if (origin === "null") startWorker(data, [...ports]);
+  else passToSandboxedCopy(data, [...ports]);
 };

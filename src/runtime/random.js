@@ -1,7 +1,10 @@
 // The random numbers of a worker, which follow from the world's seed. Both client libraries make the names of
 // their inboxes from them, and Python gets its entropy here.
 
-/** Replaces all sources of randomness by one generator. Returns the function that seeds it with 32 bits. */
+/**
+ * Replaces all sources of randomness by one generator. Returns the function that seeds it with 32 bits.
+ * @returns {(seed: number) => void}
+ */
 export function installRandom() {
   let state = 0;
 
@@ -13,6 +16,7 @@ export function installRandom() {
     return (bits ^ (bits >>> 14)) >>> 0;
   }
 
+  /** @param {ArrayBufferView} view */
   function getRandomValues(view) {
     const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
     for (let index = 0; index < bytes.length; index++) bytes[index] = next() >>> 24;
@@ -20,6 +24,7 @@ export function installRandom() {
   }
 
   function randomUUID() {
+    /** @param {string} place */
     const digit = (place) => (place === "y" ? 8 + (next() >>> 30) : next() >>> 28).toString(16);
     return "xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx".replace(/[xy]/g, digit);
   }
@@ -29,5 +34,7 @@ export function installRandom() {
     getRandomValues: { value: getRandomValues, configurable: true },
     randomUUID: { value: randomUUID, configurable: true },
   });
-  return (seed) => void (state = seed | 0);
+  return (seed) => {
+    state = seed | 0;
+  };
 }

@@ -3,26 +3,32 @@
 
 import { downloadRuntime } from "./download.js";
 
+/** @import { LanguageName, OnProgress } from "./types.js" */
+
 /** The file of a runtime that is the worker's script. */
 const SCRIPT = "worker.js";
 /** The milliseconds that the sandbox has for its first sign of life. */
-const START_PATIENCE = 60_000;
+const START_TIMEOUT = 60_000;
 /** The milliseconds that a language has to load. Pyodide never says that its WebAssembly has failed. */
-const LOAD_PATIENCE = 120_000;
-/** The most characters of a reply, and of an error. */
-const [MAX_REPLY, MAX_ERROR] = [64_000_000, 1000];
+const LOAD_TIMEOUT = 120_000;
+const MAX_REPLY_LENGTH = 64_000_000;
+const MAX_ERROR_LENGTH = 1000;
 
 const BLOCKED =
   "The sandbox for programs does not start. Check your connection. If that stays so, the browser or the " +
   "host's content security policy forbids it.";
 const STUCK = "The program's runtime does not start. Perhaps memory is short: close other programs or tabs.";
 
-/** Adds a hidden frame to the page, which starts a worker with this script and gives it the port. */
+/**
+ * Adds a hidden frame to the page, which starts a worker with this script and gives it the port.
+ * @param {Blob} script
+ * @param {MessagePort} port
+ */
 function addFrame(script, port) {
   const frame = document.createElement("iframe");
   Object.assign(frame, { src: new URL("frame.html", import.meta.url), hidden: true, title: "Program" });
   // Its origin is opaque if the page is in a sandbox itself.
-  frame.addEventListener("load", () => frame.contentWindow.postMessage(script, "*", [port]), { once: true });
+  frame.addEventListener("load", () => frame.contentWindow?.postMessage(script, "*", [port]), { once: true });
   document.body.append(frame);
   return frame;
 }
@@ -34,13 +40,30 @@ function addFrame(script, port) {
  * `onProgress(doneBytes, allBytes)` follows the download, `onReady()` comes when the language has loaded, and
  * `onReply(json)` once for each request. After `onError(text)` the worker is gone. No callback comes before
  * this function has returned, or after the worker's end.
+ * @param {LanguageName} language
+ * @param {object} callbacks
+ * @param {OnProgress} [callbacks.onProgress]
+ * @param {() => void} [callbacks.onReady]
+ * @param {(json: string) => void} [callbacks.onReply]
+ * @param {(text: string) => void} [callbacks.onError]
  */
 export function spawn(language, { onProgress, onReady, onReply, onError }) {
   const { port1: port, port2: workersPort } = new MessageChannel();
-  /** The requests that have no reply yet. The first one is with the worker, once that is ready. */
+  /**
+   * The requests that have no reply yet. The first one is with the worker, once that is ready.
+   * @type {string[]}
+   */
   const requests = [];
+  /** @type {"starting" | "loading" | "ready" | "ended"} */
   let state = "starting";
-  let frame, startTimer, loadTimer;
+  /** @type {HTMLIFrameElement | undefined} */
+  let frame;
+  /** @type {number | undefined} */
+  let startTimer;
+  /** @type {number | undefined} */
+  let loadTimer;
+
+  const hasEnded = () => state === "ended";
 
   function terminate() {
     state = "ended";
@@ -50,8 +73,9 @@ export function spawn(language, { onProgress, onReady, onReply, onError }) {
     frame?.remove();
   }
 
+  /** @param {string} text */
   function fail(text) {
-    if (state === "ended") return;
+    if (hasEnded()) return;
     terminate();
     onError?.(text);
   }
@@ -60,12 +84,14 @@ export function spawn(language, { onProgress, onReady, onReply, onError }) {
     if (state === "ready" && requests.length > 0) port.postMessage(requests[0]);
   }
 
+  /** @param {string} json */
   function send(json) {
     if (requests.push(json) === 1) sendNext();
   }
 
-  function hear({ data }) {
-    if (state === "ended") return;
+  /** @param {MessageEvent} event */
+  function onMessage({ data }) {
+    if (hasEnded()) return;
     if (state === "starting" && data?.started) {
       state = "loading";
       clearTimeout(startTimer);
@@ -75,29 +101,31 @@ export function spawn(language, { onProgress, onReady, onReply, onError }) {
       sendNext();
       onReady?.();
     } else if (state === "ready" && requests.length > 0 && typeof data?.reply === "string") {
-      if (data.reply.length > MAX_REPLY) return fail("The program has sent too much at once.");
+      if (data.reply.length > MAX_REPLY_LENGTH) return fail("The program has sent too much at once.");
       requests.shift();
       sendNext();
       onReply?.(data.reply);
     } else if (typeof data?.error === "string") {
-      fail(`The program's runtime has failed: ${data.error.slice(0, MAX_ERROR)}`);
+      fail(`The program's runtime has failed: ${data.error.slice(0, MAX_ERROR_LENGTH)}`);
     } else {
       fail("The program has answered out of turn.");
     }
   }
 
   async function start() {
-    const files = downloadRuntime(language, (...bytes) => state === "ended" || onProgress?.(...bytes));
-    const script = await files.get(SCRIPT);
-    if (state === "ended") return;
+    const files = downloadRuntime(language, (...bytes) => hasEnded() || onProgress?.(...bytes));
+    const script = /** @type {Blob} */ (await files.get(SCRIPT));
+    if (hasEnded()) return;
     // The sandbox starts while the other files are still on their way.
-    port.onmessage = hear;
+    port.onmessage = onMessage;
     frame = addFrame(script, workersPort);
-    startTimer = setTimeout(() => fail(BLOCKED), START_PATIENCE);
-    const blobs = await Promise.all([...files].map(async ([name, blob]) => [name, await blob]));
-    if (state === "ended") return;
+    startTimer = setTimeout(() => fail(BLOCKED), START_TIMEOUT);
+    const blobs = await Promise.all(
+      [...files].map(async ([name, blob]) => /** @type {const} */ ([name, await blob])),
+    );
+    if (hasEnded()) return;
     port.postMessage(new Map(blobs));
-    loadTimer = setTimeout(() => fail(STUCK), LOAD_PATIENCE);
+    loadTimer = setTimeout(() => fail(STUCK), LOAD_TIMEOUT);
   }
 
   Promise.resolve()

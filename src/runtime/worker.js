@@ -1,32 +1,37 @@
 // The core of a worker, for any language: takes turns with the page (crates/engine/src/client/program/protocol.rs).
-//
-// A language is a function `load(files, host)`. `files` maps the names of its runtime's files to their
-// Blobs. It resolves to `{ turn(events) }`, which runs the program until it waits, and resolves to
-// `{ until, waits }`. Events and acts are those of the protocol, with Uint8Arrays for bytes.
+// types.d.ts says what a language gets, and what it must provide.
 
-import { Acts, fromBase64 } from "./acts.js";
 import { Clock, installClock } from "./clock.js";
+import { Effects, fromBase64 } from "./effects.js";
 import { installRandom } from "./random.js";
 
-/** Rust's strings cannot hold half of a surrogate pair, which JavaScript's can. */
+/** @import { LoadLanguage } from "./types.js" */
+
+/**
+ * Rust's strings cannot hold half of a surrogate pair, which JavaScript's can.
+ * @param {string} _key
+ * @param {unknown} value
+ */
 function wellFormed(_key, value) {
   return typeof value === "string" ? value.toWellFormed() : value;
 }
 
-/** Loads a language. Resolves to the function that answers a request, both as JSON. */
+/**
+ * Loads a language. Resolves to the function that answers a request, both as JSON.
+ * @param {LoadLanguage} load
+ * @param {Map<string, Blob>} files
+ * @returns {Promise<(json: string) => Promise<string>>}
+ */
 async function start(load, files) {
   // First of all, because a language may keep what it finds while it loads.
   const clock = new Clock();
   installClock(clock);
   const seed = installRandom();
-  const acts = new Acts();
+  const effects = new Effects();
   const language = await load(files, {
-    /** Returns the virtual time in nanoseconds. */
     now: () => clock.now,
-    /** Lets nanoseconds pass without a turn. Later acts are then ahead of the world. */
     sleep: (duration) => clock.advanceTo(clock.now + duration),
-    /** Adds an act to the reply. */
-    act: (act) => acts.add(act, clock.now),
+    addEffect: (effect) => effects.add(effect, clock.now),
   });
   // Loading takes no time, however often it has read the clock.
   clock.now = 0;
@@ -45,35 +50,45 @@ async function start(load, files) {
     // A timer beyond the range of the clock never fires.
     const isDue = until !== null && until <= Number.MAX_SAFE_INTEGER;
     const next = isDue ? Math.max(Math.ceil(until), clock.now) : null;
-    return JSON.stringify({ acts: acts.take(), until: next, waits }, wellFormed);
+    return JSON.stringify({ acts: effects.take(), until: next, waits }, wellFormed);
   };
 }
 
 /**
  * Runs a language behind a message port. The first message has the runtime's files, and is answered with
  * `{ ready }`. Each further one is a request, and is answered with `{ reply }`. `{ error }` is the end.
+ * @param {LoadLanguage} load
+ * @param {MessagePort} port
  */
 export function serve(load, port) {
+  /** @type {((json: string) => Promise<string>) | undefined} */
   let answer;
   let queue = Promise.resolve();
 
-  async function handle(message) {
+  /** @param {MessageEvent} event */
+  async function handle({ data: message }) {
     if (answer) return { reply: await answer(message) };
     answer = await start(load, message);
     return { ready: true };
   }
 
+  /** @param {{ message?: string } | undefined} error */
   function fail(error) {
     port.onmessage = null;
     return { error: String(error?.message ?? error) };
   }
 
-  port.onmessage = ({ data }) => {
-    queue = queue.then(async () => port.onmessage && port.postMessage(await handle(data).catch(fail)));
+  port.onmessage = (event) => {
+    queue = queue.then(async () => {
+      if (port.onmessage) port.postMessage(await handle(event).catch(fail));
+    });
   };
 }
 
-/** Runs a language in the sandbox. The worker gets its port from frame.js, and says `{ started }` first. */
+/**
+ * Runs a language in the sandbox. The worker gets its port from frame.js, and says `{ started }` first.
+ * @param {LoadLanguage} load
+ */
 export function serveInSandbox(load) {
   self.onmessage = ({ ports: [port] }) => {
     self.onmessage = null;

@@ -7,7 +7,7 @@ import { startWorker } from "./support/worker.mjs";
 const INFO = 'INFO {"version":"2.15.1","headers":true,"max_payload":1048576}\r\n';
 const SECOND = 1e9;
 
-/** Returns the events with which the server answers an act. */
+/** Returns the events with which the server answers an effect. */
 function answer({ act, conn, bytes }) {
   const says = (text) => ({ event: "bytes", conn, bytes: btoa(text) });
   if (act === "open") return [{ event: "opened", conn }, says(INFO)];
@@ -18,18 +18,20 @@ function answer({ act, conn, bytes }) {
 async function startProgram(t, seed = 1) {
   const worker = await startWorker("javascript");
   t.after(worker.terminate);
-  let [now, fragment] = [0, 0];
+  let now = 0;
+  let fragment = 0;
 
   async function send(event) {
-    const [acts, end] = [[], now + 10 * SECOND];
+    const effects = [];
+    const end = now + 10 * SECOND;
     for (let events = [event]; now <= end; ) {
       const reply = await worker.turn(now, ...events);
-      acts.push(...reply.acts);
+      effects.push(...reply.acts);
       events = reply.acts.flatMap(answer);
       if (events.length === 0) now = reply.until ?? Infinity;
     }
     now = end;
-    const all = (kind) => acts.filter(({ act }) => act === kind);
+    const all = (kind) => effects.filter(({ act }) => act === kind);
     return {
       output: all("output")
         .map(({ text }) => text)
@@ -66,7 +68,9 @@ test("random numbers and the inboxes of both clients follow from the seed", asyn
   const code = `const older = require("nats");
     console.log(Math.random(), crypto.randomUUID(), createInbox(), older.createInbox())`;
   const draw = async (seed) => (await (await startProgram(t, seed)).run(code)).output.split(" ");
-  const [first, again, other] = [await draw(1), await draw(1), await draw(2)];
+  const first = await draw(1);
+  const again = await draw(1);
+  const other = await draw(2);
   assert.deepEqual(first, again);
   assert.deepEqual(
     first.map((word, index) => word === other[index]),

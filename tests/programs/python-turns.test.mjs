@@ -10,9 +10,11 @@ const SECOND = 1e9;
 const START = { event: "start", seed: 1, unix_ms: Date.UTC(2026, 0, 5, 9), region: "us-east" };
 const CLOSED_PORT = 1;
 
-let [worker, now, fragment] = [undefined, 0, 0];
+let worker;
+let now = 0;
+let fragment = 0;
 
-/** Returns the events with which the server answers an act. */
+/** Returns the events with which the server answers an effect. */
 function answer({ act, conn, bytes, port }) {
   const says = (text) => ({ event: "bytes", conn, bytes: btoa(text) });
   if (act === "open" && port === CLOSED_PORT) return [{ event: "closed", conn }];
@@ -22,16 +24,17 @@ function answer({ act, conn, bytes, port }) {
 
 /** Gives the program an event and ten seconds. Resolves to what it has done. */
 async function send(event) {
-  const [acts, end] = [[], now + 10 * SECOND];
+  const effects = [];
+  const end = now + 10 * SECOND;
   let reply;
   for (let events = [event]; now <= end; ) {
     reply = await worker.turn(now, ...events);
-    acts.push(...reply.acts);
+    effects.push(...reply.acts);
     events = reply.acts.flatMap(answer);
     if (events.length === 0) now = reply.until ?? Infinity;
   }
   now = end;
-  const all = (kind) => acts.filter(({ act }) => act === kind);
+  const all = (kind) => effects.filter(({ act }) => act === kind);
   return {
     output: all("output")
       .map(({ text }) => text)
@@ -75,9 +78,10 @@ test("clocks follow virtual time, and random numbers the seed", async () => {
     const numbers = "random.random(), uuid.uuid4(), nats.nuid.NUID().next().decode()";
     return (await runToEnd(`print(${numbers})`)).output.split(" ");
   }
-  const [first, other] = [await draw(1), await draw(2)];
+  const first = await draw(1);
+  const other = await draw(2);
   assert.deepEqual(await draw(1), first);
-  first.forEach((value, index) => assert.notEqual(value, other[index]));
+  for (const [index, value] of first.entries()) assert.notEqual(value, other[index]);
 });
 
 test("fragments share their variables and one connection, and messages know their lines", async () => {
@@ -257,7 +261,10 @@ test("a traceback has the user's lines and none of ours", async () => {
   const places = done.error.text.split("\n").filter((line) => line.includes("File"));
   const file = `  File "<fragment ${fragment}>"`;
   assert.deepEqual(places, [`${file}, line 4, in <module>`, `${file}, line 2, in main`]);
-  assert.match(done.error.text, /^Traceback [^]* {4}1 \/ 0\n[^]*ZeroDivisionError: division by zero\n$/);
+  assert.match(
+    done.error.text,
+    /^Traceback [\s\S]* {4}1 \/ 0\n[\s\S]*ZeroDivisionError: division by zero\n$/,
+  );
   assert.equal(done.error.line, 2);
   assert.equal((await run("x = 1\nif x")).done.error.line, 2);
   const exited = await run("async def end(): sys.exit(3)\nasyncio.run(end())");
@@ -266,9 +273,9 @@ test("a traceback has the user's lines and none of ours", async () => {
 
 test("a task that fails in the background is reported at once", async () => {
   const { output } = await runToEnd("async def fail(): 1 / 0\nasyncio.create_task(fail())");
-  assert.match(output, /^Task exception was never retrieved[^]*ZeroDivisionError/);
+  assert.match(output, /^Task exception was never retrieved[\s\S]*ZeroDivisionError/);
   const late = await runToEnd("async def ask(): await nc.request('a')\nasyncio.create_task(ask())");
-  assert.match(late.output, /^Task exception was never retrieved[^]*in ask\n.*\n.*\n.*nats: timeout\n$/);
+  assert.match(late.output, /^Task exception was never retrieved[\s\S]*in ask\n.*\n.*\n.*nats: timeout\n$/);
 });
 
 test("what a program lacks is named", async () => {

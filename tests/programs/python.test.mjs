@@ -34,9 +34,9 @@ beforeEach(deleteStreams);
 after(() => scene.close());
 
 const ENDINGS = {
-  settings: /wrong last sequence: 2\n[^]*revision 1 .*\nrevision 2 .*\nrevision 3 b'' DEL\n$/,
-  model: /^512000 bytes in 4 chunks[^]*whole: True\n$/,
-  tasks: /dies with (b'picture \d')\n[^]*does \1 attempt 2\nleft 0\n$/,
+  settings: /wrong last sequence: 2\n[\s\S]*revision 1 .*\nrevision 2 .*\nrevision 3 b'' DEL\n$/,
+  model: /^512000 bytes in 4 chunks[\s\S]*whole: True\n$/,
+  tasks: /dies with (b'picture \d')\n[\s\S]*does \1 attempt 2\nleft 0\n$/,
   mirror: /^copied 1\n$/,
   report: /^REPORT \{('[^']+': 1(, )?){4}\}\nLARGE \{'us-shop.large.2': 1\}\n$/,
 };

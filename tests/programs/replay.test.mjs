@@ -48,7 +48,8 @@ async function goTo(scene, at) {
 
 /** Goes to the first position at which the program has printed something: its put is on its way. */
 async function seekPut(scene, last) {
-  let [before, after] = [0, last];
+  let before = 0;
+  let after = last;
   while (after - before > 1) {
     const position = Math.floor((before + after) / 2);
     await scene.command({ do: "seek", position });

@@ -6,12 +6,21 @@ import * as core from "@nats-io/nats-core";
 import * as obj from "@nats-io/obj";
 import * as older from "nats.ws";
 
+/** @typedef {{ servers?: string | string[], port?: number, tls?: unknown }} TcpOptions */
+/** @typedef {Pick<older.NatsConnection, "jetstream" | "jetstreamManager">} OlderMethods */
+
 const DEFAULT_PORT = 4222;
 /** The options of a manager that sends no request of its own, which the user's code would not explain. */
 const NO_CHECK = { checkAPI: false };
 
-/** Returns a `connect` that takes the addresses of a TCP client, for one that opens WebSockets. */
+/**
+ * Returns a `connect` that takes the addresses of a TCP client, for one that opens WebSockets.
+ * @template Connection
+ * @param {(options: { servers: string[] }) => Promise<Connection>} connect
+ * @returns {(options?: TcpOptions | string) => Promise<Connection>}
+ */
 function likeTcp(connect) {
+  /** @param {string} server */
   function address(server) {
     const url = new URL(`nats://${server.split("://").at(-1)}`);
     return `ws://${url.hostname}:${url.port || DEFAULT_PORT}`;
@@ -47,7 +56,10 @@ export const USUAL_IMPORTS = { ...version2, ...transport, ...jetstream, ...kv, .
 
 /** Makes `nc`, `js` or `jsm` for a fragment. The older client's connection has methods for the last two. */
 export const PROVIDERS = {
+  /** @param {boolean} isOlder */
   nc: (isOlder) => (isOlder ? version2 : transport).connect(),
+  /** @param {core.NatsConnection & Partial<OlderMethods>} nc */
   js: (nc) => nc.jetstream?.() ?? jetstream.jetstream(nc),
+  /** @param {core.NatsConnection & Partial<OlderMethods>} nc */
   jsm: (nc) => nc.jetstreamManager?.(NO_CHECK) ?? jetstream.jetstreamManager(nc, NO_CHECK),
 };

@@ -5,6 +5,23 @@ import { parse } from "acorn";
 import { simple as walk } from "acorn-walk";
 import { analyze } from "eslint-scope";
 
+/** @import * as acorn from "acorn" */
+/** @import { Scope } from "eslint-scope" */
+
+/** @typedef {{ start: number, end: number, text: string }} Edit */
+/** @typedef {{ local: string, imported: string, isUsed: boolean }} ImportedName "*" imports all. */
+/** @typedef {{ from: string, line: number, names: ImportedName[] }} Import */
+/** @typedef {{ name: string, parameters: string[] }} Signature */
+
+/**
+ * What compiled code calls.
+ * @typedef {object} Hooks
+ * @property {(accessors: object) => void} share Gets accessors for the fragment's variables before it runs.
+ * @property {(line: number, value: unknown) => unknown} trace Passes on each value that is awaited.
+ * @property {(specifier: string) => Promise<object>} import Replaces `import()`.
+ * @property {object} meta Replaces `import.meta`.
+ */
+
 /** The name under which compiled code finds the hooks of its notebook. */
 const HOOKS = "$windtunnel";
 /** The lines that compiled code has before the user's. */
@@ -12,24 +29,51 @@ export const HEADER_LINES = 1;
 /** The methods of a connection that only the older client has. */
 const OLDER_METHODS = ["jetstream", "jetstreamManager"];
 
-/** Returns the name of a fragment in stack traces. */
+/**
+ * Returns the name of a fragment in stack traces.
+ * @param {number} fragment
+ */
 const fileName = (fragment) => `fragment-${fragment}.js`;
 
-/** Returns the syntax tree of a fragment. Throws Acorn's SyntaxError, which has `loc` and `pos`. */
+/** @param {acorn.Node} node */
+const lineOf = (node) => /** @type {acorn.SourceLocation} */ (node.loc).start.line;
+
+/**
+ * Returns the name of an identifier, and "" for any other node.
+ * @param {acorn.AnyNode} node
+ */
+const identifierName = (node) => (node.type === "Identifier" ? node.name : "");
+
+/**
+ * Returns the syntax tree of a fragment. Throws Acorn's SyntaxError, which has `loc` and `pos`.
+ * @param {string} code
+ */
 function parseFragment(code) {
   const options = { allowReturnOutsideFunction: true, locations: true, ranges: true };
   return parse(code, { ecmaVersion: "latest", sourceType: "module", ...options });
 }
 
-/** Returns the changes that make a function's body of a module, as `[start, end, text]`. */
+/**
+ * Returns the changes that make a function's body of a module.
+ * @param {acorn.Program} tree
+ * @param {string} code
+ */
 function editsFor(tree, code) {
+  /** @type {Edit[]} */
   const edits = [];
-  const insert = (at, text) => edits.push([at, at, text]);
+  /** @type {(at: number, text: string) => void} */
+  const insert = (at, text) => edits.push({ start: at, end: at, text });
 
+  /**
+   * @param {number} start
+   * @param {number} end
+   * @param {string} text
+   */
   function replace(start, end, text) {
-    edits.push([start, end, text + "\n".repeat(code.slice(start, end).split("\n").length - 1)]);
+    edits.push({ start, end, text: text + "\n".repeat(code.slice(start, end).split("\n").length - 1) });
   }
 
+  /** @param {acorn.Node & { declaration?: (acorn.Node & { id?: unknown }) | null }} node */
   function unexport({ start, end, declaration }) {
     if (!declaration) return replace(start, end, ";");
     const isDeclaration = declaration.type.endsWith("Declaration") && declaration.id !== null;
@@ -41,7 +85,8 @@ function editsFor(tree, code) {
   if (code.startsWith("#!")) replace(0, 2, "//");
   // The fragment lasts as long as a last call such as `main()`, and fails with it.
   const last = tree.body.at(-1);
-  if (last?.expression?.type === "CallExpression") insert(last.start, "return ");
+  if (last?.type === "ExpressionStatement" && last.expression.type === "CallExpression")
+    insert(last.start, "return ");
   walk(tree, {
     ImportDeclaration: ({ start, end }) => replace(start, end, ";"),
     ExportAllDeclaration: unexport,
@@ -49,66 +94,99 @@ function editsFor(tree, code) {
     ExportDefaultDeclaration: unexport,
     ImportExpression: ({ start }) => replace(start, start + "import".length, `${HOOKS}.import`),
     MetaProperty: ({ start, end, meta }) => meta.name === "import" && replace(start, end, `${HOOKS}.meta`),
-    AwaitExpression({ argument, loc }) {
-      insert(argument.start, ` ${HOOKS}.trace(${loc.start.line}, (`);
+    AwaitExpression(node) {
+      const { argument } = node;
+      insert(argument.start, ` ${HOOKS}.trace(${lineOf(node)}, (`);
       insert(argument.end, "))");
     },
   });
-  return edits.sort(([start, end], [otherStart, otherEnd]) => start - otherStart || end - otherEnd);
+  return edits.sort((a, b) => a.start - b.start || a.end - b.end);
 }
 
+/**
+ * @param {string} code
+ * @param {Edit[]} edits
+ */
 function applyEdits(code, edits) {
-  let [result, position] = ["", 0];
-  for (const [start, end, text] of edits) {
+  let result = "";
+  let position = 0;
+  for (const { start, end, text } of edits) {
     result += code.slice(position, start) + text;
     position = end;
   }
   return result + code.slice(position);
 }
 
-/** Returns the imports as `{ from, line, names }`. A name is `{ local, imported, isUsed }`; "*" is all. */
+/** @param {acorn.ImportDeclaration["specifiers"][number]} specifier */
+function importedName(specifier) {
+  if (specifier.type === "ImportDefaultSpecifier") return "default";
+  if (specifier.type === "ImportNamespaceSpecifier") return "*";
+  const { imported } = specifier;
+  return imported.type === "Identifier" ? imported.name : String(imported.value);
+}
+
+/**
+ * @param {acorn.Program} tree
+ * @param {Scope} scope
+ * @returns {Import[]}
+ */
 function importsOf(tree, scope) {
-  const nameOf = ({ type, local, imported }) => ({
-    local: local.name,
-    imported: imported?.name ?? imported?.value ?? (type === "ImportDefaultSpecifier" ? "default" : "*"),
-    isUsed: scope.set.get(local.name).references.length > 0,
-  });
   return tree.body
-    .filter(({ type }) => type === "ImportDeclaration")
-    .map(({ source, loc, specifiers }) => ({
-      from: source.value,
-      line: loc.start.line,
-      names: specifiers.map(nameOf),
+    .filter((node) => node.type === "ImportDeclaration")
+    .map((node) => ({
+      from: String(node.source.value),
+      line: lineOf(node),
+      names: node.specifiers.map((specifier) => ({
+        local: specifier.local.name,
+        imported: importedName(specifier),
+        isUsed: Boolean(scope.set.get(specifier.local.name)?.references.length),
+      })),
     }));
 }
 
-/** Returns the names that the code reads before it has given them a value. */
+/**
+ * Returns the names that the code reads before it has given them a value.
+ * @param {Scope} scope
+ */
 function freeNames(scope) {
   const firstUses = new Map(scope.through.toReversed().map((use) => [use.identifier.name, use]));
   return new Set([...firstUses].filter(([, use]) => use.isRead()).map(([name]) => name));
 }
 
-/** Returns whether the code treats a connection as the older client does. */
+/**
+ * Returns whether the code treats a connection as the older client does.
+ * @param {acorn.Program} tree
+ */
 function usesOlderApi(tree) {
   let isOlder = false;
   walk(tree, {
-    MemberExpression({ object, property }) {
-      isOlder ||= object.name === "nc" && OLDER_METHODS.includes(property.name);
-      isOlder ||= object.name === "js" && ["views", "subscribe", "pullSubscribe"].includes(property.name);
+    MemberExpression(node) {
+      const object = identifierName(node.object);
+      const property = identifierName(node.property);
+      isOlder ||= object === "nc" && OLDER_METHODS.includes(property);
+      isOlder ||= object === "js" && ["views", "subscribe", "pullSubscribe"].includes(property);
     },
   });
   return isOlder;
 }
 
-/** Returns a function that nothing calls as `{ name, parameters }`, if the code only defines things. */
+/**
+ * Returns a function that nothing calls, if the code only defines things.
+ * @param {acorn.Program} tree
+ * @param {Scope} scope
+ * @returns {Signature | undefined}
+ */
 function idleFunction(tree, scope) {
-  const isDefinition = ({ type, expression }) =>
-    type.endsWith("Declaration") || type === "EmptyStatement" || expression?.type === "Literal";
+  /** @param {acorn.AnyNode} node */
+  const isDefinition = (node) =>
+    node.type.endsWith("Declaration") ||
+    node.type === "EmptyStatement" ||
+    (node.type === "ExpressionStatement" && node.expression.type === "Literal");
   if (!tree.body.every(isDefinition)) return undefined;
   const idle = scope.variables.flatMap(({ name, defs: [{ node }], references }) => {
-    const { params } = node.init ?? node;
+    const value = /** @type {acorn.AnyNode} */ (("init" in node && node.init) || node);
     const isCalled = references.some((reference) => reference.isRead());
-    return params && !isCalled ? [{ name, parameters: params.map((parameter) => parameter.name) }] : [];
+    return "params" in value && !isCalled ? [{ name, parameters: value.params.map(identifierName) }] : [];
   });
   return idle.find(({ name }) => name === "main") ?? idle.at(-1);
 }
@@ -116,13 +194,15 @@ function idleFunction(tree, scope) {
 /**
  * Compiles a fragment. Returns what its notebook must know of it, and `run(scope, hooks)`.
  *
- * `run` looks up in `scope` the names that the fragment does not declare. First it passes accessors for those
- * that it declares to `hooks.share`. It passes what it awaits through `hooks.trace(line, value)`, and finds
- * `import()` and `import.meta` in `hooks.import` and `hooks.meta`.
+ * `run` looks up in `scope` the names that the fragment does not declare.
+ * @param {string} code
+ * @param {number} fragment
  */
 export function compile(code, fragment) {
   const tree = parseFragment(code);
-  const scope = analyze(tree, { ecmaVersion: 2025, sourceType: "module" }).globalScope.childScopes[0];
+  // Acorn's tree is an ESTree, with types of its own.
+  const estree = /** @type {Parameters<typeof analyze>[0]} */ (tree);
+  const [_globalScope, scope] = analyze(estree, { ecmaVersion: 2025, sourceType: "module" }).scopes;
   const accessors = scope.variables
     .filter(({ defs }) => defs[0].type !== "ImportBinding")
     .map(({ name }) => `get ${name}() { return ${name} }, set ${name}(_${name}) { ${name} = _${name} }`);
@@ -138,6 +218,8 @@ export function compile(code, fragment) {
     free: freeNames(scope),
     usesOlderApi: usesOlderApi(tree),
     idle: idleFunction(tree, scope),
+    /** @type {(names: object, hooks: Hooks) => Promise<unknown>} */
+    // biome-ignore lint/security/noGlobalEval: the sandbox exists to run the user's code.
     run: (names, hooks) => globalThis.eval(source.join("\n")).call(names, hooks)(),
   };
 }

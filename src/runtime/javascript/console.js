@@ -2,23 +2,39 @@
 
 import { format, inspect } from "node-inspect-extracted";
 
-/** Replaces the methods of the global console. `write(stream, text)` gets their output. */
+/** @import { Stream, Write } from "../types.js" */
+
+/**
+ * Replaces the methods of the global console. `write(stream, text)` gets their output.
+ * @param {Write} write
+ */
 export function installConsole(write) {
-  const [starts, counts] = [new Map(), new Map()];
+  /** @type {Map<string, number>} */
+  const starts = new Map();
+  /** @type {Map<string, number>} */
+  const counts = new Map();
   let indent = "";
+  /** @type {(stream: Stream) => (...values: unknown[]) => void} */
   const printer =
     (stream) =>
     (...values) => {
       write(stream, `${indent}${format(...values).replaceAll("\n", `\n${indent}`)}\n`);
     };
-  const [log, error] = [printer("stdout"), printer("stderr")];
+  const log = printer("stdout");
+  const error = printer("stderr");
 
+  /**
+   * @param {string} label
+   * @param {unknown[]} values
+   */
   function timeLog(label = "default", ...values) {
-    if (!starts.has(label)) return error(`Warning: No such label '${label}'`);
-    log("%s: %sms", label, Number((performance.now() - starts.get(label)).toFixed(3)), ...values);
+    const start = starts.get(label);
+    if (start === undefined) return error(`Warning: No such label '${label}'`);
+    log("%s: %sms", label, Number((performance.now() - start).toFixed(3)), ...values);
   }
 
-  Object.assign(console, {
+  /** @type {Partial<Console>} */
+  const methods = {
     log,
     info: log,
     debug: log,
@@ -42,6 +58,9 @@ export function installConsole(write) {
       if (values.length > 0) log(...values);
       indent += "  ";
     },
-    groupEnd: () => void (indent = indent.slice(2)),
-  });
+    groupEnd() {
+      indent = indent.slice(2);
+    },
+  };
+  Object.assign(console, methods);
 }

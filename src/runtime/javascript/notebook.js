@@ -6,12 +6,30 @@ import { compile } from "./compile.js";
 import { describe, notePlace, placesOf } from "./errors.js";
 import { errorHint, idleHint, syntaxHint } from "./hints.js";
 
+/** @import { Outcome, Write } from "../types.js" */
+/** @import { Hooks, Import } from "./compile.js" */
+/** @import { NodeModules } from "./node.js" */
+
+/** @typedef {SyntaxError & { pos: number, loc: { line: number, column: number } }} ParseError */
+
 /** What a specifier may have around the name of a package: a registry or `node:`, and a version. */
 const DECORATION = /^(node|npm|jsr):|(?<=.)@[^/]*$/g;
 const NO_NETWORK = "A program has no network. It reaches only the simulated cluster, with connect().";
 const OLDER_CLIENT = "This code is for the older package nats, so nc is a connection of that client.\n";
 
-/** Returns the end of a fragment that Acorn cannot parse, as the fields of the act `done`. */
+/**
+ * @param {unknown} error
+ * @returns {error is ParseError}
+ */
+const isParseError = (error) => error instanceof SyntaxError && "loc" in error;
+
+/**
+ * Returns the end of a fragment that Acorn cannot parse.
+ * @param {ParseError} error
+ * @param {string} code
+ * @param {number} fragment
+ * @returns {Outcome}
+ */
 function syntaxFailure({ message, pos, loc: { line, column } }, code, fragment) {
   const text = code.split("\n")[line - 1] ?? "";
   const error = notePlace(new SyntaxError(message.replace(` (${line}:${column})`, "")), fragment, line);
@@ -27,10 +45,17 @@ export class Notebook {
   #scope = Object.create(null);
   #modules;
   #write;
-  /** The connection from which we have made each `js` and `jsm`. */
+  /**
+   * The connection from which we have made each `js` and `jsm`.
+   * @type {WeakMap<object, { isClosed(): boolean }>}
+   */
   #provided = new WeakMap();
 
-  /** Takes Node's modules by their names, and `write(stream, text)` for notes. */
+  /**
+   * Takes Node's modules by their names, and `write(stream, text)` for notes.
+   * @param {NodeModules} nodeModules
+   * @param {Write} write
+   */
   constructor(nodeModules, write) {
     this.#modules = new Map(Object.entries({ ...CLIENTS, ...nodeModules }));
     this.#write = write;
@@ -44,12 +69,17 @@ export class Notebook {
       module,
       exports: module.exports,
       __dirname: "",
-      require: Object.assign((specifier) => this.#require(specifier), { main: module }),
+      require: Object.assign((/** @type {string} */ specifier) => this.#require(specifier), { main: module }),
       fetch: () => Promise.reject(new TypeError(NO_NETWORK)),
     });
   }
 
-  /** Runs a fragment to its end. Resolves to the fields `error` and `hint` of the act `done`. */
+  /**
+   * Runs a fragment to its end.
+   * @param {number} fragment
+   * @param {string} code
+   * @returns {Promise<Outcome>}
+   */
   async run(fragment, code) {
     let compiled;
     try {
@@ -59,13 +89,17 @@ export class Notebook {
       await compiled.run(this.#scope, this.#hooks(fragment));
       return { hint: compiled.idle && idleHint(compiled.idle, code) };
     } catch (error) {
-      if (!compiled && error.loc) return syntaxFailure(error, code, fragment);
+      if (!compiled && isParseError(error)) return syntaxFailure(error, code, fragment);
       const line = placesOf(error).find((place) => place.fragment === fragment)?.line;
       return { error: { text: `${describe(error)}\n`, line }, hint: errorHint(error) };
     }
   }
 
-  /** Returns the hooks that compile.js describes. */
+  /**
+   * Returns the hooks that compile.js describes.
+   * @param {number} fragment
+   * @returns {Hooks}
+   */
   #hooks(fragment) {
     return {
       share: (accessors) => this.#share(accessors),
@@ -78,13 +112,16 @@ export class Notebook {
     };
   }
 
-  /** Takes over the variables of a fragment. Until one has a value, the name keeps its earlier meaning. */
+  /**
+   * Takes over the variables of a fragment. Until one has a value, the name keeps its earlier meaning.
+   * @param {object} accessors
+   */
   #share(accessors) {
     for (const [name, { get, set }] of Object.entries(Object.getOwnPropertyDescriptors(accessors))) {
       const earlier = Object.getOwnPropertyDescriptor(this.#scope, name);
       const getOrEarlier = () => {
         try {
-          return get();
+          return get?.();
         } catch (error) {
           if (!earlier) throw error;
           return earlier.get ? earlier.get() : earlier.value;
@@ -94,10 +131,15 @@ export class Notebook {
     }
   }
 
+  /**
+   * @param {string} name
+   * @param {unknown} value
+   */
   #define(name, value) {
     Object.defineProperty(this.#scope, name, { value, writable: true, configurable: true });
   }
 
+  /** @param {string} specifier */
   #require(specifier) {
     const module = this.#modules.get(String(specifier).replace(DECORATION, ""));
     if (module) return module;
@@ -105,11 +147,19 @@ export class Notebook {
     throw new Error(`The package '${specifier}' is not available here. These are: ${known}.`);
   }
 
+  /**
+   * @param {string} specifier
+   * @returns {Record<string, unknown>}
+   */
   #namespace(specifier) {
     const module = this.#require(specifier);
     return { ...module, default: module };
   }
 
+  /**
+   * @param {Import} declaration
+   * @param {number} fragment
+   */
   #import({ from, line, names }, fragment) {
     try {
       const module = this.#namespace(from);
@@ -124,11 +174,16 @@ export class Notebook {
     }
   }
 
-  /** Makes `nc`, `js` and `jsm` if the fragment needs them, and has none or only those of a closed `nc`. */
+  /**
+   * Makes `nc`, `js` and `jsm` if the fragment needs them, and has none or only those of a closed `nc`.
+   * @param {ReturnType<typeof compile>} compiled
+   */
   async #provide({ free, usesOlderApi }) {
     const scope = this.#scope;
+    /** @param {object | undefined} value */
     const isStale = (value) => value === undefined || this.#provided.get(value)?.isClosed();
-    const needed = ["js", "jsm"].filter((name) => free.has(name) && isStale(scope[name]));
+    const names = /** @type {const} */ (["js", "jsm"]);
+    const needed = names.filter((name) => free.has(name) && isStale(scope[name]));
     if (!free.has("nc") && needed.length === 0) return;
 
     if (scope.nc === undefined || scope.nc.isClosed?.()) {

@@ -1,9 +1,22 @@
 // Python for the worker: starts Pyodide from the files that the page has passed in, and gives its turns to
 // the package in the folder windtunnel. xtask/python-runtime.mjs prepares the files.
 
+/** @import { LoadLanguage } from "../types.js" */
+
 const NATS = "/lib/nats.zip";
 const PACKAGES = "/lib/runtime";
 
+/**
+ * @param {Map<string, Blob>} files
+ * @param {string} name
+ */
+function fileNamed(files, name) {
+  const file = files.get(name);
+  if (!file) throw new Error(`The file ${name} is missing.`);
+  return file;
+}
+
+/** @param {Blob} file */
 async function importModule(file) {
   const url = URL.createObjectURL(new Blob([await file.arrayBuffer()], { type: "text/javascript" }));
   try {
@@ -13,19 +26,24 @@ async function importModule(file) {
   }
 }
 
-/** Starts Pyodide without a network. */
+/**
+ * Starts Pyodide without a network.
+ * @param {Map<string, Blob>} files
+ */
 async function startPyodide(files) {
   // Pyodide fetches its WebAssembly and its standard library, and refuses a worker that has importScripts.
-  const { fetch, importScripts } = globalThis;
+  const { fetch } = globalThis;
+  const importScripts = Reflect.get(globalThis, "importScripts");
   const headers = { "Content-Type": "application/wasm" };
-  globalThis.fetch = async (url) => new Response(files.get(String(url).split("/").pop()), { headers });
-  globalThis.importScripts = undefined;
+  globalThis.fetch = async (url) => new Response(files.get(String(url).split("/").pop() ?? ""), { headers });
+  Reflect.set(globalThis, "importScripts", undefined);
   try {
-    const { loadPyodide } = await importModule(files.get("pyodide.mjs"));
+    /** @type {typeof import("pyodide")} */
+    const { loadPyodide } = await importModule(fileNamed(files, "pyodide.mjs"));
     return await loadPyodide({
       indexURL: "https://runtime.invalid/",
-      createPyodideModule: (await importModule(files.get("pyodide.asm.mjs"))).default,
-      lockFileContents: await files.get("pyodide-lock.json").text(),
+      createPyodideModule: (await importModule(fileNamed(files, "pyodide.asm.mjs"))).default,
+      lockFileContents: await fileNamed(files, "pyodide-lock.json").text(),
       env: { PYTHONHASHSEED: "0", PYTHONDONTWRITEBYTECODE: "1", PYTHONPATH: `${NATS}:${PACKAGES}` },
     });
   } finally {
@@ -33,12 +51,12 @@ async function startPyodide(files) {
   }
 }
 
-/** Loads Python, as worker.js expects of a language. */
+/** @type {LoadLanguage} Loads Python, as worker.js expects of a language. */
 export async function load(files, host) {
   const pyodide = await startPyodide(files);
-  pyodide.FS.writeFile(NATS, new Uint8Array(await files.get("nats.zip").arrayBuffer()));
+  pyodide.FS.writeFile(NATS, new Uint8Array(await fileNamed(files, "nats.zip").arrayBuffer()));
   pyodide.FS.mkdirTree(`${PACKAGES}/windtunnel`);
-  const modules = JSON.parse(await files.get("windtunnel.json").text());
+  const modules = JSON.parse(await fileNamed(files, "windtunnel.json").text());
   for (const [name, source] of Object.entries(modules)) {
     pyodide.FS.writeFile(`${PACKAGES}/windtunnel/${name}`, source);
   }

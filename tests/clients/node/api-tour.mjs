@@ -14,18 +14,18 @@ import { connect, headers } from "@nats-io/transport-node";
 const decoder = new TextDecoder();
 const sections = {};
 
-function say(...what) {
+function report(...what) {
   const words = what.map((word) => (typeof word === "string" ? word : JSON.stringify(word)));
-  console.log("  " + words.join(" "));
+  console.log(`  ${words.join(" ")}`);
 }
 
 /** Says what an error says. */
-async function attempt(what, act) {
+async function reportOutcome(what, call) {
   try {
-    say(what, "->", (await act()) ?? null);
+    report(what, "->", (await call()) ?? null);
   } catch (error) {
     const code = error.api_error?.err_code ?? error.code;
-    say(what, "->", error.name, error.message, ...(code ? [code] : []));
+    report(what, "->", error.name, error.message, ...(code ? [code] : []));
   }
 }
 
@@ -62,48 +62,48 @@ const pause = (span) => new Promise((done) => setTimeout(done, span));
 async function state(manager, stream) {
   const { state, config } = await manager.streams.info(stream);
   const { messages, bytes, first_seq, last_seq, num_deleted, num_subjects, consumer_count } = state;
-  say(stream, { messages, bytes, first_seq, last_seq, num_deleted, num_subjects, consumer_count });
+  report(stream, { messages, bytes, first_seq, last_seq, num_deleted, num_subjects, consumer_count });
   const { metadata: _, ...told } = config;
-  say("config", told);
+  report("config", told);
 }
 
 sections.key_value = async ({ kvm, manager }) => {
   const kv = await kvm.create("CONFIG", { history: 3, description: "all there is", maxValueSize: 64 });
   await state(manager, "KV_CONFIG");
-  say(await kv.put("a", "1"), await kv.put("a", "2"), await kv.create("b.c", "x"));
-  say(entry(await kv.get("a")), "|", entry(await kv.get("a", { revision: 1 })));
-  say(await kv.update("a", "3", 2));
-  await attempt("stale", () => kv.update("a", "4", 2));
-  await attempt("put of a revision", () => kv.put("a", "4", { previousSeq: 2 }));
-  await attempt("exists", () => kv.create("a", "4"));
-  await attempt("too large", () => kv.put("a", "x".repeat(100)));
-  await attempt("no such key", async () => entry(await kv.get("nothing")));
-  await attempt("no such revision", async () => entry(await kv.get("a", { revision: 9 })));
-  await attempt("revision of another key", async () => entry(await kv.get("a", { revision: 3 })));
+  report(await kv.put("a", "1"), await kv.put("a", "2"), await kv.create("b.c", "x"));
+  report(entry(await kv.get("a")), "|", entry(await kv.get("a", { revision: 1 })));
+  report(await kv.update("a", "3", 2));
+  await reportOutcome("stale", () => kv.update("a", "4", 2));
+  await reportOutcome("put of a revision", () => kv.put("a", "4", { previousSeq: 2 }));
+  await reportOutcome("exists", () => kv.create("a", "4"));
+  await reportOutcome("too large", () => kv.put("a", "x".repeat(100)));
+  await reportOutcome("no such key", async () => entry(await kv.get("nothing")));
+  await reportOutcome("no such revision", async () => entry(await kv.get("a", { revision: 9 })));
+  await reportOutcome("revision of another key", async () => entry(await kv.get("a", { revision: 3 })));
   for (const key of ["a key", "", ".a", "a.", "a*", "a>"])
-    await attempt(`key "${key}"`, () => kv.put(key, "x"));
-  say((await all(await kv.keys())).sort(), await all(await kv.keys("b.*")));
-  say((await all(await kv.history({ key: "a" }))).map(change));
+    await reportOutcome(`key "${key}"`, () => kv.put(key, "x"));
+  report((await all(await kv.keys())).sort(), await all(await kv.keys("b.*")));
+  report((await all(await kv.history({ key: "a" }))).map(change));
   await kv.delete("a");
-  say(entry(await kv.get("a")), (await all(await kv.keys())).sort());
-  await attempt("delete of a revision", () => kv.delete("b.c", { previousSeq: 1 }));
-  say(await kv.create("a", "again"));
+  report(entry(await kv.get("a")), (await all(await kv.keys())).sort());
+  await reportOutcome("delete of a revision", () => kv.delete("b.c", { previousSeq: 1 }));
+  report(await kv.create("a", "again"));
   await kv.purge("a");
-  say((await all(await kv.history({ key: "a" }))).map(change));
-  say(await kv.create("a", "and again"), entry(await kv.get("a")));
+  report((await all(await kv.history({ key: "a" }))).map(change));
+  report(await kv.create("a", "and again"), entry(await kv.get("a")));
   const { bucket, values, history, ttl, size, replicas, description } = await kv.status();
-  say(bucket, values, history, ttl, size, replicas, description);
-  await attempt(
+  report(bucket, values, history, ttl, size, replicas, description);
+  await reportOutcome(
     "other settings",
     async () => (await (await kvm.create("CONFIG", { history: 5 })).status()).history,
   );
-  say(await kv.destroy());
-  await attempt("gone", async () => (await (await kvm.open("CONFIG")).status()).values);
-  await attempt(
+  report(await kv.destroy());
+  await reportOutcome("gone", async () => (await (await kvm.open("CONFIG")).status()).values);
+  await reportOutcome(
     "too much history",
     async () => (await (await kvm.create("LONG", { history: 65 })).status()).history,
   );
-  await attempt("bad bucket", () => kvm.create("a.b"));
+  await reportOutcome("bad bucket", () => kvm.create("a.b"));
 };
 
 sections.key_value_watch = async ({ kvm }) => {
@@ -131,41 +131,41 @@ sections.key_value_watch = async ({ kvm }) => {
   await kv.delete("db.port");
   for (const [name, watch] of watches) {
     const count = counts[name] ?? (name === "headers only" ? 4 : 5);
-    say(name, (await take(watch, count)).map(change));
+    report(name, (await take(watch, count)).map(change));
   }
   const fast = await kv.watch({ key: "many" });
   for (let n = 0; n < 50; n += 1) await kv.put("many", String(n));
-  say((await take(fast, 50)).map((one) => one.string()).join());
+  report((await take(fast, 50)).map((one) => one.string()).join());
   await kv.destroy();
 };
 
 sections.key_value_time_to_live = async ({ kvm, manager }) => {
   const short = await kvm.create("SHORT", { ttl: 1000 });
   await short.put("a", "1");
-  say(entry(await short.get("a")));
+  report(entry(await short.get("a")));
   await pause(1600);
-  say(entry(await short.get("a")), (await short.status()).values);
+  report(entry(await short.get("a")), (await short.status()).values);
   await short.destroy();
   const kv = await kvm.create("LIMIT", { markerTTL: 2000, history: 2 });
   await state(manager, "KV_LIMIT");
-  say(await kv.create("a", "1", "1s"), await kv.create("b", "2"));
+  report(await kv.create("a", "1", "1s"), await kv.create("b", "2"));
   const watch = await kv.watch();
   await pause(1700);
-  say(entry(await kv.get("a")), entry(await kv.get("b")));
+  report(entry(await kv.get("a")), entry(await kv.get("b")));
   await kv.purge("b", { ttl: "1s" });
-  say((await take(watch, 4)).map((one) => `${one.isUpdate} ${one.key} ${one.operation} ${one.revision}`));
+  report((await take(watch, 4)).map((one) => `${one.isUpdate} ${one.key} ${one.operation} ${one.revision}`));
   await kv.destroy();
 };
 
 sections.key_value_many = async ({ kvm, manager }) => {
   const kv = await kvm.create("MANY", { storage: "memory", metadata: { team: "shop" }, allow_direct: true });
   await Promise.all(Array.from({ length: 100 }, (_, n) => kv.put(`key.${n % 10}`, `value ${n}`)));
-  say((await all(await kv.keys())).length);
+  report((await all(await kv.keys())).length);
   const race = await Promise.allSettled([1, 2, 3].map((n) => kv.create("leader", String(n))));
-  say(race.map((one) => one.status).sort());
+  report(race.map((one) => one.status).sort());
   await kvm.create("OTHER");
   const buckets = (await all(kvm.list())).map((one) => `${one.bucket} ${one.values} ${one.history}`);
-  say(buckets.sort());
+  report(buckets.sort());
   await state(manager, "KV_MANY");
 };
 
@@ -182,48 +182,50 @@ sections.objects = async ({ objm, manager }) => {
   const store = await objm.create("FILES", { description: "files", storage: "file" });
   await state(manager, "OBJ_FILES");
   const data = bytes(300_000);
-  say(object(await store.putBlob({ name: "big" }, data)));
+  report(object(await store.putBlob({ name: "big" }, data)));
   const read = await store.getBlob("big");
-  say("the same", Buffer.compare(read, data) === 0);
+  report("the same", Buffer.compare(read, data) === 0);
   const h = headers();
   h.append("K", "v");
   const meta = { name: "big", description: "replaced", headers: h, options: { max_chunk_size: 4 } };
-  say(object(await store.putBlob(meta, new TextEncoder().encode("small now"))));
-  say(decoder.decode(await store.getBlob("big")));
-  say(object(await store.putBlob({ name: "other", metadata: { a: "b" } }, new Uint8Array(0))));
-  await attempt("wrong revision", () => store.putBlob({ name: "other" }, data, { previousRevision: 1 }));
+  report(object(await store.putBlob(meta, new TextEncoder().encode("small now"))));
+  report(decoder.decode(await store.getBlob("big")));
+  report(object(await store.putBlob({ name: "other", metadata: { a: "b" } }, new Uint8Array(0))));
+  await reportOutcome("wrong revision", () =>
+    store.putBlob({ name: "other" }, data, { previousRevision: 1 }),
+  );
   await state(manager, "OBJ_FILES");
-  say((await store.list()).map((info) => info.name).sort());
+  report((await store.list()).map((info) => info.name).sort());
   await store.update("other", { name: "renamed", description: "another name" });
-  say(object(await store.info("renamed")), object(await store.info("other")));
-  await attempt("name taken", () => store.update("renamed", { name: "big" }));
-  say(await store.delete("renamed"));
-  await attempt("deleted", async () => object(await store.info("renamed")));
-  await attempt("data of it", async () => store.getBlob("renamed"));
-  await attempt("never", async () => object(await store.info("never")));
+  report(object(await store.info("renamed")), object(await store.info("other")));
+  await reportOutcome("name taken", () => store.update("renamed", { name: "big" }));
+  report(await store.delete("renamed"));
+  await reportOutcome("deleted", async () => object(await store.info("renamed")));
+  await reportOutcome("data of it", async () => store.getBlob("renamed"));
+  await reportOutcome("never", async () => object(await store.info("never")));
   const status = await store.status();
-  say(status.bucket, status.size, status.storage, status.replicas, status.sealed, status.description);
-  say((await store.seal()).sealed);
-  await attempt("sealed", () => store.putBlob({ name: "more" }, data));
-  await attempt("sealed delete", () => store.delete("big"));
-  say(await store.destroy());
-  await attempt("gone", async () => (await (await objm.open("FILES")).status()).size);
+  report(status.bucket, status.size, status.storage, status.replicas, status.sealed, status.description);
+  report((await store.seal()).sealed);
+  await reportOutcome("sealed", () => store.putBlob({ name: "more" }, data));
+  await reportOutcome("sealed delete", () => store.delete("big"));
+  report(await store.destroy());
+  await reportOutcome("gone", async () => (await (await objm.open("FILES")).status()).size);
 };
 
 sections.object_links = async ({ objm }) => {
   const a = await objm.create("A");
   const b = await objm.create("B");
   const info = await a.putBlob({ name: "origin" }, new TextEncoder().encode("the data"));
-  say(object(await a.link("near", info)), decoder.decode(await a.getBlob("near")));
-  say(object(await b.link("far", info)), decoder.decode(await b.getBlob("far")));
-  say(object(await b.linkStore("all", a)));
-  await attempt("data of a store", () => b.getBlob("all"));
-  await attempt("link to a link", async () => a.link("twice", await a.info("near")));
-  await attempt("over an object", () => a.link("origin", info));
+  report(object(await a.link("near", info)), decoder.decode(await a.getBlob("near")));
+  report(object(await b.link("far", info)), decoder.decode(await b.getBlob("far")));
+  report(object(await b.linkStore("all", a)));
+  await reportOutcome("data of a store", () => b.getBlob("all"));
+  await reportOutcome("link to a link", async () => a.link("twice", await a.info("near")));
+  await reportOutcome("over an object", () => a.link("origin", info));
   await a.delete("origin");
-  await attempt("dangling", () => b.getBlob("far"));
-  await attempt("link to deleted", async () => a.link("late", { ...info, deleted: true }));
-  say((await all(objm.list())).map((one) => `${one.bucket} ${one.streamInfo.state.messages}`).sort());
+  await reportOutcome("dangling", () => b.getBlob("far"));
+  await reportOutcome("link to deleted", async () => a.link("late", { ...info, deleted: true }));
+  report((await all(objm.list())).map((one) => `${one.bucket} ${one.streamInfo.state.messages}`).sort());
 };
 
 sections.object_watch = async ({ objm }) => {
@@ -236,8 +238,8 @@ sections.object_watch = async ({ objm }) => {
   const past = await store.watch({ includeHistory: true, ignoreDeletes: true });
   await pause(100);
   await store.putBlob({ name: "one" }, bytes(140_000));
-  say((await take(plain, 3)).map(told));
-  say((await take(past, 2)).map(told));
+  report((await take(plain, 3)).map(told));
+  report((await take(past, 2)).map(told));
 };
 
 async function clean(manager) {
@@ -258,7 +260,7 @@ for (const [name, section] of Object.entries(sections)) {
   try {
     await section({ kvm: new Kvm(js), objm: new Objm(js), manager });
   } catch (error) {
-    say("ended by", error.name, error.message);
+    report("ended by", error.name, error.message);
   }
   clearTimeout(late);
   await clean(manager);

@@ -8,7 +8,7 @@
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 
-const folder = pathToFileURL(process.argv[2] + "/").href;
+const folder = pathToFileURL(`${process.argv[2]}/`).href;
 
 // A program whose time is over goes on until its server forgets it; its errors are no longer of interest.
 process.on("unhandledRejection", () => {});
@@ -30,6 +30,6 @@ for await (const line of createInterface({ input: process.stdin })) {
     over,
   ]);
   clearTimeout(timer);
-  console.log("@ " + ended.replaceAll("\n", " "));
+  console.log(`@ ${ended.replaceAll("\n", " ")}`);
 }
 process.exit(0);

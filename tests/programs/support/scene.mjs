@@ -30,13 +30,13 @@ export class Scene {
     while (commands.length > 0) {
       this.#engine.stdin.write(`${JSON.stringify(commands.shift())}\n`);
       state = JSON.parse((await this.#lines.next()).value);
-      for (const task of state.commands) commands.push(...(await this.#serve(task)));
+      for (const task of state.commands) commands.push(...(await this.#execute(task)));
     }
     return state;
   }
 
-  /** Carries out a command for a worker. Resolves to the commands that tell the engine of its reply. */
-  async #serve({ command, worker, language, json }) {
+  /** Executes a command for a worker. Resolves to the commands that tell the engine of its reply. */
+  async #execute({ command, worker, language, json }) {
     const thread = this.#workers.get(worker);
     if (command === "send") return [{ do: "reply", worker, json: await thread.send(json) }];
     if (command === "spawn") this.#workers.set(worker, await this.#startWorker(language));

@@ -1,10 +1,10 @@
-"""The functions of the standard library that block, and their twins."""
+"""The functions of the standard library that block, and their async variants."""
 
 import asyncio
 import builtins
 import time
 
-from . import fragment, host, twins
+from . import async_variants, fragment, host
 
 # The names under which they are called. In a coroutine, only those that do not run an event loop work.
 NAMES_IN_COROUTINES = frozenset({"sleep", "input"})
@@ -64,7 +64,7 @@ async def _run(main, **_options):
 async def _sleep(seconds):
     if seconds < 0:
         raise ValueError("sleep length must be non-negative")
-    if twins.in_thread.get():
+    if async_variants.in_thread.get():
         return await asyncio.sleep(seconds)
     try:
         await asyncio.get_running_loop().freeze(seconds)
@@ -82,13 +82,13 @@ async def _input(prompt=""):
     await asyncio.Future()
 
 
-@twins.has_twin(_sleep)
+@async_variants.has_variant(_sleep)
 def sleep(seconds):
     """Stands in for `time.sleep`, which would spin."""
     host.skip(seconds)
 
 
-@twins.has_twin(_input)
+@async_variants.has_variant(_input)
 def input(prompt=""):
     """Stands in for `input`."""
     raise EOFError("a program has no keyboard here")
@@ -96,13 +96,13 @@ def input(prompt=""):
 
 def install():
     """Replaces what Pyodide or the standard library would do."""
-    asyncio.run = twins.has_twin(_run)(asyncio.runners.run)
-    twins.has_twin(_run_main)(asyncio.Runner.run)
-    twins.has_twin(_run_until_complete)(asyncio.BaseEventLoop.run_until_complete)
-    twins.has_twin(_run_forever)(asyncio.BaseEventLoop.run_forever)
+    asyncio.run = async_variants.has_variant(_run)(asyncio.runners.run)
+    async_variants.has_variant(_run_main)(asyncio.Runner.run)
+    async_variants.has_variant(_run_until_complete)(asyncio.BaseEventLoop.run_until_complete)
+    async_variants.has_variant(_run_forever)(asyncio.BaseEventLoop.run_forever)
     # A runner would close the loop that all fragments share.
     asyncio.Runner.close = lambda runner: None
-    asyncio.to_thread = twins.to_thread
+    asyncio.to_thread = async_variants.to_thread
     time.sleep = sleep
     builtins.input = input
 

@@ -1,4 +1,5 @@
-"""The worker around Python: its clock, and the acts of a turn (crates/engine/src/client/program/protocol.rs)."""
+"""The worker around Python: its clock, and the effects of a turn
+(crates/engine/src/client/program/protocol.rs)."""
 
 import io
 import sys
@@ -28,9 +29,9 @@ def to_object(fields):
     return to_js(fields, dict_converter=Object.fromEntries)
 
 
-def act(kind, **fields):
-    """Adds an act to the reply."""
-    windtunnel_host.act(to_object({"act": kind, **fields}))
+def add_effect(kind, **fields):
+    """Adds an effect to the reply."""
+    windtunnel_host.addEffect(to_object({"act": kind, **fields}))
 
 
 def note(sentence):
@@ -38,7 +39,7 @@ def note(sentence):
     if sentence not in _noted:
         _noted.add(sentence)
         flush()
-        act("output", stream="note", text=f"{sentence}\n")
+        add_effect("output", stream="note", text=f"{sentence}\n")
 
 
 class _Output(io.RawIOBase):
@@ -49,7 +50,7 @@ class _Output(io.RawIOBase):
         return True
 
     def write(self, data):
-        act("output", stream=self.name, text=str(data, "utf-8", "replace"))
+        add_effect("output", stream=self.name, text=str(data, "utf-8", "replace"))
         return len(data)
 
 

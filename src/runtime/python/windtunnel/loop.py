@@ -9,7 +9,7 @@ import heapq
 import math
 import signal
 
-from . import fragment, host, lines, network, twins
+from . import async_variants, fragment, host, lines, network
 
 # A program that polls or floods never waits. After this much in one turn, the world moves on for a pause.
 _CALLBACKS_PER_TURN = 5000
@@ -107,7 +107,7 @@ class Loop(asyncio.BaseEventLoop):
         return await self.network.connect(protocol, host, port), protocol
 
     def run_in_executor(self, executor, func, *args):
-        return self.create_task(twins.to_thread(func, *args))
+        return self.create_task(async_variants.to_thread(func, *args))
 
     def add_signal_handler(self, sig, callback, *args):
         context = contextvars.copy_context()

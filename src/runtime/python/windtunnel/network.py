@@ -6,7 +6,7 @@ import itertools
 
 from . import fragment, host, lines
 
-# More commands than this in one write all get the line of the first, since a reply has room for few acts.
+# More commands than this in one write all get the line of the first, since a reply has room for few effects.
 _MAX_SOURCES = 10_000
 
 
@@ -61,12 +61,12 @@ class Connection(asyncio.Transport):
     def _send(self, data, source):
         if data and not self._is_closing:
             self._network.sent += len(data)
-            host.act("bytes", conn=self._number, bytes=data, source=source)
+            host.add_effect("bytes", conn=self._number, bytes=data, source=source)
 
     def close(self):
         if not self._is_closing:
             self._end()
-            host.act("close", conn=self._number)
+            host.add_effect("close", conn=self._number)
             self._loop.call_soon(self._protocol.connection_lost, None)
 
     abort = close
@@ -99,7 +99,7 @@ class Network:
         number = len(self._connections)
         connection = Connection(self, number, (hostname, port), protocol)
         self._connections.append(connection)
-        host.act("open", conn=number, host=str(hostname or "localhost"), port=int(port or 4222))
+        host.add_effect("open", conn=number, host=str(hostname or "localhost"), port=int(port or 4222))
         try:
             if await connection.accepted:
                 return connection

@@ -89,7 +89,7 @@ class Program:
                 self._exit(fragment)
             self._running.remove(fragment)
             host.flush()
-            host.act("done", fragment=fragment.number, **outcome)
+            host.add_effect("done", fragment=fragment.number, **outcome)
 
     def _outcome_of(self, error, fragment):
         error = thrown_with(error) or error

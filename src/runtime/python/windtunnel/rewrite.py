@@ -1,17 +1,17 @@
 """Compiles a fragment so that it awaits where it would block. All lines keep their numbers.
 
 A call that may block, `f(x)`, becomes `await __awaitable__(f)(x)`. Its name only makes it a candidate:
-whether `f` has a twin is decided when it is called.
+whether `f` has an async variant is decided when it is called.
 """
 
 import ast
 import copy
 import warnings
 
-from . import blocking, twins
+from . import async_variants, blocking
 
 # The names that rewritten code needs.
-BUILTINS = {"__awaitable__": twins.awaitable, "__has_twin__": twins.has_twin}
+BUILTINS = {"__awaitable__": async_variants.awaitable, "__has_variant__": async_variants.has_variant}
 
 _FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 # In these, `await` is not allowed, or would change the meaning.
@@ -96,11 +96,11 @@ class Rewriter(ast.NodeTransformer):
     def visit_FunctionDef(self, node):
         if not self._blocks(node):
             return self._visit_scope(node)
-        # The twin comes first, under the same name, so that tracebacks show that name.
-        twin = ast.AsyncFunctionDef(node.name, node.args, node.body, [], type_params=node.type_params)
-        twin = self._visit_coroutine(ast.copy_location(copy.deepcopy(twin), node), self._blocking)
-        node.decorator_list.append(_call("__has_twin__", ast.Name(node.name, ast.Load())))
-        return [twin, self._visit_scope(node)]
+        # The variant comes first, under the same name, so that tracebacks show that name.
+        variant = ast.AsyncFunctionDef(node.name, node.args, node.body, [], type_params=node.type_params)
+        variant = self._visit_coroutine(ast.copy_location(copy.deepcopy(variant), node), self._blocking)
+        node.decorator_list.append(_call("__has_variant__", ast.Name(node.name, ast.Load())))
+        return [variant, self._visit_scope(node)]
 
     def visit_Await(self, node):
         # What is awaited already does not block.
