@@ -2,15 +2,18 @@
 // own height, follows the page's dark mode and fires DOM events. embed.d.ts describes it.
 // It loads as a classic script or as a module, and needs nothing inline, so it suits a strict policy.
 
+/** @import { Content, Report, Theme, WindTunnelElement } from "./embed.js" */
+
 (() => {
   if (!globalThis.customElements || customElements.get("wind-tunnel")) return;
 
   // A module has no current script, and a classic script may not mention import.meta.
-  const SITE = document.currentScript?.src || /\bhttps?:\/\/.+?(?=:\d+:\d+)/.exec(new Error().stack)?.[0];
+  const script = /** @type {HTMLScriptElement | null} */ (document.currentScript);
+  const SITE = script?.src || /\bhttps?:\/\/.+?(?=:\d+:\d+)/.exec(new Error().stack ?? "")?.[0];
   /** The attributes that choose the frame's address. */
   const CONTENT = ["lesson", "scene", "demo", "link", "src", "panels", "start", "present", "tick"];
   /** The time that a loaded frame has to say that it is ours, in milliseconds. */
-  const PATIENCE_MS = 3000;
+  const READY_TIMEOUT_MS = 3000;
   const STYLE = `
     :host { display: block; width: 100% }
     :host([hidden]), [hidden] { display: none }
@@ -30,33 +33,53 @@
   };
   const prefersDark = matchMedia("(prefers-color-scheme: dark)");
 
-  /** Returns an element and all those around it, also beyond shadow roots. */
-  const lineage = (element) =>
-    element ? [element, ...lineage(element.parentElement ?? element.parentNode?.host)] : [];
+  /**
+   * Returns an element and all those around it, also beyond shadow roots.
+   * @param {Element} element
+   * @returns {Element[]}
+   */
+  function selfAndAncestors(element) {
+    const { parentElement, parentNode } = element;
+    const parent = parentNode instanceof ShadowRoot ? parentNode.host : parentElement;
+    return parent ? [element, ...selfAndAncestors(parent)] : [element];
+  }
 
-  /** Returns the theme of the page around an element: by its switch, its color-scheme, or the system's. */
+  /**
+   * Returns the theme of the page around an element: by its switch, its color-scheme, or the system's.
+   * @param {Element} element
+   */
   function themeAround(element) {
-    const switched = lineage(element).find((one) => one.matches(`${SWITCHES.dark}, ${SWITCHES.light}`));
+    const switched = selfAndAncestors(element).find((one) =>
+      one.matches(`${SWITCHES.dark}, ${SWITCHES.light}`),
+    );
     if (switched) return switched.matches(SWITCHES.dark) ? "dark" : "light";
     const declared =
       getComputedStyle(element).colorScheme.replace("normal", "") ||
-      (document.querySelector("meta[name=color-scheme]")?.content ?? "");
+      (document.querySelector("meta[name=color-scheme]")?.getAttribute("content") ?? "");
     const schemes = ["dark", "light"].filter((scheme) => declared.includes(scheme));
     if (schemes.length === 1) return schemes[0];
     return prefersDark.matches ? "dark" : "light";
   }
 
-  /** Returns a name that tells an element from all others in this tab, and is the same after a reload. */
+  /**
+   * Returns a name that tells an element from all others in this tab, and is the same after a reload.
+   * @param {WindTunnelElement} element
+   */
   function nameOf(element) {
     // Some sites have their page's path in the fragment.
     const route = /^#!?\/[^?#]*/.exec(location.hash)?.[0] ?? "";
-    const place = [...element.getRootNode().querySelectorAll("wind-tunnel")].indexOf(element);
+    const root = /** @type {ParentNode} */ (element.getRootNode());
+    const place = [...root.querySelectorAll("wind-tunnel")].indexOf(element);
     return `${location.pathname}${location.search}${route} ${element.id || place}`;
   }
 
-  /** Returns the text of a lesson on the host's site, or throws what its author should do. */
+  /**
+   * Returns the text of a lesson on the host's site, or throws what its author should do.
+   * @param {string} src
+   */
   async function fetchLesson(src) {
     const url = new URL(src, document.baseURI);
+    /** @param {string} why */
     const error = (why) => new Error(`The lesson ${url} cannot be loaded. ${why}`);
     if (url.protocol === "file:") {
       throw error("Browsers do not let a page read files. Serve the folder: python3 -m http.server");
@@ -70,7 +93,10 @@
     throw error("It is a web page, not Markdown. If your site converts .md files, name it .txt.");
   }
 
-  /** Uses the page's local storage. A sandboxed page has none, and a full one throws. */
+  /**
+   * Uses the page's local storage. A sandboxed page has none, and a full one throws.
+   * @param {(storage: Storage) => unknown} use
+   */
   function withStorage(use) {
     try {
       return use(localStorage);
@@ -79,34 +105,44 @@
     }
   }
 
+  /** @implements {WindTunnelElement} */
   class WindTunnel extends HTMLElement {
     static observedAttributes = [...CONTENT, "theme", "title"];
 
+    #root = this.attachShadow({ mode: "open" });
     #size = new CSSStyleSheet();
     #switches = new MutationObserver(() => this.#sendTheme());
-    /** Ends all listening when the element leaves the page. */
+    /** @type {AbortController | undefined} Ends all listening when the element leaves the page. */
     #connection;
+    /** @type {HTMLIFrameElement | undefined} */
     #frame;
-    /** The line for the tick, if the element has one. */
+    /** @type {HTMLElement | undefined} The line for the tick, if the element has one. */
     #tick;
-    /** The message that opens the lesson of `src`, once it is fetched. */
+    /** @type {object | undefined} The message that opens the lesson of `src`, once it is fetched. */
     #lesson;
     /** True once the frame listens, once it has all it needs for the host's messages, and once it runs. */
-    #isHeard = false;
+    #isListening = false;
     #isReady = false;
     #isRunning = false;
-    /** The messages that the engine has not had. After "Try again", the frame needs them once more. */
+    /**
+     * The messages that the engine has not had. After "Try again", the frame needs them once more.
+     * @type {object[]}
+     */
     #outbox = [];
-    /** The calls of getState that wait for their reply, by id. */
-    #asked = new Map();
+    /**
+     * The calls of getState that wait for their reply, by id.
+     * @type {Map<Report["id"], { resolve(state: string): void, reject(error: Error): void }>}
+     */
+    #stateRequests = new Map();
     #ids = 0;
+    /** @type {string | undefined} */
     #theme;
 
     constructor() {
       super();
       const style = new CSSStyleSheet();
       style.replaceSync(STYLE);
-      this.attachShadow({ mode: "open" }).adoptedStyleSheets = [style, this.#size];
+      this.#root.adoptedStyleSheets = [style, this.#size];
     }
 
     connectedCallback() {
@@ -114,17 +150,22 @@
       const { signal } = this.#connection;
       addEventListener("message", (event) => this.#receive(event), { signal });
       prefersDark.addEventListener("change", () => this.#sendTheme(), { signal });
-      for (const around of lineage(this)) this.#switches.observe(around, { attributes: true });
+      for (const around of selfAndAncestors(this)) this.#switches.observe(around, { attributes: true });
       this.#render();
     }
 
     disconnectedCallback() {
-      this.#connection.abort();
+      this.#connection?.abort();
       this.#switches.disconnect();
       this.#clear("The element has left the page.");
       this.#connection = undefined;
     }
 
+    /**
+     * @param {string} name
+     * @param {string | null} before
+     * @param {string | null} now
+     */
     attributeChangedCallback(name, before, now) {
       if (!this.#connection || before === now) return;
       if (CONTENT.includes(name)) this.#render();
@@ -137,30 +178,36 @@
     pause() {
       this.#send({ type: "pause" });
     }
+    /** @param {number} [step] */
     step(step) {
       this.#send({ type: "step", step });
     }
+    /** @param {Content} what */
     open(what) {
       this.#send({ ...what, type: "open" });
     }
+    /** @param {Theme} theme */
     setTheme(theme) {
       this.setAttribute("theme", theme);
     }
+    /** @param {string} state */
     setState(state) {
       this.#send({ type: "setState", state });
     }
 
+    /** @returns {Promise<string>} */
     getState() {
-      if (this.#connection && !this.#frame) return Promise.reject(new Error(this.shadowRoot.textContent));
+      if (this.#connection && !this.#frame) return Promise.reject(new Error(this.#root.textContent));
       const id = ++this.#ids;
       this.#send({ type: "getState", id });
-      return new Promise((resolve, reject) => this.#asked.set(id, { resolve, reject }));
+      return new Promise((resolve, reject) => this.#stateRequests.set(id, { resolve, reject }));
     }
 
     /** Shows a new frame. A new address for the old one would add to the page's history. */
     #render() {
       if (this.#frame) this.#clear("The element shows something else now.");
-      const frame = (this.#frame = document.createElement("iframe"));
+      const frame = document.createElement("iframe");
+      this.#frame = frame;
       this.#theme = this.#wantedTheme();
       // The frame keeps its step under this name.
       const src = this.getAttribute("src");
@@ -170,15 +217,15 @@
       frame.allow = "fullscreen; clipboard-write";
       frame.src = this.#address();
       const check = () => {
-        if (frame !== this.#frame || this.#isHeard) return;
+        if (frame !== this.#frame || this.#isListening) return;
         this.#fail(
           `Windtunnel does not answer at ${frame.src.split("?")[0]}. Check the name in this ` +
             "element, and that this page's Content-Security-Policy allows that site in frame-src.",
         );
       };
-      frame.addEventListener("load", () => setTimeout(check, PATIENCE_MS));
+      frame.addEventListener("load", () => setTimeout(check, READY_TIMEOUT_MS));
       this.#setHeight(520);
-      this.shadowRoot.replaceChildren(frame);
+      this.#root.replaceChildren(frame);
       if (this.hasAttribute("tick")) this.#addTick();
       if (src === null) return;
       fetchLesson(src).then(
@@ -194,11 +241,12 @@
     #addTick() {
       this.#tick = document.createElement("div");
       this.#tick.setAttribute("role", "status");
-      this.shadowRoot.append(this.#tick);
+      this.#root.append(this.#tick);
       if (withStorage((storage) => storage.getItem(this.#tickKey()))) this.#showTick();
     }
 
     #showTick() {
+      if (!this.#tick) return;
       this.#tick.textContent = "\u2713 Lesson completed";
       withStorage((storage) => storage.setItem(this.#tickKey(), "yes"));
     }
@@ -210,41 +258,46 @@
       return `windtunnel.completed ${src === null ? lesson : new URL(src, document.baseURI)}`;
     }
 
+    /** @param {string} why */
     #clear(why) {
-      for (const { reject } of this.#asked.values()) reject(new Error(why));
-      this.#asked.clear();
+      for (const { reject } of this.#stateRequests.values()) reject(new Error(why));
+      this.#stateRequests.clear();
       this.#outbox = [];
       this.#frame = this.#lesson = this.#tick = undefined;
-      this.#isHeard = this.#isReady = this.#isRunning = false;
-      this.shadowRoot.replaceChildren();
+      this.#isListening = this.#isReady = this.#isRunning = false;
+      this.#root.replaceChildren();
     }
 
-    /** Shows an error in place of the frame, and fires it. */
+    /**
+     * Shows an error in place of the frame, and fires it.
+     * @param {string} message
+     */
     #fail(message) {
       this.#clear(message);
       const alert = document.createElement("p");
       alert.setAttribute("role", "alert");
       alert.textContent = message;
       this.#size.replaceSync("");
-      this.shadowRoot.append(alert);
+      this.#root.append(alert);
       this.#fire({ windtunnel: 1, type: "error", message });
     }
 
     #address() {
       // A link is a whole address from Share, or only what follows its "s=".
-      const link = this.getAttribute("link");
+      const link = this.getAttribute("link") ?? "";
       const kind = ["lesson", "demo", "scene"].find((kind) => this.hasAttribute(kind));
-      const name = kind && encodeURIComponent(this.getAttribute(kind).replace(/\.md$/, ""));
+      const name = kind && encodeURIComponent(this.getAttribute(kind)?.replace(/\.md$/, "") ?? "");
       const linked = /\b(lesson|demo|scene)-[\w-]+\.html/.exec(link)?.[0];
       const page = kind ? `${kind}-${name}.html` : (linked ?? "embed.html");
       const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
-      url.search = new URLSearchParams({ embed: 1, theme: this.#theme });
+      url.search = `embed=1&theme=${this.#theme}`;
       for (const option of ["panels", "start", "present"]) {
-        if (this.hasAttribute(option)) url.searchParams.set(option, this.getAttribute(option));
+        const value = this.getAttribute(option);
+        if (value !== null) url.searchParams.set(option, value);
       }
-      if (link?.includes("#")) url.hash = link.split("#")[1];
+      if (link.includes("#")) url.hash = link.split("#")[1];
       else if (link && (!linked || /[?&]s=/.test(link))) url.hash = `s=${link.split(/[?&]s=/).at(-1)}`;
-      return url;
+      return url.href;
     }
 
     #title() {
@@ -260,15 +313,17 @@
 
     #sendTheme() {
       const theme = this.#wantedTheme();
-      if (!this.#isHeard || theme === this.#theme) return;
+      if (!this.#isListening || theme === this.#theme) return;
       this.#theme = theme;
       this.#post({ type: "theme", theme });
     }
 
+    /** @param {number} height */
     #setHeight(height) {
       this.#size.replaceSync(`:host { height: calc(${Number(height)}px + var(--tick, 0px)) }`);
     }
 
+    /** @param {object} message */
     #send(message) {
       // An element that shows an error has nobody to tell.
       if (this.#connection && !this.#frame) return;
@@ -277,43 +332,48 @@
       if (!this.#isReady || !this.#isRunning) this.#outbox.push(message);
     }
 
-    /** Posts to any origin, because in a sandboxed page the frame has none. It never leaves our site. */
+    /**
+     * Posts to any origin, because in a sandboxed page the frame has none. It never leaves our site.
+     * @param {object} message
+     */
     #post(message) {
-      this.#frame.contentWindow.postMessage({ windtunnel: 1, ...message }, "*");
+      this.#frame?.contentWindow?.postMessage({ windtunnel: 1, ...message }, "*");
     }
 
     /** Sends what has waited, once the frame listens and the lesson of `src` is here. */
     #begin() {
-      if (!this.#isHeard || (this.hasAttribute("src") && !this.#lesson)) return;
+      if (!this.#isListening || (this.hasAttribute("src") && !this.#lesson)) return;
       this.#isReady = true;
       if (this.#lesson) this.#post(this.#lesson);
       for (const message of this.#outbox) this.#post(message);
       if (this.#isRunning) this.#outbox = [];
     }
 
+    /** @param {MessageEvent<Report>} event */
     #receive({ source, data: message }) {
       if (!source || source !== this.#frame?.contentWindow || message?.windtunnel !== 1) return;
       if (message.type === "height") return this.#setHeight(message.height);
       // If the engine cannot start, the frame keeps its picture and says why.
       const isRefused = message.type === "error" && message.id === "src" && this.#isRunning;
       if (isRefused) return this.#fail(message.message);
-      if (message.type === "completed" && this.#tick) this.#showTick();
+      if (message.type === "completed") this.#showTick();
       if (message.type === "ready") this.#isRunning = message.started;
       if (this.#isRunning && this.#isReady) this.#outbox = [];
       if (message.type === "ready" && !message.started) {
-        this.#isHeard = true;
+        this.#isListening = true;
         // After a reload, the frame has the theme in its address again.
         this.#theme = undefined;
         this.#sendTheme();
         this.#begin();
       }
-      const asked = this.#asked.get(message.id);
-      this.#asked.delete(message.id);
-      if (message.type === "state") asked?.resolve(message.state);
-      else asked?.reject(new Error(message.message));
+      const request = this.#stateRequests.get(message.id);
+      this.#stateRequests.delete(message.id);
+      if (message.type === "state") request?.resolve(message.state);
+      else if (message.type === "error") request?.reject(new Error(message.message));
       this.#fire(message);
     }
 
+    /** @param {Report} detail */
     #fire(detail) {
       const options = { detail, bubbles: true, composed: true };
       this.dispatchEvent(new CustomEvent(`windtunnel-${detail.type}`, options));

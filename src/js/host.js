@@ -3,19 +3,34 @@
 // engine, which takes them one at a time (src/browser/host.rs). crates/view/src/host has their meaning.
 // A deferred classic script, because a sandboxed frame runs no module from a host without CORS headers.
 
+/** @import { Request, Theme } from "./embed.js" */
+/** @typedef {Partial<Request> & { markdown?: string, state?: string }} Message */
+/** @typedef {{ is: (value: unknown) => boolean, means: string }} Field */
+/** @typedef {{ fields?: Record<string, Field>, optional?: true, inStill?(it: Message): boolean }} Form */
+
 (() => {
   const VERSION = 1;
   const root = document.documentElement;
   // Where src/js/boot.js is on its way to another page, that one will speak.
   if (parent === window || "leaving" in root.dataset) return;
 
+  /** @type {Field} */
   const text = { is: (value) => typeof value === "string", means: "a string" };
-  const count = { is: (value) => Number.isInteger(value) && value >= 1, means: "a whole number from 1" };
-  const theme = { is: (value) => ["light", "dark", "auto"].includes(value), means: "light, dark or auto" };
+  /** @type {Field} */
+  const count = {
+    is: (value) => Number.isInteger(value) && Number(value) >= 1,
+    means: "a whole number from 1",
+  };
+  /** @type {Field} */
+  const theme = {
+    is: (value) => value === "light" || value === "dark" || value === "auto",
+    means: "light, dark or auto",
+  };
 
   /**
    * The messages in. Each has one of its `fields`, or none if that is `optional`. `inStill` handles it
    * before the engine runs, and returns whether that is enough.
+   * @type {Record<Request["type"], Form>}
    */
   const MESSAGES = {
     play: {},
@@ -30,24 +45,33 @@
     setState: { fields: { state: text }, inStill: forgetKept },
   };
 
-  /** The messages that wait for the engine, and the one that it works on. */
+  /** @type {Message[]} The messages that wait for the engine, and the one that it works on. */
   const waiting = [];
+  /** @type {Message | undefined} */
   let current;
-  /** "still", "loading", "failed" or "running". */
+  /** @type {"still" | "loading" | "failed" | "running"} */
   let engine = "still";
-  let failure;
-  /** Wakes the engine when a message comes. */
+  let failure = "";
+  /** @type {((value?: unknown) => void) | undefined} Wakes the engine when a message comes. */
   let wake;
 
-  /** Sends a message, as the reply to another if one is given. Any page may embed us, so any may hear it. */
+  /**
+   * Sends a message, as the reply to another if one is given. Any page may embed us, so any may hear it.
+   * @param {object} message
+   * @param {Message} request
+   */
   function send(message, { id } = {}) {
     parent.postMessage({ windtunnel: VERSION, ...message, ...(id !== undefined && { id }) }, "*");
   }
 
+  /** @type {(message: Message, why: string) => void} */
   const refuse = (message, why) => send({ type: "error", message: why }, message);
 
-  /** Returns what is wrong with the form of a message, if anything is. */
-  function flaw({ windtunnel, type, id: _, ...given }) {
+  /**
+   * Returns what is wrong with the form of a message, if anything is.
+   * @param {Pick<Request, "type"> & Record<string, unknown>} message
+   */
+  function formError({ windtunnel, type, id: _, ...given }) {
     if (windtunnel !== VERSION) return `This frame speaks version ${VERSION}: send windtunnel: ${VERSION}.`;
     if (!text.is(type) || !Object.hasOwn(MESSAGES, type)) {
       return `The type must be one of these: ${Object.keys(MESSAGES).join(", ")}.`;
@@ -64,9 +88,10 @@
     return wrong && `The field "${wrong}" of ${type} must be ${fields[wrong].means}.`;
   }
 
+  /** @param {MessageEvent<Request & Record<string, unknown>>} event */
   function receive({ source, data: message }) {
     if (source !== parent || message?.windtunnel === undefined) return;
-    const why = flaw(message);
+    const why = formError(message);
     if (why) return refuse(message, why);
     if (message.type === "theme") return showTheme(message.theme);
     if (engine === "failed") return refuse(message, failure);
@@ -76,16 +101,22 @@
     wake?.();
   }
 
+  /** @param {Theme} theme */
   function showTheme(theme) {
     if (theme === "auto") delete root.dataset.theme;
     else root.dataset.theme = theme;
   }
 
-  /** Lets a neutral still stand for a lesson in Markdown, which opens when the reader starts it. */
+  /**
+   * Lets a neutral still stand for a lesson in Markdown, which opens when the reader starts it.
+   * @param {Message} message
+   */
   function announce(message) {
-    if (message.markdown === undefined || "opens" in root.dataset) return false;
+    const { markdown } = message;
+    if (markdown === undefined || "opens" in root.dataset) return false;
     waiting.push(message);
-    const value = (key) => new RegExp(`^${key}:[ \\t]*(.+)`, "m").exec(message.markdown)?.[1].slice(0, 200);
+    /** @param {string} key */
+    const value = (key) => new RegExp(`^${key}:[ \\t]*(.+)`, "m").exec(markdown)?.[1].slice(0, 200);
     const heading = document.querySelector("#still h1");
     if (heading) heading.textContent = value("title") ?? heading.textContent;
     const summary = document.createElement("p");
@@ -101,25 +132,33 @@
     dispatchEvent(new Event("windtunnel:load"));
   }
 
-  function fail({ detail }) {
+  /** @param {Event} event */
+  function fail(event) {
+    const { detail } = /** @type {CustomEvent<string>} */ (event);
     const why = `Windtunnel could not start. ${detail ?? ""}`.trim();
     // A stalled download may still end, so the messages go on waiting.
     if (!("failed" in root.dataset)) return refuse({}, why);
-    [engine, failure] = ["failed", why];
+    engine = "failed";
+    failure = why;
     for (const message of waiting.length > 0 ? waiting.splice(0) : [{}]) refuse(message, why);
   }
 
   // An embed with a name keeps its step for as long as the tab lives. One without cannot tell a reload from
-  // its twin on another page, so it keeps the step in its own entry of the history, for Back and Forward.
+  // the same embed on another page, so it keeps the step in its own entry of the history, for Back and Forward.
   const options = new URLSearchParams(location.search);
   const isEmbed = (options.get("embed") ?? "0") !== "0";
   for (const option of ["theme", "start"]) options.delete(option);
   const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
+  /** @type {{ read(): string | null, write(state: string): void }} */
   const store = window.name
     ? { read: () => sessionStorage.getItem(key), write: (state) => sessionStorage.setItem(key, state) }
     : { read: () => history.state?.[key], write: (state) => history.replaceState({ [key]: state }, "") };
 
-  /** Reads or writes the store, if there is one to use. */
+  /**
+   * Reads or writes the store, if there is one to use.
+   * @template T
+   * @param {() => T} use
+   */
   function withStore(use) {
     try {
       return isEmbed ? use() : undefined;
@@ -129,6 +168,7 @@
     }
   }
 
+  /** @param {string} state */
   const keep = (state) => withStore(() => store.write(state));
 
   /** The state from an earlier visit, until it is restored or replaced. */
@@ -136,12 +176,16 @@
   /** True if the engine has not yet tried that state on what it shows. */
   let isUntried = true;
 
+  /** @param {Message} request */
   function sendKept(request) {
     send({ type: "state", state: kept }, request);
     return true;
   }
 
-  /** Begins anew if the state is empty. Any other needs the engine. */
+  /**
+   * Begins anew if the state is empty. Any other needs the engine.
+   * @param {Message} message
+   */
   function forgetKept({ state }) {
     if (state !== "") return false;
     kept = "";
@@ -149,27 +193,31 @@
     return true;
   }
 
-  /** Returns the next message for the engine. The kept state comes once its lesson can be open. */
+  /**
+   * Returns the next message for the engine. The kept state comes once its lesson can be open.
+   * @returns {Message | undefined}
+   */
   function next() {
     if (!kept || !isUntried || waiting[0]?.type === "open") return waiting.shift();
     isUntried = false;
     return { type: "setState", state: kept };
   }
 
-  /** Settles when the frame is on the screen again; none while it is. */
+  /** @type {Promise<void> | undefined} Settles when the frame is on the screen again; none while it is. */
   let offScreen;
-  let comeBack;
+  /** @type {(() => void) | undefined} */
+  let onVisible;
   new IntersectionObserver((entries) => {
-    if (entries.at(-1).isIntersecting) {
-      comeBack?.();
+    if (entries.at(-1)?.isIntersecting) {
+      onVisible?.();
       offScreen = undefined;
     } else {
-      offScreen ??= new Promise((resolve) => (comeBack = resolve));
+      offScreen ??= new Promise((resolve) => (onVisible = resolve));
     }
   }).observe(root);
 
   // What the engine calls. Messages cross as JSON.
-  globalThis.windtunnelHost = {
+  const windtunnelHost = {
     connect() {
       engine = "running";
       send({ type: "ready", started: true });
@@ -178,15 +226,17 @@
       current = next();
       return current && JSON.stringify({ ...current, windtunnel: undefined, id: undefined });
     },
+    /** @param {string} [json] */
     finish(json) {
       const reply = json && JSON.parse(json);
       if (reply?.type !== "error") {
-        if (current.type === "setState") kept = "";
-        if (current.type === "open") isUntried = true;
+        if (current?.type === "setState") kept = "";
+        if (current?.type === "open") isUntried = true;
       }
       // The host has not sent the kept state, and gets no reply to it.
-      if (reply && current.windtunnel) send(reply, current);
+      if (reply && current?.windtunnel) send(reply, current);
     },
+    /** @param {string} json */
     report(json) {
       const message = JSON.parse(json);
       if (message.type === "state") keep(message.state);
@@ -195,6 +245,7 @@
     arrival: () => new Promise((resolve) => (wake = resolve)),
     offScreen: () => offScreen,
   };
+  Object.assign(globalThis, { windtunnelHost });
 
   // The height depends on the width alone, and never grows with it. So it cannot feed itself, not even
   // through a scroll bar that it brings to the host.

@@ -9,34 +9,44 @@ import { PrecacheController, PrecacheRoute } from "workbox-precaching";
 import { registerRoute } from "workbox-routing";
 import { CacheFirst } from "workbox-strategies";
 
+const worker = /** @type {ServiceWorkerGlobalScope & typeof globalThis} */ (self);
+
 const core = new PrecacheController();
 core.precache(CORE);
 // A page reads its options itself.
 const coreRoute = new PrecacheRoute(core, { ignoreURLParametersMatching: [/./] });
 
-/** Returns whether a request is for a page, or from one of this build. A newer page must get newer files. */
-function isOurs({ mode, referrer }) {
-  return mode === "navigate" || !referrer || Boolean(coreRoute.match({ request: new Request(referrer) }));
+/**
+ * Returns whether a request is for a page, or from one of this build. A newer page must get newer files.
+ * @param {import("workbox-core").RouteMatchCallbackOptions} options
+ */
+function isOurs(options) {
+  const { mode, referrer } = options.request;
+  if (mode === "navigate" || !referrer) return true;
+  return Boolean(coreRoute.match({ ...options, request: new Request(referrer) }));
 }
 
-registerRoute((options) => isOurs(options.request) && coreRoute.match(options), coreRoute.handler);
+registerRoute((options) => isOurs(options) && coreRoute.match(options), coreRoute.handler);
 
 // Optional files are kept once they are used, and over updates that do not change them.
-const cacheName = `optional-${registration.scope}`;
+const cacheName = `optional-${worker.registration.scope}`;
 const optional = new Map(OPTIONAL.map((file) => [new URL(file.url, location.href).pathname, file]));
-const fileOf = (request) => optional.get(new URL(request.url).pathname);
+/** @param {Request} request One that the route below has matched. */
+const fileOf = (request) => /** @type {BuiltFile} */ (optional.get(new URL(request.url).pathname));
+/** @param {BuiltFile} file */
 const keyOf = ({ url, revision }) => new URL(`${url}?revision=${revision}`, location.href).href;
+/** @type {import("workbox-core").WorkboxPlugin} */
 const ofThisBuild = {
-  cacheKeyWillBeUsed: ({ request }) => keyOf(fileOf(request)),
-  requestWillFetch: ({ request }) =>
+  cacheKeyWillBeUsed: async ({ request }) => keyOf(fileOf(request)),
+  requestWillFetch: async ({ request }) =>
     new Request(request.url, { integrity: fileOf(request).integrity, cache: "no-cache" }),
   // Some hosts redirect frame.html to frame, and a frame refuses a response that was redirected.
-  fetchDidSucceed: ({ response }) => (response.redirected ? copyResponse(response) : response),
+  fetchDidSucceed: async ({ response }) => (response.redirected ? copyResponse(response) : response),
   // A picture in a tab of its own has nothing to be mixed with.
-  handlerDidError: ({ request }) => (request.mode === "navigate" ? fetch(request) : undefined),
+  handlerDidError: async ({ request }) => (request.mode === "navigate" ? fetch(request) : undefined),
 };
 registerRoute(
-  ({ request, sameOrigin }) => sameOrigin && isOurs(request) && Boolean(fileOf(request)),
+  (options) => options.sameOrigin && isOurs(options) && optional.has(options.url.pathname),
   new CacheFirst({ cacheName, plugins: [ofThisBuild] }),
 );
 
@@ -46,6 +56,6 @@ async function dropOldOptionalFiles() {
   for (const request of await cache.keys()) if (!current.has(request.url)) await cache.delete(request);
 }
 
-addEventListener("activate", (event) => event.waitUntil(dropOldOptionalFiles()));
+worker.addEventListener("activate", (event) => event.waitUntil(dropOldOptionalFiles()));
 // So that the page of the first visit can go on without a network, too.
 clientsClaim();

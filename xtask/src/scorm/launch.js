@@ -3,19 +3,34 @@
 
 "use strict";
 
-const frame = document.getElementById("lesson");
+/** @import { Report } from "../../../src/js/embed.js" */
 
+/**
+ * @typedef {object} ScormApi
+ * @property {(empty: "") => unknown} LMSInitialize
+ * @property {(name: string) => unknown} LMSGetValue
+ * @property {(name: string, value: string) => unknown} LMSSetValue
+ * @property {(empty: "") => unknown} LMSCommit
+ * @property {(empty: "") => unknown} LMSFinish
+ */
+
+const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("lesson"));
+
+/** @param {string} text */
 function notify(text) {
-  const notice = document.getElementById("notice");
+  const notice = /** @type {HTMLElement} */ (document.getElementById("notice"));
   notice.textContent = text;
   notice.hidden = false;
 }
 
 // The platform
 
-/** Returns the platform's API: in a window around this one, or around the one that opened it. */
+/**
+ * Returns the platform's API: in a window around this one, or around the one that opened it.
+ * @returns {ScormApi | undefined}
+ */
 function findApi() {
-  for (const first of [window, window.top.opener]) {
+  for (const first of [window, window.top?.opener]) {
     for (let around = first; around; around = around === around.parent ? null : around.parent) {
       try {
         if (around.API?.LMSInitialize) return around.API;
@@ -27,14 +42,20 @@ function findApi() {
   return undefined;
 }
 
-/** Returns milliseconds as SCORM's HHHH:MM:SS. */
+/**
+ * Returns milliseconds as SCORM's HHHH:MM:SS.
+ * @param {number} milliseconds
+ */
 function timespan(milliseconds) {
   const seconds = Math.round(milliseconds / 1000);
   const parts = [Math.min(seconds / 3600, 9999), (seconds / 60) % 60, seconds % 60];
   return parts.map((part) => String(Math.floor(part)).padStart(2, "0")).join(":");
 }
 
-/** SCORM asks for the string "true", but some platforms return a boolean. */
+/**
+ * SCORM asks for the string "true", but some platforms return a boolean.
+ * @param {unknown} result
+ */
 const succeeded = (result) => String(result) === "true";
 
 let api = findApi();
@@ -46,15 +67,19 @@ if (!api || !succeeded(api.LMSInitialize(""))) {
   );
 }
 const began = performance.now();
+/** @param {string} name */
 const read = (name) => String(api?.LMSGetValue(name) ?? "");
 /** In a preview or a review, the learner's record stays as it is. */
 const isRecorded = !["browse", "review"].includes(read("cmi.core.lesson_mode"));
 
-/** Saves values at once, because browsers drop the requests of a page that is closing. */
+/**
+ * Saves values at once, because browsers drop the requests of a page that is closing.
+ * @param {Record<string, string | number>} values
+ */
 function save(values) {
   if (!api || !isRecorded) return;
   const all = { ...values, "cmi.core.session_time": timespan(performance.now() - began) };
-  const results = Object.entries(all).map(([name, value]) => api.LMSSetValue(name, String(value)));
+  const results = Object.entries(all).map(([name, value]) => api?.LMSSetValue(name, String(value)));
   if (![...results, api.LMSCommit("")].every(succeeded)) {
     notify("The learning platform did not save your progress. Open this lesson from your course again.");
   }
@@ -74,9 +99,13 @@ const place = { state: read("cmi.suspend_data"), step: Number(read("cmi.core.les
 let hasResumed = false;
 let isRunning = false;
 
-// Any origin, because the frame has none if the platform sandboxes this page.
-const send = (message) => frame.contentWindow.postMessage({ windtunnel: 1, ...message }, "*");
+/**
+ * Posts to any origin, because the frame has none if the platform sandboxes this page.
+ * @param {object} message
+ */
+const send = (message) => frame.contentWindow?.postMessage({ windtunnel: 1, ...message }, "*");
 
+/** @type {{ [R in Report as R["type"]]?: (report: R) => void }} */
 const HANDLERS = {
   ready({ started }) {
     isRunning = started;
@@ -122,7 +151,10 @@ const HANDLERS = {
 };
 
 addEventListener("message", ({ source, data }) => {
-  if (source === frame.contentWindow && data?.windtunnel === 1) HANDLERS[data.type]?.(data);
+  if (source !== frame.contentWindow || data?.windtunnel !== 1) return;
+  /** @type {Report["type"]} */
+  const type = data.type;
+  HANDLERS[type]?.(data);
 });
 addEventListener("pagehide", finish);
 // The session has ended, also if the browser kept the page for its Back button.
