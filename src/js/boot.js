@@ -3,12 +3,12 @@
 // script; no module, because a sandboxed frame gets modules only from a host that sends CORS headers.
 //
 // The build describes the engine's files in #engine (see Trunk.toml). Other scripts ask for the engine with
-// the event `windtunnel:load` on the window, and hear `windtunnel:started` or `windtunnel:failed` there.
+// the event `windtunnel:load` on the window, and get `windtunnel:started` or `windtunnel:failed` there.
 
 "use strict";
 {
   /** The milliseconds without a byte after which a download counts as stalled. */
-  const PATIENCE = 20_000;
+  const STALL_TIMEOUT = 20_000;
   /** The milliseconds in which the still gives way to the live page. */
   const FADE = 150;
   /** The scene that the engine opens if the address names none. */
@@ -19,19 +19,32 @@
   const FIRST_ACTIONS = [".first-step .btn", '.page:not(.in-lesson) [data-testid="play"][aria-label="Play"]'];
 
   const root = document.documentElement;
-  const engine = document.getElementById("engine");
+  const engine = /** @type {HTMLMetaElement & { dataset: Record<string, string> }} */ (
+    document.getElementById("engine")
+  );
   const options = new URLSearchParams(location.search);
+  /** @param {string} name */
   const isOn = (name) => options.has(name) && options.get(name) !== "0";
-  const [isEmbed, isFramed] = [isOn("embed"), top !== self];
+  const isEmbed = isOn("embed");
+  const isFramed = top !== self;
+  /** @param {string} id */
   const byId = (id) => document.getElementById(id);
-  const firstOf = (selectors) => selectors.map((one) => document.querySelector(one)).find(Boolean);
+  const errorBox = () => /** @type {HTMLElement} */ (byId("panic"));
+  const progressBar = () => /** @type {HTMLProgressElement} */ (byId("loaded"));
+  /** @param {string[]} selectors */
+  const firstOf = (selectors) =>
+    selectors.map((one) => /** @type {HTMLElement | null} */ (document.querySelector(one))).find(Boolean);
+  /** @param {string} relative */
   const address = (relative) => new URL(relative, document.baseURI).href;
   const parsed = new Promise((resolve) => addEventListener("DOMContentLoaded", resolve));
 
-  /** The last button of the still that was pressed, and the last element that had the focus. */
-  let pressed, focused;
+  /** @type {Element | undefined} The last button of the still that was pressed. */
+  let pressed;
+  /** @type {Element | undefined} The last element that had the focus. */
+  let focused;
   /** True once the policy of the page's host has refused a request. */
   let isRefused = false;
+  /** @type {number | undefined} */
   let stallTimer;
 
   // The first paint
@@ -59,7 +72,10 @@
     return [name, "embed"].find((page) => pages.includes(page))?.concat(".html");
   }
 
-  /** Shows the still of another page in place of the start page. The address stays as it is. */
+  /**
+   * Shows the still of another page in place of the start page. The address stays as it is.
+   * @param {string} page
+   */
   async function borrowStill(page) {
     root.dataset.elsewhere = "";
     const html = await (await fetch(page)).text();
@@ -67,27 +83,29 @@
     const still = other.getElementById("still");
     still.dataset.opens = other.documentElement.dataset.opens ?? "";
     await parsed;
-    byId("still")?.replaceWith(still);
+    if (still) byId("still")?.replaceWith(still);
   }
 
   // Loading
 
   /** An error whose message tells the reader what is wrong and what to change. */
-  class Obstacle extends Error {}
+  class StartError extends Error {}
 
   /** Fails before the download if its result could not run. */
   function checkBrowser() {
     if (location.protocol === "file:") {
-      throw new Obstacle("It was opened as a file. Put its folder on a web server, and open it from there.");
+      throw new StartError(
+        "It was opened as a file. Put its folder on a web server, and open it from there.",
+      );
     }
     if (!("WebAssembly" in globalThis)) {
-      throw new Obstacle("This browser has no WebAssembly. Turn it on, or use another browser.");
+      throw new StartError("This browser has no WebAssembly. Turn it on, or use another browser.");
     }
     try {
       // The empty module.
       new WebAssembly.Module(Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0));
     } catch {
-      throw new Obstacle(
+      throw new StartError(
         "The host's content security policy forbids WebAssembly. Add 'wasm-unsafe-eval' to its script-src.",
       );
     }
@@ -96,20 +114,25 @@
   /** Reports a stall unless it is called again in time. Loading goes on, and may still succeed. */
   function expectProgress() {
     clearTimeout(stallTimer);
-    const stalled = new Obstacle("The download has stalled. Check your connection.");
-    stallTimer = setTimeout(() => showFailure(stalled), PATIENCE);
+    const stalled = new StartError("The download has stalled. Check your connection.");
+    stallTimer = setTimeout(() => showFailure(stalled), STALL_TIMEOUT);
   }
 
-  /** Moves the progress bar while the module arrives. Reads a copy, so the browser can cache the module. */
+  /**
+   * Moves the progress bar while the module arrives. Reads a copy, so the browser can cache the module.
+   * @param {Response} response
+   */
   async function showProgress(response) {
-    const reader = response.clone().body.getReader();
+    const reader = response.clone().body?.getReader();
+    if (!reader) return;
     await parsed;
-    for (let received = 0, part; !(part = await reader.read()).done; ) {
+    let received = 0;
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
       if ("failed" in root.dataset) return;
       received += part.value.length;
-      byId("loaded").value = received / Number(engine.dataset.size);
-      byId("loading").hidden = false;
-      byId("panic").hidden = true;
+      progressBar().value = received / Number(engine.dataset.size);
+      byId("loading")?.toggleAttribute("hidden", false);
+      errorBox().hidden = true;
       expectProgress();
     }
     // What is left is work for the processor, however slow that is.
@@ -122,7 +145,7 @@
     script.catch(() => {});
     const response = await fetch(address(engine.content));
     if (!response.ok) {
-      throw new Obstacle(
+      throw new StartError(
         `The host answers ${response.status} for ${engine.content.replace("./", "")}. ` +
           "If that stays so, the site's owner must upload all its files again.",
       );
@@ -135,7 +158,7 @@
   async function load() {
     if ("loading" in root.dataset) return;
     root.dataset.loading = "";
-    parsed.then(() => (byId("loading").hidden = "failed" in root.dataset));
+    parsed.then(() => byId("loading")?.toggleAttribute("hidden", "failed" in root.dataset));
     try {
       checkBrowser();
       expectProgress();
@@ -160,39 +183,45 @@
 
   // Failures
 
+  /** @param {unknown} error */
   const isPanic = (error) => "WebAssembly" in globalThis && error instanceof WebAssembly.RuntimeError;
 
-  /** Finds out what is behind an error. Browsers give the same one for most failed requests. */
+  /**
+   * Finds out what is behind an error. Browsers give the same one for most failed requests.
+   * @param {unknown} error
+   */
   async function explain(error) {
-    if (error instanceof Obstacle) return error;
-    if (isPanic(error)) return new Obstacle("It met an internal error.");
+    if (error instanceof StartError) return error;
+    if (isPanic(error)) return new StartError("It met an internal error.");
     if (error instanceof WebAssembly.CompileError) {
-      return new Obstacle("Its file is damaged, or this browser is too old for it.");
+      return new StartError("Its file is damaged, or this browser is too old for it.");
     }
-    const probe = { method: "HEAD", signal: AbortSignal.timeout(PATIENCE / 4) };
+    const probe = { method: "HEAD", signal: AbortSignal.timeout(STALL_TIMEOUT / 4) };
+    /** @param {RequestMode} mode */
     const answers = (mode) => fetch(address(engine.content), { ...probe, mode }).then(Boolean, () => false);
     const [withCors, without] = await Promise.all([answers("cors"), answers("no-cors")]);
     // A violation of the policy is reported after the request has failed.
     if (!isRefused) await new Promise((resolve) => setTimeout(resolve, 1000));
     if (isRefused) {
-      return new Obstacle("The host's content security policy blocks it. Add 'self' to its connect-src.");
+      return new StartError("The host's content security policy blocks it. Add 'self' to its connect-src.");
     }
     if (without && !withCors) {
-      return new Obstacle(
+      return new StartError(
         "This frame's sandbox blocks the download. Add allow-same-origin to the sandbox, or let the host " +
           "send the header Access-Control-Allow-Origin: *.",
       );
     }
-    return new Obstacle("The download failed. Check your connection.");
+    return new StartError("The download failed. Check your connection.");
   }
 
+  /** @param {Error} error */
   async function showFailure({ message }) {
     await parsed;
     const again = Object.assign(document.createElement("button"), { className: "btn", onclick: tryAgain });
     again.append("Try again");
-    byId("loading").hidden = true;
-    byId("panic").replaceChildren(`Windtunnel could not start. ${message} `, again);
-    byId("panic").hidden = false;
+    byId("loading")?.toggleAttribute("hidden", true);
+    errorBox().replaceChildren(`Windtunnel could not start. ${message} `, again);
+    errorBox().hidden = false;
     dispatchEvent(new CustomEvent("windtunnel:failed", { detail: message }));
   }
 
@@ -203,13 +232,14 @@
     location.replace(`?${options}${location.hash}`);
   }
 
+  /** @param {unknown} error */
   function showPanic(error) {
     if (!isPanic(error)) return;
     clearTimeout(stallTimer);
-    if (byId("loading")) byId("loading").hidden = true;
-    byId("panic").textContent =
+    byId("loading")?.toggleAttribute("hidden", true);
+    errorBox().textContent =
       "Windtunnel has stopped because of an internal error. Reload the page to start again.";
-    byId("panic").hidden = false;
+    errorBox().hidden = false;
   }
 
   // Taking over
@@ -232,8 +262,9 @@
 
   /** Lets the still fade, because the live picture is laid out for the real size and so differs a little. */
   async function fadeOut() {
-    if (!byId("still") || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
-    const fade = byId("still").animate({ opacity: 0 }, { duration: FADE, fill: "forwards" });
+    const still = byId("still");
+    if (!still || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
+    const fade = still.animate({ opacity: 0 }, { duration: FADE, fill: "forwards" });
     await new Promise((resolve) => setTimeout(resolve, FADE));
     fade.cancel();
   }
@@ -244,7 +275,7 @@
    */
   function takeOver() {
     for (const id of ["still", "loading"]) byId(id)?.remove();
-    byId("panic").hidden = true;
+    errorBox().hidden = true;
     root.dataset.started = "";
 
     // The reader of an embed may have gone on in the page around it.
@@ -258,8 +289,9 @@
     else if (pressed) byId(pressed.id)?.click();
   }
 
+  /** @param {MouseEvent} event */
   function onClick({ target }) {
-    if (!target.closest?.("#still")) return;
+    if (!(target instanceof Element && target.closest("#still"))) return;
     // A click on a picture means its button.
     const isPicture = target.closest(".still__picture, .stage");
     const button = isPicture ? firstOf(["#start", "#hero-play"]) : target.closest("button[id]");
@@ -267,7 +299,7 @@
     pressed?.removeAttribute("aria-busy");
     pressed = button;
     pressed.setAttribute("aria-busy", "true");
-    if (!isEmbed) byId("loaded").labels[0].textContent = "Your click waits for the simulator…";
+    if (!isEmbed) progressBar().labels[0].textContent = "Your click waits for the simulator…";
     load();
   }
 
@@ -306,7 +338,9 @@
     addEventListener("error", (event) => showPanic(event.error));
     addEventListener("unhandledrejection", (event) => showPanic(event.reason));
     addEventListener("click", onClick);
-    addEventListener("focusin", ({ target }) => (focused = target));
+    addEventListener("focusin", ({ target }) => {
+      if (target instanceof Element) focused = target;
+    });
     addEventListener("windtunnel:load", load);
     addEventListener("securitypolicyviolation", (event) => {
       isRefused ||= event.effectiveDirective === "connect-src";

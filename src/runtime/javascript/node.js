@@ -87,6 +87,7 @@ function newProcess({ write, exit }) {
    * @param {string} event
    * @param {Callback} listener
    * @param {boolean} isOnce
+   * @returns {object}
    */
   function listen(event, listener, isOnce) {
     listeners.push({ event, listener, isOnce });
@@ -96,6 +97,7 @@ function newProcess({ write, exit }) {
   /**
    * @param {string} event
    * @param {Callback} listener
+   * @returns {object}
    */
   function off(event, listener) {
     listeners = listeners.filter((one) => one.event !== event || one.listener !== listener);
