@@ -144,7 +144,8 @@
   }
 
   // An embed with a name keeps its step for as long as the tab lives. One without cannot tell a reload from
-  // the same embed on another page, so it keeps the step in its own entry of the history, for Back and Forward.
+  // the same embed on another page, so it keeps the step in its own entry of the history, for Back and
+  // Forward.
   const options = new URLSearchParams(location.search);
   const isEmbed = (options.get("embed") ?? "0") !== "0";
   for (const option of ["theme", "start"]) options.delete(option);

@@ -1,5 +1,4 @@
-// Collects what a program does in a turn, in the form of crates/engine/src/client/program/protocol.rs, and bounds its
-// output.
+// Collects what a program does in a turn, in the form that the engine reads, and bounds its output.
 
 /** @import { Effect, Stream } from "./types.js" */
 

@@ -1,4 +1,4 @@
-// The core of a worker, for any language: takes turns with the page (crates/engine/src/client/program/protocol.rs).
+// The core of a worker, for any language: takes turns with the page.
 // types.d.ts says what a language gets, and what it must provide.
 
 import { Clock, installClock } from "./clock.js";

@@ -23,8 +23,8 @@ const CAUSES = [
   {
     identifiers: ["TimeoutError", "TIMEOUT"],
     text:
-      "No answer came in time, usually because a server or the application that replies is down or cut off, " +
-      "or a leader is being elected.",
+      "No answer came in time, usually because a server or the application that replies is down " +
+      "or cut off, or a leader is being elected.",
   },
   {
     identifiers: [10008],

@@ -117,7 +117,8 @@ class Program {
 export async function load(_files, host) {
   const { now } = Date;
   Date.now = () => Math.floor(now());
-  // The object store uses streams. Browsers' own take different numbers of microtasks, which reorders effects.
+  // The object store uses streams. Browsers' own take different numbers of microtasks, which reorders
+  // effects.
   Object.assign(globalThis, { ReadableStream, TransformStream, WritableStream });
   installErrors();
   installDigest();
