@@ -3,8 +3,7 @@
 use anyhow::{Context, Result};
 use maud::{Markup, html};
 use windtunnel_view::ViewModel;
-
-use crate::preview;
+use windtunnel_view::shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
 
 /// The folder of the pictures.
 pub(crate) const STILLS: &str = "stills";
@@ -58,8 +57,8 @@ impl Page {
             @if let Some(model) = &self.picture {
                 // Without the site's address, only those services find it that accept a relative one.
                 meta property="og:image" content={ (url.unwrap_or_default()) (self.still("png")) };
-                meta property="og:image:width" content=(preview::WIDTH);
-                meta property="og:image:height" content=(preview::HEIGHT);
+                meta property="og:image:width" content=(PREVIEW_WIDTH);
+                meta property="og:image:height" content=(PREVIEW_HEIGHT);
                 meta property="og:image:alt" content=(model.stage.summary);
                 meta name="twitter:card" content="summary_large_image";
                 // No `og:url`: some services would link to it, and lose the moment in a shared link.

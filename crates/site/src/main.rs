@@ -4,7 +4,6 @@
 mod catalog;
 mod document;
 mod picture;
-mod preview;
 mod start;
 mod still;
 #[cfg(test)]
@@ -29,30 +28,22 @@ struct Options {
     /// The address at which the site is published; link previews need it to find their pictures
     #[arg(long)]
     url: Option<String>,
-    /// Also write the pictures as PNG, for link previews
-    #[arg(long)]
-    previews: bool,
-    /// Do not play the lessons, which is much quicker: each is shown at its beginning, and without its code
+    /// Leave out the stills and the lessons' code, which need simulating
     #[arg(long)]
     draft: bool,
 }
 
 fn main() -> Result<()> {
-    let Options { folder, url, previews, draft } = Options::parse();
+    let Options { folder, url, draft } = Options::parse();
     let url = url.map(|url| format!("{}/", url.trim_end_matches('/')));
     let template = read(&folder.join("index.html"))?;
     let css = ColorScheme::Light.resolve(&style_sheets(&folder, &template)?);
     let painter = Painter::new(&css, ColorScheme::Light);
-    let fonts = previews.then(preview::fonts);
     fs::create_dir_all(folder.join(document::STILLS))?;
     for page in pages(&Catalog::read(&folder)?, url.as_deref(), draft)? {
         fs::write(folder.join(&page.file), page.html(&template, url.as_deref())?)?;
         let Some(model) = &page.picture else { continue };
-        let picture = svg::file(model, &painter);
-        if let Some(fonts) = &fonts {
-            fs::write(folder.join(page.still("png")), preview::png(&picture, fonts)?)?;
-        }
-        fs::write(folder.join(page.still("svg")), picture)?;
+        fs::write(folder.join(page.still("svg")), svg::file(model, &painter))?;
     }
     Ok(())
 }
@@ -64,7 +55,7 @@ fn pages(catalog: &Catalog, url: Option<&str>, is_draft: bool) -> Result<Vec<Pag
         pages.push(still::lesson(&catalog.lesson(entry)?, is_draft)?);
     }
     for scene in scenes::ALL {
-        pages.push(still::scene(scene)?);
+        pages.push(still::scene(scene, is_draft)?);
     }
     Ok(pages)
 }

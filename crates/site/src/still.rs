@@ -20,7 +20,7 @@ use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, draw
 /// The screen time of one tick, in milliseconds.
 const TICK_MS: f64 = 100.0;
 
-/// Returns the page of a lesson or a demonstration. A draft does not play it for its code and picture.
+/// Returns the page of a lesson or a demonstration. A draft has no code and no still.
 pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
     let start =
         if lesson.order > LAST_LESSON { "Start the demonstration" } else { "Start the lesson" };
@@ -40,46 +40,51 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
             p { (lesson.takeaway) }
         }
     };
-    let mut player = Player::for_lesson(Arc::clone(lesson))?;
-    let first = WIDE_LESSON.draw(&mut player);
-    if !is_draft {
+    let pictures = if is_draft {
+        Pictures::logo()
+    } else {
+        let mut player = Player::for_lesson(Arc::clone(lesson))?;
+        let first = WIDE_LESSON.draw(&mut player);
         go_to_fullest_step(&mut player, lesson);
-    }
-    let (pictures, model) = pictures(&mut player, &first);
+        Pictures::of(&mut player, &first)
+    };
     Ok(Page {
         file: page::of_lesson(&lesson.file),
         opens: Some(format!("lesson={}", lesson.file.trim_end_matches(".md"))),
         title: title(&lesson.title),
         description: lesson.summary.clone(),
-        body: body(&lesson.title, &pictures, start, &text),
-        picture: Some(model),
+        body: body(&lesson.title, &pictures.markup, start, &text),
+        picture: pictures.model,
     })
 }
 
-/// Returns the page of a scene.
-pub(crate) fn scene(scene: &Scene) -> Result<Page> {
+/// Returns the page of a scene. A draft has no still.
+pub(crate) fn scene(scene: &Scene, is_draft: bool) -> Result<Page> {
     let text = html! {
         p { (scene.about) }
         h2 { "Things to try" }
         ol { @for text in scene.tries { li { (with_code(text)) } } }
     };
-    let mut player = beginning(scene)?;
-    let first = WIDE_SCENE.draw(&mut player);
-    let (pictures, model) = pictures(&mut player, &first);
+    let pictures = if is_draft {
+        Pictures::logo()
+    } else {
+        let mut player = beginning(scene)?;
+        let first = WIDE_SCENE.draw(&mut player);
+        Pictures::of(&mut player, &first)
+    };
     Ok(Page {
         file: page::of_scene(scene.name),
         opens: Some(format!("scene={}", scene.name)),
         title: title(scene.title),
         description: scene.about.to_owned(),
-        body: body(scene.title, &pictures, "Start the scene", &text),
-        picture: Some(model),
+        body: body(scene.title, &pictures.markup, "Start the scene", &text),
+        picture: pictures.model,
     })
 }
 
 /// Returns the page for embeds whose content is not known here.
 pub(crate) fn neutral() -> Page {
     let about = "A NATS JetStream cluster, simulated in your browser, with every message visible.";
-    let logo = Shape::logo().attr("role", "img").attr("aria-label", "Windtunnel");
     Page {
         file: page::EMBED.to_owned(),
         opens: None,
@@ -87,7 +92,7 @@ pub(crate) fn neutral() -> Page {
         description: about.to_owned(),
         body: body(
             "NATS JetStream made visible",
-            &drawing(&logo),
+            &Pictures::logo().markup,
             "Start",
             &html! { p { (about) } },
         ),
@@ -110,17 +115,34 @@ fn body(title: &str, picture: &Markup, start: &str, text: &Markup) -> Markup {
     }
 }
 
-/// Returns the pictures of which the style sheets show one, and the model for the files. `first` is what the
-/// engine shows first in a wide window, where it takes over at once.
-fn pictures(player: &mut Player, first: &Markup) -> (Markup, ViewModel) {
-    let is_large = player.world().topology().clusters.len() > 2;
-    let all = html! {
-        (patterns())
-        @if is_large { (LARGE.draw(player)) }
-        @for room in [MEDIUM, NARROW, SMALL] { (room.draw(player)) }
-        (first)
-    };
-    (all, if is_large { LARGE } else { MEDIUM }.lay_out(player))
+/// The pictures of a page.
+struct Pictures {
+    /// All layouts, of which the style sheets show one.
+    markup: Markup,
+    /// The moment for the picture files.
+    model: Option<ViewModel>,
+}
+
+impl Pictures {
+    /// Draws the player's moment. `first` is what the engine shows first in a wide window, where it takes
+    /// over at once.
+    fn of(player: &mut Player, first: &Markup) -> Self {
+        let is_large = player.world().topology().clusters.len() > 2;
+        let markup = html! {
+            (patterns())
+            @if is_large { (LARGE.draw(player)) }
+            @for room in [MEDIUM, NARROW, SMALL] { (room.draw(player)) }
+            (first)
+        };
+        let room = if is_large { LARGE } else { MEDIUM };
+        Self { markup, model: Some(room.lay_out(player)) }
+    }
+
+    /// Draws the logo in place of a still.
+    fn logo() -> Self {
+        let logo = Shape::logo().attr("role", "img").attr("aria-label", "Windtunnel");
+        Self { markup: drawing(&logo), model: None }
+    }
 }
 
 /// Returns a player at the beginning of a scene.

@@ -79,17 +79,3 @@ fn a_lesson_has_its_code_in_its_step() {
     assert_eq!(with_code(&html, "<h2>", "<pre>"), with_code(&text, "\n## ", "```code"));
     assert!(html.contains("Put a value, in Python:") && html.contains("await kv.put("), "{html}");
 }
-
-#[test]
-fn a_preview_has_its_text_in_both_fonts() {
-    let fonts = preview::fonts();
-    let png = |font: &str, text: &str| {
-        let family = ColorScheme::Light.resolve(font);
-        let text = format!(r#"<text y="20" font-family="{family}">{text}</text>"#);
-        let svg =
-            format!(r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 80 40">{text}</svg>"#);
-        preview::png(&svg, &fonts).unwrap()
-    };
-    let all = [png("var(--sans)", ""), png("var(--sans)", "n1"), png("var(--mono)", "n1")];
-    assert_eq!(BTreeSet::from(all).len(), 3);
-}

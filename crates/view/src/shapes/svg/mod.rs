@@ -16,6 +16,11 @@ use super::stage::{background, topology};
 
 pub use paint::{ColorScheme, Painter};
 
+/// The width of a link preview in pixels, as Open Graph recommends it.
+pub const PREVIEW_WIDTH: u16 = 1200;
+/// The height of a link preview in pixels.
+pub const PREVIEW_HEIGHT: u16 = 630;
+
 /// Returns the whole stage as one `svg` element that is only looked at. Like the live stage, it gets its
 /// colours from the style sheets.
 pub fn still(model: &ViewModel) -> Shape {
