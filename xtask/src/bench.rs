@@ -9,6 +9,7 @@ use xshell::{Shell, cmd};
 
 use crate::clients::{build_rust_client, run_client};
 use crate::requirements::{self, Requirement, WASM_TARGET, require};
+use crate::rust_tools::WASM_TEST_RUNNER;
 use crate::tools;
 use crate::util::{build_binary, cargo};
 
@@ -63,13 +64,13 @@ fn built_page(sh: &Shell, script: &str) -> Result<()> {
 
 fn in_browser(sh: &Shell) -> Result<()> {
     require(sh, &[Requirement::WasmTarget, Requirement::Browser, Requirement::ChromeDriver])?;
-    tools::wasm_bindgen(sh, "wasm-bindgen-test-runner")?;
+    WASM_TEST_RUNNER.install(sh)?;
     let capabilities = tools::folder().join("webdriver.json");
     let browser = format!("{:?}", requirements::browser()?);
     let template = sh.read_file("webdriver.json")?;
     sh.write_file(&capabilities, template.replace("\"/usr/bin/chromium\"", &browser))?;
     // As a test: under `cargo bench` the runner would look for benchmarks of its own kind.
-    cmd!(sh, "cargo test --locked --release --target {WASM_TARGET} --no-default-features")
+    cmd!(sh, "cargo test --locked --release --target {WASM_TARGET} -p windtunnel-engine")
         .args(["--bench", "browser", "--", "--nocapture"])
         .env("CHROMEDRIVER", requirements::chromedriver()?)
         .env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities)
@@ -114,8 +115,12 @@ fn beside_real_server(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// A kind of traffic, and its messages per second in one round.
-type Rate = (String, f64);
+/// The result of one round.
+#[derive(Debug, PartialEq)]
+struct Rate {
+    traffic: String,
+    messages_per_second: f64,
+}
 
 /// Parses the output of a bench: lines with name, messages and nanoseconds.
 fn parse_rates(output: &str) -> Vec<Rate> {
@@ -123,15 +128,16 @@ fn parse_rates(output: &str) -> Vec<Rate> {
         let [name, messages, nanos] = line.split_whitespace().collect::<Vec<_>>()[..] else {
             return None;
         };
-        let (messages, nanos): (f64, f64) = (messages.parse().ok()?, nanos.parse().ok()?);
-        Some((name.to_string(), messages * 1e9 / nanos))
+        let messages: f64 = messages.parse().ok()?;
+        let nanos: f64 = nanos.parse().ok()?;
+        Some(Rate { traffic: name.to_string(), messages_per_second: messages * 1e9 / nanos })
     };
     output.lines().filter_map(rate).collect()
 }
 
 /// Returns the median of the rounds of a kind of traffic.
 fn median(rates: &[Rate], name: &str) -> Result<f64> {
-    let own = rates.iter().filter(|(own, _)| own == name).map(|(_, rate)| *rate);
+    let own = rates.iter().filter(|rate| rate.traffic == name).map(|rate| rate.messages_per_second);
     let mut own: Vec<f64> = own.collect();
     own.sort_by(f64::total_cmp);
     let middle = own.get(own.len() / 2).copied();
@@ -181,7 +187,10 @@ mod tests {
                     work-queue 3000 2000000\nkey-value 100 10000000\nwatch 10 1000000\n\
                     object-put 10 10000000\nobject-get 3 10000000\n";
         let real = parse_rates(output);
-        assert_eq!(real[0], ("publish".to_string(), 100_000.0));
+        assert_eq!(
+            real[0],
+            Rate { traffic: "publish".to_string(), messages_per_second: 100_000.0 }
+        );
         let bridge = parse_rates(&output.replace("10000 100000000", "10000 200000000"));
         let text = table(&real, &bridge, &real).expect("a table");
         assert!(text.contains("| 100,000 | 50,000 | 0.50 | 100,000 | 1.00 |"), "{text}");

@@ -9,7 +9,7 @@ use xshell::{Cmd, Shell, cmd};
 
 use crate::server::Server;
 use crate::tools;
-use crate::util::{all, build_binary, executable, root};
+use crate::util::{build_binary, executable, root};
 
 /// The number of times a program may run on the real server until its output is the same as on the bridge.
 const ATTEMPTS: usize = 3;
@@ -19,15 +19,14 @@ const ATTEMPTS: usize = 3;
 pub(crate) fn python(sh: &Shell) -> Result<()> {
     let servers = servers(sh)?;
     let [_, bridge] = &servers;
-    all([
-        compare_servers("options", &servers, |program| {
-            Ok(python_script(sh, "server_options.py")?.arg(program).read()?)
-        }),
-        compare_servers("nats-py", &servers, |program| {
-            run_client(python_script(sh, "api_tour.py")?, program)
-        }),
-        python_script(sh, "interop.py")?.arg(bridge).run().map_err(Into::into),
-    ])
+    compare_servers("options", &servers, |program| {
+        Ok(python_script(sh, "server_options.py")?.arg(program).read()?)
+    })?;
+    compare_servers("nats-py", &servers, |program| {
+        run_client(python_script(sh, "api_tour.py")?, program)
+    })?;
+    python_script(sh, "interop.py")?.arg(bridge).run()?;
+    Ok(())
 }
 
 /// Runs async-nats on both servers.

@@ -1,13 +1,13 @@
 //! Comparisons with the real nats-server, by the scripts in `tests/conformance`: recorded cases, and random
 //! histories.
 
-use anyhow::{Result, anyhow};
+use anyhow::Result;
 use clap::Args;
 use xshell::{Shell, cmd};
 
 use crate::requirements::{Requirement, require};
 use crate::tools;
-use crate::util::{build_binary, files_ending_in};
+use crate::util::build_binary;
 
 /// Checks the recorded cases against the real server. On a busy machine it is sometimes slower than a case
 /// allows, so it gets three attempts; a wrong recording fails in all of them.
@@ -15,37 +15,27 @@ pub(crate) fn real_server(sh: &Shell) -> Result<()> {
     let python = tools::python(sh)?;
     let server = tools::nats_server(sh)?;
     cmd!(sh, "{python} tests/conformance/check.py --nats-server {server} --jobs 4 --attempts 3")
+        .arg("--quiet")
         .env("ZONEINFO", tools::time_zones(sh)?)
         .run()?;
     Ok(())
 }
 
-/// Plays the recorded cases over the bridge, except those that need missing features. The bridge gets one
-/// attempt: a second could hide a race in it.
+/// Plays the recorded cases over the bridge. It gets one attempt: a second could hide a race in it.
 pub(crate) fn bridge(sh: &Shell) -> Result<()> {
     let python = tools::python(sh)?;
     let bridge = build_binary(sh, "bridge", "test")?;
-    let unsupported = sh.read_file("tests/conformance/unsupported.txt")?;
-    let mut cases = Vec::new();
-    for folder in sh.read_dir("tests/conformance/cases")? {
-        cases.extend(files_ending_in(sh, &folder, ".json")?);
-    }
-    cases.retain(|case| !unsupported.lines().any(|name| case.ends_with(format!("{name}.json"))));
-    println!("Playing {} cases over the bridge", cases.len());
     let bridge = bridge.display();
     let spawn = format!("'{bridge}' --topology {{topology}}");
     let fault =
         format!("'{bridge}' fault {{topology}} {{kind}} {{server}} {{from}} {{to}} {{stream}}");
-    // Neither the echo nor the error is to list hundreds of files.
     cmd!(
         sh,
         "{python} tests/conformance/check.py --spawn {spawn} --ready READY --fault-cmd {fault}"
     )
-    .args(["--jobs", "4", "--attempts", "1"])
-    .args(cases)
-    .quiet()
-    .run()
-    .map_err(|_| anyhow!("the bridge does not pass the recorded cases"))
+    .args(["--jobs", "4", "--attempts", "1", "--quiet"])
+    .run()?;
+    Ok(())
 }
 
 /// The arguments of `cargo xtask versus`.

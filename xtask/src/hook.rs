@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, ensure};
 use xshell::{Shell, cmd};
 
-use crate::page::read_module;
+use crate::page::{WHOLE_SITE, read_module};
 use crate::requirements::check_node;
 use crate::tools;
 use crate::util::{build_binary, files_ending_in};
@@ -17,16 +17,16 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     join_style_sheets(sh, folder)?;
     // The progress bar needs the size, because hosts report only the compressed one.
     fill_in(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
-    let is_release = sh.var("TRUNK_PROFILE")? == "release";
-    write_pages(sh, folder, is_release)?;
+    let is_whole = sh.var("TRUNK_PROFILE")? == "release" || sh.var_os(WHOLE_SITE).is_some();
+    write_pages(sh, folder, is_whole)?;
     list_pages(sh, folder)?;
     if let Err(error) = add_programs(sh, folder) {
-        if is_release {
+        if is_whole {
             return Err(error);
         }
         eprintln!("warning: the page cannot run programs: {error:#}");
     }
-    if is_release {
+    if is_whole {
         let offline = cmd!(sh, "node xtask/offline.mjs {folder}").quiet();
         offline.run().context("the service worker needs Node, and `npm ci`")?;
     }
@@ -60,13 +60,20 @@ fn style_sheet(line: &str) -> Option<&str> {
 
 /// Writes the static pages and their pictures. If `SITE_URL` is set, it is the address at which the site
 /// will be published.
-fn write_pages(sh: &Shell, folder: &Path, is_release: bool) -> Result<()> {
-    // `cargo xtask serve` waits for this after every change.
-    let (profile, effort) = if is_release { ("test", "--previews") } else { ("dev", "--draft") };
-    let site = build_binary(sh, "site", profile)?;
+fn write_pages(sh: &Shell, folder: &Path, is_whole: bool) -> Result<()> {
+    if !is_whole {
+        // `cargo xtask serve` waits for this after every change.
+        let site = build_binary(sh, "site", "dev")?;
+        return Ok(cmd!(sh, "{site} {folder} --draft").quiet().run()?);
+    }
+    let site = build_binary(sh, "site", "test")?;
     let url = sh.var("SITE_URL").ok().filter(|url| !url.is_empty());
     let url = url.map(|url| format!("--url={url}"));
-    Ok(cmd!(sh, "{site} {folder} {effort} {url...}").quiet().run()?)
+    cmd!(sh, "{site} {folder} {url...}").quiet().run()?;
+
+    let preview = build_binary(sh, "preview", "test")?;
+    let stills = files_ending_in(sh, &folder.join("stills"), ".svg")?;
+    Ok(cmd!(sh, "{preview} {stills...}").quiet().run()?)
 }
 
 /// Tells index.html which other pages there are. `src/js/boot.js` finds the one for an old address among them.

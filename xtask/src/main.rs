@@ -8,6 +8,7 @@ mod hook;
 mod page;
 mod requirements;
 mod runner;
+mod rust_tools;
 mod samples;
 mod scorm;
 mod server;
@@ -43,11 +44,14 @@ enum Task {
     Build,
     /// Print the sizes of the files in dist/
     Size,
-    /// Run all tests, after installing what they need
+    /// Test every feature, after installing what the tests need
     Test {
         /// Run only the unit tests, the recorded cases and the rules for the code
         #[arg(long, conflicts_with = "only")]
         quick: bool,
+        /// Also run the long sweeps, confirm the recordings, and test the page as it is published, in dist/
+        #[arg(long, conflicts_with = "quick")]
+        full: bool,
         /// Run only this step, or group of steps such as "clients"; may be repeated
         #[arg(long, value_name = "STEP", value_parser = steps::names())]
         only: Vec<String>,
@@ -119,7 +123,13 @@ fn run(task: Task) -> Result<()> {
         Task::Build => page::build(sh),
         Task::Size => page::print_sizes(sh),
         Task::Test { quick: true, .. } => steps::quick(sh),
-        Task::Test { only, .. } => runner::run(sh, &steps::select(&only)),
+        Task::Test { only, full, .. } => {
+            if only.is_empty() {
+                let minutes = if full { 50 } else { 30 };
+                println!("From a clean clone, this takes about {minutes} minutes on two cores.");
+            }
+            runner::run(sh, &steps::select(&only, full), full)
+        }
         Task::Swarm { seeds, first } => swarm(sh, seeds, first),
         Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
         Task::Versus(args) => conformance::versus(sh, &args),
@@ -130,7 +140,9 @@ fn run(task: Task) -> Result<()> {
             Ok(cmd!(sh, "{lesson} check {files...}").quiet().run()?)
         }
         Task::Scorm(args) => scorm::run(&args),
-        Task::Step { name } => steps::select(&[name]).iter().try_for_each(|step| (step.run)(sh)),
+        Task::Step { name } => {
+            steps::select(&[name], true).iter().try_for_each(|step| (step.run)(sh))
+        }
         Task::FinishSite => hook::finish_site(sh),
     }
 }

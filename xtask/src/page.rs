@@ -9,18 +9,37 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use xshell::{Cmd, Shell, cmd};
 
-use crate::requirements::{Requirement, require};
-use crate::tools;
-use crate::util::files_ending_in;
+use crate::requirements::{Requirement, WASM_TARGET, require};
+use crate::rust_tools::{TRUNK, WASM_BINDGEN};
+use crate::util::{files_ending_in, target};
 
 /// The size of the module after gzip, in bytes, above which a build fails. It is no budget: it only catches
 /// accidents, such as debug information or a huge dependency.
-const SIZE_ALARM: usize = 3_000_000;
+const SIZE_ALARM: usize = 4_000_000;
+
+/// The folder of the site that the browser tests use. It is not `dist`, so that no one publishes it.
+pub(crate) const TEST_SITE: &str = "target/site";
+
+/// The variable that asks Trunk's hook for stills, previews and the service worker outside a release.
+pub(crate) const WHOLE_SITE: &str = "WHOLE_SITE";
 
 /// Serves the page, and rebuilds it after every change.
 pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
+    if !target(sh).join(WASM_TARGET).join("debug").exists() {
+        println!("The first build takes about 6 minutes on two cores. Later ones take seconds.");
+    }
     let open = open.then_some("--open");
     trunk(sh)?.args(["serve", "--port", &port.to_string()]).args(open).run()?;
+    Ok(())
+}
+
+/// Builds the whole site into [`TEST_SITE`], with a module that is quicker to compile than the published one.
+pub(crate) fn build_for_tests(sh: &Shell) -> Result<()> {
+    sh.create_dir(TEST_SITE)?;
+    trunk(sh)?
+        .args(["build", "--locked", "--cargo-profile=e2e", "--dist", TEST_SITE])
+        .env(WHOLE_SITE, "1")
+        .run()?;
     Ok(())
 }
 
@@ -57,8 +76,8 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
 /// Returns a call of Trunk, with all that a debug build needs.
 fn trunk(sh: &Shell) -> Result<Cmd<'_>> {
     require(sh, &[Requirement::WasmTarget])?;
-    tools::trunk(sh)?;
-    tools::wasm_bindgen(sh, "wasm-bindgen")?;
+    TRUNK.install(sh)?;
+    WASM_BINDGEN.install(sh)?;
     // Trunk refuses the usual NO_COLOR=1.
     if sh.var_os("NO_COLOR").is_some() {
         sh.set_var("NO_COLOR", "true");

@@ -10,7 +10,7 @@ use anyhow::{Context, Error, Result, ensure};
 use xshell::{Shell, cmd};
 
 use crate::tools;
-use crate::util::{all, probe};
+use crate::util::probe;
 
 /// The target for which the page is compiled.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
@@ -104,7 +104,10 @@ pub(crate) fn install(sh: &Shell, requirements: &[Requirement]) -> BTreeMap<Requ
 
 /// Installs what is missing, and fails unless all requirements are met afterwards.
 pub(crate) fn require(sh: &Shell, requirements: &[Requirement]) -> Result<()> {
-    all(install(sh, requirements).into_values().map(Err))
+    let unmet = install(sh, requirements);
+    let errors: Vec<String> = unmet.values().map(|error| format!("{error:#}")).collect();
+    ensure!(errors.is_empty(), errors.join("\n"));
+    Ok(())
 }
 
 /// Installs system packages: at once for root, and for other users with sudo if they agree.

@@ -24,14 +24,14 @@ enum Outcome {
     NotRun(String),
 }
 
-/// Installs what the steps need, runs them, and prints a summary.
-pub(crate) fn run(sh: &Shell, steps: &[&'static Step]) -> Result<()> {
+/// Installs what the steps need, runs them, and prints a summary and then the output of those that failed.
+pub(crate) fn run(sh: &Shell, steps: &[&'static Step], is_full: bool) -> Result<()> {
     let required: Vec<_> = steps.iter().flat_map(|step| step.requires).copied().collect();
     let unmet = requirements::install(sh, &required);
     let xtask = env::current_exe()?;
     // The output of parallel steps would be mixed up, so it goes to files first.
-    let to_files = steps.iter().any(|step| step.lane != steps[0].lane);
-    let execute = |step: &Step| run_step(&xtask, step, to_files);
+    let to_files = steps.len() > 1;
+    let execute = |step: &Step| run_step(&xtask, step, to_files, is_full);
     let outcomes: Vec<(&Step, Outcome)> = thread::scope(|scope| {
         let lanes = [Lane::Engine, Lane::Servers, Lane::Page].map(|lane| {
             let steps = steps.iter().copied().filter(move |step| step.lane == lane);
@@ -43,18 +43,18 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static Step]) -> Result<()> {
             .collect()
     });
 
-    // The output of failed steps comes last, where people look first.
-    for (step, outcome) in &outcomes {
-        if to_files && matches!(outcome, Outcome::Failed(_)) {
-            print_log(step);
-        }
-    }
     println!();
     for (Step { name, .. }, outcome) in &outcomes {
         match outcome {
             Outcome::Passed(time) => println!("ok       {name:<20} {} s", time.as_secs()),
             Outcome::Failed(why) => println!("FAILED   {name:<20} {why}"),
             Outcome::NotRun(why) => println!("NOT RUN  {name:<20} {why}"),
+        }
+    }
+    // The output of failed steps comes last, where people look first.
+    for (step, outcome) in &outcomes {
+        if to_files && matches!(outcome, Outcome::Failed(_)) {
+            print_log(step);
         }
     }
     let passed =
@@ -90,7 +90,7 @@ fn run_lane<'a>(
 }
 
 /// Runs a step in a child process, so that the output of all its programs can go to one file.
-fn run_step(xtask: &Path, step: &Step, to_file: bool) -> Result<()> {
+fn run_step(xtask: &Path, step: &Step, to_file: bool, is_full: bool) -> Result<()> {
     println!("... {}: {}", step.name, step.about);
     let mut command = Command::new(xtask);
     // Steps with servers have timeouts, and a compiler can wait.
@@ -99,11 +99,15 @@ fn run_step(xtask: &Path, step: &Step, to_file: bool) -> Result<()> {
         command.arg(xtask);
     }
     command.args(["step", step.name]).stdin(Stdio::null());
+    if is_full {
+        command.env("FULL", "1");
+    } else {
+        command.env_remove("FULL");
+    }
     if to_file {
         fs::create_dir_all(root().join("target/steps"))?;
         let log = File::create(log_path(step))?;
-        // Compiling everything once takes a fifth longer if it is incremental.
-        command.stdout(log.try_clone()?).stderr(log).env("CARGO_INCREMENTAL", "0");
+        command.stdout(log.try_clone()?).stderr(log);
     }
     let status = command.status()?;
     if to_file && status.success() {
@@ -137,13 +141,13 @@ mod tests {
         let unmet = BTreeMap::from([(Requirement::Linters, anyhow!("no Clippy"))]);
         let execute =
             |step: &Step| if step.name == failing { Err(anyhow!("broken")) } else { Ok(()) };
-        let outcomes = run_lane(select(&names).into_iter(), &unmet, execute);
+        let outcomes = run_lane(select(&names, false).into_iter(), &unmet, execute);
         outcomes.into_iter().map(|(_, outcome)| outcome).collect()
     }
 
     #[test]
     fn a_failure_or_a_missing_tool_stops_no_other_step() {
-        let outcomes = outcomes(&["lint", "native", "xtask"], "native");
+        let outcomes = outcomes(&["format", "native", "doc"], "native");
         assert!(matches!(
             outcomes[..],
             [Outcome::NotRun(_), Outcome::Failed(_), Outcome::Passed(_)]

@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::util::{all, build_binary, files_ending_in, root};
+use crate::util::{build_binary, files_ending_in, playwright, root};
 use crate::{clients, requirements, tools};
 
 const NATS_GO: &str = "github.com/nats-io/nats.go";
@@ -18,16 +18,14 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     let lessons = files_ending_in(sh, Path::new("lessons"), ".md")?;
     let folder = root().join("target").join("samples");
     cmd!(sh, "{lesson} programs {folder} {lessons...} tests/clients/samples.md").quiet().run()?;
-    all([
-        compile_go(sh, &folder.join("go")),
-        run_as_fragments(sh, &folder),
-        run_on_real_server(sh, &folder),
-    ])
+    compile_go(sh, &folder.join("go"))?;
+    run_as_fragments(sh, &folder)?;
+    run_on_real_server(sh, &folder)
 }
 
 fn run_as_fragments(sh: &Shell, folder: &Path) -> Result<()> {
     let engine = build_binary(sh, "program", "test")?;
-    cmd!(sh, "node --test --test-reporter=spec tests/programs/samples.mjs")
+    playwright(sh, "samples")
         .env("CHROMIUM", requirements::browser()?)
         .env("PROGRAM", engine)
         .env("SNIPPETS", folder.join("snippets.json"))

@@ -1,4 +1,5 @@
-//! The steps of `cargo xtask test`. Within a lane, quick ones that fail often come first.
+//! The steps of `cargo xtask test`. Within a lane, quick ones that fail often come first. A step stops at
+//! its first failure, so that its output ends with the reason.
 
 use std::env;
 use std::path::Path;
@@ -11,7 +12,7 @@ use crate::requirements;
 use crate::requirements::Requirement::{
     self, Browser, Firefox, Linters, MkDocs, Node, Python, WasmTarget,
 };
-use crate::util::{all, build_binary, cargo, files_ending_in};
+use crate::util::{build_binary, cargo, files_ending_in, is_full, playwright, root};
 use crate::{clients, conformance, page, samples, tools};
 
 /// The steps of a lane run one after the other, and the lanes in parallel: while one waits for a server or a
@@ -50,73 +51,67 @@ const STEPS: &[Step] = &[
         lane: Lane::Engine,
         requires: &[Linters],
         run: |sh| {
-            all([
-                cmd!(sh, "cargo fmt --all --check").run(),
-                cmd!(sh, "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml").run(),
-            ])
+            cmd!(sh, "cargo fmt --all --check").run()?;
+            Ok(cmd!(sh, "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml").run()?)
         },
     },
     Step {
-        name: "lint",
-        about: "Clippy accepts all code, that of the page too",
+        name: "lint-scripts",
+        about: "Biome, TypeScript and Ruff accept all JavaScript, CSS and Python",
         lane: Lane::Engine,
-        requires: &[Linters],
-        run: |sh| {
-            Ok(cmd!(
-                sh,
-                "cargo clippy --locked --all-features --workspace --all-targets -- -D warnings"
-            )
-            .run()?)
-        },
+        requires: &[Node, Python],
+        run: lint_scripts,
     },
     Step {
         name: "native",
-        about: "all that plain `cargo test` runs, and the tests of the bridge",
+        about: "plain `cargo test` passes",
         lane: Lane::Engine,
         requires: &[],
-        run: native,
+        run: |sh| Ok(cargo(sh, "test").arg("--quiet").run()?),
     },
     Step {
-        name: "xtask",
-        about: "the unit tests of xtask pass",
+        name: "lint-rust",
+        about: "Clippy accepts all Rust code",
+        lane: Lane::Engine,
+        requires: &[Linters],
+        run: |sh| Ok(cargo(sh, "clippy").args(["--all-targets", "--", "-D", "warnings"]).run()?),
+    },
+    Step {
+        name: "doc",
+        about: "`cargo doc` has no warnings",
         lane: Lane::Engine,
         requires: &[],
-        // With the profile of `cargo xtask`, whose dependencies are compiled already.
-        run: |sh| Ok(cmd!(sh, "cargo test --locked --profile dev --package xtask").run()?),
+        run: |sh| Ok(cargo(sh, "doc").arg("--no-deps").env("RUSTDOCFLAGS", "-D warnings").run()?),
     },
     Step {
         name: "bridge-conformance",
         about: "the recorded cases hold for the bridge",
-        lane: Lane::Engine,
+        lane: Lane::Servers,
         requires: &[Python],
         run: conformance::bridge,
     },
     Step {
         name: "versus",
         about: "in twenty random histories the engine answers as the real nats-server does",
-        lane: Lane::Engine,
+        lane: Lane::Servers,
         requires: &[Python],
         run: |sh| {
             let python = tools::python(sh)?;
-            all([
-                cmd!(sh, "{python} -m unittest discover tests/conformance")
-                    .run()
-                    .map_err(Into::into),
-                conformance::versus(sh, &conformance::fixed_histories()),
-            ])
+            cmd!(sh, "{python} -m unittest discover tests/conformance").run()?;
+            conformance::versus(sh, &conformance::fixed_histories())
         },
     },
     Step {
         name: "clients-python",
         about: "nats-py does the same on the bridge and on the real nats-server",
-        lane: Lane::Engine,
+        lane: Lane::Servers,
         requires: &[Python],
         run: clients::python,
     },
     Step {
         name: "clients-node",
         about: "nats.js does the same on the bridge and on the real nats-server",
-        lane: Lane::Engine,
+        lane: Lane::Servers,
         requires: &[Python, Node],
         run: clients::node,
     },
@@ -126,13 +121,6 @@ const STEPS: &[Step] = &[
         lane: Lane::Engine,
         requires: &[Python, Node],
         run: programs,
-    },
-    Step {
-        name: "conformance",
-        about: "the recorded cases still hold for the real nats-server",
-        lane: Lane::Servers,
-        requires: &[Python],
-        run: conformance::real_server,
     },
     Step {
         name: "lessons",
@@ -150,10 +138,10 @@ const STEPS: &[Step] = &[
     },
     Step {
         name: "page",
-        about: "Trunk builds the page for publishing",
+        about: "Trunk builds the page; with --full, for publishing",
         lane: Lane::Page,
         requires: &[WasmTarget, Node],
-        run: page::build,
+        run: |sh| if is_full(sh) { page::build(sh) } else { page::build_for_tests(sh) },
     },
     Step {
         name: "end-to-end",
@@ -164,40 +152,49 @@ const STEPS: &[Step] = &[
     },
 ];
 
+/// The steps that `--full` adds.
+const FULL_STEPS: &[Step] = &[Step {
+    name: "conformance",
+    about: "the recorded cases still hold for the real nats-server",
+    lane: Lane::Servers,
+    requires: &[Python],
+    run: conformance::real_server,
+}];
+
+fn all_steps() -> impl Iterator<Item = &'static Step> {
+    STEPS.iter().chain(FULL_STEPS)
+}
+
 /// Returns the parser for the names of steps and groups.
 pub(crate) fn names() -> PossibleValuesParser {
-    let steps = STEPS.iter().map(|step| PossibleValue::new(step.name).help(step.about));
-    let groups = STEPS.iter().map(|step| PossibleValue::new(step.group()).hide(true));
+    let steps = all_steps().map(|step| PossibleValue::new(step.name).help(step.about));
+    let groups = all_steps().map(|step| PossibleValue::new(step.group()).hide(true));
     PossibleValuesParser::new(steps.chain(groups))
 }
 
-/// Returns the steps with these names or in these groups; all of them if there is no name.
-pub(crate) fn select(names: &[String]) -> Vec<&'static Step> {
-    let is_named = |step: &Step| names.iter().any(|name| name == step.name || name == step.group());
-    STEPS.iter().filter(|step| names.is_empty() || is_named(step)).collect()
+/// Returns the steps with these names or in these groups. Without a name, it returns those of a whole run.
+pub(crate) fn select(names: &[String], is_full: bool) -> Vec<&'static Step> {
+    let is_named =
+        |step: &&Step| names.iter().any(|name| name == step.name || name == step.group());
+    match names {
+        [] if is_full => all_steps().collect(),
+        [] => STEPS.iter().collect(),
+        _ => all_steps().filter(is_named).collect(),
+    }
 }
 
-/// Runs the tests for daily work, compiled without optimisation.
+/// Runs the tests for daily work.
 pub(crate) fn quick(sh: &Shell) -> Result<()> {
-    cmd!(
-        sh,
-        "cargo test --locked --no-default-features --quiet --no-fail-fast --profile dev --lib"
-    )
-    .args(["--test=tidy", "--test=determinism", "--test=conformance"])
-    .run()?;
-    Ok(())
+    let targets = ["--lib", "--test=tidy", "--test=determinism", "--test=conformance"];
+    Ok(cargo(sh, "test").arg("--quiet").args(targets).run()?)
 }
 
-/// Runs all that plain `cargo test` runs, and the tests of the bridge, with two builds of the library. The
-/// unit tests have the default features, and are so short that optimising would cost more time than it saves.
-/// The other tests do not use the page, and share their optimised build with the steps that need a program.
-fn native(sh: &Shell) -> Result<()> {
-    let optimised = || cargo(sh, "test").arg("--no-fail-fast");
-    all([
-        cmd!(sh, "cargo test --locked --profile dev --lib").run(),
-        optimised().args(["--test", "*", "--bin", "bridge", "--bin", "site", "--examples"]).run(),
-        optimised().arg("--doc").run(),
-    ])
+fn lint_scripts(sh: &Shell) -> Result<()> {
+    let npm = tools::npm()?;
+    let ruff = tools::ruff(sh)?;
+    cmd!(sh, "{npm} run lint").run()?;
+    cmd!(sh, "{ruff} check").run()?;
+    Ok(cmd!(sh, "{ruff} format --check").run()?)
 }
 
 /// Runs the runtimes under Node. The tests find the engine, `tests/programs/program.rs`, in `$PROGRAM`.
@@ -211,9 +208,10 @@ fn programs(sh: &Shell) -> Result<()> {
 }
 
 fn end_to_end(sh: &Shell) -> Result<()> {
-    ensure!(sh.path_exists("dist/index.html"), "there is no page; `cargo xtask build` makes it");
-    let tests = files_ending_in(sh, Path::new("tests/e2e"), ".test.mjs")?;
-    cmd!(sh, "node --test --test-reporter=spec --test-concurrency=3 {tests...}")
+    let site = root().join(if is_full(sh) { "dist" } else { page::TEST_SITE });
+    ensure!(site.join("index.html").exists(), "there is no page; the step `page` makes it");
+    playwright(sh, "page")
+        .env("DIST", site)
         .env("CHROMIUM", requirements::browser()?)
         .env("FIREFOX", requirements::firefox()?)
         .env("PYTHON", tools::python(sh)?)
@@ -228,13 +226,13 @@ mod tests {
     use super::*;
 
     fn selected(name: &str) -> Vec<&'static str> {
-        select(&[name.to_owned()]).iter().map(|step| step.name).collect()
+        select(&[name.to_owned()], false).iter().map(|step| step.name).collect()
     }
 
     #[test]
     fn a_name_selects_one_step_or_a_group() {
         assert_eq!(selected("clients"), ["clients-python", "clients-node", "clients-rust"]);
-        for step in STEPS {
+        for step in all_steps() {
             assert_eq!(selected(step.name), [step.name]);
         }
     }

@@ -17,22 +17,32 @@ pub(crate) fn executable(folder: &Path, name: &str) -> PathBuf {
     folder.join(format!("{name}{EXE_SUFFIX}"))
 }
 
-/// Returns a cargo command for the engine and its programs, without the page. Tasks share these features so
-/// that they share one build of the library.
+/// Returns a Cargo command for the whole workspace. Tasks choose targets and not packages, because another
+/// choice of packages gives dependencies other features, and everything is compiled again.
 pub(crate) fn cargo<'a>(sh: &'a Shell, subcommand: &str) -> Cmd<'a> {
     cmd!(sh, "cargo {subcommand} --locked")
 }
 
-/// Builds a program of `src/bin` and returns its path. With the profile `test` or `bench` it reuses the
-/// engine that the tests or the benchmarks have compiled.
+/// Builds a program of the workspace and returns its path. With the profile `test` or `bench` it reuses the
+/// crates that the tests or the benchmarks have compiled.
 pub(crate) fn build_binary(sh: &Shell, name: &str, profile: &str) -> Result<PathBuf> {
-    // With an example, the dependencies get the features of the tests; else the engine compiles twice.
-    cargo(sh, "build").args(["--profile", profile, "--bin", name, "--example", "console"]).run()?;
+    cargo(sh, "build").args(["--profile", profile, "--bin", name]).run()?;
     Ok(executable(&target(sh).join(if profile == "bench" { "release" } else { "debug" }), name))
 }
 
+/// Returns whether the tests run with `--full`. They find that in `$FULL`, in whichever language they are.
+pub(crate) fn is_full(sh: &Shell) -> bool {
+    sh.var("FULL").is_ok_and(|value| value == "1")
+}
+
+/// Returns the command that runs a project of `playwright.config.js`.
+pub(crate) fn playwright<'a>(sh: &'a Shell, project: &str) -> Cmd<'a> {
+    let filter = (!is_full(sh)).then_some("--grep-invert=@full");
+    cmd!(sh, "node node_modules/@playwright/test/cli.js test --project={project} {filter...}")
+}
+
 /// Returns the folder in which Cargo builds.
-fn target(sh: &Shell) -> PathBuf {
+pub(crate) fn target(sh: &Shell) -> PathBuf {
     root().join(sh.var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
@@ -49,12 +59,8 @@ pub(crate) fn probe(command: Cmd<'_>) -> Option<String> {
     command.quiet().ignore_stderr().read().ok()
 }
 
-/// Combines the results of checks that have all run, so that one failure does not hide another.
-pub(crate) fn all<E: Into<anyhow::Error>>(
-    results: impl IntoIterator<Item = Result<(), E>>,
-) -> Result<()> {
-    let errors = results.into_iter().filter_map(Result::err);
-    let errors: Vec<String> = errors.map(|error| format!("{:#}", error.into())).collect();
-    ensure!(errors.is_empty(), errors.join("\n"));
-    Ok(())
+/// Returns whether a program on the shell's PATH has this version.
+pub(crate) fn has_version(sh: &Shell, program: &str, version: &str) -> bool {
+    probe(cmd!(sh, "{program} --version"))
+        .is_some_and(|output| output.split_whitespace().any(|word| word == version))
 }
