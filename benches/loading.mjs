@@ -41,10 +41,8 @@ function traffic() {
 function painted(page) {
   return until(page, () => {
     const paint = performance.getEntriesByName("first-contentful-paint")[0]?.startTime;
-    // An old address fetches the page that has its still.
-    const still = performance.getEntriesByType("resource").find(({ name }) => name.endsWith(".html"));
     const isShown = globalThis.startedAt || document.getElementById("still")?.checkVisibility();
-    return isShown && paint && Math.max(paint, still?.responseEnd ?? 0);
+    return isShown && paint;
   });
 }
 
@@ -99,7 +97,6 @@ try {
   console.log("| | can be read | engine runs | with gzip |\n|---|---:|---:|---:|");
   await firstVisit("the start page", "");
   await firstVisit("a lesson", LESSON);
-  await firstVisit("a lesson at its old address", "?lesson=3-a-worker-dies");
   await firstVisit("an untouched embed", EMBED, { starts: false });
   await secondVisit();
   await tenEmbeds("ten embeds", "/plain");

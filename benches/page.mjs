@@ -38,7 +38,7 @@ function instrument() {
 }
 
 /** Opens the page. `metrics` returns Chromium's counters, and the number of frames that the page drew. */
-async function open(query, session) {
+async function open(address, session) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   await context.addInitScript(instrument);
   await context.addInitScript(hideServiceWorkers);
@@ -53,7 +53,7 @@ async function open(query, session) {
   });
   const devtools = await context.newCDPSession(page);
   await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
-  await page.goto(host.url + query);
+  await page.goto(host.url + address);
   await started(page);
   async function metrics() {
     const [{ metrics }, frames] = await Promise.all([
@@ -104,7 +104,7 @@ async function frames() {
     ["at clock 1x", "clock-1"],
     ["at clock 1x, with the sequence diagram", "clock-1", "Sequence"],
   ]) {
-    const opened = await open(`?scene=${SCENE}`);
+    const opened = await open(`scene-${SCENE}.html`);
     // A page without that tab always shows the diagram.
     for (const one of tab ? await opened.page.getByRole("tab", { name: tab }).all() : []) await one.click();
     await play(opened.page, pace);

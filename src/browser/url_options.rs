@@ -1,7 +1,6 @@
-//! The options in the address: `?write`, `?panels=wire,console`, `?tab=program`,
-//! `?scene=NAME`, `?lesson=FILE`, `?embed=1`, `?theme=dark|light|auto`,
-//! `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as `#s=…` (or `?s=…`, for hosts
-//! that drop fragments), or a third-party lesson as `#md=…`.
+//! The options in the address: `?write`, `?panels=wire,console`, `?tab=program`, `?embed=1`,
+//! `?theme=dark|light|auto`, `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as
+//! `#s=…` (or `?s=…`, for hosts that drop fragments), or a third-party lesson as `#md=…`.
 //!
 //! The page of a lesson or a scene names it in `<html data-opens>`, which counts unless the address names
 //! something else.
@@ -32,9 +31,9 @@ pub(crate) struct UrlOptions {
     pub(crate) theme: Option<Theme>,
     /// True if motion is reduced whatever the system prefers.
     pub(crate) reduce_motion: bool,
-    /// The name of the requested scene.
+    /// The name of the scene that this page opens.
     pub(crate) scene: Option<String>,
-    /// The file name of the requested lesson, with or without `.md`.
+    /// The file name of the lesson that this page opens, without `.md`.
     pub(crate) lesson: Option<String>,
     /// The requested shared session, as the text of its link.
     pub(crate) state: Option<String>,
@@ -73,14 +72,15 @@ impl UrlOptions {
             tab: get("tab"),
             theme: get("theme").and_then(|theme| theme.parse().ok()),
             reduce_motion: get("motion").is_some_and(|value| value == "reduce"),
-            scene: get("scene"),
-            lesson: get("lesson").filter(|name| !name.is_empty()),
+            scene: None,
+            lesson: None,
             markdown: fragment.starts_with(link::PREFIX).then(|| fragment.clone()),
             resume: get("resume").is_some(),
             state: fragment.strip_prefix("#s=").map(str::to_owned).or_else(|| get("s")),
         };
         if !options.names_something() {
-            (options.scene, options.lesson) = (page_opens("scene"), page_opens("lesson"));
+            options.scene = page_opens("scene");
+            options.lesson = page_opens("lesson");
         }
         options
     }

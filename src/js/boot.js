@@ -11,8 +11,8 @@
   const STALL_TIMEOUT = 20_000;
   /** The milliseconds in which the still gives way to the live page. */
   const FADE = 150;
-  /** The scene that the engine opens if the address names none. */
-  const FIRST_SCENE = "one-order";
+  /** The page of the scene that the engine opens if the address names none. */
+  const FIRST_SCENE = "scene-one-order.html";
   /** What the live page shows while it fetches a lesson. */
   const UNFINISHED = ".workspace.loading";
   /** What the start button of a scene's page stands for, the better one first. */
@@ -62,14 +62,10 @@
 
   /** Returns the page with the right still, if this is index.html and the address names something else. */
   function otherPage() {
-    const pages = engine.dataset.pages.split(" ");
-    const [lesson, scene] = [options.get("lesson"), options.get("scene")];
+    if (!("startPage" in root.dataset)) return undefined;
     const isOwn = /^#(s|md)=/.test(location.hash) || ["s", "resume", "write"].some((it) => options.has(it));
-    if (!(lesson || scene !== null || isOwn || isEmbed || isFramed || isOn("present"))) return undefined;
-    const name = lesson
-      ? `lesson-${lesson}`.replace(/^lesson-demos\//, "demo-").replace(/\.md$/, "")
-      : `scene-${scene ?? (isOwn ? "" : FIRST_SCENE)}`;
-    return [name, "embed"].find((page) => pages.includes(page))?.concat(".html");
+    if (isOwn) return "embed.html";
+    return isEmbed || isFramed || isOn("present") ? FIRST_SCENE : undefined;
   }
 
   /**
@@ -81,7 +77,6 @@
     const html = await (await fetch(page)).text();
     const other = new DOMParser().parseFromString(html, "text/html");
     const still = other.getElementById("still");
-    still.dataset.opens = other.documentElement.dataset.opens ?? "";
     await parsed;
     if (still) byId("still")?.replaceWith(still);
   }

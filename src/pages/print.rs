@@ -12,7 +12,6 @@ use crate::state::lesson_loader::LessonLoader;
 /// Keeps the static page of a lesson, and shows it while the browser prints.
 pub(super) fn show_whole_lesson(loader: LessonLoader) {
     let Some(still) = query::<Element>("main#still") else { return };
-    // At an old address, the still is borrowed from the lesson's page, and has the attribute itself.
     let opens = query::<Element>("[data-opens]").and_then(|it| it.get_attribute("data-opens"));
     let Some(name) = opens.as_deref().and_then(|opens| opens.strip_prefix("lesson=")) else {
         return;

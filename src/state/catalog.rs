@@ -45,9 +45,7 @@ pub(crate) fn address(file: &str) -> String {
     let search = window().location().search().unwrap_or_default();
     let page = page::of_lesson(file);
     let Ok(params) = web_sys::UrlSearchParams::new_with_str(&search) else { return page };
-    for name in ["s", "scene", "lesson"] {
-        params.delete(name);
-    }
+    params.delete("s");
     match String::from(params.to_string()).as_str() {
         "" => page,
         options => format!("{page}?{options}"),

@@ -2,16 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use codee::string::{FromToStringCodec, JsonSerdeCodec};
+use codee::string::JsonSerdeCodec;
 use leptos::prelude::*;
-use leptos_use_storage::{UseStorageOptions, use_local_storage, use_local_storage_with_options};
+use leptos_use_storage::use_local_storage;
 use serde::{Deserialize, Serialize};
 
 use windtunnel_lesson::index::LAST_LESSON;
 
 const KEY: &str = "windtunnel.progress";
-/// The key under which earlier versions kept it: see [`Progress::from_old_format`].
-const OLD_KEY: &str = "windtunnel.done";
 
 /// The progress in a lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,21 +58,6 @@ impl Progress {
         }
         is_new
     }
-
-    /// Reads `3,4:2/5`: lesson 3 is finished, and lesson 4 was left in its second step of five. Skips
-    /// invalid entries.
-    fn from_old_format(text: &str) -> Self {
-        let entry = |entry: &str| {
-            let Some((order, place)) = entry.split_once(':') else {
-                return Some((entry.parse().ok()?, LessonProgress::Done));
-            };
-            let (step, of) = place.split_once('/')?;
-            let step = step.parse().ok()?;
-            let of = of.parse().ok()?;
-            Some((order.parse().ok()?, LessonProgress::Reached { step, of }))
-        };
-        Self { lessons: text.split(',').filter_map(entry).collect() }
-    }
 }
 
 /// The stored progress, as a context. It follows other tabs and frames, so that none overwrites what
@@ -87,13 +70,9 @@ pub(crate) struct ProgressStore {
 }
 
 impl ProgressStore {
-    /// Reads the stored progress, or else what an earlier version has left.
+    /// Reads the stored progress.
     pub(crate) fn new() -> Self {
-        let (old, ..) = use_local_storage::<String, FromToStringCodec>(OLD_KEY);
-        let old = Progress::from_old_format(&old.read_untracked());
-        let options = UseStorageOptions::default().initial_value(old);
-        let (progress, store, _) =
-            use_local_storage_with_options::<_, JsonSerdeCodec>(KEY, options);
+        let (progress, store, _) = use_local_storage::<_, JsonSerdeCodec>(KEY);
         Self { progress, store }
     }
 
@@ -138,12 +117,5 @@ mod tests {
         let progress = Progress { lessons: [(3, Done), (4, Reached { step: 2, of: 5 })].into() };
         assert_eq!(serde_json::to_string(&progress).unwrap(), stored);
         assert_eq!(serde_json::from_str::<Progress>(stored).unwrap(), progress);
-    }
-
-    #[test]
-    fn what_earlier_versions_stored_is_taken_over() {
-        let progress = Progress::from_old_format("3,x,4:2/5,5:1,,6:/");
-        assert_eq!(progress.lessons, [(3, Done), (4, Reached { step: 2, of: 5 })].into());
-        assert_eq!(Progress::from_old_format(""), Progress::default());
     }
 }

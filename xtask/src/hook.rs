@@ -19,7 +19,6 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     fill_in(sh, folder, "data-size", &read_module(sh, folder)?.len().to_string())?;
     let is_whole = sh.var("TRUNK_PROFILE")? == "release" || sh.var_os(WHOLE_SITE).is_some();
     write_pages(sh, folder, is_whole)?;
-    list_pages(sh, folder)?;
     if let Err(error) = add_programs(sh, folder) {
         if is_whole {
             return Err(error);
@@ -74,13 +73,6 @@ fn write_pages(sh: &Shell, folder: &Path, is_whole: bool) -> Result<()> {
     let preview = build_binary(sh, "preview", "test")?;
     let stills = files_ending_in(sh, &folder.join("stills"), ".svg")?;
     Ok(cmd!(sh, "{preview} {stills...}").quiet().run()?)
-}
-
-/// Tells index.html which other pages there are. `src/js/boot.js` finds the one for an old address among them.
-fn list_pages(sh: &Shell, folder: &Path) -> Result<()> {
-    let pages = files_ending_in(sh, folder, ".html")?;
-    let names: Vec<&str> = pages.iter().filter_map(|page| page.file_stem()?.to_str()).collect();
-    fill_in(sh, folder, "data-pages", &names.join(" "))
 }
 
 /// Adds the folder `programs`, with the editor and the runtimes. The rest of the page works without it.

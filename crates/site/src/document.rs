@@ -14,7 +14,7 @@ pub(crate) const START: &str = "index.html";
 pub(crate) struct Page {
     /// The name of its file.
     pub(crate) file: String,
-    /// The scene or lesson that it opens, as a query option: `scene=NAME` or `lesson=NAME`.
+    /// The scene or lesson that it opens, for `<html data-opens>`: `scene=NAME` or `lesson=NAME`.
     pub(crate) opens: Option<String>,
     /// Its title, for tabs and search results.
     pub(crate) title: String,
@@ -36,10 +36,14 @@ impl Page {
     pub(crate) fn html(&self, template: &str, url: Option<&str>) -> Result<String> {
         let mut html = template.to_owned();
         if let Some(opens) = &self.opens {
-            let root = format!("<html data-opens=\"{}\"", html! { (opens) }.0);
+            let root = format!("<html data-opens=\"{}\"", html! { (opens) }.into_string());
             replace(&mut html, "<html", "", &root)?;
         }
-        replace(&mut html, "<title>", "</title>", &self.head(url).0)?;
+        if self.file == START {
+            // boot.js shows another still there if the address asks for more than the start page.
+            replace(&mut html, "<html", "", "<html data-start-page")?;
+        }
+        replace(&mut html, "<title>", "</title>", &self.head(url).into_string())?;
         replace(&mut html, "<!-- still", "-->", &self.body.0)?;
         Ok(html)
     }
