@@ -5,13 +5,13 @@ use leptos::prelude::*;
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::Entry;
 use windtunnel_lesson::link::Link;
+use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::embed::{Embed, Subject};
 
 use crate::browser::url_options::site_url;
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::lesson_loader::LessonLoader;
-use crate::state::panels::DrawerTab;
 use crate::widgets::copy_field::CopyField;
 
 /// The description of a link that has only the code of its programs.

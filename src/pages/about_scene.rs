@@ -4,13 +4,13 @@ use leptos::prelude::*;
 
 use windtunnel_engine::world::scenes::FirstAction;
 use windtunnel_view::PlayerCommand;
+use windtunnel_view::drawer::DrawerTab;
 
 use crate::actions::command_link::with_command_links;
 use crate::browser::dom::closest;
 use crate::state::handle::PlayerHandle;
 use crate::state::lesson_loader::LessonLoader;
 use crate::state::overlays::Overlays;
-use crate::state::panels::DrawerTab;
 use crate::widgets::popover::Popover;
 
 /// The button that opens the description of the scene and its things to try; nothing for custom clusters.

@@ -3,6 +3,8 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 
+use windtunnel_view::drawer::DrawerTab;
+
 use crate::browser::dom::query;
 use crate::browser::screen::Screen;
 use crate::panels::console::Console;
@@ -13,7 +15,7 @@ use crate::panels::wire::Wire;
 use crate::results::ResultsTab;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
-use crate::state::panels::{DrawerTab, Panels};
+use crate::state::panels::Panels;
 use crate::what_if::WhatIfSummary;
 use crate::widgets::icon::{Icon, IconView};
 

@@ -4,9 +4,10 @@ use leptos::prelude::*;
 
 use windtunnel_lesson::index::{self, Entry};
 use windtunnel_lesson::page;
+use windtunnel_view::saved::{LessonProgress, Progress};
 
 use crate::state::catalog;
-use crate::state::progress::{LessonProgress, Progress, ProgressStore};
+use crate::state::progress::ProgressStore;
 use crate::widgets::dialog::Dialog;
 
 /// The lessons as cards with links. A card shows the lesson's streams with the most messages they have.

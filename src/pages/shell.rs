@@ -7,6 +7,7 @@ use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
 
 use windtunnel_view::PlayerCommand;
+use windtunnel_view::drawer::{DrawerTab, OpenPanels};
 use windtunnel_view::what_if::WhatIf;
 
 use super::header::Header;
@@ -33,7 +34,7 @@ use crate::state::keys::{KeyAction, action_of};
 use crate::state::language::CodeLanguage;
 use crate::state::lesson_loader::LessonLoader;
 use crate::state::overlays::Overlays;
-use crate::state::panels::{DrawerTab, OpenPanels, Panels};
+use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
 use crate::state::session::SessionStore;
 use crate::widgets::popover;

@@ -10,6 +10,7 @@ use web_sys::{Element, HtmlElement};
 
 use windtunnel_lesson::index::LAST_LESSON;
 use windtunnel_view::PlayerCommand;
+use windtunnel_view::saved::LessonProgress;
 
 use super::header::ThemeButton;
 use super::help::HelpDialog;
@@ -22,7 +23,7 @@ use crate::playback::Caption;
 use crate::stage::Stage;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
-use crate::state::progress::{LessonProgress, ProgressStore};
+use crate::state::progress::ProgressStore;
 use crate::widgets::icon::{Icon, IconView};
 
 /// Brings the start page to life.

@@ -8,6 +8,7 @@ use leptos::task::spawn_local;
 
 use windtunnel_console::samples::{Code, Language, Note};
 use windtunnel_view::Entity;
+use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::editing::runtime_of;
 use windtunnel_view::query::calls::Calls;
 
@@ -15,7 +16,7 @@ use crate::browser::clipboard;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
 use crate::state::language::CodeLanguage;
-use crate::state::panels::{DrawerTab, Panels};
+use crate::state::panels::Panels;
 use crate::widgets::icon::{Icon, IconView};
 
 /// Returns the list of languages. The choice applies to all code of the page.

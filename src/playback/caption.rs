@@ -4,12 +4,13 @@
 use leptos::prelude::*;
 
 use windtunnel_view::PlayerCommand;
+use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::model::lesson::{LessonView, NextStep};
 use windtunnel_view::model::{Caption as CaptionModel, CaptionSpan};
 
 use crate::actions::entity_link::entity_link;
 use crate::state::handle::PlayerHandle;
-use crate::state::panels::{DrawerTab, Panels};
+use crate::state::panels::Panels;
 use crate::widgets::icon::{Icon, IconView};
 
 /// The caption.

@@ -8,10 +8,11 @@ use leptos_use_storage::use_session_storage;
 
 use windtunnel_lesson::link::Link;
 use windtunnel_view::SavedLesson;
+use windtunnel_view::saved::SavedSession;
 
 use super::handle::PlayerHandle;
 use super::panels::Panels;
-use super::session::{SavedSession, SessionStore};
+use super::session::SessionStore;
 use crate::browser::url_options::{UrlOptions, is_framed, is_revisit, path_and_query};
 
 /// The beginning of the key of a lesson's state, in the storage of the browser's tab. The address follows.

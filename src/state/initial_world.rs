@@ -2,9 +2,9 @@
 
 use windtunnel_engine::world::{TopologyError, World, scenes};
 use windtunnel_lesson::link::{Link, LinkError, SceneRef};
+use windtunnel_view::saved::SavedSession;
 use windtunnel_view::{Player, PlayerCommand, is_talk};
 
-use super::session::SavedSession;
 use crate::browser::url_options::UrlOptions;
 
 /// A player at its first moment.

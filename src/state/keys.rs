@@ -1,8 +1,8 @@
 //! The keyboard: one table that binds the keys and is shown in the help.
 
 use windtunnel_view::PlayerCommand;
+use windtunnel_view::drawer::DrawerTab;
 
-use super::panels::DrawerTab;
 use KeyAction::{Command, Menu, Tab};
 
 /// The action of a key.

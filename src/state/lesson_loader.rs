@@ -10,10 +10,11 @@ use leptos_use_event_listener::use_event_listener;
 
 use windtunnel_lesson::link::Link;
 use windtunnel_lesson::third_party::{self, Audience, Finding};
+use windtunnel_view::saved::LessonProgress;
 use windtunnel_view::{LessonView, SavedLesson};
 
 use super::handle::PlayerHandle;
-use super::progress::{LessonProgress, ProgressStore};
+use super::progress::ProgressStore;
 use super::review::Reviewer;
 use super::{autosave, catalog};
 use crate::browser::url_options::{UrlOptions, is_revisit};

@@ -7,13 +7,14 @@
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
 //! `camera`, `editing`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
-//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`, `embed`, `write`, `host`.
+//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`, `embed`, `write`, `host`, `drawer`, `saved`.
 
 pub mod actions;
 pub mod base;
 pub mod camera;
 pub mod caption;
 pub mod diagram;
+pub mod drawer;
 pub mod editing;
 pub mod embed;
 pub mod events;
@@ -27,6 +28,7 @@ pub mod query;
 pub mod results;
 #[cfg(test)]
 mod sample_lesson;
+pub mod saved;
 pub mod shapes;
 pub mod side_panel;
 pub mod stage;

@@ -4,6 +4,7 @@ use std::mem::discriminant;
 
 use leptos::prelude::*;
 
+use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::model::lesson::{GoalView, TestState};
 use windtunnel_view::{LessonCommand, PlayerCommand};
 
@@ -11,7 +12,7 @@ use super::inline::words;
 use super::text::show_open_part;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
-use crate::state::panels::{DrawerTab, Panels};
+use crate::state::panels::Panels;
 
 /// Draws the task. It stays when it is done, so that the learner can still run the solution.
 pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {

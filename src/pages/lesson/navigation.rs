@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use windtunnel_lesson::index::{Entry, LAST_LESSON};
 use windtunnel_view::model::lesson::NextStep;
+use windtunnel_view::saved::LessonProgress;
 use windtunnel_view::{LessonCommand, PlayerCommand};
 
 use super::text::go_to_open_part;
@@ -13,7 +14,7 @@ use crate::browser::url_options::{UrlOptions, is_framed};
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::lesson_loader::LessonLoader;
-use crate::state::progress::{LessonProgress, ProgressStore};
+use crate::state::progress::ProgressStore;
 
 /// The bar below the text.
 #[component]

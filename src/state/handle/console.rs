@@ -9,10 +9,10 @@ use windtunnel_console::{Entry, Output, Question, consequences};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Consequence;
 use windtunnel_view::actions::table::is_query;
+use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::{Entity, PlayerCommand};
 
 use super::PlayerHandle;
-use crate::state::panels::DrawerTab;
 
 impl PlayerHandle {
     /// Takes a text that the user has typed or pasted: commands, or an answer.

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use windtunnel_engine::world::TopologyError;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_view::saved::LessonProgress;
 use windtunnel_view::{Player, PlayerCommand, SavedLesson};
 
 use super::PlayerHandle;
-use crate::state::progress::LessonProgress;
 
 impl PlayerHandle {
     /// Opens a lesson in place of the current world: as it was saved, else at the place of a shared

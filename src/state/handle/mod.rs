@@ -20,14 +20,14 @@ use windtunnel_engine::world::{Input, TopologyError};
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
+use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::query::calls::Calls;
 use windtunnel_view::query::files::{self, FilePanel};
+use windtunnel_view::saved::SavedSession;
 use windtunnel_view::what_if::{WhatIf, WhatIfModel};
 use windtunnel_view::{Entity, Player, PlayerCommand, ViewModel};
 
 use super::initial_world::InitialWorld;
-use super::panels::DrawerTab;
-use super::session::SavedSession;
 use crate::browser::url_options::{UrlOptions, was_presenting};
 use workers::Workers;
 

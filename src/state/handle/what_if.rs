@@ -5,10 +5,10 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use windtunnel_lesson::link::Link;
+use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::what_if::{OnStage, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
-use crate::state::panels::DrawerTab;
 
 /// The time for which it works without a pause, in milliseconds.
 const SLICE_MS: f64 = 20.0;

@@ -1,0 +1,66 @@
+//! The tabs of the drawer below the stage, which addresses and saved sessions name.
+
+use serde::{Deserialize, Serialize};
+
+/// A tab of the drawer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DrawerTab {
+    /// The counts and charts of the run.
+    Results,
+    /// The sequence diagram.
+    Sequence,
+    /// The protocol lines.
+    Wire,
+    /// The `nats` command line.
+    Console,
+    /// The editor for Python and JavaScript, and the output of programs.
+    Program,
+    /// The meaning of shapes and colours, and the traffic filter.
+    Legend,
+}
+
+impl DrawerTab {
+    /// All tabs, in their order.
+    pub const ALL: &[Self] =
+        &[Self::Results, Self::Sequence, Self::Wire, Self::Console, Self::Program, Self::Legend];
+
+    /// Returns its label.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Results => "Results",
+            Self::Sequence => "Sequence",
+            Self::Wire => "Wire",
+            Self::Console => "Console",
+            Self::Program => "Program",
+            Self::Legend => "Legend",
+        }
+    }
+
+    /// Returns its name in the options `panels` and `tab`.
+    pub fn id(self) -> String {
+        self.name().to_lowercase()
+    }
+
+    /// Returns the tab that has this name in the address.
+    pub fn from_id(id: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|tab| tab.id() == id)
+    }
+
+    /// Returns the tabs in the value of the option `panels`, in their order; all of them without the option.
+    pub fn named(names: Option<&str>) -> Vec<Self> {
+        let is_named = |tab: &Self| {
+            names.is_none_or(|names| names.split(',').any(|name| name.trim() == tab.id()))
+        };
+        Self::ALL.iter().copied().filter(is_named).collect()
+    }
+}
+
+/// The state of the drawer, as it is saved with a session.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct OpenPanels {
+    /// The open tab; none if the drawer is closed.
+    pub tab: Option<DrawerTab>,
+    /// The height in percent of the window's, if the user has changed it.
+    pub height: Option<u8>,
+}
