@@ -7,7 +7,7 @@ use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
 
 use windtunnel_view::base::format::rounded;
-use windtunnel_view::model::Action;
+use windtunnel_view::model::{Action, Point};
 
 use super::fault_levels::fault_levels;
 use crate::state::handle::PlayerHandle;
@@ -34,7 +34,7 @@ pub(crate) fn ContextMenu() -> impl IntoView {
         }
     });
     move || {
-        let (x, y) = open.get()?;
+        let Point { x, y } = open.get()?;
         let (title, actions, more) = player.model.with_untracked(|model| {
             let inspection = model.inspection.as_ref();
             let actions = inspection.map_or_else(Vec::new, |of| of.actions.clone());

@@ -19,7 +19,11 @@ pub(super) const ONLY_CODE: &str =
     "The program's run is too long for a link, so this one has only its code.";
 
 /// Something that can be embedded, with its title.
-type Choice = (Subject, String);
+#[derive(Clone, PartialEq)]
+struct Choice {
+    subject: Subject,
+    title: String,
+}
 
 /// The contents of the tab, for the moment at which it is opened.
 #[component]
@@ -31,13 +35,16 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let cut =
         Link::decode(&link).is_ok_and(|link| link.has_only_code).then(|| Subject::moment(&link));
     let is_cut = move || subject.with(|subject| cut.as_ref() == Some(subject));
-    let mut here: Vec<Choice> = vec![(Subject::moment(&link), "This moment".to_owned())];
-    here.extend(own.map(|own| (own, "This lesson".to_owned())));
+    let mut here =
+        vec![Choice { subject: Subject::moment(&link), title: "This moment".to_owned() }];
+    here.extend(own.map(|subject| Choice { subject, title: "This lesson".to_owned() }));
     let lessons = LocalResource::new(catalog::lessons);
     let demos = LocalResource::new(catalog::demonstrations);
     let groups = Memo::new(move |_| {
-        let scene =
-            |scene: &scenes::Scene| (Subject::Scene(scene.name.to_owned()), scene.title.to_owned());
+        let scene = |scene: &scenes::Scene| Choice {
+            subject: Subject::Scene(scene.name.to_owned()),
+            title: scene.title.to_owned(),
+        };
         [
             ("Here", here.clone()),
             ("Lessons", listed(lessons.get())),
@@ -53,8 +60,9 @@ pub(super) fn EmbedTab() -> impl IntoView {
         let subject = subject.get();
         let panels = panels.get();
         let is_named = !matches!(subject, Subject::Linked { .. });
-        let title =
-            choices().find(|(other, _)| is_named && *other == subject).map(|(_, title)| title);
+        let title = choices()
+            .find(|choice| is_named && choice.subject == subject)
+            .map(|choice| choice.title);
         Embed {
             theme: Some(theme.get()).filter(|theme| !theme.is_empty()),
             panels: (panels != DrawerTab::ALL).then(|| panels.iter().map(|tab| tab.id()).collect()),
@@ -68,15 +76,13 @@ pub(super) fn EmbedTab() -> impl IntoView {
     });
     let choose = move |event: web_sys::Event| {
         let place = event_target::<web_sys::HtmlSelectElement>(&event).selected_index();
-        if let Some((chosen, _)) =
-            usize::try_from(place).ok().and_then(|place| choices().nth(place))
-        {
-            subject.set(chosen);
+        if let Some(chosen) = usize::try_from(place).ok().and_then(|place| choices().nth(place)) {
+            subject.set(chosen.subject);
         }
     };
     let group = move |(label, choices): (&'static str, Vec<Choice>)| {
-        let option = |(own, title): Choice| {
-            view! { <option prop:selected={own == subject.get_untracked()}>{title}</option> }
+        let option = |choice: Choice| {
+            view! { <option prop:selected={choice.subject == subject.get_untracked()}>{choice.title}</option> }
         };
         view! { <optgroup label=label>{choices.into_iter().map(option).collect_view()}</optgroup> }
     };
@@ -118,7 +124,10 @@ pub(super) fn EmbedTab() -> impl IntoView {
 /// Returns the lessons of a list, once it has loaded.
 fn listed(list: Option<Result<Vec<Entry>, String>>) -> Vec<Choice> {
     let entries = list.and_then(Result::ok).unwrap_or_default();
-    entries.into_iter().map(|entry| (Subject::Lesson(entry.file), entry.title)).collect()
+    entries
+        .into_iter()
+        .map(|entry| Choice { subject: Subject::Lesson(entry.file), title: entry.title })
+        .collect()
 }
 
 fn panel_checkbox(tab: DrawerTab, offered: RwSignal<Vec<DrawerTab>>) -> impl IntoView {

@@ -20,7 +20,7 @@ use crate::state::handle::PlayerHandle;
 
 /// The largest file, in bytes, whose chunks are shown on their way; a larger one is stored as fast as
 /// possible.
-const WATCHED: u64 = 1 << 20;
+const MAX_ANIMATED_SIZE: u64 = 1 << 20;
 
 /// The progress of the page with a file: reading it, or saving it through the browser.
 #[derive(Clone, PartialEq)]
@@ -28,6 +28,34 @@ struct FileProgress {
     what: String,
     done: u64,
     all: u64,
+}
+
+/// The app that uploads and downloads for the user.
+#[derive(Clone, PartialEq)]
+struct Client {
+    process: ProcId,
+    name: String,
+}
+
+impl Client {
+    fn of(panel: &FilePanel) -> Option<Self> {
+        let (process, name) = panel.client.clone()?;
+        Some(Self { process, name })
+    }
+}
+
+/// The part of a [`FilePanel`] that stays the same during a transfer.
+#[derive(Clone, PartialEq)]
+struct Store {
+    bucket: String,
+    sealed: bool,
+    client: Option<Client>,
+}
+
+#[derive(Clone, Copy)]
+struct Download {
+    client: ProcId,
+    op: OpId,
 }
 
 /// The shared state of the panel's parts.
@@ -38,7 +66,7 @@ struct FileState {
     /// The reason why a file was refused, or why a download failed.
     note: RwSignal<Option<String>>,
     /// The download to be saved when it ends.
-    wanted: RwSignal<Option<(ProcId, OpId)>>,
+    download: RwSignal<Option<Download>>,
 }
 
 /// The uploads and downloads of the selected store; nothing if none is selected.
@@ -49,7 +77,7 @@ pub(crate) fn Files() -> impl IntoView {
         player,
         work: RwSignal::new(None),
         note: RwSignal::new(None),
-        wanted: RwSignal::new(None),
+        download: RwSignal::new(None),
     };
     let panel = Memo::new(move |_| {
         player.model.track();
@@ -57,7 +85,11 @@ pub(crate) fn Files() -> impl IntoView {
     });
     let store = Memo::new(move |_| {
         panel.with(|panel| {
-            panel.as_ref().map(|panel| (panel.bucket.clone(), panel.sealed, panel.client.clone()))
+            panel.as_ref().map(|panel| Store {
+                bucket: panel.bucket.clone(),
+                sealed: panel.sealed,
+                client: Client::of(panel),
+            })
         })
     });
     let objects =
@@ -70,34 +102,36 @@ pub(crate) fn Files() -> impl IntoView {
     Effect::new(move |_| {
         let Some((store, list)) = player.dropped_files.get() else { return };
         player.dropped_files.set(None);
-        if let Some(FilePanel { bucket, client: Some(client), .. }) = player.files_of(&store) {
+        if let Some(panel) = player.files_of(&store)
+            && let Some(client) = Client::of(&panel)
+        {
             player.select(Some(store));
-            files.upload(Some(list), &bucket, &client);
+            files.upload(Some(list), &panel.bucket, &client);
         }
     });
     view! {
         {move || {
             store
                 .get()
-                .map(|(bucket, sealed, client)| {
+                .map(|Store { bucket, sealed, client }| {
                     let (Some(client), false) = (client, sealed) else {
                         let why = if sealed { "This store is sealed: you cannot add files." } else { "No app here can upload files." };
                         return view! { <p class="drop__note">{why}</p> }.into_any();
                     };
-                    target(files, bucket, client).into_any()
+                    drop_zone(files, bucket, client).into_any()
                 })
         }}
         {progress(files, panel)}
         {move || {
-            let (_, _, client) = store.get()?;
+            let Store { bucket, client, .. } = store.get()?;
             let objects = objects.get().filter(|objects| !objects.is_empty())?;
-            Some(downloads(files, client?, store.get()?.0, objects))
+            Some(downloads(files, client?, bucket, objects))
         }}
     }
 }
 
 /// Returns the place to drop files on, which is also a button.
-fn target(files: FileState, bucket: String, client: (ProcId, String)) -> impl IntoView {
+fn drop_zone(files: FileState, bucket: String, client: Client) -> impl IntoView {
     let over = RwSignal::new(false);
     let label = format!("Choose a file for {bucket}");
     let take = {
@@ -134,7 +168,7 @@ fn target(files: FileState, bucket: String, client: (ProcId, String)) -> impl In
                 }
             />
             <span>{format!("Drop a file on {bucket}, or choose one")}</span>
-            <span class="quiet">{format!("{} uploads it. The file never leaves your browser.", client.1)}</span>
+            <span class="quiet">{format!("{} uploads it. The file never leaves your browser.", client.name)}</span>
         </label>
     }
 }
@@ -147,7 +181,7 @@ fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
     let transfers = Memo::new(move |_| {
         panel.with(|panel| {
             let panel = panel.as_ref()?;
-            let client = panel.client.as_ref()?.1.clone();
+            let client = Client::of(panel)?.name;
             let transfers = panel.transfers.iter().map(|it| (it.op, it.what.clone()));
             Some((client, transfers.collect::<Vec<_>>()))
         })
@@ -156,10 +190,10 @@ fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
         {move || {
             work.get()
                 .map(|what| {
-                    let far = Signal::derive(move || {
-                        files.work.with(|work| work.as_ref().map_or((0, 1), |work| (work.done, work.all)))
+                    let percent = Signal::derive(move || {
+                        files.work.with(|work| work.as_ref().map_or(0, |work| percent_of(work.done, work.all)))
                     });
-                    bar(what, far, move |_| files.work.set(None))
+                    bar(what, percent, move |_| files.work.set(None))
                 })
         }}
         {move || {
@@ -170,14 +204,14 @@ fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
                         .into_iter()
                         .map(|(op, what)| {
                             let client = client.clone();
-                            let far = Signal::derive(move || {
+                            let percent = Signal::derive(move || {
                                 panel.with(|panel| {
                                     let mut known = panel.iter().flat_map(|panel| &panel.transfers);
                                     let this = known.find(|it| it.op == op);
-                                    this.map_or((1, 1), |it| (it.done, it.all))
+                                    this.map_or(100, |it| percent_of(it.done, it.all))
                                 })
                             });
-                            bar(what, far, move |_| files.cancel(&client, op))
+                            bar(what, percent, move |_| files.cancel(&client, op))
                         })
                         .collect_view()
                 })
@@ -186,24 +220,24 @@ fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
     }
 }
 
+fn percent_of(done: u64, all: u64) -> u64 {
+    done * 100 / all.max(1)
+}
+
 /// Returns a progress bar with a button that cancels.
 fn bar(
     what: String,
-    far: Signal<(u64, u64)>,
+    percent: Signal<u64>,
     stop: impl FnMut(leptos::ev::MouseEvent) + 'static,
 ) -> impl IntoView {
-    let percent = move || {
-        let (done, all) = far.get();
-        done * 100 / all.max(1)
-    };
     view! {
         <div class="drop__note" data-testid="upload">
-            <span>{what.clone()} " " {move || format!("{} %", percent())}</span>
+            <span>{what.clone()} " " {move || format!("{} %", percent.get())}</span>
             <progress
                 class="drop__bar"
                 aria-label=what.clone()
                 max="100"
-                value=move || percent().to_string()
+                value=move || percent.get().to_string()
             ></progress>
             <button type="button" class="btn" aria-label=format!("Cancel: {what}") on:click=stop>
                 "Cancel"
@@ -215,7 +249,7 @@ fn bar(
 /// Returns the buttons that download objects.
 fn downloads(
     files: FileState,
-    client: (ProcId, String),
+    client: Client,
     bucket: String,
     objects: Vec<(String, u64, String)>,
 ) -> impl IntoView {
@@ -243,7 +277,7 @@ fn downloads(
 
 impl FileState {
     /// Reads the first of some files and uploads it to a store.
-    fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &(ProcId, String)) {
+    fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &Client) {
         let Some(list) = list else { return };
         // A dragged folder or text is no file.
         let Some(file) = list.get(0) else { return };
@@ -258,7 +292,7 @@ impl FileState {
             match read_file(&file, |done| self.report_progress(&what, done)).await {
                 Some(Ok(file)) => {
                     self.work.set(None);
-                    self.store(Arc::new(file), &bucket, client);
+                    self.store(Arc::new(file), &bucket, &client);
                 }
                 Some(Err(why)) => {
                     self.work.set(None);
@@ -284,37 +318,37 @@ impl FileState {
         true
     }
 
-    fn store(self, file: Arc<File>, bucket: &str, (process, client): (ProcId, String)) {
+    fn store(self, file: Arc<File>, bucket: &str, client: &Client) {
         let name = file.name.clone();
         let size = file.size;
         self.player.add_file(Arc::clone(&file));
-        let input = put(&client, bucket, Content::File(file), &name);
-        self.player.dispatch(match size > WATCHED {
-            true => PlayerCommand::RunOperation(process, input),
+        let input = put(&client.name, bucket, Content::File(file), &name);
+        self.player.dispatch(match size > MAX_ANIMATED_SIZE {
+            true => PlayerCommand::RunOperation(client.process, input),
             false => PlayerCommand::ApplyInput(input),
         });
     }
 
     /// Cancels a transfer. The chunks of a cancelled upload stay in the stream as orphans.
     fn cancel(self, client: &str, op: OpId) {
-        self.wanted.set(None);
+        self.download.set(None);
         self.player
             .apply_input(Input::Call { client: client.to_owned(), call: Call::Cancel { op } });
     }
 
-    fn fetch(self, client: &(ProcId, String), bucket: &str, name: &str) {
+    fn fetch(self, client: &Client, bucket: &str, name: &str) {
         self.note.set(None);
-        let (process, client) = client;
-        if let Some(op) = self.player.run_operation(*process, get(client, bucket, name)) {
-            self.wanted.set(Some((*process, op)));
+        if let Some(op) = self.player.run_operation(client.process, get(&client.name, bucket, name))
+        {
+            self.download.set(Some(Download { client: client.process, op }));
         }
     }
 
     /// Saves the requested object, once it is there.
     fn save_finished_download(self) {
-        let Some((client, op)) = self.wanted.get_untracked() else { return };
+        let Some(Download { client, op }) = self.download.get_untracked() else { return };
         let Some(download) = self.player.download_result(client, op) else { return };
-        self.wanted.set(None);
+        self.download.set(None);
         match download {
             Ok((name, chunks)) => {
                 let what = format!("Saving {name}");

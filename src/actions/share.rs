@@ -19,12 +19,8 @@ const TABS: &[&str] = &[LINK, "Embed"];
 const WHOLE: &str = "Anyone who opens this link sees exactly this moment, and can step back to see how it \
      came about. The link contains all of it.";
 
-/// The share dialog.
 #[component]
-pub(crate) fn ShareDialog(
-    /// True if it is shown.
-    open: RwSignal<bool>,
-) -> impl IntoView {
+pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
     let tab = RwSignal::new(LINK);
     let contents = move || {
         open.get().then(|| match tab.get() {

@@ -33,14 +33,12 @@ extern "C" {
         on_run: &Function,
     ) -> Editor;
 
-    /// An editor.
     pub(crate) type Editor;
 
     /// Shows code.
     #[wasm_bindgen(method)]
     pub(crate) fn show(this: &Editor, file: &str, code: &str, language: &str);
 
-    /// Marks lines.
     #[wasm_bindgen(method)]
     pub(crate) fn mark(
         this: &Editor,
@@ -70,12 +68,10 @@ extern "C" {
     #[wasm_bindgen(method)]
     pub(crate) fn send(this: &Worker, json: &str);
 
-    /// Ends it.
     #[wasm_bindgen(method)]
     pub(crate) fn terminate(this: &Worker);
 }
 
-/// An event of a worker.
 pub(crate) enum WorkerEvent {
     /// This share of its files has arrived, from 0 to 1.
     Progress(f64),

@@ -10,15 +10,12 @@ use leptos_use_storage::use_local_storage;
 /// The value is a plain word, which `src/js/boot.js` reads too.
 const KEY: &str = "windtunnel.theme";
 
-/// A choice of theme.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) enum Theme {
     /// The system's theme.
     #[default]
     Auto,
-    /// Dark.
     Dark,
-    /// Light.
     Light,
 }
 

@@ -35,7 +35,6 @@ pub(crate) fn view_switch(player: PlayerHandle, stream: Entity, shown: ShownAs) 
     }
 }
 
-/// Returns the list.
 pub(crate) fn entries(
     player: PlayerHandle,
     objects: bool,

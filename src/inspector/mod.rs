@@ -23,7 +23,6 @@ use app_settings::AppSettings;
 use entries::view_switch;
 use sections::draw;
 
-/// The inspector panel.
 #[component]
 pub(crate) fn Inspector() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();

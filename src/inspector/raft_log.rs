@@ -10,7 +10,6 @@ use crate::state::handle::PlayerHandle;
 /// The marks in the key, in the order in which an entry gets them.
 const MARKS: [LogMark; 3] = [LogMark::Written, LogMark::Committed, LogMark::Applied];
 
-/// Returns the table.
 pub(crate) fn raft_log(
     player: PlayerHandle,
     members: Vec<String>,

@@ -16,7 +16,6 @@ use crate::widgets::icon::{Icon, IconView};
 /// The length in characters from which a text in a table may wrap.
 const LONG: usize = 14;
 
-/// Draws a section.
 pub(crate) fn draw(player: PlayerHandle, section: Section) -> AnyView {
     match section {
         Section::Facts { title, facts } => draw_facts(player, title, facts).into_any(),

@@ -20,9 +20,10 @@ use crate::what_if::WhatIfSummary;
 use crate::widgets::icon::{Icon, IconView};
 
 /// The least and the greatest height of a tab's contents, in percent of the window's.
-const HEIGHTS: (u8, u8) = (12, 70);
+const MIN_HEIGHT: u8 = 12;
+const MAX_HEIGHT: u8 = 70;
 /// The height until the user changes it.
-const USUAL_HEIGHT: u8 = 30;
+const DEFAULT_HEIGHT: u8 = 30;
 /// The same where there is little room: in a small window, or beside a lesson.
 const LOW_HEIGHT: u8 = 23;
 /// The same with the answer to a what-if above the results.
@@ -54,11 +55,13 @@ pub(super) fn Drawer(
     let height = Memo::new(move |_| {
         let beside_task = in_lesson.get() && open.get() == Some(DrawerTab::Console);
         let usual = match open.get() {
-            Some(DrawerTab::Console) if is_about_output.get() && screen.is_small() => USUAL_HEIGHT,
+            Some(DrawerTab::Console) if is_about_output.get() && screen.is_small() => {
+                DEFAULT_HEIGHT
+            }
             Some(DrawerTab::Program) => PROGRAM_HEIGHT,
             _ if screen.is_small() || beside_task => LOW_HEIGHT,
             Some(DrawerTab::Results) if has_answer.get() => TALL_HEIGHT,
-            _ => USUAL_HEIGHT,
+            _ => DEFAULT_HEIGHT,
         };
         panels.height.get().unwrap_or(usual)
     });
@@ -191,6 +194,13 @@ fn shown_height() -> f64 {
     percent_of_window(panel.map_or(0, |panel| panel.client_height()))
 }
 
+/// The pointer's place in pixels, and the tab's height in percent, when a drag began.
+#[derive(Clone, Copy)]
+struct DragStart {
+    y: i32,
+    height: f64,
+}
+
 /// The upper edge of the drawer, which is dragged or moved with the arrow keys.
 #[component]
 fn Splitter(
@@ -199,17 +209,16 @@ fn Splitter(
 ) -> impl IntoView {
     let panels = expect_context::<Panels>();
     let resize = move |percent: f64| {
-        panels.height.set(Some(percent.round().clamp(HEIGHTS.0.into(), HEIGHTS.1.into()) as u8));
+        panels.height.set(Some(percent.round().clamp(MIN_HEIGHT.into(), MAX_HEIGHT.into()) as u8));
     };
-    // The pointer's place and the height when the drag began.
-    let held = StoredValue::new(None::<(i32, f64)>);
+    let held = StoredValue::new(None::<DragStart>);
     let begin = move |event: web_sys::PointerEvent| {
-        held.set_value(Some((event.client_y(), shown_height())));
+        held.set_value(Some(DragStart { y: event.client_y(), height: shown_height() }));
         let _ = event_target::<web_sys::Element>(&event).set_pointer_capture(event.pointer_id());
     };
     let drag = move |event: web_sys::PointerEvent| {
-        if let Some((y, before)) = held.get_value() {
-            resize(before + percent_of_window(y - event.client_y()));
+        if let Some(start) = held.get_value() {
+            resize(start.height + percent_of_window(start.y - event.client_y()));
         }
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
@@ -217,8 +226,8 @@ fn Splitter(
         resize(match event.key().as_str() {
             "ArrowUp" => now + KEY_STEP,
             "ArrowDown" => now - KEY_STEP,
-            "Home" => HEIGHTS.0.into(),
-            "End" => HEIGHTS.1.into(),
+            "Home" => MIN_HEIGHT.into(),
+            "End" => MAX_HEIGHT.into(),
             _ => return,
         });
         event.prevent_default();
@@ -229,8 +238,8 @@ fn Splitter(
             role="separator"
             tabindex="0"
             aria-label="Height of the drawer"
-            aria-valuemin=HEIGHTS.0.to_string()
-            aria-valuemax=HEIGHTS.1.to_string()
+            aria-valuemin=MIN_HEIGHT.to_string()
+            aria-valuemax=MAX_HEIGHT.to_string()
             aria-valuenow=move || height.get().to_string()
             on:pointerdown=begin
             on:pointermove=drag

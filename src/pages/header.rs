@@ -28,7 +28,6 @@ use crate::widgets::popover::Popover;
 pub(crate) fn Header(
     /// True if the page is embedded: then its host decides what is shown.
     embed: bool,
-    /// The current theme.
     theme: RwSignal<Theme>,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
@@ -181,10 +180,7 @@ pub(crate) fn Brand() -> impl IntoView {
 
 /// The button for the theme: light, dark or the system's.
 #[component]
-pub(crate) fn ThemeButton(
-    /// The current theme.
-    theme: RwSignal<Theme>,
-) -> impl IntoView {
+pub(crate) fn ThemeButton(theme: RwSignal<Theme>) -> impl IntoView {
     view! {
         <button
             type="button"

@@ -6,10 +6,8 @@ use leptos::prelude::*;
 use crate::state::keys::{BINDINGS, STAGE_KEYS};
 use crate::widgets::dialog::{Dialog, checkbox};
 
-/// The help dialog.
 #[component]
 pub(crate) fn HelpDialog(
-    /// True if it is shown.
     open: RwSignal<bool>,
     /// True if single characters are shortcuts; none on a page without keys.
     #[prop(optional)]

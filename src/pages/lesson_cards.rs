@@ -82,10 +82,7 @@ fn card(entry: &Entry, progress: Option<LessonProgress>) -> impl IntoView + use<
 
 /// The dialog with all lessons.
 #[component]
-pub(crate) fn LessonsDialog(
-    /// True if it is shown.
-    open: RwSignal<bool>,
-) -> impl IntoView {
+pub(crate) fn LessonsDialog(open: RwSignal<bool>) -> impl IntoView {
     view! {
         <Dialog open id="lessons-title" title="Lessons" class="help lessons">
             {move || open.get().then(|| view! { <LessonCards/> })}

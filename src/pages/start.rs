@@ -33,7 +33,6 @@ pub(crate) fn Start(
     page: Element,
     /// True if there is a last session to continue.
     can_resume: bool,
-    /// The current theme.
     theme: RwSignal<Theme>,
 ) -> impl IntoView {
     // It is no still from now on, so `boot.js` leaves it in place.
@@ -93,6 +92,14 @@ fn show_progress() {
     });
 }
 
+/// The part of the playback that the hero shows.
+#[derive(Clone, Copy, PartialEq)]
+struct HeroPlayback {
+    playing: bool,
+    /// True if nothing more happens until an order is published.
+    over: bool,
+}
+
 /// The first scene, small, with one button.
 #[component]
 fn Hero() -> impl IntoView {
@@ -103,8 +110,9 @@ fn Hero() -> impl IntoView {
         let model = player.model.read();
         let playback = &model.playback;
         let nothing_to_come = playback.hop == 0 || playback.at_rest;
-        (playback.playing, playback.at_head && nothing_to_come, playback.hop)
+        HeroPlayback { playing: playback.playing, over: playback.at_head && nothing_to_come }
     });
+    let hop = Memo::new(move |_| player.model.read().playback.hop);
     let publisher = move || {
         player
             .model
@@ -116,12 +124,12 @@ fn Hero() -> impl IntoView {
             .map(|app| app.process)
     };
     let word = move || match playback.get() {
-        (true, ..) => "Pause",
-        (_, true, _) => "Publish an order, and watch it",
+        HeroPlayback { playing: true, .. } => "Pause",
+        HeroPlayback { over: true, .. } => "Publish an order, and watch it",
         _ => "Play",
     };
     let press = move |_| {
-        let (playing, over, _) = playback.get_untracked();
+        let HeroPlayback { playing, over } = playback.get_untracked();
         match publisher() {
             Some(process) if over && !playing => player.dispatch(PlayerCommand::Press(process)),
             _ => player.dispatch(PlayerCommand::Toggle),
@@ -135,11 +143,11 @@ fn Hero() -> impl IntoView {
         <div class="hero__play">
             <button type="button" id="hero-play" class="round play" aria-label=word title=word on:click=press>
                 {move || {
-                    if playback.get().0 { Icon::Pause.view() } else { Icon::Play.view() }
+                    if playback.get().playing { Icon::Pause.view() } else { Icon::Play.view() }
                 }}
             </button>
             <Caption/>
-            <span class="hero__hops">{move || format!("hop {}", playback.get().2)}</span>
+            <span class="hero__hops">{move || format!("hop {}", hop.get())}</span>
         </div>
     }
 }

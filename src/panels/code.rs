@@ -138,18 +138,24 @@ pub(crate) fn calls(player: PlayerHandle) -> Memo<Calls> {
     Memo::new(move |_| moment.with(|_| player.calls()))
 }
 
+/// What the section shows calls for. Whichever of the two changes is shown next.
+struct CallSources {
+    selection: Option<Entity>,
+    action: Option<Code>,
+}
+
 /// The inspector's section with the calls for the selected thing and for the last action.
 #[component]
 pub(crate) fn CodeSection() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let calls = calls(player);
     let chosen = RwSignal::new(0_usize);
-    Effect::new(move |before: Option<(Option<Entity>, Option<Code>)>| {
+    Effect::new(move |before: Option<CallSources>| {
         let selection = player.model.read_untracked().selection.clone();
-        let now = (selection, calls.with(|calls| calls.action.clone()));
+        let now = CallSources { selection, action: calls.with(|calls| calls.action.clone()) };
         match before {
-            Some((selection, _)) if selection != now.0 => chosen.set(0),
-            Some((_, action)) if action != now.1 => {
+            Some(before) if before.selection != now.selection => chosen.set(0),
+            Some(before) if before.action != now.action => {
                 chosen.set(calls.with_untracked(|calls| calls.thing.len()));
             }
             _ => {}

@@ -19,7 +19,6 @@ use super::console_question::{give_files, question, waiting};
 /// The most lines of a pasted block that the input shows at once.
 const MOST_ROWS: usize = 5;
 
-/// The console panel.
 #[component]
 pub(crate) fn Console() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
@@ -93,11 +92,14 @@ pub(crate) fn Console() -> impl IntoView {
     };
     let complete = move || {
         let text = line.get_untracked();
-        let (start, found, common) = player.complete(&text);
-        if !common.is_empty() && start <= text.len() {
-            line.set(format!("{}{common}", &text[..start]));
+        let completion = player.complete(&text);
+        let common = completion.common();
+        if !common.is_empty()
+            && let Some(before) = text.get(..completion.start)
+        {
+            line.set(format!("{before}{common}"));
         }
-        options.set(if found.len() > 1 { found } else { Vec::new() });
+        options.set(if completion.options.len() > 1 { completion.options } else { Vec::new() });
     };
     // In a block, the arrow keys move between its lines first.
     let is_at_edge = move |is_top: bool| {

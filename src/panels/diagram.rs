@@ -13,7 +13,6 @@ use crate::browser::dom::{closest, entity_of};
 use crate::state::handle::PlayerHandle;
 use crate::widgets::svg::Drawing;
 
-/// The diagram.
 #[component]
 pub(crate) fn Diagram() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();

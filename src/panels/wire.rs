@@ -63,12 +63,22 @@ pub(crate) fn Wire() -> impl IntoView {
     }
 }
 
+/// The fields of a [`WireLine`] that change while it is in the list.
+#[derive(Clone, Copy, Default, PartialEq)]
+struct Marks {
+    highlighted: bool,
+    now: bool,
+}
+
 /// Returns a line. Only its marks change while it is in the list.
 fn wire_line(player: PlayerHandle, all: Memo<Arc<Vec<WireLine>>>, line: WireLine) -> impl IntoView {
     let event = line.event;
     let marks = Memo::new(move |_| {
-        let now =
-            all.read().iter().find(|now| now.event == event).map(|it| (it.highlighted, it.now));
+        let now = all
+            .read()
+            .iter()
+            .find(|now| now.event == event)
+            .map(|it| Marks { highlighted: it.highlighted, now: it.now });
         now.unwrap_or_default()
     });
     let link = line.link.map(|link| format!(" · {link}")).unwrap_or_default();
@@ -77,8 +87,8 @@ fn wire_line(player: PlayerHandle, all: Memo<Arc<Vec<WireLine>>>, line: WireLine
         <button
             type="button"
             class="wire__line"
-            class:hot=move || marks.get().0
-            class:now=move || marks.get().1
+            class:hot=move || marks.get().highlighted
+            class:now=move || marks.get().now
             data-entity=Entity::Event(event).id()
             title=format!("{} to {}, {}", line.from, line.to, count(line.bytes as u64, "byte"))
             on:click=move |_| player.select(Some(Entity::Event(event)))

@@ -10,24 +10,37 @@ use super::timeline::Timeline;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};
 
-/// The speeds at which only the moments that matter take time: value, name and pace.
-const SPEEDS: [(&str, &str, Pace); 5] = [
-    ("speed-0.25", "¼×", Pace::Highlights { speed: 0.25 }),
-    ("speed-0.5", "½×", Pace::Highlights { speed: 0.5 }),
-    ("speed-1", "1×", Pace::Highlights { speed: 1.0 }),
-    ("speed-2", "2×", Pace::Highlights { speed: 2.0 }),
-    ("speed-4", "4×", Pace::Highlights { speed: 4.0 }),
+/// An `<option>` of the list of speeds.
+struct SpeedOption {
+    value: &'static str,
+    name: &'static str,
+    pace: Pace,
+}
+
+/// The speeds at which only the moments that matter take time.
+const SPEEDS: [SpeedOption; 5] = [
+    SpeedOption { value: "speed-0.25", name: "¼×", pace: Pace::Highlights { speed: 0.25 } },
+    SpeedOption { value: "speed-0.5", name: "½×", pace: Pace::Highlights { speed: 0.5 } },
+    SpeedOption { value: "speed-1", name: "1×", pace: Pace::Highlights { speed: 1.0 } },
+    SpeedOption { value: "speed-2", name: "2×", pace: Pace::Highlights { speed: 2.0 } },
+    SpeedOption { value: "speed-4", name: "4×", pace: Pace::Highlights { speed: 4.0 } },
 ];
 
 /// The speeds at which the clock runs evenly.
-const CLOCKS: [(&str, &str, Pace); 4] = [
-    ("clock-1", "Real time", Pace::Clock { factor: 1.0 }),
-    ("clock-0.1", "10× slower", Pace::Clock { factor: 0.1 }),
-    ("clock-0.01", "100× slower", Pace::Clock { factor: 0.01 }),
-    ("clock-0.001", "1000× slower", Pace::Clock { factor: 0.001 }),
+const CLOCKS: [SpeedOption; 4] = [
+    SpeedOption { value: "clock-1", name: "Real time", pace: Pace::Clock { factor: 1.0 } },
+    SpeedOption { value: "clock-0.1", name: "10× slower", pace: Pace::Clock { factor: 0.1 } },
+    SpeedOption { value: "clock-0.01", name: "100× slower", pace: Pace::Clock { factor: 0.01 } },
+    SpeedOption {
+        value: "clock-0.001", name: "1000× slower", pace: Pace::Clock { factor: 0.001 }
+    },
 ];
 
-/// The playback bar.
+struct PlayButton {
+    label: &'static str,
+    icon: Icon,
+}
+
 #[component]
 pub(crate) fn PlaybackBar() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
@@ -38,9 +51,9 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
     let repeats = flag(PlaybackView::repeats);
     let can_forward = flag(|bar| !bar.at_rest);
     let play = move || match (playing.get(), repeats.get()) {
-        (true, _) => ("Pause", Icon::Pause),
-        (_, true) => ("Show again", Icon::Restart),
-        _ => ("Play", Icon::Play),
+        (true, _) => PlayButton { label: "Pause", icon: Icon::Pause },
+        (_, true) => PlayButton { label: "Show again", icon: Icon::Restart },
+        _ => PlayButton { label: "Play", icon: Icon::Play },
     };
     let is_busy = flag(|bar| bar.playing || bar.busy.is_some());
     let clock = Memo::new(move |_| player.model.read().playback.clock.clone());
@@ -54,12 +67,12 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                         type="button"
                         class="round play"
                         data-testid="play"
-                        aria-label=move || play().0
-                        title=move || play().0
+                        aria-label=move || play().label
+                        title=move || play().label
                         aria-disabled=move || (!can_play.get()).to_string()
                         on:click=move |_| player.dispatch(PlayerCommand::Toggle)
                     >
-                        {move || play().1.view()}
+                        {move || play().icon.view()}
                     </button>
                     {step(player, Icon::Forward, "One moment forward", can_forward, PlayerCommand::StepForward)}
                 </div>
@@ -104,14 +117,13 @@ fn step(
 fn Speed() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let current = Memo::new(move |_| player.model.read().playback.pace);
-    let option = move |(value, name, pace): (&'static str, &'static str, Pace)| {
+    let option = move |SpeedOption { value, name, pace }| {
         view! { <option value=value prop:selected=move || current.get() == pace>{name}</option> }
     };
     let choose = move |event| {
         let chosen = event_target_value(&event);
-        if let Some((.., pace)) = SPEEDS.iter().chain(&CLOCKS).find(|(value, ..)| *value == chosen)
-        {
-            player.dispatch(PlayerCommand::SetPace(*pace));
+        if let Some(speed) = SPEEDS.iter().chain(&CLOCKS).find(|speed| speed.value == chosen) {
+            player.dispatch(PlayerCommand::SetPace(speed.pace));
         }
     };
     view! {

@@ -13,7 +13,6 @@ use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
 use crate::widgets::icon::{Icon, IconView};
 
-/// The caption.
 #[component]
 pub(crate) fn Caption() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();

@@ -12,7 +12,6 @@ use crate::state::handle::PlayerHandle;
 /// The number of steps of the slider.
 const STEPS: f64 = 1_000.0;
 
-/// The timeline.
 #[component]
 pub(super) fn Timeline() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();

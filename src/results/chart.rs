@@ -22,10 +22,9 @@ pub(super) fn Charts(tab: Tab) -> impl IntoView {
     };
     let kinds = move || charts.read().iter().map(|chart| chart.kind).collect::<Vec<_>>();
     let slot = move |kind: ChartKind| {
-        let number = ChartKind::ALL.iter().position(|one| *one == kind).unwrap_or(0);
         let chart =
             Memo::new(move |_| charts.read().iter().find(|chart| chart.kind == kind).cloned());
-        figure(tab, (number, kind), chart)
+        figure(tab, kind, chart)
     };
     view! {
         <div class="results__charts">
@@ -39,7 +38,7 @@ pub(super) fn Charts(tab: Tab) -> impl IntoView {
     .into_any()
 }
 
-fn figure(tab: Tab, (number, kind): (usize, ChartKind), chart: Memo<Option<Chart>>) -> AnyView {
+fn figure(tab: Tab, kind: ChartKind, chart: Memo<Option<Chart>>) -> AnyView {
     let plot = NodeRef::<Svg>::new();
     let seek = move |event: web_sys::MouseEvent| {
         let Some((plot, chart)) = plot.get_untracked().zip(chart.get_untracked()) else { return };
@@ -49,6 +48,7 @@ fn figure(tab: Tab, (number, kind): (usize, ChartKind), chart: Memo<Option<Chart
         let run = tab.runs.read_untracked().on_stage;
         tab.visit(run, Target::Time(at));
     };
+    let number = ChartKind::ALL.iter().position(|one| *one == kind).unwrap_or(0);
     let id = move || format!("chart-table-{number}");
     let list = move |_| {
         tab.open(

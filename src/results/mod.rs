@@ -21,25 +21,41 @@ use listing::ListingPanel;
 /// The time between two updates. Numbers that change faster cannot be read.
 const UPDATE: Duration = Duration::from_millis(250);
 
+#[derive(Clone)]
+struct OpenListing {
+    listing: Listing,
+    /// The ID of the button that opened it, which gets the focus back.
+    opener: String,
+}
+
+/// A moment in one of the runs that are compared.
+#[derive(Clone, Copy)]
+struct RunMoment {
+    run: usize,
+    moment: Moment,
+}
+
 /// The shared state of the tab's parts.
 #[derive(Clone, Copy)]
 struct Tab {
     player: PlayerHandle,
     runs: RwSignal<Arc<Runs>>,
-    /// The open listing, with the ID of the button that opened it. It stays as it is while the cursor visits
-    /// its moments.
-    listing: RwSignal<Option<(Listing, String)>>,
+    /// It stays as it is while the cursor visits its moments.
+    listing: RwSignal<Option<OpenListing>>,
     /// The run and the moment at which the user was before such a visit.
-    origin: RwSignal<Option<(usize, Moment)>>,
+    origin: RwSignal<Option<RunMoment>>,
 }
 
 impl Tab {
     fn open(self, listing: Option<Listing>, opener: String) {
-        self.listing.set(listing.map(|listing| (listing, opener)));
+        self.listing.set(listing.map(|listing| OpenListing { listing, opener }));
     }
 
     fn close(self) {
-        let Some((_, opener)) = self.listing.try_update(Option::take).flatten() else { return };
+        let Some(OpenListing { opener, .. }) = self.listing.try_update(Option::take).flatten()
+        else {
+            return;
+        };
         // A chart's button is there again only after the page has changed.
         request_animation_frame(move || focus(&format!("#{opener}")));
     }
@@ -49,13 +65,14 @@ impl Tab {
         if self.origin.get_untracked().is_none() {
             let model = self.player.model.get_untracked();
             let here = Moment { at: model.playback.now, position: model.playback.position };
-            self.origin.set(Some((self.runs.read_untracked().on_stage, here)));
+            self.origin
+                .set(Some(RunMoment { run: self.runs.read_untracked().on_stage, moment: here }));
         }
         self.go(run, target);
     }
 
     fn go_back(self) {
-        if let Some((run, moment)) = self.origin.try_update(Option::take).flatten() {
+        if let Some(RunMoment { run, moment }) = self.origin.try_update(Option::take).flatten() {
             self.go(run, Target::Position(moment.position));
             focus(".drawer__panel");
         }
@@ -115,11 +132,11 @@ pub(crate) fn ResultsTab() -> impl IntoView {
         tables.map(|(title, counts)| table(tab, title, &counts, &names)).collect_view()
     };
     let beside = move || match tab.listing.get() {
-        Some((listing, _)) => view! { <ListingPanel tab listing/> }.into_any(),
+        Some(OpenListing { listing, .. }) => view! { <ListingPanel tab listing/> }.into_any(),
         None => view! { <Charts tab/> }.into_any(),
     };
     let back = move || {
-        let label = format!("Back to {}", clock(tab.origin.get()?.1.at));
+        let label = format!("Back to {}", clock(tab.origin.get()?.moment.at));
         Some(view! {
             <div class="results__back">
                 <button type="button" class="btn pri" on:click=move |_| tab.go_back()>{label}</button>

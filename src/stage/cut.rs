@@ -12,8 +12,15 @@ use super::zoom::Zoom;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 
+/// A straight line, in the coordinates of the stage.
+#[derive(Clone, Copy)]
+pub(super) struct Segment {
+    pub(super) from: Point,
+    pub(super) to: Point,
+}
+
 /// The line that is being drawn, if there is one.
-pub(super) type Line = RwSignal<Option<(Point, Point)>>;
+pub(super) type Line = RwSignal<Option<Segment>>;
 
 /// Begins a line where the pointer is pressed, if a cut is to be drawn.
 pub(super) fn begin(event: &web_sys::PointerEvent, overlays: Overlays, line: Line, zoom: Zoom) {
@@ -21,7 +28,7 @@ pub(super) fn begin(event: &web_sys::PointerEvent, overlays: Overlays, line: Lin
         return;
     }
     if let Some(at) = zoom.place(event) {
-        line.set(Some((at, at)));
+        line.set(Some(Segment { from: at, to: at }));
         event.prevent_default();
         let stage = event.current_target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
         // Without the capture, the line would end at the edge of the stage.
@@ -31,15 +38,15 @@ pub(super) fn begin(event: &web_sys::PointerEvent, overlays: Overlays, line: Lin
 
 /// Extends the line to the pointer.
 pub(super) fn on_move(event: &web_sys::PointerEvent, line: Line, zoom: Zoom) {
-    if let (Some((from, _)), Some(at)) = (line.get_untracked(), zoom.place(event)) {
-        line.set(Some((from, at)));
+    if let (Some(segment), Some(to)) = (line.get_untracked(), zoom.place(event)) {
+        line.set(Some(Segment { to, ..segment }));
     }
 }
 
 /// Cuts the links that the line crosses when the pointer is released. If it crosses none, another can be
 /// drawn.
 pub(super) fn end(player: PlayerHandle, overlays: Overlays, line: Line, picture: &Picture) {
-    let Some((from, to)) = line.get_untracked() else { return };
+    let Some(Segment { from, to }) = line.get_untracked() else { return };
     line.set(None);
     if let Some(sides) = cut::sides(picture, from, to) {
         overlays.cutting.set(false);

@@ -7,17 +7,23 @@ use wasm_bindgen::JsCast;
 use windtunnel_view::Entity;
 use windtunnel_view::model::Point;
 
-use super::cut::Line;
+use super::cut::{Line, Segment};
 use super::zoom::Zoom;
 use crate::browser::dom::entity_of;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 
 /// The distance from which a press is a drag and no click.
-const LEAST: f64 = 14.0;
+const DRAG_THRESHOLD: f64 = 14.0;
 
 /// A thing that is pressed, and the place where a drag of it began or had its last effect.
-pub(super) type Pressed = StoredValue<Option<(Entity, Point)>>;
+#[derive(Clone)]
+pub(super) struct Press {
+    pub(super) entity: Entity,
+    at: Point,
+}
+
+pub(super) type Pressed = StoredValue<Option<Press>>;
 
 /// Remembers where a stream or a link is pressed.
 pub(super) fn begin(
@@ -29,7 +35,7 @@ pub(super) fn begin(
     let found = found.map(stream_of).filter(|entity| {
         matches!(entity, Entity::Stream { .. } | Entity::Link(..)) && event.button() == 0
     });
-    pressed.set_value(found.zip(zoom.place(event)));
+    pressed.set_value(found.zip(zoom.place(event)).map(|(entity, at)| Press { entity, at }));
 }
 
 /// Returns the stream of a message; any other thing is itself.
@@ -51,9 +57,9 @@ pub(super) fn on_move(
 ) {
     // The button may have been released elsewhere.
     let held = pressed.get_value().filter(|_| event.buttons() != 0);
-    let Some((entity, from)) = held else { return pressed.set_value(None) };
+    let Some(Press { entity, at: from }) = held else { return pressed.set_value(None) };
     let Some(at) = zoom.place(event) else { return };
-    let is_far = ((at.x - from.x).abs() + (at.y - from.y).abs()) * zoom.factor() > LEAST;
+    let is_far = ((at.x - from.x).abs() + (at.y - from.y).abs()) * zoom.factor() > DRAG_THRESHOLD;
     if !is_far && line.get_untracked().is_none() {
         return;
     }
@@ -61,7 +67,7 @@ pub(super) fn on_move(
     let stage = event.current_target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
     let _ = stage.map(|stage| stage.set_pointer_capture(event.pointer_id()));
     if !matches!(entity, Entity::Link(..)) {
-        return line.set(Some((from, at)));
+        return line.set(Some(Segment { from, to: at }));
     }
     if player.selection().as_ref() != Some(&entity) {
         player.select(Some(entity.clone()));
@@ -69,7 +75,7 @@ pub(super) fn on_move(
     if let Some(input) = player.latency_step(at.x < from.x) {
         player.apply_input(input);
     }
-    pressed.set_value(Some((entity, at)));
+    pressed.set_value(Some(Press { entity, at }));
 }
 
 /// Opens the form for the stream or cluster under the pointer.

@@ -3,17 +3,19 @@
 use leptos::prelude::document;
 use wasm_bindgen::JsCast;
 
+use windtunnel_view::model::Point;
+
 use crate::browser::dom::query;
 
-fn centre(element: &web_sys::Element) -> (f64, f64) {
+fn centre(element: &web_sys::Element) -> Point {
     let rect = element.get_bounding_client_rect();
-    (rect.x() + rect.width() / 2.0, rect.y() + rect.height() / 2.0)
+    Point::new(rect.x() + rect.width() / 2.0, rect.y() + rect.height() / 2.0)
 }
 
 /// Returns the `data-entity` of the nearest part in the direction of an arrow key.
 pub(crate) fn neighbour(from: &web_sys::Element, key: &str) -> Option<String> {
     let parts = document().query_selector_all(".stage__svg [data-stop]").ok()?;
-    let (x0, y0) = centre(from);
+    let start = centre(from);
     let mut best: Option<(f64, String)> = None;
     for index in 0..parts.length() {
         let Some(part) = parts.item(index).and_then(|n| n.dyn_into::<web_sys::Element>().ok())
@@ -23,12 +25,12 @@ pub(crate) fn neighbour(from: &web_sys::Element, key: &str) -> Option<String> {
         if part == *from {
             continue;
         }
-        let (x, y) = centre(&part);
+        let Point { x, y } = centre(&part);
         let (along, across) = match key {
-            "ArrowRight" => (x - x0, y - y0),
-            "ArrowLeft" => (x0 - x, y - y0),
-            "ArrowDown" => (y - y0, x - x0),
-            _ => (y0 - y, x - x0),
+            "ArrowRight" => (x - start.x, y - start.y),
+            "ArrowLeft" => (start.x - x, y - start.y),
+            "ArrowDown" => (y - start.y, x - start.x),
+            _ => (start.y - y, x - start.x),
         };
         if along < 4.0 {
             continue;

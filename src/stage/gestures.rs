@@ -10,19 +10,25 @@ use windtunnel_view::model::Point;
 use super::zoom::Zoom;
 
 /// The distance from which a press is a drag and no click.
-const LEAST: f64 = 6.0;
+const DRAG_THRESHOLD: f64 = 6.0;
 /// The distance by which a key pans.
 const KEY_STEP: f64 = 80.0;
 /// The pixels in a line of the wheel, and the most that one turn zooms by.
 const LINE: f64 = 20.0;
 const TURN: f64 = 25.0;
 
+#[derive(Clone, Copy)]
+struct Pointer {
+    id: i32,
+    /// The point of the window at which it last had an effect.
+    at: Point,
+}
+
 /// The pointers that are down on the stage.
 #[derive(Clone, Copy)]
 pub(super) struct Gestures {
     zoom: Zoom,
-    /// Each pointer with the point of the window at which it last had an effect.
-    pointers: StoredValue<Vec<(i32, Point)>>,
+    pointers: StoredValue<Vec<Pointer>>,
     /// True once they have moved the picture.
     moving: StoredValue<bool>,
 }
@@ -40,13 +46,13 @@ impl Gestures {
             self.moving.set_value(false);
         }
         let at = self.zoom.pointer(event).filter(|_| event.button() <= 1);
-        pointers.extend(at.map(|at| (event.pointer_id(), at)));
+        pointers.extend(at.map(|at| Pointer { id: event.pointer_id(), at }));
         pointers.len()
     }
 
     /// Forgets a pointer.
     pub(super) fn on_up(self, event: &PointerEvent) {
-        self.pointers.write_value().retain(|(id, _)| *id != event.pointer_id());
+        self.pointers.write_value().retain(|pointer| pointer.id != event.pointer_id());
     }
 
     /// Pans with one pointer, unless it `is_taken` for something else, and zooms with two. Returns whether it
@@ -54,21 +60,25 @@ impl Gestures {
     pub(super) fn on_move(self, event: &PointerEvent, is_taken: bool) -> bool {
         let id = event.pointer_id();
         let before = self.pointers.get_value();
-        let Some(&(_, from)) = before.iter().find(|(own, _)| *own == id) else { return false };
+        let Some(&Pointer { at: from, .. }) = before.iter().find(|pointer| pointer.id == id) else {
+            return false;
+        };
         let Some(to) = self.zoom.pointer(event).filter(|_| !is_taken) else { return false };
-        if let Some(&(_, other)) = before.iter().find(|(own, _)| *own != id) {
+        if let Some(&Pointer { at: other, .. }) = before.iter().find(|pointer| pointer.id != id) {
             self.zoom.change(false, |view| view.pinched([from, other], [to, other]));
         } else if self.zoom.viewport.get_untracked().shows_all()
-            || !self.moving.get_value() && from.distance(to) < LEAST
+            || !self.moving.get_value() && from.distance(to) < DRAG_THRESHOLD
         {
             return false;
         } else {
             self.zoom.change(false, |view| view.panned(Point::new(to.x - from.x, to.y - from.y)));
         }
         self.moving.set_value(true);
-        self.pointers.set_value(
-            before.into_iter().map(|(own, at)| (own, if own == id { to } else { at })).collect(),
-        );
+        if let Some(pointer) =
+            self.pointers.write_value().iter_mut().find(|pointer| pointer.id == id)
+        {
+            pointer.at = to;
+        }
         // Without the capture, the drag would end at the edge of the stage.
         let _ = self.zoom.svg.get_untracked().map(|svg| svg.set_pointer_capture(id));
         true

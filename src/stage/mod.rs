@@ -31,7 +31,6 @@ use dropping::Dropping;
 use gestures::Gestures;
 use zoom::{Zoom, ZoomControls};
 
-/// The stage.
 #[component]
 pub(crate) fn Stage(
     /// True if files can be dropped here, because there is an inspector that accepts them.
@@ -67,7 +66,7 @@ pub(crate) fn Stage(
         Some(PlayerCommand::Press(windtunnel_engine::kernel::ProcId(process)))
     };
     let open_menu = move |event: &web_sys::MouseEvent| {
-        overlays.menu.set(Some((f64::from(event.client_x()), f64::from(event.client_y()))));
+        overlays.menu.set(Some(Point::new(event.client_x().into(), event.client_y().into())));
     };
     let run = move |command: PlayerCommand| {
         let folded = if let PlayerCommand::Fold(cluster) = command { Some(cluster) } else { None };
@@ -185,9 +184,9 @@ pub(crate) fn Stage(
                 pressed.set_value(None);
                 if line.get_untracked().is_some() {
                     cut.set_value(true);
-                    if let Some((stream, _)) = copied {
+                    if let Some(press) = copied {
                         line.set(None);
-                        return dragging::end(player, overlays, &event, &stream);
+                        return dragging::end(player, overlays, &event, &press.entity);
                     }
                     let picture = picture.get_untracked();
                     cut::end(player, overlays, line, &picture);
@@ -226,8 +225,8 @@ pub(crate) fn Stage(
             >
                 <Drawing shapes=move || picture.with(|picture| topology(picture, &here.read(), &over()))/>
                 {move || {
-                    let (a, b) = line.get()?;
-                    let d = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
+                    let cut::Segment { from, to } = line.get()?;
+                    let d = format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y));
                     let copies = pressed.with_value(Option::is_some);
                     Some(view! { <path class="stage__cut" class:copy=copies d=d></path> })
                 }}

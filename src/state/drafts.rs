@@ -27,9 +27,7 @@ pub(crate) const NEW: &str = "";
 /// Code, and how to run it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(crate) struct Draft {
-    /// The code.
     pub(crate) code: String,
-    /// Its language.
     pub(crate) language: Language,
     /// The region in which to run it.
     pub(crate) region: String,
@@ -150,7 +148,8 @@ impl Drafts {
     /// Returns the draft that was changed last in this browser, and its store. A frame has none.
     fn last() -> (Option<Draft>, WriteSignal<Option<Draft>>) {
         if is_framed() {
-            return (None, signal(None).1);
+            let (_, unsaved) = signal(None);
+            return (None, unsaved);
         }
         let options = UseStorageOptions::default().listen_to_storage_changes(false);
         let (last, store, _) =

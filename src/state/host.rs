@@ -1,4 +1,4 @@
-//! Carries out the messages of the page around a frame, one after the other, and reports the learner's
+//! Executes the messages of the page around a frame, one after the other, and reports the learner's
 //! progress to it.
 
 use gloo_timers::future::TimeoutFuture;
@@ -17,7 +17,7 @@ use crate::browser::host;
 use crate::browser::url_options::UrlOptions;
 
 /// The time between two looks at a lesson that is being loaded, in milliseconds.
-const LOOK_EVERY_MS: u32 = 20;
+const POLL_INTERVAL_MS: u32 = 20;
 
 /// The engine's end of the protocol.
 #[derive(Clone, Copy)]
@@ -65,7 +65,7 @@ impl Connection {
         loop {
             while let Some(json) = host::take() {
                 self.is_idle.set(false);
-                let reply = self.carry_out(&json).await;
+                let reply = self.execute(&json).await;
                 let reply = reply.unwrap_or_else(|message| Some(Report::Error { message }));
                 host::finish(reply.as_ref().map(to_json));
             }
@@ -77,13 +77,13 @@ impl Connection {
     /// Waits until no lesson is being loaded. Fails if the last one could not be.
     async fn loaded(self) -> Result<(), String> {
         while self.loader.loading.get_untracked() {
-            TimeoutFuture::new(LOOK_EVERY_MS).await;
+            TimeoutFuture::new(POLL_INTERVAL_MS).await;
         }
         self.loader.error.get_untracked().map_or(Ok(()), Err)
     }
 
-    /// Carries out a message, and returns its reply if it has one.
-    async fn carry_out(self, json: &str) -> Result<Option<Report>, String> {
+    /// Executes a message, and returns its reply if it has one.
+    async fn execute(self, json: &str) -> Result<Option<Report>, String> {
         let Self { player, reporter, .. } = self;
         match Request::parse(json)? {
             Request::Play => player.dispatch(PlayerCommand::Play),

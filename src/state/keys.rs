@@ -5,7 +5,6 @@ use windtunnel_view::drawer::DrawerTab;
 
 use KeyAction::{Command, Menu, Tab};
 
-/// The action of a key.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum KeyAction {
     /// Gives the player a command.
@@ -43,7 +42,6 @@ pub(crate) struct Binding {
     pub(crate) label: &'static str,
     /// The action in words.
     pub(crate) description: &'static str,
-    /// The action.
     pub(crate) action: KeyAction,
 }
 

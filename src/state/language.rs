@@ -11,7 +11,6 @@ const KEY: &str = "windtunnel.language";
 /// The language that was chosen last, as a context.
 #[derive(Clone, Copy)]
 pub(crate) struct CodeLanguage {
-    /// The language.
     pub(crate) current: Signal<Language>,
     /// Changes and stores it.
     pub(crate) choose: WriteSignal<Language>,

@@ -25,10 +25,15 @@ pub(crate) type CurrentLesson = Memo<Option<Arc<LessonView>>>;
 /// A third-party lesson that was opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ThirdParty {
-    /// Its text.
     pub(crate) text: String,
     /// Its statements that are false.
     pub(crate) errors: Vec<Finding>,
+}
+
+/// A demonstration that a talk can return to, with the state in which it was left.
+struct EarlierDemo {
+    file: String,
+    saved: Option<SavedLesson>,
 }
 
 /// The lesson of the page, as a context.
@@ -46,10 +51,9 @@ pub(crate) struct LessonLoader {
     pub(crate) reviewer: Reviewer,
     /// The third-party lesson that was opened last.
     third_party: RwSignal<Option<ThirdParty>>,
-    /// The lesson's file.
     file: RwSignal<Option<String>>,
-    /// The demonstrations that led here, the latest last: each with the state in which it was left.
-    earlier: StoredValue<Vec<(String, Option<SavedLesson>)>>,
+    /// The demonstrations that led here, the latest last.
+    earlier: StoredValue<Vec<EarlierDemo>>,
     /// The state in which the next lesson opens, if the talk returns to it.
     returning: StoredValue<Option<SavedLesson>>,
     player: PlayerHandle,
@@ -169,7 +173,9 @@ impl LessonLoader {
     pub(crate) fn go_on(self, file: String) {
         // A second press comes while it is being loaded.
         let Some(left) = self.file.get_untracked().filter(|left| *left != file) else { return };
-        self.earlier.update_value(|earlier| earlier.push((left, self.player.save_lesson())));
+        self.earlier.update_value(|earlier| {
+            earlier.push(EarlierDemo { file: left, saved: self.player.save_lesson() })
+        });
         self.show(file);
     }
 
@@ -178,7 +184,8 @@ impl LessonLoader {
         if self.lesson.with_untracked(|view| view.as_ref().map(|view| view.step)) != Some(0) {
             return false;
         }
-        let Some((file, saved)) = self.earlier.try_update_value(Vec::pop).flatten() else {
+        let Some(EarlierDemo { file, saved }) = self.earlier.try_update_value(Vec::pop).flatten()
+        else {
             return false;
         };
         self.returning.set_value(saved);

@@ -6,6 +6,7 @@ use windtunnel_console::Form;
 use windtunnel_engine::world::Input;
 use windtunnel_view::Entity;
 use windtunnel_view::actions::table::MenuAction;
+use windtunnel_view::model::Point;
 
 use super::handle::PlayerHandle;
 use crate::browser::dom::query;
@@ -17,8 +18,8 @@ pub(crate) struct Overlays {
     pub(crate) cutting: RwSignal<bool>,
     /// True if traffic is dropped silently, not cut with a TCP reset.
     pub(crate) silent: RwSignal<bool>,
-    /// The place of the open menu of the selected thing.
-    pub(crate) menu: RwSignal<Option<(f64, f64)>>,
+    /// The place of the open menu of the selected thing, in pixels of the window.
+    pub(crate) menu: RwSignal<Option<Point>>,
     /// The open form.
     pub(crate) form: RwSignal<Option<Form>>,
 }

@@ -17,11 +17,9 @@ pub(crate) struct Panels {
     pub(crate) text: RwSignal<bool>,
     /// True if a talk shows the inspector.
     pub(crate) inspector: RwSignal<bool>,
-    /// The help.
+    // The dialogs.
     pub(crate) help: RwSignal<bool>,
-    /// The share dialog.
     pub(crate) share: RwSignal<bool>,
-    /// The list of lessons.
     pub(crate) lessons: RwSignal<bool>,
 }
 

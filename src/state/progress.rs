@@ -12,7 +12,6 @@ const KEY: &str = "windtunnel.progress";
 /// another has recorded.
 #[derive(Clone, Copy)]
 pub(crate) struct ProgressStore {
-    /// The progress.
     pub(crate) progress: Signal<Progress>,
     store: WriteSignal<Progress>,
 }

@@ -22,9 +22,7 @@ pub(crate) fn CodeEditor(
     /// The name of what is edited. Undo does not reach back over a change of it.
     #[prop(into, default = Signal::stored(String::new()))]
     file: Signal<String>,
-    /// The code.
-    #[prop(into)]
-    code: Signal<String>,
+    #[prop(into)] code: Signal<String>,
     /// The language, for colours and indentation.
     #[prop(into)]
     language: Signal<Language>,

@@ -15,9 +15,7 @@ const RESULT_SHOWN_MS: u32 = 6_000;
 /// The text, the button, and whether copying has worked.
 #[component]
 pub(crate) fn CopyField(
-    /// The text.
-    #[prop(into)]
-    text: Signal<String>,
+    #[prop(into)] text: Signal<String>,
     /// Its name.
     label: &'static str,
     /// The number of lines that are shown of HTML. Without it, the text is a link, whose length is told.

@@ -9,15 +9,11 @@ use super::icon::{Icon, IconView};
 /// A dialog that keeps the focus while it is shown.
 #[component]
 pub(crate) fn Dialog(
-    /// True if it is shown.
     open: RwSignal<bool>,
     /// The id of its title.
     id: &'static str,
-    /// Its title.
     title: &'static str,
-    /// Its classes.
     class: &'static str,
-    /// Its contents.
     children: Children,
 ) -> impl IntoView {
     let dialog = NodeRef::<html::Dialog>::new();

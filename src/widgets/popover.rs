@@ -12,7 +12,6 @@ use crate::browser::dom::query;
 /// A button with the panel that it opens.
 #[component]
 pub(crate) fn Popover(
-    /// Its class.
     class: &'static str,
     /// The contents of the button.
     button: AnyView,

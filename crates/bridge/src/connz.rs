@@ -40,8 +40,15 @@ enum Subs {
 struct ConnRow<'a> {
     client: &'a ClientConn,
     socket: Option<SocketStats>,
-    /// Since when it is over, and why it ended.
-    over: Option<(Time, &'static str)>,
+    /// None while it is open.
+    stop: Option<Stop>,
+}
+
+/// When and why a connection ended.
+#[derive(Clone, Copy)]
+struct Stop {
+    at: Time,
+    reason: &'static str,
 }
 
 /// The connections of a server as nats-server lists them: those from outside, not those of the engine's own
@@ -61,7 +68,7 @@ pub(crate) fn connz(
         let sockets: BTreeMap<ProcId, SocketStats> = engine.sockets().collect();
         all.extend(server.router().clients().values().map(|client| {
             let socket = sockets.get(&client.peer).copied();
-            ConnRow { client, socket, over: None }
+            ConnRow { client, socket, stop: None }
         }));
     }
     if query.closed {
@@ -75,7 +82,11 @@ pub(crate) fn connz(
         all.extend(server.router().clients().past().map(|(at, client)| {
             let closed = known.get(&client.id);
             let reason = closed.map_or("Client Closed", |closed| closed.reason);
-            ConnRow { client, socket: closed.map(|closed| closed.socket), over: Some((at, reason)) }
+            ConnRow {
+                client,
+                socket: closed.map(|closed| closed.socket),
+                stop: Some(Stop { at, reason }),
+            }
         }));
     }
     sort(&mut all, &query.sort);
@@ -104,8 +115,8 @@ fn sort(all: &mut [ConnRow<'_>], by: &str) {
         // The youngest first.
         "uptime" => all.sort_by_key(|row| Reverse(row.client.since)),
         "idle" => all.sort_by_key(|row| row.client.active),
-        "reason" => all.sort_by_key(|row| row.over.map(|(_, reason)| reason)),
-        "stop" => all.sort_by_key(|row| Reverse(row.over.map(|(at, _)| at))),
+        "reason" => all.sort_by_key(|row| row.stop.map(|stop| stop.reason)),
+        "stop" => all.sort_by_key(|row| Reverse(row.stop.map(|stop| stop.at))),
         _ => all.sort_by_key(|row| Reverse(rank(row, by))),
     }
 }
@@ -128,8 +139,8 @@ fn rank(row: &ConnRow<'_>, sort: &str) -> u64 {
 }
 
 fn connection(row: &ConnRow<'_>, now: Time, subs: Subs) -> Value {
-    let ConnRow { client, socket, over } = row;
-    let now = over.map_or(now, |(at, _)| at);
+    let ConnRow { client, socket, stop } = row;
+    let now = stop.map_or(now, |stop| stop.at);
     let seconds = |since: Time| {
         let whole = now.since(since).as_nanos() / Span::secs(1).as_nanos();
         go_duration(Span::secs(whole).as_nanos())
@@ -152,7 +163,7 @@ fn connection(row: &ConnRow<'_>, now: Time, subs: Subs) -> Value {
         "out_bytes": traffic.out_bytes,
         "subscriptions": client.subs.len(),
     });
-    if let Some((at, reason)) = over {
+    if let Some(Stop { at, reason }) = stop {
         shown["stop"] = json!(rfc3339(*at));
         shown["reason"] = json!(reason);
     }

@@ -219,7 +219,7 @@ async fn link(bridge: &Rc<Bridge>, fault: &Fault) -> Result<()> {
     } else {
         Input::Heal { a: a.clone(), b: b.clone() }
     })?;
-    while !links::are_all(bridge.engine.borrow().world(), [&a, &b], !cut) {
+    while !links::all_in_state(bridge.engine.borrow().world(), &a, &b, !cut) {
         bridge.polled().await;
     }
     Ok(())

@@ -94,7 +94,6 @@ struct Conn {
     closed: Rc<Notify>,
 }
 
-/// The result of [`Engine::poll`].
 pub(crate) struct PollResult {
     /// True if more can be done at once.
     pub(crate) more: bool,
@@ -195,7 +194,6 @@ impl Engine {
         self.addresses.get(server_name).cloned().unwrap_or_default()
     }
 
-    /// Returns the world.
     pub(crate) fn world(&self) -> &World {
         &self.world
     }

@@ -135,7 +135,6 @@ fn on_or_off(name: &str, value: Option<&str>) -> Result<bool, String> {
     }
 }
 
-/// The help text.
 pub(crate) const USAGE: &str = "
 Usage: bridge [options]
        bridge fault TOPOLOGY_FILE KIND SERVER FROM TO STREAM

@@ -1,7 +1,7 @@
 //! The input log: the file in the store directory from which a world is rebuilt.
 //!
 //! Its first line names the version. Every other line is a CRC-32C in eight hexadecimal digits, a space and
-//! the JSON that it covers: first the [`Topology`], then an [`Entry`] for each input.
+//! the JSON that it covers: first the [`Topology`], then an [`InputRecord`] for each input.
 
 use std::borrow::Cow;
 use std::fs::{self, File, OpenOptions, TryLockError};
@@ -15,7 +15,6 @@ use serde::{Deserialize, Serialize};
 use windtunnel_engine::kernel::{Machine, Span, Time};
 use windtunnel_engine::world::{Input, InputError, Topology, World};
 
-/// The name of the file.
 pub(crate) const FILE_NAME: &str = "inputs.log";
 /// The beginning of the first line.
 const MAGIC: &str = "windtunnel bridge input log, ";
@@ -26,7 +25,7 @@ static CRC: Crc<u32, Table<16>> = Crc::<u32, Table<16>>::new(&CRC_32_ISCSI);
 
 /// A state that a world has reached, and the input that it got there.
 #[derive(Debug, Serialize, Deserialize)]
-struct Entry<'a> {
+struct InputRecord<'a> {
     position: u64,
     at: Time,
     digest: u64,
@@ -34,7 +33,7 @@ struct Entry<'a> {
     input: Option<Cow<'a, Input>>,
 }
 
-impl<'a> Entry<'a> {
+impl<'a> InputRecord<'a> {
     fn new(world: &World, input: Option<&'a Input>) -> Self {
         let input = input.map(Cow::Borrowed);
         Self { position: world.position(), at: world.now(), digest: world.digest(), input }
@@ -127,7 +126,7 @@ impl StoredLog {
     /// # Errors
     /// An entry is damaged, or the world does not do what it did when the log was written.
     pub(crate) fn replay(&mut self, world: &mut World) -> Result<()> {
-        while let Some(entry) = self.read::<Entry<'_>>()? {
+        while let Some(entry) = self.read::<InputRecord<'_>>()? {
             if !entry.replay(world) {
                 return Err(self.refusal(&format!(
                     "is from another version of the bridge, or lacks lines: the replay differs at \
@@ -221,7 +220,7 @@ impl InputLog {
     /// # Errors
     /// The reason why the input is invalid.
     pub(crate) fn apply(&mut self, world: &mut World, input: &Input) -> Result<(), InputError> {
-        let entry = Entry::new(world, Some(input));
+        let entry = InputRecord::new(world, Some(input));
         world.try_apply_input(input)?;
         self.push(&entry);
         Ok(())
@@ -229,7 +228,7 @@ impl InputLog {
 
     /// Adds how far a world has come, so that a replay gets as far.
     pub(crate) fn mark(&mut self, world: &World) {
-        self.push(&Entry::new(world, None));
+        self.push(&InputRecord::new(world, None));
     }
 
     /// Writes what was added. From then on it survives the end of the process.

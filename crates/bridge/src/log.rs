@@ -9,21 +9,28 @@ use windtunnel_engine::nats::time::utc_unix;
 
 use super::clock::unix_ns;
 
+struct LogFile {
+    path: PathBuf,
+    file: RefCell<File>,
+}
+
 /// The destination of log lines.
 pub(crate) struct Log {
-    file: Option<(PathBuf, RefCell<File>)>,
+    file: Option<LogFile>,
     time: bool,
     debug: bool,
 }
 
 impl Log {
-    /// A log to a file, or without one to standard error.
+    /// Creates a log to a file, or without one to standard error.
     ///
     /// # Errors
     /// That the file cannot be opened.
     pub(crate) fn new(file: Option<&Path>, time: bool, debug: bool) -> io::Result<Self> {
         let file = match file {
-            Some(path) => Some((path.to_path_buf(), RefCell::new(open(path)?))),
+            Some(path) => {
+                Some(LogFile { path: path.to_path_buf(), file: RefCell::new(open(path)?) })
+            }
             None => None,
         };
         Ok(Self { file, time, debug })
@@ -55,7 +62,7 @@ impl Log {
     /// Opens the file again, after log rotation has moved it away.
     #[cfg_attr(not(unix), expect(dead_code, reason = "only a Unix signal asks for it"))]
     pub(crate) fn reopen(&self) {
-        if let Some((path, file)) = &self.file
+        if let Some(LogFile { path, file }) = &self.file
             && let Ok(fresh) = open(path)
         {
             file.replace(fresh);
@@ -67,7 +74,7 @@ impl Log {
         let line = format!("[{}] {time}[{label}] {text}\n", std::process::id());
         // A log that cannot be written has nowhere to say so.
         let _ = match &self.file {
-            Some((_, file)) => file.borrow_mut().write_all(line.as_bytes()),
+            Some(LogFile { file, .. }) => file.borrow_mut().write_all(line.as_bytes()),
             None => io::stderr().write_all(line.as_bytes()),
         };
     }
@@ -77,7 +84,7 @@ fn open(path: &Path) -> io::Result<File> {
     OpenOptions::new().create(true).append(true).open(path)
 }
 
-/// The time, in UTC, with a space behind it.
+/// Returns the time, in UTC, with a space behind it.
 fn now() -> String {
     utc_unix(unix_ns().into()).strftime("%Y/%m/%d %T%.6f ").to_string()
 }

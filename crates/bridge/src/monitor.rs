@@ -9,6 +9,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::spawn_local;
 use windtunnel_engine::kernel::Time;
+use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::nats::api::{API_LEVEL, SERVER_VERSION};
 use windtunnel_engine::nats::time::{go_duration, rfc3339};
 use windtunnel_engine::server::Server;
@@ -30,6 +31,13 @@ pub(crate) struct Monitor {
     pub(crate) http_port: u16,
     pub(crate) store_dir: String,
     pub(crate) start: Time,
+}
+
+struct Response {
+    /// The code and its phrase, such as `200 OK`.
+    status: &'static str,
+    content_type: &'static str,
+    body: String,
 }
 
 impl Monitor {
@@ -63,10 +71,11 @@ impl Monitor {
             let path = request.split(' ').nth(1).unwrap_or("/");
             let last = request.to_ascii_lowercase().contains("connection: close")
                 || request.lines().next().is_some_and(|line| line.ends_with("HTTP/1.0"));
-            let (status, kind, body) = self.page(path);
+            let Response { status, content_type, body } = self.page(path);
             let connection = if last { "Connection: close\r\n" } else { "" };
             let answer = format!(
-                "HTTP/1.1 {status}\r\nAccess-Control-Allow-Origin: *\r\nContent-Type: {kind}\r\n\
+                "HTTP/1.1 {status}\r\nAccess-Control-Allow-Origin: *\r\n\
+                 Content-Type: {content_type}\r\n\
                  {connection}Content-Length: {}\r\n\r\n{body}",
                 body.len()
             );
@@ -77,15 +86,18 @@ impl Monitor {
         }
     }
 
-    /// Status, type and body of a page.
-    fn page(&self, path: &str) -> (&'static str, &'static str, String) {
+    fn page(&self, path: &str) -> Response {
         const TEXT: &str = "text/plain; charset=utf-8";
         const JSON: &str = "application/json";
         let engine = self.bridge.engine.borrow();
         let world = engine.world();
         let process = world.process(&self.server_name.process());
         let Some(server) = process.and_then(|process| world.server(process)) else {
-            return ("503 Service Unavailable", TEXT, "the server is not there\n".to_owned());
+            return Response {
+                status: "503 Service Unavailable",
+                content_type: TEXT,
+                body: "the server is not there\n".to_owned(),
+            };
         };
         let (path, query) = path.split_once('?').unwrap_or((path, ""));
         let page = match path {
@@ -94,13 +106,25 @@ impl Monitor {
                     .iter()
                     .map(|page| format!("<a href=\"/{page}\">{page}</a><br>\n"))
                     .collect();
-                return ("200 OK", "text/html; charset=utf-8", links);
+                return Response {
+                    status: "200 OK",
+                    content_type: "text/html; charset=utf-8",
+                    body: links,
+                };
             }
-            "/healthz" => return ("200 OK", JSON, r#"{"status":"ok"}"#.to_owned()),
+            "/healthz" => {
+                return Response {
+                    status: "200 OK",
+                    content_type: JSON,
+                    body: r#"{"status":"ok"}"#.to_owned(),
+                };
+            }
             "/varz" => self.varz(&engine, server),
             "/connz" => match connz(&engine, server, query, head(&engine, server)) {
                 Ok(page) => page,
-                Err(why) => return ("400 Bad Request", TEXT, why),
+                Err(why) => {
+                    return Response { status: "400 Bad Request", content_type: TEXT, body: why };
+                }
             },
             "/jsz" => jsz(&engine, server, &self.store_dir),
             "/routez" => {
@@ -109,9 +133,19 @@ impl Monitor {
                 page["routes"] = json!([]);
                 page
             }
-            _ => return ("404 Not Found", TEXT, "404 page not found\n".to_owned()),
+            _ => {
+                return Response {
+                    status: "404 Not Found",
+                    content_type: TEXT,
+                    body: "404 page not found\n".to_owned(),
+                };
+            }
         };
-        ("200 OK", JSON, serde_json::to_string_pretty(&page).unwrap_or_default())
+        Response {
+            status: "200 OK",
+            content_type: JSON,
+            body: serde_json::to_string_pretty(&page).unwrap_or_default(),
+        }
     }
 
     fn varz(&self, engine: &Engine, server: &Server) -> Value {
@@ -217,20 +251,18 @@ fn js_config(server: &Server, store_dir: &str) -> Value {
     }
 }
 
-/// Bytes in memory and in files.
-fn js_bytes(server: &Server) -> (u64, u64) {
-    use windtunnel_engine::nats::api::Storage;
-    server.streams().fold((0, 0), |(memory, storage), (_, hosted)| {
-        let bytes = hosted.stream.store().bytes();
-        match hosted.stream.config().storage {
-            Storage::Memory => (memory + bytes, storage),
-            Storage::File => (memory, storage + bytes),
-        }
-    })
+/// Returns the bytes in all of a server's streams with this kind of storage.
+fn js_bytes(server: &Server, storage: Storage) -> u64 {
+    let streams = server.streams().map(|(_, hosted)| &hosted.stream);
+    streams
+        .filter(|stream| stream.config().storage == storage)
+        .map(|stream| stream.store().bytes())
+        .sum()
 }
 
 fn js_stats(server: &Server) -> Value {
-    let (memory, storage) = js_bytes(server);
+    let memory = js_bytes(server, Storage::Memory);
+    let storage = js_bytes(server, Storage::File);
     json!({
         "memory": memory,
         "storage": storage,
@@ -249,7 +281,8 @@ fn jsz(engine: &Engine, server: &Server, store_dir: &str) -> Value {
         false => json!({"memory": 0, "storage": 0, "accounts": 0, "disabled": true}),
     };
     let messages: u64 = server.streams().map(|(_, hosted)| hosted.stream.state().messages).sum();
-    let (memory, storage) = js_bytes(server);
+    let memory = js_bytes(server, Storage::Memory);
+    let storage = js_bytes(server, Storage::File);
     page["server_id"] = json!(&**server.router().id());
     page["now"] = json!(rfc3339(engine.world().now()));
     page["config"] = js_config(server, store_dir);

@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
 
-use super::conf::{self, ConfError, Entry, Value};
+use super::conf::{self, ConfEntry, ConfError, Value};
 use super::flags::Flags;
 use super::unsupported;
 
@@ -103,7 +103,7 @@ impl Options {
         self.logtime = flags.logtime.unwrap_or(self.logtime);
     }
 
-    fn apply_entry(&mut self, entry: &Entry) -> Result<()> {
+    fn apply_entry(&mut self, entry: &ConfEntry) -> Result<()> {
         match entry.key.as_str() {
             "listen" => {
                 let (host, port) = entry.address()?;
@@ -169,7 +169,7 @@ impl Options {
         Ok(())
     }
 
-    fn apply_jetstream(&mut self, entry: &Entry) -> Result<()> {
+    fn apply_jetstream(&mut self, entry: &ConfEntry) -> Result<()> {
         match &entry.item.value {
             Value::Bool(on) => self.jetstream = *on,
             Value::Text(text) => match text.to_ascii_lowercase().as_str() {
@@ -191,7 +191,7 @@ impl Options {
         Ok(())
     }
 
-    fn apply_jetstream_entry(&mut self, entry: &Entry) -> Result<()> {
+    fn apply_jetstream_entry(&mut self, entry: &ConfEntry) -> Result<()> {
         match entry.key.as_str() {
             "enable" | "enabled" => self.jetstream = entry.boolean()?,
             "strict" => {
@@ -220,7 +220,7 @@ impl Options {
         Ok(())
     }
 
-    fn apply_jetstream_limits(&mut self, entry: &Entry) -> Result<()> {
+    fn apply_jetstream_limits(&mut self, entry: &ConfEntry) -> Result<()> {
         let Value::Block(inner) = &entry.item.value else {
             return Err(entry.error("\"limits\" wants a block"));
         };

@@ -1,7 +1,7 @@
 //! The options of nats-server that the bridge does not simulate: it warns of those that only tune a server,
 //! and refuses the others. The names are those that nats-server 2.15 reads in `server/opts.go`.
 
-use super::conf::{ConfError, Entry, Value};
+use super::conf::{ConfEntry, ConfError, Value};
 
 /// The treatment of an option.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,97 +36,139 @@ pub(crate) const TOP: &str = "";
 /// The place of the flags of the command line.
 const FLAGS: &str = "-";
 
-/// The options: the names of the block in which they stand, their treatment, and their names.
-const OPTIONS: &[(&[&str], Kind, &str)] = &[
-    (
-        &[TOP],
-        Tuning,
-        "client_advertise connect_error_reports disable_sublist_cache http_base_path \
-         log_max_num log_size_limit logfile_max_num \
-         logfile_size_limit logtime_utc max_closed_clients max_conn max_connections \
-         max_control_line max_pending max_sub_tokens max_subs max_subscription_tokens \
-         max_subscriptions max_traced_msg_len no_fast_producer_stall no_sublist_cache no_sys_acc \
-         no_system no_system_account prof_block_rate prof_port reconnect_error_reports \
-         remote_syslog syslog trace_headers trace_verbose write_deadline write_timeout",
-    ),
-    (&[TOP], Labels, "feature_flags server_metadata"),
-    (&[TOP], Listener, "leaf leafnodes mqtt websocket ws"),
-    (
-        &[TOP],
-        SECURITY,
-        "account_resolver accounts accounts_resolver allow_non_tls authorization default_sentinel \
-         https https_port no_auth_user ocsp ocsp_cache operator operators proxies resolver \
-         resolver_pinned_accounts resolver_preload resolver_tls root root_operator root_operators \
-         roots system system_account tls trusted trusted_keys",
-    ),
-    (&[TOP], CLUSTERING, "cluster default_js_domain gateway"),
-    (&[TOP], PROTOCOL, "mappings maps no_header_support proxy_protocol"),
-    (
-        &["jetstream"],
-        Tuning,
-        "extension_hint info_queue_limit max_buffered_msgs max_buffered_size max_concurrent_io \
-         max_outstanding_catchup meta_compact meta_compact_size meta_compact_sync \
-         request_queue_limit unique_tag",
-    ),
-    (
-        &["jetstream"],
-        SECURITY,
-        "cipher ek encryption_key key prev_ek prev_encryption_key prev_key tpm",
-    ),
-    (&["limits"], Tuning, "batch duplicate_window max_ack_pending max_ha_assets max_request_batch"),
-    (&["batch"], Tuning, "max_inflight_per_stream max_inflight_total max_msgs timeout"),
-    (&["leaf", "leafnodes", "mqtt", "websocket", "ws"], Tuning, "host listen net port"),
-    (&["leaf", "leafnodes", "mqtt", "websocket", "ws"], SECURITY, "authorization tls"),
-    (&["mqtt", "websocket", "ws"], SECURITY, "authentication no_auth_user"),
-    (
-        &["leaf", "leafnodes"],
-        Tuning,
-        "advertise compression dial_timeout isolate isolate_leafnode_interest leafnode_advertise \
-         min_version minimum_version no_advertise reconnect reconnect_delay reconnect_interval \
-         write_deadline write_timeout",
-    ),
-    (&["leaf", "leafnodes"], CLUSTERING, "remotes"),
-    (&["compression"], Tuning, "mode rtt rtt_thresholds rtts thresholds"),
-    (
-        &["websocket", "ws"],
-        Tuning,
-        "advertise compress compression handshake_timeout no_tls ping_interval",
-    ),
-    (&["websocket", "ws"], Labels, "headers"),
-    (
-        &["websocket", "ws"],
-        SECURITY,
-        "allow_origin allow_origins allowed_origin allowed_origins jwt_cookie origin origins \
-         pass_cookie same_origin token_cookie user_cookie",
-    ),
-    (
-        &["mqtt"],
-        Tuning,
-        "ack_wait ackwait api_timeout consumer_auto_cleanup consumer_inactive_threshold \
-         consumer_memory_storage consumer_replicas downgrade_qos2_subscribe js_api_timeout \
-         js_domain max_ack_pending max_inflight max_pending reject_qos2_publish stream_replicas",
-    ),
-    (
-        &[FLAGS],
-        Tuning,
-        "client_advertise connect_retries log_size_limit logtime_utc max_traced_msg_len \
-         no_advertise profile r remote_syslog s syslog",
-    ),
-    (
-        &[FLAGS],
-        SECURITY,
-        "auth help_tls https_port ms pass tls tlscacert tlscert tlskey tlsverify user",
-    ),
-    (&[FLAGS], CLUSTERING, "cluster cluster_advertise cluster_listen cluster_name routes"),
-    (&[FLAGS], SIGNAL, "signal sl"),
+/// Options that are treated alike.
+struct OptionGroup {
+    /// The names of the blocks in which they stand.
+    blocks: &'static [&'static str],
+    kind: Kind,
+    /// Their names, with spaces between them.
+    names: &'static str,
+}
+
+const OPTIONS: &[OptionGroup] = &[
+    OptionGroup {
+        blocks: &[TOP],
+        kind: Tuning,
+        names: "client_advertise connect_error_reports disable_sublist_cache http_base_path \
+                log_max_num log_size_limit logfile_max_num logfile_size_limit logtime_utc \
+                max_closed_clients max_conn max_connections max_control_line max_pending \
+                max_sub_tokens max_subs max_subscription_tokens max_subscriptions \
+                max_traced_msg_len no_fast_producer_stall no_sublist_cache no_sys_acc no_system \
+                no_system_account prof_block_rate prof_port reconnect_error_reports \
+                remote_syslog syslog trace_headers trace_verbose write_deadline write_timeout",
+    },
+    OptionGroup { blocks: &[TOP], kind: Labels, names: "feature_flags server_metadata" },
+    OptionGroup { blocks: &[TOP], kind: Listener, names: "leaf leafnodes mqtt websocket ws" },
+    OptionGroup {
+        blocks: &[TOP],
+        kind: SECURITY,
+        names: "account_resolver accounts accounts_resolver allow_non_tls authorization \
+                default_sentinel https https_port no_auth_user ocsp ocsp_cache operator \
+                operators proxies resolver resolver_pinned_accounts resolver_preload \
+                resolver_tls root root_operator root_operators roots system system_account tls \
+                trusted trusted_keys",
+    },
+    OptionGroup { blocks: &[TOP], kind: CLUSTERING, names: "cluster default_js_domain gateway" },
+    OptionGroup {
+        blocks: &[TOP],
+        kind: PROTOCOL,
+        names: "mappings maps no_header_support proxy_protocol",
+    },
+    OptionGroup {
+        blocks: &["jetstream"],
+        kind: Tuning,
+        names: "extension_hint info_queue_limit max_buffered_msgs max_buffered_size \
+                max_concurrent_io max_outstanding_catchup meta_compact meta_compact_size \
+                meta_compact_sync request_queue_limit unique_tag",
+    },
+    OptionGroup {
+        blocks: &["jetstream"],
+        kind: SECURITY,
+        names: "cipher ek encryption_key key prev_ek prev_encryption_key prev_key tpm",
+    },
+    OptionGroup {
+        blocks: &["limits"],
+        kind: Tuning,
+        names: "batch duplicate_window max_ack_pending max_ha_assets max_request_batch",
+    },
+    OptionGroup {
+        blocks: &["batch"],
+        kind: Tuning,
+        names: "max_inflight_per_stream max_inflight_total max_msgs timeout",
+    },
+    OptionGroup {
+        blocks: &["leaf", "leafnodes", "mqtt", "websocket", "ws"],
+        kind: Tuning,
+        names: "host listen net port",
+    },
+    OptionGroup {
+        blocks: &["leaf", "leafnodes", "mqtt", "websocket", "ws"],
+        kind: SECURITY,
+        names: "authorization tls",
+    },
+    OptionGroup {
+        blocks: &["mqtt", "websocket", "ws"],
+        kind: SECURITY,
+        names: "authentication no_auth_user",
+    },
+    OptionGroup {
+        blocks: &["leaf", "leafnodes"],
+        kind: Tuning,
+        names: "advertise compression dial_timeout isolate isolate_leafnode_interest \
+                leafnode_advertise min_version minimum_version no_advertise reconnect \
+                reconnect_delay reconnect_interval write_deadline write_timeout",
+    },
+    OptionGroup { blocks: &["leaf", "leafnodes"], kind: CLUSTERING, names: "remotes" },
+    OptionGroup {
+        blocks: &["compression"],
+        kind: Tuning,
+        names: "mode rtt rtt_thresholds rtts thresholds",
+    },
+    OptionGroup {
+        blocks: &["websocket", "ws"],
+        kind: Tuning,
+        names: "advertise compress compression handshake_timeout no_tls ping_interval",
+    },
+    OptionGroup { blocks: &["websocket", "ws"], kind: Labels, names: "headers" },
+    OptionGroup {
+        blocks: &["websocket", "ws"],
+        kind: SECURITY,
+        names: "allow_origin allow_origins allowed_origin allowed_origins jwt_cookie origin \
+                origins pass_cookie same_origin token_cookie user_cookie",
+    },
+    OptionGroup {
+        blocks: &["mqtt"],
+        kind: Tuning,
+        names: "ack_wait ackwait api_timeout consumer_auto_cleanup consumer_inactive_threshold \
+                consumer_memory_storage consumer_replicas downgrade_qos2_subscribe \
+                js_api_timeout js_domain max_ack_pending max_inflight max_pending \
+                reject_qos2_publish stream_replicas",
+    },
+    OptionGroup {
+        blocks: &[FLAGS],
+        kind: Tuning,
+        names: "client_advertise connect_retries log_size_limit logtime_utc max_traced_msg_len \
+                no_advertise profile r remote_syslog s syslog",
+    },
+    OptionGroup {
+        blocks: &[FLAGS],
+        kind: SECURITY,
+        names: "auth help_tls https_port ms pass tls tlscacert tlscert tlskey tlsverify user",
+    },
+    OptionGroup {
+        blocks: &[FLAGS],
+        kind: CLUSTERING,
+        names: "cluster cluster_advertise cluster_listen cluster_name routes",
+    },
+    OptionGroup { blocks: &[FLAGS], kind: SIGNAL, names: "signal sl" },
 ];
 
 /// The tuning flags that take no value.
 pub(crate) const SWITCHES: [&str; 4] = ["logtime_utc", "no_advertise", "s", "syslog"];
 
 fn find(block: &str, name: &str) -> Option<Kind> {
-    let mut rows = OPTIONS.iter().filter(|(blocks, ..)| blocks.contains(&block));
-    rows.find(|(.., names)| names.split(' ').any(|known| known == name)).map(|(_, kind, _)| *kind)
+    let mut groups = OPTIONS.iter().filter(|group| group.blocks.contains(&block));
+    groups.find(|group| group.names.split(' ').any(|known| known == name)).map(|group| group.kind)
 }
 
 fn warning(name: &str) -> String {
@@ -154,7 +196,7 @@ pub(crate) fn flag(name: &str) -> Result<String, String> {
 ///
 /// # Errors
 /// The entry or one within it is refused, or nats-server does not have it either.
-pub(crate) fn entry(block: &str, entry: &Entry) -> Result<Option<String>, ConfError> {
+pub(crate) fn entry(block: &str, entry: &ConfEntry) -> Result<Option<String>, ConfError> {
     let key = &entry.key;
     let kind = match find(block, key) {
         Some(kind) => kind,
@@ -178,7 +220,7 @@ pub(crate) fn entry(block: &str, entry: &Entry) -> Result<Option<String>, ConfEr
 }
 
 /// Fails if a value has a block in it, where a setting could hide from the checks.
-fn without_block(entry: &Entry) -> Result<(), ConfError> {
+fn without_block(entry: &ConfEntry) -> Result<(), ConfError> {
     fn has_block(value: &Value) -> bool {
         match value {
             Value::Block(_) => true,
@@ -201,7 +243,7 @@ mod tests {
     #[test]
     fn no_option_has_two_treatments() {
         let mut seen = BTreeSet::new();
-        for (blocks, _, names) in OPTIONS {
+        for OptionGroup { blocks, names, .. } in OPTIONS {
             for block in *blocks {
                 for name in names.split(' ') {
                     assert!(!name.is_empty() && seen.insert((block, name)), "{block}: {name}");

@@ -10,7 +10,6 @@ pub(crate) const STILLS: &str = "stills";
 /// The file of the start page.
 pub(crate) const START: &str = "index.html";
 
-/// A page.
 pub(crate) struct Page {
     /// The name of its file.
     pub(crate) file: String,

@@ -9,7 +9,7 @@ use windtunnel_view::{LayoutHints, Player, PlayerCommand, ViewModel};
 
 /// A stage for which a picture is laid out.
 #[derive(Clone, Copy)]
-pub(crate) struct Room {
+pub(crate) struct StageSize {
     /// The class by which the style sheets show the picture.
     pub(crate) class: &'static str,
     /// Its width in pixels.
@@ -18,24 +18,30 @@ pub(crate) struct Room {
 }
 
 /// In a frame of 700 by 520.
-pub(crate) const MEDIUM: Room = Room { class: "still__medium", width: 700.0, height: 404.0 };
+pub(crate) const MEDIUM: StageSize =
+    StageSize { class: "still__medium", width: 700.0, height: 404.0 };
 /// In a frame of 358 by 640.
-pub(crate) const NARROW: Room = Room { class: "still__narrow", width: 358.0, height: 524.0 };
+pub(crate) const NARROW: StageSize =
+    StageSize { class: "still__narrow", width: 358.0, height: 524.0 };
 /// Above a lesson's text on a phone, and wherever the others are too large.
-pub(crate) const SMALL: Room = Room { class: "still__small", width: 358.0, height: 234.0 };
+pub(crate) const SMALL: StageSize =
+    StageSize { class: "still__small", width: 358.0, height: 234.0 };
 /// Beside a lesson's text in a window of 1280 by 720.
-pub(crate) const WIDE_LESSON: Room = Room { class: "still__first", width: 845.0, height: 522.0 };
+pub(crate) const WIDE_LESSON: StageSize =
+    StageSize { class: "still__first", width: 845.0, height: 522.0 };
 /// For a scene in that window.
-pub(crate) const WIDE_SCENE: Room = Room { width: 1280.0, ..WIDE_LESSON };
+pub(crate) const WIDE_SCENE: StageSize = StageSize { width: 1280.0, ..WIDE_LESSON };
 /// On the start page in that window.
-pub(crate) const HERO: Room = Room { class: "hero__wide", width: 587.0, height: 320.0 };
+pub(crate) const HERO: StageSize = StageSize { class: "hero__wide", width: 587.0, height: 320.0 };
 /// On the start page on a phone.
-pub(crate) const SMALL_HERO: Room = Room { class: "hero__small", width: 324.0, height: 360.0 };
+pub(crate) const SMALL_HERO: StageSize =
+    StageSize { class: "hero__small", width: 324.0, height: 360.0 };
 /// On paper and in a file, if there are more clusters than the medium size shows unfolded.
-pub(crate) const LARGE: Room = Room { class: "still__paper", width: 1200.0, height: 630.0 };
+pub(crate) const LARGE: StageSize =
+    StageSize { class: "still__paper", width: 1200.0, height: 630.0 };
 
-impl Room {
-    /// Returns the player's moment, laid out for this room.
+impl StageSize {
+    /// Returns the player's moment, laid out for this size.
     pub(crate) fn lay_out(self, player: &mut Player) -> ViewModel {
         let Self { width, height, .. } = self;
         player.dispatch(PlayerCommand::SetHints(LayoutHints {
@@ -47,7 +53,7 @@ impl Room {
         player.view_model()
     }
 
-    /// Draws the player's moment for this room. Its width and height are the least at which all labels have
+    /// Draws the player's moment for this size. Its width and height are the least at which all labels have
     /// 11 px. The page needs [`patterns`] for it.
     pub(crate) fn draw(self, player: &mut Player) -> Markup {
         let model = self.lay_out(player);

@@ -1,6 +1,6 @@
 //! The start page: a scene, the lessons, the scenes, the demonstrations, and how to embed one.
 //!
-//! It stays when the engine runs. `app/pages/start.rs` then brings the elements with an id to life.
+//! It stays when the engine runs. `src/pages/start.rs` then brings the elements with an id to life.
 
 use anyhow::Result;
 use maud::{Markup, html};

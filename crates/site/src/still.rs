@@ -131,11 +131,11 @@ impl Pictures {
         let markup = html! {
             (patterns())
             @if is_large { (LARGE.draw(player)) }
-            @for room in [MEDIUM, NARROW, SMALL] { (room.draw(player)) }
+            @for size in [MEDIUM, NARROW, SMALL] { (size.draw(player)) }
             (first)
         };
-        let room = if is_large { LARGE } else { MEDIUM };
-        Self { markup, model: Some(room.lay_out(player)) }
+        let size = if is_large { LARGE } else { MEDIUM };
+        Self { markup, model: Some(size.lay_out(player)) }
     }
 
     /// Draws the logo in place of a still.

@@ -15,13 +15,13 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_WORKSPACE_DIR"))
 }
 
-/// Asserts that no picture of a page must be scaled down to be as narrow as its room.
+/// Asserts that no picture of a page must be scaled down to be as narrow as its size.
 fn assert_pictures_fit(page: &Page) {
     let is_start = page.file == document::START;
-    for room in if is_start { &[HERO, SMALL_HERO][..] } else { &[MEDIUM, NARROW, SMALL] } {
-        let (_, rest) = page.body.0.split_once(&format!("{}\" width=\"", room.class)).unwrap();
+    for size in if is_start { &[HERO, SMALL_HERO][..] } else { &[MEDIUM, NARROW, SMALL] } {
+        let (_, rest) = page.body.0.split_once(&format!("{}\" width=\"", size.class)).unwrap();
         let width: f64 = rest.split('"').next().unwrap().parse().unwrap();
-        assert!(width <= room.width, "{}: {} is {width} px wide", page.file, room.class);
+        assert!(width <= size.width, "{}: {} is {width} px wide", page.file, size.class);
     }
 }
 

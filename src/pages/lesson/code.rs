@@ -9,10 +9,7 @@ use crate::state::handle::PlayerHandle;
 
 /// The code of this step.
 #[component]
-pub(super) fn CodePanel(
-    /// The lesson.
-    lesson: CurrentLesson,
-) -> impl IntoView {
+pub(super) fn CodePanel(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let details = Memo::new(move |_| player.model.read().shows_details);
     let calls = calls(player);

@@ -35,7 +35,6 @@ pub(super) use steps::Steps;
 /// The column of text.
 #[component]
 pub(super) fn LessonColumn(
-    /// The lesson.
     lesson: CurrentLesson,
     /// True if failed conditions are shown, for the lesson's author.
     author: bool,

@@ -18,10 +18,7 @@ use crate::state::progress::ProgressStore;
 
 /// The bar below the text.
 #[component]
-pub(super) fn Navigation(
-    /// The lesson.
-    lesson: CurrentLesson,
-) -> impl IntoView {
+pub(super) fn Navigation(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let store = expect_context::<ProgressStore>();
     let playing = Memo::new(move |_| player.model.read().playback.playing);
@@ -182,10 +179,7 @@ fn next_lesson_link(following: Option<Option<Entry>>) -> AnyView {
 
 /// The takeaway at the end of the lesson.
 #[component]
-pub(super) fn Ending(
-    /// The lesson.
-    lesson: CurrentLesson,
-) -> impl IntoView {
+pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let learnt = Memo::new(move |_| {
         at_end(lesson)

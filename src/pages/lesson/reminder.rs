@@ -13,10 +13,7 @@ pub(super) fn task_words(lesson: CurrentLesson) -> impl IntoView {
 
 /// The open question or task above a panel that covers the text.
 #[component]
-pub(crate) fn TaskReminder(
-    /// The lesson.
-    lesson: CurrentLesson,
-) -> impl IntoView {
+pub(crate) fn TaskReminder(lesson: CurrentLesson) -> impl IntoView {
     // A screen reader still has the text itself.
     view! { <p class="side__task" aria-hidden="true">{task_words(lesson)}</p> }
 }

@@ -9,10 +9,7 @@ use crate::state::handle::PlayerHandle;
 
 /// The steps of the lesson; each can be shown at any time.
 #[component]
-pub(crate) fn Steps(
-    /// The lesson.
-    lesson: CurrentLesson,
-) -> impl IntoView {
+pub(crate) fn Steps(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let progress = Memo::new(move |_| lesson.get().map(|view| (view.steps.clone(), view.step)));
     view! {

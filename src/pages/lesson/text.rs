@@ -25,7 +25,6 @@ const ABOVE_QUESTION: f64 = 62.0;
 /// The text of the step.
 #[component]
 pub(super) fn Text(
-    /// The lesson.
     lesson: CurrentLesson,
     /// True if failed conditions are shown, for the lesson's author.
     author: bool,
@@ -34,16 +33,16 @@ pub(super) fn Text(
     let column = NodeRef::<Div>::new();
     let below = RwSignal::new(None::<Below>);
     let pinned = RwSignal::new(None::<f64>);
-    let look = move || {
+    let measure = move || {
         if let Some(column) = column.try_get_untracked().flatten() {
             pinned.set(pinned_height(&column));
             below.set(Below::of(&column));
         }
     };
-    use_resize_observer(column, move |_, _| request_animation_frame(look));
+    use_resize_observer(column, move |_, _| request_animation_frame(measure));
     // Pinning moves the question, and with it what is below the edge.
     let is_pinned = Memo::new(move |_| pinned.get().is_some());
-    Effect::watch(move || is_pinned.get(), move |_, _, _| request_animation_frame(look), false);
+    Effect::watch(move || is_pinned.get(), move |_, _, _| request_animation_frame(measure), false);
     let has_more = Memo::new(move |_| below.get().is_some());
     let hides_task = Memo::new(move |_| below.get() == Some(Below::Task));
     let page_down =
@@ -75,7 +74,7 @@ pub(super) fn Text(
             // After the new parts have been drawn.
             request_animation_frame(move || {
                 state.show(before, &column);
-                look();
+                measure();
             });
         }
         state
@@ -89,7 +88,7 @@ pub(super) fn Text(
         >
             // Above the column, so that it is in view wherever the reader is.
             {move || changed.get().map(|why| changed_world(player, why))}
-            <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| look() data-testid="beat" tabindex="0" role="region" aria-label="This step">
+            <div class="read" class:still=player.reduced_motion node_ref=column on:scroll=move |_| measure() data-testid="beat" tabindex="0" role="region" aria-label="This step">
                 <ThirdPartyNotes/>
                 {move || {
                     let waiting = heading.with(Option::is_none);

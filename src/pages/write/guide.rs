@@ -5,7 +5,6 @@ use leptos::prelude::*;
 
 use windtunnel_view::write::guide::{self, Node};
 
-/// The guide.
 #[component]
 pub(super) fn Guide() -> impl IntoView {
     let [short, full] = guide::parts();

@@ -32,12 +32,8 @@ const FORMAT: &str = "Format";
 const PUBLISH: &str = "Publish";
 const TABS: &[&str] = &[PREVIEW, FORMAT, PUBLISH];
 
-/// The page.
 #[component]
-pub(super) fn WritePage(
-    /// The current theme.
-    theme: RwSignal<Theme>,
-) -> impl IntoView {
+pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     document().set_title("Write a lesson · Windtunnel");
     let store = DraftStore::new();
     let text = store.text;

@@ -23,7 +23,6 @@ const LANGUAGES: [Language; 2] = [Language::Python, Language::JavaScript];
 /// The largest file of code that the editor takes, in bytes.
 const LARGEST_SOURCE: u64 = 256 << 10;
 
-/// The tab.
 #[component]
 pub(crate) fn ProgramTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();

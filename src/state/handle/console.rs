@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use leptos::prelude::*;
 
-use windtunnel_console::{Entry, Output, Question, consequences};
+use windtunnel_console::{Completion, Entry, Output, Question, consequences};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Consequence;
 use windtunnel_view::actions::table::is_query;
@@ -63,14 +63,9 @@ impl PlayerHandle {
         self.dispatch(PlayerCommand::Interrupt);
     }
 
-    /// Returns the completions of a console line: the start of the word, the options, and their common
-    /// beginning.
-    pub(crate) fn complete(self, line: &str) -> (usize, Vec<String>, String) {
-        self.state.with_value(|state| {
-            let completion = state.player.complete(line);
-            let common = completion.common().to_owned();
-            (completion.start, completion.options, common)
-        })
+    /// Returns the completions of a console line's last word.
+    pub(crate) fn complete(self, line: &str) -> Completion {
+        self.state.with_value(|state| state.player.complete(line))
     }
 
     /// Returns the console line before or after the one shown.

@@ -61,7 +61,6 @@ pub(crate) struct PlayerHandle {
     pub(crate) what_if: RwSignal<WhatIfModel>,
     /// The number of changes of the console's output.
     pub(crate) console_version: RwSignal<u64>,
-    /// True if motion is reduced.
     pub(crate) reduced_motion: RwSignal<bool>,
     /// True in the mode for talks.
     pub(crate) presenting: RwSignal<bool>,
@@ -222,7 +221,6 @@ impl PlayerHandle {
         self.model.with_untracked(|model| model.sliders.as_ref()?.step(less))
     }
 
-    /// Selects something.
     pub(crate) fn select(self, entity: Option<Entity>) {
         self.dispatch(PlayerCommand::Select(entity));
     }

@@ -1,4 +1,4 @@
-//! The page's side of programs: it carries out the player's commands for workers, and brings back their
+//! The page's side of programs: it executes the player's commands for workers, and brings back their
 //! replies.
 
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ impl Workers {
         self.running.remove(&id).iter().for_each(Worker::terminate);
     }
 
-    fn carry_out(&mut self, command: WorkerCommand, handle: PlayerHandle) {
+    fn execute(&mut self, command: WorkerCommand, handle: PlayerHandle) {
         let Some(sandbox) = &self.sandbox else {
             if self.waiting.is_empty() {
                 spawn_local(handle.load_sandbox());
@@ -46,7 +46,8 @@ impl Workers {
         };
         match command {
             WorkerCommand::Spawn { worker: id, language } => {
-                let worker = sandbox.start(language.name(), move |event| handle.hear(id, event));
+                let worker =
+                    sandbox.start(language.name(), move |event| handle.on_worker_event(id, event));
                 self.terminate(id);
                 self.running.insert(id, worker);
                 self.starting.insert(id, 0.0);
@@ -60,7 +61,7 @@ impl Workers {
         }
     }
 
-    fn hear(&mut self, id: WorkerId, event: WorkerEvent, player: &mut Player) {
+    fn on_event(&mut self, id: WorkerId, event: WorkerEvent, player: &mut Player) {
         match event {
             WorkerEvent::Progress(share) => _ = self.starting.insert(id, share),
             WorkerEvent::Ready => {
@@ -79,11 +80,11 @@ impl PlayerHandle {
         self.state.with_value(|state| state.player.new_program_name(language))
     }
 
-    /// Carries out the commands that the player has for workers.
+    /// Executes the commands that the player has for workers.
     pub(super) fn command_workers(self) {
         let progress = self.state.try_update_value(|state| {
             for command in state.player.take_worker_commands() {
-                state.workers.carry_out(command, self);
+                state.workers.execute(command, self);
             }
             state.workers.starting.values().next().copied()
         });
@@ -93,9 +94,9 @@ impl PlayerHandle {
         }
     }
 
-    fn hear(self, id: WorkerId, event: WorkerEvent) {
+    fn on_worker_event(self, id: WorkerId, event: WorkerEvent) {
         let is_redrawn_soon = self.state.try_update_value(|state| {
-            state.workers.hear(id, event, &mut state.player);
+            state.workers.on_event(id, event, &mut state.player);
             state.looping || state.working
         });
         // Many turns fit between two pictures.
@@ -113,7 +114,7 @@ impl PlayerHandle {
             match loaded {
                 Ok(sandbox) => {
                     state.workers.sandbox = Some(sandbox);
-                    waiting.into_iter().for_each(|command| state.workers.carry_out(command, self));
+                    waiting.into_iter().for_each(|command| state.workers.execute(command, self));
                 }
                 Err(why) => {
                     for command in waiting {

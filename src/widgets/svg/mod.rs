@@ -17,9 +17,7 @@ use windtunnel_view::shapes::Shape;
 pub(crate) fn Drawing(
     /// Returns the shapes; runs again when a signal it reads changes.
     shapes: impl Fn() -> Vec<Shape> + 'static,
-    /// Its class.
-    #[prop(default = "")]
-    class: &'static str,
+    #[prop(default = "")] class: &'static str,
 ) -> impl IntoView {
     let group = NodeRef::<G>::new();
     Effect::new(move |layer: Option<Option<Layer>>| {

@@ -3,9 +3,9 @@
 
 use windtunnel_engine::kernel::Span;
 
-use super::{ConfError, Entry, Result, Value, parse_size};
+use super::{ConfEntry, ConfError, Result, Value, parse_size};
 
-impl Entry {
+impl ConfEntry {
     /// Returns the error for an unknown key.
     pub(crate) fn unknown(&self) -> ConfError {
         self.error(format!("unknown field {:?}", self.key))

@@ -1,4 +1,4 @@
-//! nats-server's configuration files: [`read`] gives their entries, [`Entry`] says what an entry means.
+//! nats-server's configuration files: [`read`] gives their entries, [`ConfEntry`] says what an entry means.
 
 mod convert;
 mod parser;
@@ -21,12 +21,12 @@ pub(crate) enum Value {
     Float(f64),
     Bool(bool),
     List(Vec<Item>),
-    Block(Vec<Entry>),
+    Block(Vec<ConfEntry>),
 }
 
 /// A key with its value. Keys are compared in lower case, as nats-server does.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Entry {
+pub(crate) struct ConfEntry {
     pub(crate) key: String,
     pub(crate) item: Item,
     /// True if a `$key` refers to it. Then nats-server accepts it under any key.
@@ -65,7 +65,7 @@ type Result<T> = std::result::Result<T, ConfError>;
 ///
 /// # Errors
 /// That it cannot be read, or the first thing wrong with it.
-pub(crate) fn read(path: &Path) -> Result<Vec<Entry>> {
+pub(crate) fn read(path: &Path) -> Result<Vec<ConfEntry>> {
     parser::read_file(path, &mut Vec::new(), 0)
 }
 
@@ -97,7 +97,7 @@ pub(crate) mod tests {
     use super::*;
 
     /// Reads a text as a file of its own. Tests run side by side: each has a folder, by its thread.
-    pub(crate) fn read_text(name: &str, text: &str) -> Result<Vec<Entry>> {
+    pub(crate) fn read_text(name: &str, text: &str) -> Result<Vec<ConfEntry>> {
         let process = std::process::id();
         let thread = std::thread::current().id();
         let folder = std::env::temp_dir().join(format!("bridge-conf-{process}-{thread:?}"));
@@ -107,7 +107,7 @@ pub(crate) mod tests {
         read(&path)
     }
 
-    pub(super) fn entry(text: &str) -> Entry {
+    pub(super) fn entry(text: &str) -> ConfEntry {
         read_text("entry.conf", text).unwrap().remove(0)
     }
 

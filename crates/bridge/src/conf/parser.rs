@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use super::{ConfError, Entry, Item, Location, Result, Value, parse_size};
+use super::{ConfEntry, ConfError, Item, Location, Result, Value, parse_size};
 
 /// The maximum depth of files that include each other.
 const MAX_INCLUDES: usize = 16;
@@ -17,9 +17,9 @@ const MAX_COPIES: usize = 100_000;
 /// Reads a file that stands in these blocks, and in so many files.
 pub(super) fn read_file(
     path: &Path,
-    scopes: &mut Vec<Vec<Entry>>,
+    scopes: &mut Vec<Vec<ConfEntry>>,
     depth: usize,
-) -> Result<Vec<Entry>> {
+) -> Result<Vec<ConfEntry>> {
     let text = fs::read_to_string(path).map_err(|error| ConfError {
         location: None,
         what: format!("{} cannot be read: {error}", path.display()),
@@ -44,7 +44,7 @@ struct Parser<'a> {
     at: usize,
     file: &'a Path,
     /// The entries of the blocks around, outermost first: where variables are looked up.
-    scopes: &'a mut Vec<Vec<Entry>>,
+    scopes: &'a mut Vec<Vec<ConfEntry>>,
     depth: usize,
     nested: usize,
     copied: usize,
@@ -102,7 +102,7 @@ impl Parser<'_> {
     }
 
     /// Reads entries up to `end`, which is taken, or to the end of the text.
-    fn entries(&mut self, end: Option<char>) -> Result<Vec<Entry>> {
+    fn entries(&mut self, end: Option<char>) -> Result<Vec<ConfEntry>> {
         self.scopes.push(Vec::new());
         let result = self.fill_scope(end);
         let entries = self.scopes.pop().unwrap_or_default();
@@ -131,7 +131,12 @@ impl Parser<'_> {
                     self.next();
                 }
                 let item = self.item()?;
-                vec![Entry { key: key.to_ascii_lowercase(), item, is_variable: false, location }]
+                vec![ConfEntry {
+                    key: key.to_ascii_lowercase(),
+                    item,
+                    is_variable: false,
+                    location,
+                }]
             };
             if let Some(scope) = self.scopes.last_mut() {
                 scope.extend(entries);
@@ -280,7 +285,7 @@ impl Parser<'_> {
         }
     }
 
-    fn include(&mut self) -> Result<Vec<Entry>> {
+    fn include(&mut self) -> Result<Vec<ConfEntry>> {
         let name = match self.peek() {
             Some(quote @ ('"' | '\'')) => self.quoted(quote)?,
             _ => self.word(|c| matches!(c, ',' | ';' | '}' | '#')),
