@@ -82,7 +82,8 @@ pub(super) fn EmbedTab() -> impl IntoView {
     };
     let group = move |(label, choices): (&'static str, Vec<Choice>)| {
         let option = |choice: Choice| {
-            view! { <option prop:selected={choice.subject == subject.get_untracked()}>{choice.title}</option> }
+            let is_selected = choice.subject == subject.get_untracked();
+            view! { <option prop:selected=is_selected>{choice.title}</option> }
         };
         view! { <optgroup label=label>{choices.into_iter().map(option).collect_view()}</optgroup> }
     };

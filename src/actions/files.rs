@@ -191,7 +191,7 @@ fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
             work.get()
                 .map(|what| {
                     let percent = Signal::derive(move || {
-                        files.work.with(|work| work.as_ref().map_or(0, |work| percent_of(work.done, work.all)))
+                        files.work.read().as_ref().map_or(0, |work| percent_of(work.done, work.all))
                     });
                     bar(what, percent, move |_| files.work.set(None))
                 })

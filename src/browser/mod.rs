@@ -5,6 +5,7 @@ pub(crate) mod dom;
 pub(crate) mod download;
 pub(crate) mod fetch;
 pub(crate) mod focus;
+pub(crate) mod fonts;
 pub(crate) mod host;
 pub(crate) mod programs;
 pub(crate) mod read_file;

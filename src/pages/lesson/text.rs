@@ -15,6 +15,7 @@ use super::reminder::task_words;
 use super::third_party::ThirdPartyNotes;
 use super::{CurrentLesson, parts};
 use crate::browser::dom::{closest, query};
+use crate::browser::fonts;
 use crate::state::handle::PlayerHandle;
 
 /// The distance between a part that is scrolled to and the edge, in pixels.
@@ -40,6 +41,7 @@ pub(super) fn Text(
         }
     };
     use_resize_observer(column, move |_, _| request_animation_frame(measure));
+    fonts::on_loaded(measure);
     // Pinning moves the question, and with it what is below the edge.
     let is_pinned = Memo::new(move |_| pinned.get().is_some());
     Effect::watch(move || is_pinned.get(), move |_, _, _| request_animation_frame(measure), false);
