@@ -6,7 +6,7 @@
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 
-use windtunnel_engine::client::behaviour::KnobKind;
+use windtunnel_engine::client::app_config::KnobKind;
 use windtunnel_view::PlayerCommand;
 use windtunnel_view::model::{KnobPanel, KnobRow};
 

@@ -10,7 +10,7 @@ use leptos::prelude::*;
 use leptos_use_storage::{UseStorageOptions, use_local_storage_with_options, use_session_storage};
 use serde::{Deserialize, Serialize};
 
-use windtunnel_engine::client::program::Language;
+use windtunnel_engine::client::user_program::Language;
 use windtunnel_view::PlayerCommand;
 use windtunnel_view::model::lesson::ExerciseView;
 use windtunnel_view::model::{ProgramState, ProgramView, Programs};

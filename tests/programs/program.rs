@@ -15,7 +15,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use windtunnel_engine::client::object::Content;
-use windtunnel_engine::client::program::{Language, Stream};
+use windtunnel_engine::client::user_program::{Language, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, Topology, WorkerId, World, scenes};
 use windtunnel_lesson::{Lesson, Step};

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use windtunnel_engine::client::behaviour::{Worker, WorkerMode};
+use windtunnel_engine::client::app_config::{Worker, WorkerMode};
 use windtunnel_engine::client::{Answer, Behaviour, Note as ClientNote};
 use windtunnel_engine::kernel::{ProcId, Ratio, Span};
 use windtunnel_engine::server::Note as ServerNote;
@@ -167,7 +167,7 @@ fn knobs_turned_while_it_runs_give_the_same_world_every_time() {
     one.seek(last);
     assert_eq!(end(&one), end(&two));
     let worker = one.cursor().client(one.cursor().process("worker-3").unwrap()).unwrap();
-    let tally = worker.program().unwrap().counters();
+    let tally = worker.app().unwrap().counters();
     assert!(tally.finished > 5, "the knob had an effect: {tally:?}");
 }
 
@@ -267,7 +267,7 @@ proptest! {
         }
         cluster.pass(Span::secs(120));
         let story = Story::of(&cluster);
-        let tally = *cluster.state_of("shop").program().unwrap().counters();
+        let tally = *cluster.state_of("shop").app().unwrap().counters();
         prop_assert_eq!(tally.published, 20);
         let stored = story.stored.len() as u64;
         prop_assert!(stored >= tally.acked, "no acknowledged task is lost: {tally:?}, {stored} stored");

@@ -126,15 +126,12 @@ fn mirrors_follow_and_analytics_counts_every_order_once() {
     for (n, (region, short)) in REGIONS.iter().enumerate() {
         assert_eq!(messages(world, n, "TASKS").len(), 0, "{region}: every task was done");
         for worker in [format!("worker-{short}-1"), format!("worker-{short}-2")] {
-            assert!(
-                clusters.state_of(&worker).program().unwrap().counters().finished > 5,
-                "{worker}"
-            );
+            assert!(clusters.state_of(&worker).app().unwrap().counters().finished > 5, "{worker}");
         }
     }
     let dashboard = clusters.state_of("dashboard");
     let total = messages(world, HUB, "ORDERS-GLOBAL").len() as u64;
-    assert_eq!(dashboard.program().unwrap().counters().received, total);
+    assert_eq!(dashboard.app().unwrap().counters().received, total);
 }
 
 #[test]
@@ -167,7 +164,7 @@ fn what_is_put_in_another_region_is_stored_in_us_east_and_mirrored_back() {
     assert_eq!(last(0), last(2));
     for app in ["api-us", "api-eu", "api-ap"] {
         assert!(
-            clusters.state_of(app).program().unwrap().counters().received >= 3,
+            clusters.state_of(app).app().unwrap().counters().received >= 3,
             "{app} heard of it"
         );
     }

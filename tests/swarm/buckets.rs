@@ -244,7 +244,7 @@ impl Writers {
     /// servers and their consumers.
     fn watched_to_the_end(&self) {
         let configuration =
-            self.storm.cluster.state_of(READER).program().unwrap().kv_data().unwrap().values;
+            self.storm.cluster.state_of(READER).app().unwrap().kv_data().unwrap().values;
         let has = |key: &str| configuration.get(key).cloned();
         let view = self.storm.cluster.world.stream(0, "KV_b").unwrap();
         let store = view.best().unwrap().stream.store();

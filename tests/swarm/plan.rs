@@ -2,7 +2,7 @@
 //! between them, streams, mirrors, sources, work queues and buckets in them, and applications. All of it
 //! follows from the seed.
 
-use windtunnel_engine::client::behaviour::{Worker, WorkerMode};
+use windtunnel_engine::client::app_config::{Worker, WorkerMode};
 use windtunnel_engine::client::kv::{Bucket, Op, OpKind};
 use windtunnel_engine::client::{Behaviour, Call, ConsumerDraft};
 use windtunnel_engine::kernel::{LinkSpec, Ratio, Rng, Span};

@@ -62,7 +62,7 @@ impl MoveApp {
             inputs.push(moves);
         }
         if !self.settings.is_empty() {
-            let program = process.and_then(|process| world.client(process)?.program());
+            let program = process.and_then(|process| world.client(process)?.app());
             let program = program.ok_or_else(|| format!("{} is not a worker", self.app))?;
             let mut behaviour = (**program.behaviour()).clone();
             self.settings.iter().try_for_each(|(name, value)| behaviour.set(name, value))?;

@@ -1,7 +1,7 @@
 //! The first settings of an application that is added: they suit the place where it is added and the streams
 //! that exist.
 
-use windtunnel_engine::client::behaviour::{Job, Source};
+use windtunnel_engine::client::app_config::{Job, Source};
 use windtunnel_engine::client::{Behaviour, Deliver};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{Retention, StreamConfig};

@@ -12,7 +12,7 @@ use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
-use windtunnel_engine::client::program::ProgramInput;
+use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{LoggedInput, Time};
 use windtunnel_engine::nats::go_json::is_default;
 use windtunnel_engine::world::what_if::{Change, Run};

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::link::{Link, SceneRef};
 use windtunnel_console::Session;
-use windtunnel_engine::client::behaviour::Source;
+use windtunnel_engine::client::app_config::Source;
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::{Answer, Behaviour, Call, kv, object};
 use windtunnel_engine::world::faults::FAULTS;
-use windtunnel_engine::world::what_if::{Repeat, Study};
+use windtunnel_engine::world::what_if::{Analysis, Repeat};
 use windtunnel_engine::world::{History, Input, World};
 
 /// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
@@ -69,7 +69,7 @@ fn an_old_link_shows_what_it_showed_when_it_was_made() {
 fn a_what_if_without_a_change_repeats_an_old_link_exactly() {
     for (text, _) in corpus() {
         let link = Link::decode(text).unwrap();
-        let script = Arc::new(Study::new(link.run().unwrap()).unwrap().finish());
+        let script = Arc::new(Analysis::new(link.run().unwrap()).unwrap().finish());
         let repeated = Repeat::new(Arc::clone(&script), None).unwrap().finish();
         // Not their times: a link of an earlier version can name one that has passed at its position.
         let [is, was] = [&repeated.run, &script.run].map(|run| {

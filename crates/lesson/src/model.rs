@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_console::Change;
 use windtunnel_console::samples::Snippet;
-use windtunnel_engine::client::program::Language;
+use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Input, Topology};
 

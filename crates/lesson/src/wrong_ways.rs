@@ -48,7 +48,7 @@ fn lines(task: &OpenTask<'_>) -> Vec<String> {
         if world.client_spec(id).is_some_and(|spec| spec.role != Role::Console) {
             let name = world.name(id);
             lines.extend(["crash", "pause", "remove"].map(|fault| format!("fault {fault} {name}")));
-            lines.extend(client.program().map(|_| format!("set {name} running=no")));
+            lines.extend(client.app().map(|_| format!("set {name} running=no")));
         }
     }
     lines.sort();

@@ -1,7 +1,7 @@
 //! Code in the editor for programs: the language that it seems to be in, and the lines to mark in it.
 
 use windtunnel_console::samples;
-use windtunnel_engine::client::program::{Language, Source};
+use windtunnel_engine::client::user_program::{Language, Source};
 
 use super::model::ProgramView;
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use windtunnel_engine::client::program::Language;
+use windtunnel_engine::client::user_program::Language;
 use windtunnel_view::Entity;
 use windtunnel_view::editing::{LineMarks, guess_language, is_source_file};
 use windtunnel_view::model::ProgramState;

@@ -3,7 +3,7 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use windtunnel_engine::client::program::{Fragment, Hint, Language, Piece, Source, Stream};
+use windtunnel_engine::client::user_program::{Fragment, Hint, Language, Piece, Source, Stream};
 use windtunnel_view::editing::{example, line_at};
 use windtunnel_view::model::{ProgramState, ProgramView};
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use windtunnel_engine::client::program::Language;
+use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::world::{WorkerCommand, WorkerId};
 use windtunnel_view::Player;
 

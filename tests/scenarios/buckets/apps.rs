@@ -71,7 +71,7 @@ fn a_service_reloads_its_configuration() {
     cluster.client("app").put_value("db.port", "5432");
     cluster.pass(Span::secs(1));
     assert_eq!(says(&cluster, "api"), "db.host = db1, 1 more");
-    let has = cluster.state_of("api").program().unwrap().kv_data().unwrap().values;
+    let has = cluster.state_of("api").app().unwrap().kv_data().unwrap().values;
     assert_eq!(has.get("db.port").map(String::as_str), Some("5432"));
     cluster.client("app").done(Op::key(OpKind::Delete, BUCKET, "db.host"));
     cluster.pass(Span::secs(1));
@@ -117,7 +117,7 @@ fn a_leader_is_elected_and_follows_the_rules() {
     let names = ["a", "b", "c1"];
     let mut cluster = with_apps(Span::secs(6), false, &apps);
     let leaders = |cluster: &Cluster| -> Vec<&str> {
-        let leads = |app: &&str| cluster.state_of(app).program()?.kv_data()?.leads;
+        let leads = |app: &&str| cluster.state_of(app).app()?.kv_data()?.leads;
         names.into_iter().filter(|app| leads(app).is_some()).collect()
     };
     cluster.pass(Span::secs(10));
@@ -172,7 +172,7 @@ fn two_that_count_lose_nothing_if_they_update_and_something_if_they_put() {
             with_apps(Span::ZERO, false, &[("x", "counter", knobs), ("y", "counter", knobs)]);
         cluster.pass(Span::secs(60));
         for app in ["x", "y"] {
-            let tally = *cluster.state_of(app).program().unwrap().counters();
+            let tally = *cluster.state_of(app).app().unwrap().counters();
             assert_eq!(tally.acked, 20, "{app}");
             assert_eq!(says(&cluster, app), "Some(Done)");
         }

@@ -2,7 +2,7 @@
 //! and from Go's client where the console follows that.
 
 use serde_json::{Value, json};
-use windtunnel_engine::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
+use windtunnel_engine::client::kv::{Bucket, KvEntry, KvError, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::client::{Call, Dialect, Outcome};
 use windtunnel_engine::kernel::Span;
 
@@ -207,11 +207,11 @@ fn a_watch_brings_what_was_asked_for() {
         if op.keys.is_empty() {
             revisions.push(6);
         }
-        let entries: Vec<Entry> = app
+        let entries: Vec<KvEntry> = app
             .record(id)
             .received
             .iter()
-            .filter_map(|(_, message)| Entry::delivered("b", message))
+            .filter_map(|(_, message)| KvEntry::delivered("b", message))
             .collect();
         let found: Vec<u64> = entries.iter().map(|entry| entry.revision).collect();
         assert_eq!(found, revisions, "{op:?}");

@@ -2,7 +2,7 @@
 //! markers differently.
 
 use windtunnel_engine::client::Dialect;
-use windtunnel_engine::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
+use windtunnel_engine::client::kv::{Bucket, KvEntry, KvError, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::kernel::Span;
 
 use super::{add, go, with_bucket};
@@ -40,7 +40,7 @@ fn a_marker_stands_where_a_value_grew_too_old() {
     let seen: Vec<(u64, Operation)> = record
         .received
         .iter()
-        .filter_map(|(_, message)| Entry::delivered("b", message))
+        .filter_map(|(_, message)| KvEntry::delivered("b", message))
         .map(|entry| (entry.revision, entry.operation))
         .collect();
     let put = Operation::Put;

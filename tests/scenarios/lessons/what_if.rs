@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::what_if::{Repeat, Study};
+use windtunnel_engine::world::what_if::{Analysis, Repeat};
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{Autoplay, Lesson};
 use windtunnel_view::Player;
@@ -34,7 +34,7 @@ fn without_a_change_every_lesson_and_demonstration_has_the_same_digest() {
     for lesson in published() {
         let mut autoplay = Autoplay::new(&lesson).unwrap();
         while autoplay.advance(&mut |_| {}) {}
-        let script = Study::new(Autoplay::whole_run(&lesson).unwrap()).unwrap().finish();
+        let script = Analysis::new(Autoplay::whole_run(&lesson).unwrap()).unwrap().finish();
         let repeated = Repeat::new(Arc::new(script), None).unwrap().finish();
         assert_eq!(
             repeated.world.digest(),

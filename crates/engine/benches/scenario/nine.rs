@@ -2,7 +2,7 @@
 //! streams, with all applications as quick as possible.
 
 use windtunnel_engine::client::Behaviour;
-use windtunnel_engine::client::behaviour::Publisher;
+use windtunnel_engine::client::app_config::Publisher;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{History, KEYFRAME_INTERVAL, World, scenes};
 

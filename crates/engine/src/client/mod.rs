@@ -5,12 +5,13 @@
 //! out as an operation, from the first byte sent to the last answer.
 //!
 //! Its parts are the [`Connection`] (reconnecting, subscriptions, inbox), `publish`, `fetch`, `consume`,
-//! `transfer` (backups), `scripts` (buckets and object stores), and the [`Program`] that makes calls by itself.
-//! A user's own code runs in another kind of process: see [`program`].
+//! `transfer` (backups), `operations` (buckets and object stores), and the [`App`] that makes calls by itself.
+//! A user's own code runs in another kind of process: see [`user_program`].
 
 mod ack;
+pub mod app_config;
+mod apps;
 pub(crate) mod base64_bytes;
-pub mod behaviour;
 mod call;
 mod check;
 pub mod cli_template;
@@ -24,17 +25,16 @@ mod incoming;
 pub mod kv;
 mod note;
 pub mod object;
+mod op_lifecycle;
 mod open_op;
-mod operation;
+mod operations;
 mod outcome;
-pub mod program;
-mod programs;
 mod publish;
-mod scripts;
 pub mod template;
 mod transfer;
 mod unanswered;
 mod upload;
+pub mod user_program;
 mod wire;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -44,12 +44,13 @@ use crate::kernel::{ConnId, Digest, EventId, Fold, Host, ProcId, Span, Time};
 use crate::nats::{Message, Subject};
 use crate::server::Frame;
 
-use behaviour::ProgramTimer;
-use programs::AppEvent;
+use app_config::AppTimer;
+use apps::AppEvent;
 
 pub use crate::nats::Delivery;
 pub use ack::Answer;
-pub use behaviour::{Activity, Behaviour, Counters, KvAppEvent, Task};
+pub use app_config::{Activity, Behaviour, Counters, KvAppEvent, Task};
+pub use apps::App;
 pub use call::Call;
 pub use connection::Connection;
 pub use consumer::{ConsumerDraft, Deliver};
@@ -57,7 +58,6 @@ pub use dialect::{Dialect, ReadOptions};
 pub use draft::{Draft, OpId};
 pub use note::Note;
 pub use outcome::Outcome;
-pub use programs::Program;
 pub use transfer::{BackupFiles, Backups};
 pub use unanswered::Unanswered;
 pub use upload::Upload;
@@ -96,7 +96,7 @@ pub enum Timer {
     /// Retry an operation.
     Retry(OpId, u64),
     /// A timer of the application's behaviour. The number identifies outdated timers.
-    Program(ProgramTimer, u64),
+    App(AppTimer, u64),
     /// A user's program acts, or asks for a turn.
     Turn,
 }
@@ -108,7 +108,7 @@ impl Fold for Timer {
             Self::ConnectLate(conn) => digest.word(conn.0),
             Self::Reconnect | Self::Turn => {}
             Self::Late(op, n) | Self::Retry(op, n) => digest.word(op.0 << 32 ^ n),
-            Self::Program(alarm, n) => {
+            Self::App(alarm, n) => {
                 digest.variant(alarm);
                 digest.word(*n);
             }
@@ -136,12 +136,12 @@ pub struct Client {
     internal: BTreeSet<OpId>,
     next_op: u64,
     /// Ended steps of calls that their scripts have not handled yet.
-    parts: VecDeque<(EventId, scripts::Part)>,
+    parts: VecDeque<(EventId, operations::Part)>,
     /// The buckets and object stores it knows, by their streams, and whether it reads them with direct gets.
     buckets: BTreeMap<String, bool>,
     backups: Backups,
     /// The program that carries out its behaviour.
-    program: Option<Box<Program>>,
+    app: Option<Box<App>>,
     /// Events that its program has not handled yet.
     events: VecDeque<(EventId, AppEvent)>,
 }
@@ -170,7 +170,7 @@ pub struct OpRecord {
     /// True if a reader has received all messages that existed when it started.
     pub caught_up: bool,
     progress: open_op::Progress,
-    states: operation::States,
+    states: op_lifecycle::States,
 }
 
 impl OpRecord {
@@ -215,7 +215,7 @@ impl Client {
             parts: VecDeque::new(),
             buckets: BTreeMap::new(),
             backups: Backups::new(),
-            program: None,
+            app: None,
             events: VecDeque::new(),
         }
     }
@@ -229,8 +229,8 @@ impl Client {
         &self.connection
     }
     /// Returns the program that carries out its behaviour, if it has one.
-    pub fn program(&self) -> Option<&Program> {
-        self.program.as_deref()
+    pub fn app(&self) -> Option<&App> {
+        self.app.as_deref()
     }
     /// Returns the backups it keeps.
     pub fn backups(&self) -> &Backups {
@@ -282,7 +282,7 @@ impl Client {
     /// Starts the client with its process.
     pub fn start(&mut self, cx: &mut Context<'_>) {
         self.connection.start(cx);
-        self.run_program(cx, &AppEvent::Configured(None));
+        self.run_app(cx, &AppEvent::Configured(None));
     }
 
     /// Ends all its operations when its process crashes.
@@ -292,8 +292,8 @@ impl Client {
         self.parts.clear();
         self.buckets.clear();
         self.pending.clear();
-        if let Some(program) = &mut self.program {
-            program.crash();
+        if let Some(app) = &mut self.app {
+            app.crash();
         }
         for op in self.ops.values_mut().filter(|op| op.outcome.is_none()) {
             op.outcome = Some(Arc::new(Outcome::ConnectionLost));
@@ -314,8 +314,8 @@ impl Client {
                 Timer::Late(op, attempt) => self.timed_out(cx, op, attempt),
                 Timer::Retry(op, attempt) => self.retry(cx, op, attempt),
                 Timer::Turn => {}
-                Timer::Program(alarm, n) => {
-                    self.events.push_back((cx.cause(), AppEvent::ProgramTimer(alarm, n)));
+                Timer::App(alarm, n) => {
+                    self.events.push_back((cx.cause(), AppEvent::AppTimer(alarm, n)));
                 }
             },
             ClientStimulus::Call(call) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::kernel::{Digest, Fold, ProcId, Span};
 use crate::nats::Subject;
 
-use super::behaviour::{KvAppEvent, Task};
+use super::app_config::{KvAppEvent, Task};
 use super::{Answer, Behaviour, Outcome};
 use super::{Call, OpId};
 

@@ -8,7 +8,7 @@ use super::Time;
 /// An item's time, its order and its index in `items`. The heap sorts only these: items are large, and
 /// moving them up and down with their entries would cost more than all the rest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Entry {
+struct HeapKey {
     at: Time,
     order: u64,
     place: usize,
@@ -17,7 +17,7 @@ struct Entry {
 /// A queue with a total order.
 #[derive(Debug)]
 pub(super) struct Queue<T> {
-    heap: BinaryHeap<Reverse<Entry>>,
+    heap: BinaryHeap<Reverse<HeapKey>>,
     items: Vec<Option<T>>,
     /// Indexes in `items` that are empty.
     free: Vec<usize>,
@@ -31,7 +31,7 @@ impl<T: Clone> Clone for Queue<T> {
         clone.orders = self.orders;
         let mut entries = Vec::with_capacity(self.heap.len());
         for Reverse(entry) in &self.heap {
-            entries.push(Reverse(Entry { place: clone.items.len(), ..*entry }));
+            entries.push(Reverse(HeapKey { place: clone.items.len(), ..*entry }));
             clone.items.push(self.items.get(entry.place).cloned().flatten());
         }
         clone.heap = entries.into();
@@ -52,7 +52,7 @@ impl<T> Queue<T> {
             Some(empty) => *empty = Some(item),
             None => self.items.push(Some(item)),
         }
-        self.heap.push(Reverse(Entry { at, order: self.orders, place }));
+        self.heap.push(Reverse(HeapKey { at, order: self.orders, place }));
     }
 
     /// Returns the first item and the time when it is due.
@@ -84,7 +84,7 @@ impl<T> Queue<T> {
     pub(super) fn sorted(&self) -> Vec<(Time, &T)> {
         let mut entries: Vec<_> = self.heap.iter().map(|Reverse(entry)| *entry).collect();
         entries.sort();
-        let item = |entry: Entry| Some((entry.at, self.items.get(entry.place)?.as_ref()?));
+        let item = |entry: HeapKey| Some((entry.at, self.items.get(entry.place)?.as_ref()?));
         entries.into_iter().filter_map(item).collect()
     }
 
@@ -96,7 +96,7 @@ impl<T> Queue<T> {
     }
 
     /// Removes the entries of the items that `wanted` picks, and returns them in no particular order.
-    fn unlink(&mut self, wanted: impl Fn(&T) -> bool) -> Vec<Entry> {
+    fn unlink(&mut self, wanted: impl Fn(&T) -> bool) -> Vec<HeapKey> {
         let heap = &mut self.heap;
         let items = &self.items;
         let mut places = Vec::new();

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::jetstream::consumer::{Consumer, ConsumerCommand};
-use crate::jetstream::raft::{Config, ElectionBias, Entry, Output, PeerId, Raft, Timing};
+use crate::jetstream::raft::{Config, ElectionBias, EntryData, Output, PeerId, Raft, Timing};
 use crate::jetstream::stream::{Publication, Stream, StreamCommand};
 use crate::kernel::{ProcId, Time};
 
@@ -27,9 +27,9 @@ pub enum GroupEntry {
 
 impl GroupEntry {
     /// Returns the approximate size of a log entry on the wire in bytes.
-    pub(super) fn wire_len(entry: &Entry<Self>) -> usize {
+    pub(super) fn wire_len(entry: &EntryData<Self>) -> usize {
         match entry {
-            Entry::Normal(Self::Stream(command)) => match &**command {
+            EntryData::Normal(Self::Stream(command)) => match &**command {
                 StreamCommand::Publish(publication) | StreamCommand::Copy { publication, .. } => {
                     publication.wire_len()
                 }
@@ -41,12 +41,12 @@ impl GroupEntry {
                 | StreamCommand::Purge(_)
                 | StreamCommand::Skip { .. } => 32,
             },
-            Entry::Normal(Self::Consumer(command)) => command.wire_len(),
-            Entry::Normal(Self::Meta(command)) => match &**command {
+            EntryData::Normal(Self::Consumer(command)) => command.wire_len(),
+            EntryData::Normal(Self::Meta(command)) => match &**command {
                 MetaCommand::Restore { content, .. } => 512 + content.size(),
                 _ => 512,
             },
-            Entry::PeerState(_) | Entry::LeaderTransfer(_) => 32,
+            EntryData::PeerState(_) | EntryData::LeaderTransfer(_) => 32,
         }
     }
 }

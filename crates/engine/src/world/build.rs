@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::client::program::UserProgram;
+use crate::client::user_program::UserProgram;
 use crate::client::{Behaviour, Client, ClientConfig, Wire};
 use crate::kernel::{EventId, LinkSpec, ProcId, Sim, Span, Time};
 use crate::server::Server;

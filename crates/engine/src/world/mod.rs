@@ -25,7 +25,7 @@ mod workers;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::client::program::UserProgram;
+use crate::client::user_program::UserProgram;
 use crate::client::{Client, Wire};
 use crate::kernel::{EventId, Machine, ProcId, ProcState, Sim, Span, Time};
 use crate::server::Server;

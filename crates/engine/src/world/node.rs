@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::client::program::{ProgramInput, UserProgram};
+use crate::client::user_program::{ProgramInput, UserProgram};
 use crate::client::{self, Behaviour, Call, Client, ClientStimulus, Wire};
 use crate::kernel::{
     Context, Digest, Fold, Loss, OneShotFault, Port, ProcId, ProcState, Process, ProcessTypes,

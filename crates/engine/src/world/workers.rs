@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::client::program::{Language, ProgramInput, Reply, Turn, UserProgram};
+use crate::client::user_program::{Language, ProgramInput, Reply, Turn, UserProgram};
 use crate::kernel::{ProcId, ProcState};
 
 use super::{Input, NodeInput, World};

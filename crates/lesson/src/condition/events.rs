@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::client::behaviour::Task;
+use windtunnel_engine::client::app_config::Task;
 use windtunnel_engine::client::{self, Answer, Outcome};
 use windtunnel_engine::kernel::{EventId, ProcId};
 use windtunnel_engine::nats::subject;

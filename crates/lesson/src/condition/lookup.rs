@@ -1,7 +1,7 @@
 //! Reads attributes from the world: the only place where conditions use its views.
 
 use windtunnel_console::describe_failure;
-use windtunnel_engine::client::behaviour::Activity;
+use windtunnel_engine::client::app_config::Activity;
 use windtunnel_engine::client::{Call, Client, Outcome, kv};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::{SourcingView, StreamView, World};
@@ -165,7 +165,7 @@ pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
 
 /// Returns an attribute that only a built-in application has.
 fn of_client(client: &Client, attribute: &str) -> Value {
-    let tally = client.program().map(|program| *program.counters()).unwrap_or_default();
+    let tally = client.app().map(|program| *program.counters()).unwrap_or_default();
     match attribute {
         "open" => Value::Number(client.open_ops() as u64),
         "received" => {
@@ -190,7 +190,7 @@ fn of_client(client: &Client, attribute: &str) -> Value {
             .and_then(|(call, outcome)| error(call, outcome))
             .map_or(Value::None, Value::Text),
         "in-hand" => {
-            Value::Number(client.program().map_or(0, |program| program.held_tasks().len()) as u64)
+            Value::Number(client.app().map_or(0, |program| program.held_tasks().len()) as u64)
         }
         "working-on" => match client.activity() {
             Some(Activity::Working { task, .. }) => Value::Number(task.seq),

@@ -139,7 +139,7 @@ impl ReadCollector<'_> {
             }
             (Call::Kv(op), Some(Outcome::Kv(Ok(got)))) => {
                 let bucket: Arc<str> = op.bucket.as_str().into();
-                let key = |entry: &kv::Entry| ViewedItem::Key {
+                let key = |entry: &kv::KvEntry| ViewedItem::Key {
                     cluster,
                     bucket: Arc::clone(&bucket),
                     key: entry.key.as_str().into(),

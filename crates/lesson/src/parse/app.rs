@@ -104,7 +104,7 @@ fn pairs(words: &[String]) -> Result<Vec<(String, String)>, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_engine::client::behaviour::Source;
+    use windtunnel_engine::client::app_config::Source;
     use windtunnel_engine::kernel::{Ratio, Span};
 
     fn behaviour(line: &str) -> Result<Behaviour, String> {

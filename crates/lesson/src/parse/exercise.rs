@@ -4,7 +4,7 @@ use crate::condition::Condition;
 use crate::error::{ParseResult, unknown};
 use crate::model::{Criterion, Exercise, Goal, PATIENCE, Part, Phrase};
 use crate::prose::{self, StyledText};
-use windtunnel_engine::client::program::Language;
+use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::parse_duration;
 

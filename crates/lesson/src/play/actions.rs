@@ -108,7 +108,7 @@ impl Playthrough {
             ActionKind::SetKnobs { app, knobs } => {
                 let client = world.process(app).and_then(|process| world.client(process));
                 let Some(client) = client else { return Err(format!("there is no app {app}")) };
-                let Some(program) = client.program() else {
+                let Some(program) = client.app() else {
                     return Err(format!("{app} has no settings: it does nothing by itself"));
                 };
                 let behaviour = set_knobs(program.behaviour(), knobs)?;

@@ -6,7 +6,7 @@
 
 use crate::model::{ActionKind, Exercise, Phrase};
 use crate::prose::StyledText;
-use windtunnel_engine::client::program::UserProgram;
+use windtunnel_engine::client::user_program::UserProgram;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{ClientSpec, Input, Role, World};
 

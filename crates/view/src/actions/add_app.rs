@@ -76,7 +76,7 @@ mod tests {
                 world.run_until(world.now() + windtunnel_engine::kernel::Span::millis(wait));
             }
             let refused =
-                |name| Some(world.client(world.process(name)?)?.program()?.counters().refused);
+                |name| Some(world.client(world.process(name)?)?.app()?.counters().refused);
             assert!(refused("counter-1").max(refused("counter-2")) > Some(0), "{later} ms");
         }
     }

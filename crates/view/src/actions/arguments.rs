@@ -222,7 +222,7 @@ impl<'a> Selection<'a> {
     /// Returns a subject on which the selected worker gets a task.
     fn task_subject(&self) -> Option<String> {
         let Entity::App(process) = self.entity else { return None };
-        let program = self.world.client(*process)?.program()?;
+        let program = self.world.client(*process)?.app()?;
         let Behaviour::Worker(knobs) = &**program.behaviour() else { return None };
         self.captured(|view| view.cluster == self.place() && **view.name == *knobs.stream)
     }

@@ -24,7 +24,7 @@ pub(super) fn worker(world: &World, entity: &Entity) -> Option<String> {
     let Entity::Consumer { cluster, stream, name } = entity else { return None };
     let is_here = |app: &ProcId| world.cluster_of(*app) == Some(*cluster);
     let others = world.clients().filter_map(|(app, _, client)| {
-        let Behaviour::Worker(worker) = &**client.program()?.behaviour() else { return None };
+        let Behaviour::Worker(worker) = &**client.app()?.behaviour() else { return None };
         let has_it = is_here(&app) && *worker.stream == **stream && *worker.consumer == **name;
         (!has_it).then_some(app)
     });

@@ -125,7 +125,7 @@ fn subject(world: &World, selection: Option<&Entity>) -> (Vec<AppliesTo>, String
             (vec![AppliesTo::Server], world.short_name(*id).to_owned(), world.name(*id).to_owned())
         }
         Some(Entity::App(id)) => {
-            let program = world.client(*id).and_then(|client| client.program());
+            let program = world.client(*id).and_then(|client| client.app());
             let kind = match program.map(|program| program.behaviour().kind()) {
                 Some("worker") => AppliesTo::Worker,
                 _ => AppliesTo::App,

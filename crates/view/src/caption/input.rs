@@ -7,7 +7,7 @@ use crate::base::names::Names;
 use crate::model::Caption;
 use crate::model::caption_builder::{CaptionBuilder, inbox};
 use windtunnel_console::capitalized;
-use windtunnel_engine::client::program::ProgramInput;
+use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::client::{Activity, Answer, Call, Client, Draft, Task};
 use windtunnel_engine::jetstream::raft::ElectionBias;
 use windtunnel_engine::kernel::{CloseReason, EventKind, Loss, OneShotFault, ProcId};

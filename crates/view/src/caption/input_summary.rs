@@ -2,7 +2,7 @@
 
 use crate::base::format::list;
 use crate::model::caption_builder::CaptionBuilder;
-use windtunnel_engine::client::behaviour::describe_changes;
+use windtunnel_engine::client::app_config::describe_changes;
 use windtunnel_engine::world::Input;
 
 use super::describe_call;

@@ -3,7 +3,7 @@
 //! A new event gets a row here and a sentence in `caption`. The matches have no `_` arm, so that none is
 //! forgotten.
 
-use windtunnel_engine::client::program::{ProgramInput, ProgramNote};
+use windtunnel_engine::client::user_program::{ProgramInput, ProgramNote};
 use windtunnel_engine::client::{self, Answer, KvAppEvent, Outcome};
 use windtunnel_engine::kernel::EventKind;
 use windtunnel_engine::server::{self, ConsumerNote, Removal, SourcingNote};

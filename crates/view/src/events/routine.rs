@@ -1,7 +1,7 @@
 //! Routine: the events that happen all the time while applications run and nothing goes wrong. They never
 //! replace the result of the user's action in the caption.
 
-use windtunnel_engine::client::program::{ProgramInput, ProgramNote};
+use windtunnel_engine::client::user_program::{ProgramInput, ProgramNote};
 use windtunnel_engine::client::{self, Answer, Behaviour, Call, KvAppEvent, OpId};
 use windtunnel_engine::kernel::{EventKind, ProcId, ProcState};
 use windtunnel_engine::server::{self, ConsumerNote, Removal, SourcingNote};
@@ -12,7 +12,7 @@ use super::kinds::went_wrong;
 /// Returns the applications that act again and again without being asked, such as a publisher.
 pub(crate) fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
     let apps = world.clients().filter_map(|(process, state, client)| {
-        let behaviour = client.program()?.behaviour();
+        let behaviour = client.app()?.behaviour();
         let acts = match &**behaviour {
             Behaviour::Publisher(_) => true,
             Behaviour::Kv(_) => behaviour.kind() != "config",

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde::Serialize;
 use serde_json::json;
 
-use windtunnel_engine::jetstream::raft::{self, Entry};
+use windtunnel_engine::jetstream::raft::{self, EntryData};
 use windtunnel_engine::kernel::{EventKind, ProcessTypes};
 use windtunnel_engine::nats::codec::{write_client_op, write_server_op};
 use windtunnel_engine::nats::go_json;
@@ -373,13 +373,13 @@ fn moved_text(stream: &str, consumer: Option<&Arc<str>>) -> String {
 }
 
 /// Describes an entry of a log.
-pub(crate) fn entry_text(entry: &Entry<GroupEntry>) -> String {
+pub(crate) fn entry_text(entry: &EntryData<GroupEntry>) -> String {
     match entry {
-        Entry::Normal(GroupEntry::Meta(command)) => meta_text(command),
-        Entry::Normal(GroupEntry::Stream(command)) => command_text(command),
-        Entry::Normal(GroupEntry::Consumer(command)) => consumer_command_text(command),
-        Entry::PeerState(peers) => count(peers.len() as u64, "group member"),
-        Entry::LeaderTransfer(peer) => format!("transfer leadership to member {peer}"),
+        EntryData::Normal(GroupEntry::Meta(command)) => meta_text(command),
+        EntryData::Normal(GroupEntry::Stream(command)) => command_text(command),
+        EntryData::Normal(GroupEntry::Consumer(command)) => consumer_command_text(command),
+        EntryData::PeerState(peers) => count(peers.len() as u64, "group member"),
+        EntryData::LeaderTransfer(peer) => format!("transfer leadership to member {peer}"),
     }
 }
 

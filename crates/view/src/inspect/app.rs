@@ -12,7 +12,7 @@ use crate::events::kinds::went_wrong;
 use crate::model::caption_builder::CaptionBuilder;
 use crate::model::{Action, ActionKind, Inspection, KnobPanel, KnobRow, Row, Section, Stat, Tab};
 use crate::query::activity;
-use windtunnel_engine::client::behaviour::{Job, Knob, KvApp, KvAppData};
+use windtunnel_engine::client::app_config::{Job, Knob, KvApp, KvAppData};
 use windtunnel_engine::client::{
     Activity, Behaviour, Call, Client, Counters, OpId, OpRecord, Outcome,
 };
@@ -55,7 +55,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
         place: format!("in {}", names.cluster(world.home_of(process).unwrap_or(0))),
         badges,
         shown_as: None,
-        stats: match (client.and_then(Client::program), program) {
+        stats: match (client.and_then(Client::app), program) {
             (Some(program), _) => tally_stats(program.behaviour(), program.counters()),
             (None, Some(program)) => super::program::stats(program),
             (None, None) => vec![
@@ -113,7 +113,7 @@ fn remove(name: &str) -> Action {
 
 /// Returns the button that switches its behaviour on or off.
 fn switch(name: &str, client: Option<&Client>) -> Option<Action> {
-    let on = client?.program()?.behaviour().is_running();
+    let on = client?.app()?.behaviour().is_running();
     let (label, kind, value) = if on {
         ("Switch off", ActionKind::Off, "off")
     } else {
@@ -157,7 +157,7 @@ fn tally_stats(behaviour: &Behaviour, counters: &Counters) -> Vec<Stat> {
 
 /// Returns its current activity, and the messages it has in hand.
 fn behaviour(names: Names<'_>, process: ProcId, client: &Client) -> Option<Tab> {
-    let program = client.program()?;
+    let program = client.app()?;
     let world = names.world();
     let cluster = world.cluster_of(process).unwrap_or(0);
     let mut sections = Vec::new();
@@ -222,7 +222,7 @@ fn knows(names: Names<'_>, cluster: usize, app: &KvApp, known: KvAppData<'_>) ->
 
 /// Returns the knobs of its behaviour.
 fn knobs(name: &str, client: &Client) -> Option<KnobPanel> {
-    let behaviour = client.program()?.behaviour();
+    let behaviour = client.app()?.behaviour();
     let row = |knob: Knob| Some(KnobRow { knob, value: behaviour.get(knob.name).ok()? });
     let knobs = behaviour.knobs().into_iter().filter(|knob| knob.name != "running");
     Some(KnobPanel {

@@ -5,7 +5,7 @@ use crate::base::names::Names;
 use crate::model::{ProgramState, ProgramView, Programs, Stat, Tab};
 use crate::query::causes::causes;
 use windtunnel_engine::client::Note as ClientNote;
-use windtunnel_engine::client::program::{ProgramNote, Source, UserProgram};
+use windtunnel_engine::client::user_program::{ProgramNote, Source, UserProgram};
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, ProcState};
 use windtunnel_engine::server;
 use windtunnel_engine::world::{Event, Note, Workers, World};

@@ -6,7 +6,7 @@ use super::CellKind;
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
-use windtunnel_engine::client::behaviour::Knob;
+use windtunnel_engine::client::app_config::Knob;
 use windtunnel_engine::world::{FaultKind, Input};
 
 /// The inspector's contents for the selected thing.

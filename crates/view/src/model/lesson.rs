@@ -1,7 +1,7 @@
 //! A lesson as plain data: the reader's place, the texts, predictions and tasks.
 
 use windtunnel_console::samples::Code;
-use windtunnel_engine::client::program::Language;
+use windtunnel_engine::client::user_program::Language;
 
 use crate::base::entity::Entity;
 

@@ -1,6 +1,6 @@
 //! The user's programs, as their tab shows them.
 
-use windtunnel_engine::client::program::{Fragment, Language, Output, Source, UserProgram};
+use windtunnel_engine::client::user_program::{Fragment, Language, Output, Source, UserProgram};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 
 /// The programs at the moment that is shown.

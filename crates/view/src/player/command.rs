@@ -9,7 +9,7 @@ use crate::base::entity::Entity;
 use crate::base::traffic_class::Class;
 use crate::model::{LayoutHints, Pace};
 use windtunnel_engine::client::object::File;
-use windtunnel_engine::client::program::Language;
+use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::{BranchId, EventId, ProcId, Time};
 use windtunnel_engine::world::Input;
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::model::{Busy, ProgramState, ViewModel};
 use windtunnel_engine::client::object::Content;
-use windtunnel_engine::client::program::{Language, ProgramInput, UserProgram};
+use windtunnel_engine::client::user_program::{Language, ProgramInput, UserProgram};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{

@@ -9,8 +9,8 @@ use crate::query::flow::RECENT;
 use crate::query::promotion::Promoted;
 use crate::query::stream_content::{get, last_seq};
 use crate::query::stream_move::Move;
-use windtunnel_engine::client::behaviour::Job;
-use windtunnel_engine::client::{Activity, Behaviour, OpRecord, Program};
+use windtunnel_engine::client::app_config::Job;
+use windtunnel_engine::client::{Activity, App, Behaviour, OpRecord};
 use windtunnel_engine::kernel::{EventKind, ProcId, ProcState, Span, Time};
 use windtunnel_engine::nats::api::AckPolicy;
 use windtunnel_engine::server::GroupRaft;
@@ -350,8 +350,8 @@ impl Found<'_> {
             return;
         }
         let running = || world.clients().filter(|(_, state, _)| *state == ProcState::Up);
-        let held = running().filter_map(|(.., client)| client.program());
-        let mut held: Vec<_> = held.flat_map(Program::held_tasks).collect();
+        let held = running().filter_map(|(.., client)| client.app());
+        let mut held: Vec<_> = held.flat_map(App::held_tasks).collect();
         held.retain(|task| task.stream == *consumer.stream && task.consumer == *name);
         let mut pending = consumer.pending();
         pending.retain(|pending| held.iter().all(|task| task.seq != pending.sseq));
@@ -439,7 +439,7 @@ impl Found<'_> {
 
 /// Returns whether a running counter keeps writing a key.
 fn is_counted(world: &World, bucket: &str, key: &str) -> bool {
-    let mut programs = busy_apps(world).filter_map(|app| world.client(app)?.program());
+    let mut programs = busy_apps(world).filter_map(|app| world.client(app)?.app());
     programs.any(|program| match &**program.behaviour() {
         Behaviour::Kv(app) => app.job == Job::Counter && app.bucket == bucket && app.key == key,
         _ => false,

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use windtunnel_engine::client::behaviour::{Publisher, Source};
-use windtunnel_engine::client::{Activity, Behaviour, Client, Program, Task};
+use windtunnel_engine::client::app_config::{Publisher, Source};
+use windtunnel_engine::client::{Activity, App, Behaviour, Client, Task};
 use windtunnel_engine::kernel::Time;
 
 use crate::base::format::count;
@@ -22,7 +22,7 @@ pub(crate) fn few_words(client: &Client, room: usize) -> Option<String> {
         Activity::Crashed { tasks } => tasks
             .first()
             .map_or_else(|| "crashed".to_owned(), |task| format!("crashed on {}", task.seq)),
-        Activity::Says { what } => match client.program()?.kv_data().map(|known| known.values) {
+        Activity::Says { what } => match client.app()?.kv_data().map(|known| known.values) {
             Some(values)
                 if values.len() > 1 || what.len() > SHORT_SETTING && !values.is_empty() =>
             {
@@ -54,7 +54,7 @@ fn several(values: &BTreeMap<String, String>, room: usize) -> String {
 
 /// Describes the current activity: "working on 7".
 pub(crate) fn words(client: &Client) -> Option<String> {
-    let program = client.program()?;
+    let program = client.app()?;
     Some(match client.activity()? {
         Activity::Off => "switched off".to_owned(),
         Activity::Preparing { why } => why.to_string(),
@@ -125,7 +125,7 @@ pub(crate) fn progress(since: Time, until: Time, now: Time) -> f64 {
 /// Returns the messages that an application has in hand with a sentence for each, the one in progress first.
 pub(crate) fn held_tasks(client: &Client, now: Time) -> Vec<(Arc<Task>, String)> {
     let doing = client.activity();
-    let in_hand = client.program().map_or_else(Vec::new, Program::held_tasks);
+    let in_hand = client.app().map_or_else(Vec::new, App::held_tasks);
     let (tasks, work) = match &doing {
         Some(Activity::Crashed { tasks }) => (tasks.clone(), None),
         Some(Activity::Working { until, .. }) => (in_hand, Some(*until)),

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::base::entity::Entity;
-use windtunnel_engine::client::program::ProgramInput;
+use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{EventKind, ProcId};
 use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::nats::subject;

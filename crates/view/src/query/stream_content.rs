@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::jetstream::consumer::ConsumerCommand;
-use windtunnel_engine::jetstream::raft::Entry;
+use windtunnel_engine::jetstream::raft::EntryData;
 use windtunnel_engine::jetstream::stream::StreamCommand;
 use windtunnel_engine::nats::api::StreamState;
 use windtunnel_engine::server::GroupEntry;
@@ -74,7 +74,7 @@ pub(crate) fn held_until(replica: &Replica<'_>) -> u64 {
     let Some(raft) = replica.raft else { return last };
     let entries = (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
     entries.fold(last, |last, entry| match &entry.data {
-        Entry::Normal(GroupEntry::Stream(command)) => match &**command {
+        EntryData::Normal(GroupEntry::Stream(command)) => match &**command {
             StreamCommand::Publish(_) => last.wrapping_add(1),
             StreamCommand::Batch(batch) => last.wrapping_add(batch.messages.len() as u64),
             StreamCommand::Copy { seq, .. } | StreamCommand::Skip { to: seq } => last.max(*seq),

@@ -2,7 +2,7 @@
 
 use crate::base::format::{clock, count, escaped, grouped, list};
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::world::results::{Count, Entry, Outage, Outcome, TrackedMessage};
+use windtunnel_engine::world::results::{Count, CountedMessage, Outage, Outcome, TrackedMessage};
 
 use super::{Chart, Runs, length};
 
@@ -60,7 +60,8 @@ impl Runs {
             }
             (["Publisher", "Outage"], results.outages.iter().map(outage_row).collect())
         } else {
-            let mut entries: Vec<Entry<'_>> = results.entries(counted).take(LISTED).collect();
+            let mut entries: Vec<CountedMessage<'_>> =
+                results.entries(counted).take(LISTED).collect();
             entries.reverse();
             entries.sort_by_key(|entry| entry.moment);
             if (entries.len() as u64) < results.count(counted) {
@@ -99,7 +100,7 @@ fn outage_row(outage: &Outage) -> ListingRow {
     ListingRow { time, target, cells: vec![outage.client.to_string(), what] }
 }
 
-fn message_row(Entry { moment, message }: &Entry<'_>) -> ListingRow {
+fn message_row(CountedMessage { moment, message }: &CountedMessage<'_>) -> ListingRow {
     let name = format!("{} {}", message.subject, escaped(&message.excerpt, PAYLOAD));
     let time = clock(moment.at);
     let target = Target::Position(moment.position);

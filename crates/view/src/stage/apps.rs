@@ -15,7 +15,7 @@ use crate::model::{
     UpState, WorkRing,
 };
 use crate::query::activity;
-use windtunnel_engine::client::behaviour::Job;
+use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::{Activity, Behaviour, Call, Client, Outcome};
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::{ClientSpec, Role, World};
@@ -98,7 +98,7 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
         spec.and_then(|spec| spec.publishes.as_ref()).filter(|(subject, _)| *subject == does);
     let does = published.map_or(does.clone(), |_| end_of(&does, right - left));
     let entity = Entity::App(process);
-    let leads = client.and_then(|client| client.program()?.kv_data()?.leads).is_some();
+    let leads = client.and_then(|client| client.app()?.kv_data()?.leads).is_some();
     let mut pill = AppPill {
         selected: view.selected.is_focus(&entity),
         highlighted: view.pointed.process(process),
@@ -143,7 +143,7 @@ fn on_edge(rect: Rect, others: &[Rect], text: &str) -> Pill {
 
 /// Returns its icon.
 fn icon(names: Names<'_>, process: ProcId, client: Option<&Client>, leads: bool) -> AppIcon {
-    let does = client.and_then(Client::program).map(|program| &**program.behaviour());
+    let does = client.and_then(Client::app).map(|program| &**program.behaviour());
     let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
     match does {
         Some(Behaviour::Kv(app)) => match app.job {
@@ -307,7 +307,7 @@ fn watched(client: &Client) -> Option<String> {
 
 /// Returns the number of messages that an app's subscriptions have received.
 fn received(client: &Client) -> Option<u64> {
-    if let Some(program) = client.program() {
+    if let Some(program) = client.app() {
         return Some(program.counters().received).filter(|received| *received > 0);
     }
     let counts = client.ops().filter_map(|(_, op)| {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::world::Workers;
-use windtunnel_engine::world::what_if::{Change, Repeat, Repeated, Run, Script, Study};
+use windtunnel_engine::world::what_if::{Analysis, Change, Repeat, Repeated, Run, Script};
 use windtunnel_lesson::link::{Link, LinkedWhatIf};
 
 use super::model::Progress;
@@ -21,7 +21,7 @@ pub(super) enum Goal {
 
 #[derive(Debug)]
 enum Phase {
-    Study(Box<Study>),
+    Analysis(Box<Analysis>),
     Repeat(Arc<Script>, Box<Repeat>),
 }
 
@@ -41,8 +41,8 @@ pub(super) enum Outcome {
 
 impl Job {
     pub(super) fn new(source: Source, goal: Goal) -> Result<Self, String> {
-        let study = Study::new(Run::clone(&source.whole)).map_err(|why| why.to_string())?;
-        Ok(Self { source, goal, phase: Phase::Study(Box::new(study)) })
+        let analysis = Analysis::new(Run::clone(&source.whole)).map_err(|why| why.to_string())?;
+        Ok(Self { source, goal, phase: Phase::Analysis(Box::new(analysis)) })
     }
 
     /// Creates a job for a run that was studied before.
@@ -64,7 +64,7 @@ impl Job {
         seed: Option<&Change>,
     ) -> Result<Outcome, String> {
         let has_ended = match &mut self.phase {
-            Phase::Study(study) => study.work(steps),
+            Phase::Analysis(analysis) => analysis.work(steps),
             Phase::Repeat(_, repeat) => repeat.work_with(workers, steps),
         };
         if !has_ended {
@@ -72,12 +72,12 @@ impl Job {
         }
         let Self { source, goal, phase } = self;
         match phase {
-            Phase::Study(study) => {
+            Phase::Analysis(analysis) => {
                 let change = match &goal {
                     Goal::Compare { change, .. } => change.clone(),
                     Goal::Seeds => seed.cloned().ok_or("All seeds were tried.")?,
                 };
-                let job = Self::repeating(source, goal, Arc::new(study.finish()), &change)?;
+                let job = Self::repeating(source, goal, Arc::new(analysis.finish()), &change)?;
                 Ok(Outcome::Working(Box::new(job)))
             }
             Phase::Repeat(script, repeat) => {
@@ -93,18 +93,18 @@ impl Job {
 
     /// Returns how far the work has come, after this many seeds.
     pub(super) fn progress(&self, tried: u64) -> Progress {
-        let (study, repeat) = match &self.phase {
-            Phase::Study(study) => (study.percent(), 0),
+        let (analysis, repeat) = match &self.phase {
+            Phase::Analysis(analysis) => (analysis.percent(), 0),
             Phase::Repeat(_, repeat) => (100, repeat.percent()),
         };
         match &self.goal {
             Goal::Compare { change, .. } => Progress {
                 what: format!("Repeating the run {}", change.label()),
-                percent: (study + repeat) / 2,
+                percent: (analysis + repeat) / 2,
             },
             Goal::Seeds => Progress {
                 what: format!("Trying {SEEDS} seeds"),
-                percent: (study + tried * 100 + repeat) / (SEEDS + 1),
+                percent: (analysis + tried * 100 + repeat) / (SEEDS + 1),
             },
         }
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::player::Player;
-use windtunnel_engine::client::program::ProgramInput;
+use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, Workers};
 use windtunnel_lesson::Autoplay;

@@ -1,5 +1,5 @@
 """The worker around Python: its clock, and the effects of a turn
-(crates/engine/src/client/program/protocol.rs)."""
+(crates/engine/src/client/user_program/protocol.rs)."""
 
 import io
 import sys

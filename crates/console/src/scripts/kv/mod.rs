@@ -5,7 +5,7 @@ pub(crate) mod key;
 pub(crate) mod read;
 
 use super::Invocation;
-use windtunnel_engine::client::kv::{Entry, KvError, KvResult, Op, OpKind};
+use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, Op, OpKind};
 use windtunnel_engine::client::{Call, Outcome};
 use windtunnel_engine::nats::api::{ApiError, ServerTime, StreamInfo};
 
@@ -102,7 +102,7 @@ fn error_text(act: OpKind, outcome: &Outcome) -> String {
 }
 
 /// Returns the entries that an operation returns.
-fn entries<'a>(run: &mut Run<'a>, op: Op) -> ScriptResult<&'a [Entry]> {
+fn entries<'a>(run: &mut Run<'a>, op: Op) -> ScriptResult<&'a [KvEntry]> {
     match ask(run, op)? {
         KvResult::Entries(entries) => Ok(entries),
         _ => Ok(&[]),
@@ -118,6 +118,6 @@ fn status<'a>(run: &mut Run<'a>, line: &Invocation) -> ScriptResult<&'a StreamIn
 }
 
 /// Returns the time when an entry was stored.
-fn created(entry: &Entry) -> String {
+fn created(entry: &KvEntry) -> String {
     date(ServerTime(entry.created))
 }

@@ -6,7 +6,7 @@ use crate::format::comma;
 use crate::scripts::Invocation;
 use crate::table::{Cell, Table};
 use crate::width::{head, tail};
-use windtunnel_engine::client::kv::{Entry, KvResult, Op, OpKind, Operation};
+use windtunnel_engine::client::kv::{KvEntry, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::client::{Call, Outcome};
 use windtunnel_engine::nats::api::response::encode_base64;
 
@@ -53,7 +53,7 @@ fn is_plain(value: &[u8]) -> bool {
 }
 
 /// Returns a value as text, in base64 if it is not plain ASCII.
-pub(super) fn value(entry: &Entry) -> String {
+pub(super) fn value(entry: &KvEntry) -> String {
     if is_plain(&entry.value) {
         entry.text()
     } else {
@@ -69,7 +69,7 @@ pub(crate) fn history(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 }
 
 /// Prints the table of a key's history.
-pub(super) fn table(run: &mut Run<'_>, line: &Invocation, entries: &[Entry]) {
+pub(super) fn table(run: &mut Run<'_>, line: &Invocation, entries: &[KvEntry]) {
     let bucket = line.arg(0).unwrap_or_default();
     let key = line.arg(1).unwrap_or_default();
     let title = format!("History for {bucket} > {key}");
@@ -114,7 +114,7 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         ..op(OpKind::Watch, line)
     })))?;
     for (_, (_, message)) in numbered_messages(run, view) {
-        let Some(entry) = Entry::delivered(bucket, message) else { continue };
+        let Some(entry) = KvEntry::delivered(bucket, message) else { continue };
         let at = created(&entry);
         let what = entry.operation.name();
         let key = &entry.key;

@@ -47,7 +47,7 @@ impl Operation {
 
 /// A value or marker of a key, read from a stored message.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Entry {
+pub struct KvEntry {
     /// The key.
     pub key: String,
     /// Its value; empty if only the size was requested.
@@ -64,7 +64,7 @@ pub struct Entry {
     pub operation: Operation,
 }
 
-impl Entry {
+impl KvEntry {
     /// Reads a message of a watch: the key is the part of the subject after the bucket.
     pub fn delivered(bucket: &str, message: &Message) -> Option<Self> {
         let delivery = Delivery::of(message)?;

@@ -22,7 +22,7 @@ use crate::nats::go_json::is_default;
 use super::Dialect;
 
 pub use config::Bucket;
-pub use entry::{Entry, Operation};
+pub use entry::{KvEntry, Operation};
 pub use outcome::{KvError, KvResult};
 
 pub(super) use config::refuse_unknown;

@@ -3,7 +3,7 @@
 use crate::kernel::{Digest, Fold};
 use crate::nats::api::{ApiError, StreamInfo};
 
-use super::Entry;
+use super::KvEntry;
 
 /// The result of an operation on a key-value bucket.
 #[derive(Debug, Clone, PartialEq)]
@@ -13,9 +13,9 @@ pub enum KvResult {
     /// The new revision of the key.
     Revision(u64),
     /// A value.
-    Entry(Entry),
+    Entry(KvEntry),
     /// Values, in the order of their revisions.
-    Entries(Vec<Entry>),
+    Entries(Vec<KvEntry>),
     /// Keys.
     Keys(Vec<String>),
     /// A bucket, as its stream.

@@ -8,11 +8,11 @@ use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::nats::{Headers, Message};
 use crate::server::Frame;
 
-use super::behaviour::{Publisher, Source, Subscriber, Worker, WorkerMode};
+use super::app_config::{Publisher, Source, Subscriber, Worker, WorkerMode};
 use super::*;
 
+mod apps;
 mod calls;
-mod programs;
 
 /// A client, or the server it talks to.
 #[derive(Debug, Clone)]

@@ -9,7 +9,7 @@ const MAX_NAME: u64 = 1 << 20;
 
 /// An entry. An entirely empty one ends the archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(super) struct Entry<'a> {
+pub(super) struct ArchiveEntry<'a> {
     /// Its name; for a message, the subject.
     pub(super) name: &'a str,
     /// The time at which it was written, in nanoseconds since 1970.
@@ -22,15 +22,15 @@ pub(super) struct Entry<'a> {
     pub(super) payload: &'a [u8],
 }
 
-impl<'a> Entry<'a> {
+impl<'a> ArchiveEntry<'a> {
     /// Returns an entry that is not a message.
     pub(super) fn about(name: &'a str, at: i64, payload: &'a [u8]) -> Self {
         Self { name, at, payload, ..Self::default() }
     }
 }
 
-pub(super) fn write_entry(out: &mut Vec<u8>, entry: &Entry<'_>) {
-    let Entry { name, at, seq, headers, payload } = entry;
+pub(super) fn write_entry(out: &mut Vec<u8>, entry: &ArchiveEntry<'_>) {
+    let ArchiveEntry { name, at, seq, headers, payload } = entry;
     // Zigzag encoding: the sign is the lowest bit.
     let signed = (*at << 1 ^ *at >> 63) as u64;
     for number in [name.len() as u64, signed, *seq, headers.len() as u64, payload.len() as u64] {
@@ -83,14 +83,14 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads the next entry. There must be one: the end is an entry too.
-    pub(super) fn next(&mut self) -> Result<Entry<'a>> {
+    pub(super) fn next(&mut self) -> Result<ArchiveEntry<'a>> {
         if self.rest.is_empty() {
             return Err(BackupError("EOF".to_owned()));
         }
         self.entry().ok_or_else(|| BackupError("archive: invalid archive stream".to_owned()))
     }
 
-    fn entry(&mut self) -> Option<Entry<'a>> {
+    fn entry(&mut self) -> Option<ArchiveEntry<'a>> {
         let name = uvarint(&mut self.rest).filter(|length| *length <= MAX_NAME)?;
         let signed = uvarint(&mut self.rest)?;
         let at = (signed >> 1) as i64 ^ -((signed & 1) as i64);
@@ -98,7 +98,13 @@ impl<'a> Reader<'a> {
         let headers = uvarint(&mut self.rest)?;
         let payload = uvarint(&mut self.rest)?;
         let name = std::str::from_utf8(self.take(name)?).ok()?;
-        Some(Entry { name, at, seq, headers: self.take(headers)?, payload: self.take(payload)? })
+        Some(ArchiveEntry {
+            name,
+            at,
+            seq,
+            headers: self.take(headers)?,
+            payload: self.take(payload)?,
+        })
     }
 
     fn take(&mut self, length: u64) -> Option<&'a [u8]> {

@@ -20,7 +20,7 @@ use crate::nats::Headers;
 use crate::nats::api::{StreamConfig, StreamState, limit};
 use crate::nats::go_json;
 
-use archive::{Entry, Reader, write_entry};
+use archive::{ArchiveEntry, Reader, write_entry};
 
 /// The reason why an archive cannot be restored, in the real server's words.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -56,15 +56,15 @@ impl Backup {
         let at = unix(now);
         let state = StreamState { consumer_count: consumers.len() as u64, ..state.clone() };
         let text = go_json::to_json_text(&state);
-        write_entry(&mut out, &Entry::about(STATE, at, text.as_bytes()));
+        write_entry(&mut out, &ArchiveEntry::about(STATE, at, text.as_bytes()));
         for consumer in consumers {
             let name = format!("{CONSUMERS}{}", consumer.config.name);
             let text = go_json::to_json_text(consumer);
-            write_entry(&mut out, &Entry::about(&name, at, text.as_bytes()));
+            write_entry(&mut out, &ArchiveEntry::about(&name, at, text.as_bytes()));
         }
         for message in store.iter_from(0) {
             let headers = message.headers.as_ref().map_or(&[][..], |headers| headers.block());
-            let entry = Entry {
+            let entry = ArchiveEntry {
                 name: &message.subject,
                 at: unix(message.at),
                 seq: message.seq,
@@ -73,7 +73,7 @@ impl Backup {
             };
             write_entry(&mut out, &entry);
         }
-        write_entry(&mut out, &Entry::default());
+        write_entry(&mut out, &ArchiveEntry::default());
         s2::pack(&out).into()
     }
 
@@ -98,7 +98,7 @@ impl Backup {
         let mut last = backup.state.first_seq.saturating_sub(1);
         loop {
             let entry = reader.next()?;
-            if entry == Entry::default() {
+            if entry == ArchiveEntry::default() {
                 return Ok(backup);
             }
             if entry.seq <= last {
@@ -159,7 +159,7 @@ fn check_state(state: &StreamState) -> Result<()> {
     }
 }
 
-fn consumer(entry: &Entry<'_>) -> Result<SavedConsumer> {
+fn consumer(entry: &ArchiveEntry<'_>) -> Result<SavedConsumer> {
     let Some(name) = entry.name.strip_prefix(CONSUMERS) else {
         return Err(BackupError(format!("expected consumer, got \"{}\"", entry.name)));
     };
@@ -169,7 +169,7 @@ fn consumer(entry: &Entry<'_>) -> Result<SavedConsumer> {
     Ok(saved)
 }
 
-fn message(entry: &Entry<'_>) -> StoredMessage {
+fn message(entry: &ArchiveEntry<'_>) -> StoredMessage {
     let headers = (!entry.headers.is_empty())
         .then(|| Headers::from_block(Bytes::copy_from_slice(entry.headers)));
     StoredMessage {

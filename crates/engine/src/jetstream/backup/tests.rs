@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::archive::{Entry, MAGIC, write_entry};
+use super::archive::{ArchiveEntry, MAGIC, write_entry};
 use super::*;
 use crate::jetstream::consumer::{SavedPending, SavedState, SequencePair};
 use crate::jetstream::stream::Stream;
@@ -52,14 +52,15 @@ fn what_was_read_is_written_as_the_real_server_wrote_it() {
 
 #[test]
 fn what_is_no_backup_is_refused_in_the_real_servers_words() {
-    let archive = |entries: &[Entry<'_>]| {
+    let archive = |entries: &[ArchiveEntry<'_>]| {
         let mut out = MAGIC.to_vec();
         entries.iter().for_each(|entry| write_entry(&mut out, entry));
         s2::pack(&out)
     };
-    let state = Entry::about(STATE, 1, br#"{"first_seq":1,"last_seq":3}"#);
-    let message = |seq| Entry { name: "a", seq, ..Entry::default() };
-    let consumer = Entry::about(STATE, 1, br#"{"first_seq":1,"last_seq":3,"consumer_count":1}"#);
+    let state = ArchiveEntry::about(STATE, 1, br#"{"first_seq":1,"last_seq":3}"#);
+    let message = |seq| ArchiveEntry { name: "a", seq, ..ArchiveEntry::default() };
+    let consumer =
+        ArchiveEntry::about(STATE, 1, br#"{"first_seq":1,"last_seq":3,"consumer_count":1}"#);
     let most = br#"{"first_seq":1,"last_seq":3,"messages":4}"#;
     let cases = [
         (REAL[..1000].to_vec(), "s2: corrupt input"),
@@ -72,7 +73,7 @@ fn what_is_no_backup_is_refused_in_the_real_servers_words() {
         (archive(&[state, message(2), message(2)]), "message sequence 2 out of order"),
         (archive(&[consumer, message(2)]), "expected consumer, got \"a\""),
         (
-            archive(&[Entry::about(STATE, 1, most)]),
+            archive(&[ArchiveEntry::about(STATE, 1, most)]),
             "invalid stream state: message count exceeds sequence range",
         ),
     ];

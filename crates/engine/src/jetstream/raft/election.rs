@@ -10,7 +10,7 @@ use super::log::Position;
 use super::member::{Envelope, Leader, Raft, State, Vote};
 use super::progress::quorum;
 use super::replication::NotLeader;
-use super::{ElectionBias, Entry, Message, Output, PeerId, Progress, Timing};
+use super::{ElectionBias, EntryData, Message, Output, PeerId, Progress, Timing};
 
 impl<E: Clone, S: Clone> Raft<E, S> {
     /// Handles the election timer of a follower or candidate.
@@ -134,7 +134,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             quorum_check: now + self.timing.lost_quorum,
         });
         self.set_leader(Some(self.id), out);
-        self.append(now, Entry::PeerState(self.disk.peers.to_vec()), out);
+        self.append(now, EntryData::PeerState(self.disk.peers.to_vec()), out);
     }
 
     /// Ends this member's leadership, if possible with a transfer: to `preferred` if that member is healthy,
@@ -164,7 +164,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             .or_else(|| candidates().rev().max_by_key(|progress| progress.match_index))
             .map(|progress| progress.peer);
         if let Some(peer) = target {
-            self.append(now, Entry::LeaderTransfer(peer), out);
+            self.append(now, EntryData::LeaderTransfer(peer), out);
         }
         self.become_follower(now, None, "stepped down", out);
         Ok(target)

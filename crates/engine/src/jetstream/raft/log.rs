@@ -148,11 +148,11 @@ fn index_in<E>(chunk: &Chunk<E>, index: u64) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::super::Entry;
+    use super::super::EntryData;
     use super::*;
 
     fn entry(index: u64, term: u64) -> Arc<LogEntry<u64>> {
-        Arc::new(LogEntry { index, term, data: Entry::Normal(index * 10) })
+        Arc::new(LogEntry { index, term, data: EntryData::Normal(index * 10) })
     }
 
     fn log_of(indexes: std::ops::RangeInclusive<u64>) -> Log<u64> {

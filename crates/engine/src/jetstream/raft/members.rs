@@ -22,7 +22,7 @@ use super::lifecycle::{in_order, others};
 use super::member::{Raft, State};
 use super::message::LogEntry;
 use super::progress::quorum;
-use super::{Entry, Output, PeerId, Progress};
+use super::{EntryData, Output, PeerId, Progress};
 
 impl<E: Clone, S: Clone> Raft<E, S> {
     /// Sets the servers that belong to the group, members or not yet.
@@ -96,7 +96,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             && gone + come == 1
             && peers.contains(&self.id);
         if may {
-            self.append(now, Entry::PeerState(peers.to_vec()), out);
+            self.append(now, EntryData::PeerState(peers.to_vec()), out);
         }
         may
     }
@@ -108,7 +108,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
 
     /// Reads the members from a new log entry, if it names them.
     pub(super) fn read_peers(&mut self, entry: &LogEntry<E>, out: &mut Vec<Output<E, S>>) {
-        if let Entry::PeerState(peers) = &entry.data
+        if let EntryData::PeerState(peers) = &entry.data
             && entry.index > self.disk.peers_floor
         {
             self.disk.peers_at = entry.index;
@@ -139,7 +139,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         let log = &self.disk.log;
         let first = log.first_index().max(self.disk.peers_floor + 1);
         for at in (first..=index.min(log.last().index)).rev() {
-            if let Some(Entry::PeerState(peers)) = log.get(at).map(|entry| &entry.data) {
+            if let Some(EntryData::PeerState(peers)) = log.get(at).map(|entry| &entry.data) {
                 return (at, peers.as_slice().into());
             }
         }

@@ -20,19 +20,19 @@ pub struct LogEntry<E> {
     /// The term of the leader that appended it.
     pub term: u64,
     /// Its content.
-    pub data: Entry<E>,
+    pub data: EntryData<E>,
 }
 
 impl<E> LogEntry<E> {
     /// Returns whether it asks `peer` to take over the leadership.
     pub(super) fn is_transfer_to(&self, peer: PeerId) -> bool {
-        matches!(self.data, Entry::LeaderTransfer(target) if target == peer)
+        matches!(self.data, EntryData::LeaderTransfer(target) if target == peer)
     }
 }
 
 /// The content of a log entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Entry<E> {
+pub enum EntryData<E> {
     /// An entry that the owner of the group proposed.
     Normal(E),
     /// The members from here on. Every leader starts its term with such an entry; once that is committed, so

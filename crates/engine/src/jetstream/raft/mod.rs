@@ -38,7 +38,7 @@ mod tests;
 
 pub use lifecycle::Config;
 pub use member::{Raft, Role};
-pub use message::{Entries, Entry, LogEntry, Message, PeerId};
+pub use message::{Entries, EntryData, LogEntry, Message, PeerId};
 pub use output::Output;
 pub use progress::{CatchUp, Progress, quorum};
 pub use replication::NotLeader;

@@ -14,7 +14,7 @@ use super::log::Position;
 use super::member::{Envelope, Raft, State};
 use super::message::{Entries, LogEntry};
 use super::progress::{CatchUp, quorum_index};
-use super::{Entry, Message, Output, PeerId};
+use super::{EntryData, Message, Output, PeerId};
 
 /// The error of an operation that only the leader can do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
@@ -40,12 +40,17 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         if !self.is_leader() {
             return Err(NotLeader { leader: self.volatile.leader });
         }
-        Ok(self.append(now, Entry::Normal(entry), out))
+        Ok(self.append(now, EntryData::Normal(entry), out))
     }
 
     /// Appends an entry to the leader's own log and sends it to the followers that were sent all previous
     /// ones. The others get it later.
-    pub(super) fn append(&mut self, now: Time, data: Entry<E>, out: &mut Vec<Output<E, S>>) -> u64 {
+    pub(super) fn append(
+        &mut self,
+        now: Time,
+        data: EntryData<E>,
+        out: &mut Vec<Output<E, S>>,
+    ) -> u64 {
         let prev = self.disk.log.last();
         let index = prev.index + 1;
         let entry = Arc::new(LogEntry { index, term: self.disk.term, data });
@@ -237,7 +242,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         while self.volatile.applied < index {
             let Some(entry) = self.disk.log.get(self.volatile.applied + 1) else { return };
             self.volatile.applied = entry.index;
-            if let Entry::Normal(data) = &entry.data
+            if let EntryData::Normal(data) = &entry.data
                 && !self.disk.log.was_applied(entry)
             {
                 let index = entry.index;

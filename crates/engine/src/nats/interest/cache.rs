@@ -16,7 +16,7 @@ const PROBES: usize = 4;
 #[derive(Debug)]
 pub(super) struct Cache<T> {
     /// The slots; their number is a power of two, or zero. Grows with use.
-    slots: Vec<Option<Entry<T>>>,
+    slots: Vec<Option<CachedMatch<T>>>,
     /// The number of results of this generation.
     used: usize,
     /// The current generation. Results of earlier ones are outdated; counting is quicker than clearing.
@@ -24,7 +24,7 @@ pub(super) struct Cache<T> {
 }
 
 #[derive(Debug)]
-struct Entry<T> {
+struct CachedMatch<T> {
     generation: u64,
     subject: Subject,
     answer: Arc<Subscribers<T>>,
@@ -74,7 +74,7 @@ impl<T> Cache<T> {
         if self.used * 2 >= self.slots.len() && self.used < MAX_ANSWERS {
             self.grow();
         }
-        let entry = Entry {
+        let entry = CachedMatch {
             generation: self.generation,
             subject: Arc::clone(subject),
             answer: Arc::clone(answer),
@@ -92,7 +92,7 @@ impl<T> Cache<T> {
         self.slots[slot].as_ref().is_none_or(|entry| entry.generation != self.generation)
     }
 
-    fn place(&mut self, hash: usize, entry: Entry<T>) {
+    fn place(&mut self, hash: usize, entry: CachedMatch<T>) {
         let mask = self.slots.len() - 1;
         let slot = match probes(hash, mask).find(|&slot| self.is_free(slot)) {
             Some(slot) => {

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::nats::subject::matches;
 
-type Entry = (String, Option<String>, u32);
+type Subscription = (String, Option<String>, u32);
 
 fn pattern() -> impl Strategy<Value = String> {
     let token = prop_oneof![Just("a"), Just("b"), Just("*"), Just(">")];
@@ -16,14 +16,14 @@ fn pattern() -> impl Strategy<Value = String> {
     })
 }
 
-fn entry() -> impl Strategy<Value = Entry> {
+fn entry() -> impl Strategy<Value = Subscription> {
     (pattern(), prop::option::of("[qr]"), 0..4_u32)
 }
 
 #[derive(Debug, Clone)]
 enum Change {
-    Insert(Entry),
-    Remove(Entry),
+    Insert(Subscription),
+    Remove(Subscription),
     /// Removes one that is there.
     RemoveNth(usize),
 }
@@ -41,7 +41,7 @@ fn subject() -> impl Strategy<Value = String> {
 }
 
 /// Returns the matches in the list; the index must return the same.
-fn listed(list: &[Entry], subject: &str) -> Subscribers<u32> {
+fn listed(list: &[Subscription], subject: &str) -> Subscribers<u32> {
     let of = |queue: Option<&str>| {
         let mut values: Vec<u32> = list
             .iter()
@@ -99,7 +99,7 @@ proptest! {
                     prop_assert_eq!(index.has_exactly(subject, queue), listed);
                 }
             }
-            let mut entries: Vec<Entry> = index
+            let mut entries: Vec<Subscription> = index
                 .iter()
                 .map(|(pattern, queue, value)| {
                     (pattern.to_string(), queue.map(ToString::to_string), *value)

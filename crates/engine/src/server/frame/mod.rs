@@ -9,7 +9,7 @@ mod leaf;
 
 use std::sync::Arc;
 
-use crate::jetstream::raft::{self, Entry};
+use crate::jetstream::raft::{self, EntryData};
 use crate::jetstream::stream::StreamCommand;
 use crate::kernel::{Digest, Fold, Port};
 use crate::nats::protocol::{ClientOp, ServerOp};
@@ -315,7 +315,7 @@ impl Frame {
     pub fn copied_subject(&self) -> Option<&str> {
         let raft::Message::Append { entries, .. } = &self.raft()?.message else { return None };
         entries.iter().find_map(|entry| match &entry.data {
-            Entry::Normal(GroupEntry::Stream(command)) => match &**command {
+            EntryData::Normal(GroupEntry::Stream(command)) => match &**command {
                 StreamCommand::Publish(publication) => Some(&*publication.message.subject),
                 _ => None,
             },

@@ -10,7 +10,7 @@
 use std::sync::Arc;
 
 use crate::jetstream::consumer::Consumer;
-use crate::jetstream::raft::Entry;
+use crate::jetstream::raft::EntryData;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{Digest, Fold, Time};
 
@@ -159,7 +159,7 @@ fn before(stream: &Stream, raft: &GroupRaft, seq: u64) -> Option<(u64, u64)> {
         return None;
     }
     for index in raft.first_index()..=raft.applied() {
-        if let Entry::Normal(GroupEntry::Stream(command)) = &raft.entry(index)?.data {
+        if let EntryData::Normal(GroupEntry::Stream(command)) = &raft.entry(index)?.data {
             copy.apply(command);
         }
         if copy.store().last_seq() >= seq {

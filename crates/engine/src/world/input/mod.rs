@@ -11,7 +11,7 @@ mod validate;
 
 use serde::{Deserialize, Serialize};
 
-use crate::client::program::ProgramInput;
+use crate::client::user_program::ProgramInput;
 use crate::client::{Behaviour, Call, base64_bytes};
 use crate::kernel::LinkSpec;
 

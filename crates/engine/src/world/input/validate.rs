@@ -1,7 +1,7 @@
 //! The checks of inputs: the things they name must exist and be of the right kind. An invalid input is
 //! rejected before anything happens.
 
-use crate::client::program::ProgramInput;
+use crate::client::user_program::ProgramInput;
 use crate::client::{Behaviour, Client};
 use crate::kernel::{ProcId, ProcState, Span};
 
@@ -236,7 +236,7 @@ impl World {
         value: &str,
     ) -> Result<(ProcId, Behaviour), InputError> {
         let (process, client) = self.find_client(name)?;
-        let program = of_kind(name, "client with settings", client.program())?;
+        let program = of_kind(name, "client with settings", client.app())?;
         let mut behaviour = (**program.behaviour()).clone();
         behaviour.set(knob, value).map_err(|why| {
             InputError::Client(TopologyError::Behaviour { client: name.to_owned(), why })

@@ -76,7 +76,7 @@ pub struct Results {
 
 /// A message that is part of a count.
 #[derive(Debug, Clone, Copy)]
-pub struct Entry<'a> {
+pub struct CountedMessage<'a> {
     /// The moment at which it became part of the count. For one that is lost, unreachable or differs, that of
     /// its ack.
     pub moment: Moment,
@@ -109,7 +109,8 @@ impl Results {
 
     /// Returns the number of messages of a count that are also left behind by a failover.
     pub fn left_behind_among(&self, count: Count) -> u64 {
-        let is_left = |entry: &Entry<'_>| Count::LeftBehind.moment(entry.message).is_some();
+        let is_left =
+            |entry: &CountedMessage<'_>| Count::LeftBehind.moment(entry.message).is_some();
         self.entries(count).filter(is_left).count() as u64
     }
 
@@ -120,18 +121,19 @@ impl Results {
 
     /// Returns the messages of a count, newest first. In a long run, old ones that no stream has any more are
     /// counted but not listed.
-    pub fn entries(&self, count: Count) -> Box<dyn Iterator<Item = Entry<'_>> + '_> {
+    pub fn entries(&self, count: Count) -> Box<dyn Iterator<Item = CountedMessage<'_>> + '_> {
         let ids = match count {
             Count::Lost => &self.lost,
             Count::Unreachable => &self.unreachable,
             Count::Diverged => &self.diverged,
             _ => {
-                let entry = move |message| Some(Entry { moment: count.moment(message)?, message });
+                let entry =
+                    move |message| Some(CountedMessage { moment: count.moment(message)?, message });
                 return Box::new(self.messages.newest_first().filter_map(entry));
             }
         };
         let messages = ids.iter().rev().filter_map(|id| self.messages.get(*id));
-        Box::new(messages.map(|message| Entry { moment: message.answered, message }))
+        Box::new(messages.map(|message| CountedMessage { moment: message.answered, message }))
     }
 
     /// Returns the shortest interval for [`Self::series`]. It doubles as the run gets longer.

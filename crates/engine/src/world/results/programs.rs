@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::client::program::UserProgram;
+use crate::client::user_program::UserProgram;
 use crate::jetstream::cow::CowMap;
 use crate::kernel::{EventId, ProcId, Span, Time};
 use crate::nats::Subject;

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::client::program::ProgramNote;
+use crate::client::user_program::ProgramNote;
 use crate::client::{self, Call};
 use crate::jetstream::stream::Publication;
 use crate::kernel::{DropReason, EventId, OneShotFault, ProcId, Time};

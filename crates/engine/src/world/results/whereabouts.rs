@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::jetstream::raft::Entry;
+use crate::jetstream::raft::EntryData;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{ProcId, ProcState, Time};
 use crate::server::GroupEntry;
@@ -166,7 +166,7 @@ fn logged(replica: &Replica<'_>) -> BTreeSet<(Time, u64)> {
     let Some(raft) = replica.raft else { return BTreeSet::new() };
     let entries = (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
     let publications = entries.flat_map(|entry| match &entry.data {
-        Entry::Normal(GroupEntry::Stream(command)) => command.publications(),
+        EntryData::Normal(GroupEntry::Stream(command)) => command.publications(),
         _ => &[],
     });
     publications

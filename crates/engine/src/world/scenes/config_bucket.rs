@@ -1,6 +1,6 @@
 //! A key-value bucket with a configuration: one application watches it, two write.
 
-use crate::client::behaviour::{Job, KvApp, Publisher};
+use crate::client::app_config::{Job, KvApp, Publisher};
 use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::{Behaviour, Call};
 use crate::kernel::Span;

@@ -1,7 +1,7 @@
 //! The same messages in three streams side by side: limits, interest and work-queue retention.
 
 use crate::client::Behaviour;
-use crate::client::behaviour::{Publisher, Worker};
+use crate::client::app_config::{Publisher, Worker};
 use crate::kernel::Span;
 
 use super::{FirstAction, FirstStep, Role, Scene, Topology, api, app, client, consumer_request};

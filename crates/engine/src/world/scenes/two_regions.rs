@@ -1,6 +1,6 @@
 //! Two regions, each its own JetStream domain, and an ocean between them.
 
-use crate::client::behaviour::Worker;
+use crate::client::app_config::Worker;
 use crate::client::{Behaviour, Call};
 use crate::kernel::{LinkSpec, Span};
 use crate::world::{Cluster, ClusterLink};

@@ -3,7 +3,7 @@
 
 use serde::Serialize;
 
-use crate::client::behaviour::{Job, KvApp, Publisher, Source, Subscriber, Worker};
+use crate::client::app_config::{Job, KvApp, Publisher, Source, Subscriber, Worker};
 use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::object::{Content, Op as ObjectOp};
 use crate::client::{Behaviour, Call, Deliver, Dialect};

@@ -1,7 +1,7 @@
 //! A work queue: every task goes to exactly one worker, and leaves the stream when it is done.
 
 use crate::client::Behaviour;
-use crate::client::behaviour::{Publisher, Worker};
+use crate::client::app_config::{Publisher, Worker};
 use crate::kernel::Span;
 
 use super::{FirstAction, FirstStep, Role, Scene, Topology, api, app, client};

@@ -10,7 +10,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::client::behaviour::Job;
+use crate::client::app_config::Job;
 use crate::client::{Behaviour, Call};
 use crate::kernel::{LinkSpec, Span, Time};
 use crate::nats::go_json::is_default;

@@ -8,7 +8,7 @@
 use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
 
-use crate::client::program::ProgramNote;
+use crate::client::user_program::ProgramNote;
 use crate::client::{self, Behaviour};
 use crate::kernel::{ProcId, ProcState, Span, Time};
 use crate::server::{self, ConsumerNote, SourcingNote};
@@ -150,7 +150,7 @@ pub(super) struct CueFinder {
 impl CueFinder {
     /// Begins to watch at the beginning of a run, or after an action.
     pub(super) fn new(walk: &Walk) -> Self {
-        let mut programs = walk.world.clients().filter_map(|(_, _, client)| client.program());
+        let mut programs = walk.world.clients().filter_map(|(_, _, client)| client.app());
         let is_busy = programs.any(|program| match &**program.behaviour() {
             Behaviour::Publisher(publisher) => publisher.running && publisher.limit.is_none(),
             _ => false,

@@ -3,7 +3,7 @@
 //! A run holds only inputs and their positions, which mean nothing in a world that goes another way. So it
 //! is repeated in two passes, both in slices:
 //!
-//! 1. A [`Study`] replays it, and writes a [`Script`]: for each input, what it waited for (`cue`) and what
+//! 1. A [`Analysis`] replays it, and writes a [`Script`]: for each input, what it waited for (`cue`) and what
 //!    its servers were at that moment (`roles`). That needs nothing but the run, so it works from any link.
 //! 2. A [`Repeat`] acts the script out in a world with a [`Change`]. Without one, it gives the same digest.
 
@@ -18,7 +18,7 @@ mod walk;
 pub use changes::{CHANGES, Change, ChangeKind, Offer};
 pub use repeat::{Remark, RemarkKind, Repeat, Repeated};
 pub use run::Run;
-pub use script::{Script, Study};
+pub use script::{Analysis, Script};
 
 #[cfg(test)]
 mod tests;

@@ -41,7 +41,7 @@ pub struct Script {
 
 /// A run that is being studied.
 #[derive(Debug)]
-pub struct Study {
+pub struct Analysis {
     run: Run,
     /// The replies of programs that are still to come.
     replies: VecDeque<LoggedInput<Input>>,
@@ -52,7 +52,7 @@ pub struct Study {
     setup_failures: Vec<String>,
 }
 
-impl Study {
+impl Analysis {
     /// Begins to study a run.
     ///
     /// # Errors

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use crate::client::behaviour::{Publisher, Worker};
+use crate::client::app_config::{Publisher, Worker};
 use crate::client::{Behaviour, Call, Draft, kv};
 use crate::kernel::{LinkSpec, LoggedInput, Machine, ProcState, Span};
 use crate::nats::api::Storage;
 use crate::world::faults::{CRASH, CUT, PAUSE};
 use crate::world::{ClientSpec, Input, Role, Topology, World, scenes};
 
-use super::{CHANGES, Change, RemarkKind, Repeat, Repeated, Run, Script, Study};
+use super::{Analysis, CHANGES, Change, RemarkKind, Repeat, Repeated, Run, Script};
 
 /// Makes a run.
 struct Recorder {
@@ -59,7 +59,9 @@ impl Recorder {
     fn script(&self) -> Arc<Script> {
         let topology = self.topology.clone();
         let inputs = self.inputs.clone();
-        Arc::new(Study::new(Run { topology, inputs, end: self.world.position() }).unwrap().finish())
+        Arc::new(
+            Analysis::new(Run { topology, inputs, end: self.world.position() }).unwrap().finish(),
+        )
     }
 }
 
@@ -79,7 +81,7 @@ fn leader(world: &World) -> String {
 fn before(run: &Run, input: usize) -> World {
     let inputs = run.inputs[..input].to_vec();
     let end = run.inputs[input].position;
-    Study::new(Run { topology: run.topology.clone(), inputs, end }).unwrap().finish().world
+    Analysis::new(Run { topology: run.topology.clone(), inputs, end }).unwrap().finish().world
 }
 
 fn skipped(repeated: &Repeated) -> Vec<(usize, &str)> {

@@ -2,7 +2,7 @@
 
 use crate::events::routine::is_retry;
 use windtunnel_console::TRACES;
-use windtunnel_engine::client::behaviour::Job;
+use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::{
     Answer, Behaviour, Call, Delivery, KvAppEvent, Note, Task, kv, object,
 };
@@ -85,7 +85,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             warning(93, text, &[me, Word::Task(tasks.first()?)])
         }
         Note::BehaviourChanged { .. } => {
-            match cx.names().world().client(by)?.program().map(|program| &**program.behaviour()) {
+            match cx.names().world().client(by)?.app().map(|program| &**program.behaviour()) {
                 Some(Behaviour::Kv(app)) if app.job == Job::Counter && app.running && !app.safe => {
                     let text = "{} changes|{} writes without a check. It loses an update if another \
                                 app writes while it thinks";

@@ -1,7 +1,7 @@
 //! Stories about applications that start for the first time: they say what each will do.
 
 use windtunnel_engine::client::Behaviour;
-use windtunnel_engine::client::behaviour::{Job, KvApp, Source};
+use windtunnel_engine::client::app_config::{Job, KvApp, Source};
 
 use super::words::Word;
 use super::{Context, Template, template};

@@ -65,7 +65,7 @@ pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Temp
 }
 
 fn is_counter(client: &Client) -> bool {
-    client.program().is_some_and(|program| program.behaviour().kind() == "counter")
+    client.app().is_some_and(|program| program.behaviour().kind() == "counter")
 }
 
 /// Returns the revision that a call has written.

@@ -5,7 +5,7 @@ use crate::base::traffic_class::is_api;
 use crate::caption::reply::{Reply, kind_of_reply};
 use crate::model::caption_builder::inbox;
 use crate::query::causes::causes;
-use windtunnel_engine::client::program::{ProgramInput, ProgramNote};
+use windtunnel_engine::client::user_program::{ProgramInput, ProgramNote};
 use windtunnel_engine::client::{self, Delivery, kv};
 use windtunnel_engine::kernel::{EventId, EventKind};
 use windtunnel_engine::nats::Message;

@@ -1,7 +1,7 @@
 //! The playback's part in running programs: it owns their workers, with the timeline.
 
 use crate::player::highlights::Cursor;
-use windtunnel_engine::client::program::ProgramInput;
+use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::world::{Input, WorkerCommand, Workers};
 
 use super::Playback;
@@ -40,7 +40,7 @@ impl Playback {
         let mut later = timeline.inputs().iter().rev().take_while(|logged| logged.position >= here);
         let only_waits = later.all(|logged| match &logged.input {
             Input::Program { does: ProgramInput::Reply(reply), .. } => {
-                reply.acts.iter().all(|act| act.kind.is_waiting())
+                reply.effects.iter().all(|effect| effect.kind.is_waiting())
             }
             _ => false,
         });

@@ -10,7 +10,7 @@ use crate::player::moments::{Moment, Reason};
 use crate::player::pick;
 use crate::query::causes::causes;
 use windtunnel_engine::client;
-use windtunnel_engine::client::program::ProgramInput;
+use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::kernel::{EventKind, Span, Time};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, Input, Note};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::growth::{one_order, run};
 use super::*;
-use windtunnel_engine::world::what_if::{CHANGES, Change, RemarkKind, Repeat, Script, Study};
+use windtunnel_engine::world::what_if::{Analysis, CHANGES, Change, RemarkKind, Repeat, Script};
 use windtunnel_lesson::link::{Link, SceneRef};
 
 const LEAF: &[&str] = &[
@@ -54,7 +54,7 @@ fn shared_and_undone(lines: &[&str]) -> Arc<Script> {
         assert_eq!(shape(player.world()), was, "{line}");
         assert_eq!(drawn(&mut player).1, player.world().servers().count(), "{line}");
     }
-    let script = Arc::new(Study::new(link.run().unwrap()).unwrap().finish());
+    let script = Arc::new(Analysis::new(link.run().unwrap()).unwrap().finish());
     let same = Repeat::new(Arc::clone(&script), None).unwrap().finish();
     assert_eq!((same.world.digest(), same.remarks), (opened.world().digest(), Vec::new()));
     script

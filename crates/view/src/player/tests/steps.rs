@@ -204,7 +204,7 @@ fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
         player.enter("app set publisher-1 running no");
         run(&mut player);
         let app = player.world().client(player.world().process("publisher-1").unwrap()).unwrap();
-        let published = app.program().unwrap().counters().published;
+        let published = app.app().unwrap().counters().published;
         let stream = player.world().stream(0, "ORDERS").unwrap();
         let messages = stream_content::state(stream.best().unwrap().stream).messages;
         assert_eq!(messages - published, duplicates, "message IDs: {ids}");

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::checks::{self, Applied, LogView, Violation, Witness};
-use super::{Config, Entry, Message, Output, PeerId, Raft, Timing, written};
+use super::{Config, EntryData, Message, Output, PeerId, Raft, Timing, written};
 use crate::kernel::{Ratio, Rng, Span, Time};
 
 /// The entries that a server has applied: index and value. Also the snapshot.
@@ -282,8 +282,8 @@ fn view(raft: &Raft<u64, State>) -> Vec<(u64, u64, Option<u64>)> {
         .filter_map(|index| raft.entry(index))
         .map(|entry| {
             let value = match entry.data {
-                Entry::Normal(value) => Some(value),
-                Entry::PeerState(_) | Entry::LeaderTransfer(_) => None,
+                EntryData::Normal(value) => Some(value),
+                EntryData::PeerState(_) | EntryData::LeaderTransfer(_) => None,
             };
             (entry.index, entry.term, value)
         })

@@ -193,7 +193,7 @@ fn leadership_is_transferred_to_the_preferred_member() {
     let mut member = leader();
     let mut out = Vec::new();
     assert_eq!(member.step_down(ms(200), Some(3), &mut out), Ok(Some(3)));
-    let transfer = LogEntry { index: 2, term: 1, data: Entry::LeaderTransfer(3) };
+    let transfer = LogEntry { index: 2, term: 1, data: EntryData::LeaderTransfer(3) };
     let message = Message::Append {
         term: 1,
         commit: 1,

@@ -9,7 +9,7 @@ fn change(member: &mut Member, at: u64, peers: &[PeerId]) -> (bool, Vec<Done>) {
 }
 
 fn names(index: u64, term: u64, peers: &[PeerId]) -> Arc<LogEntry<u64>> {
-    Arc::new(LogEntry { index, term, data: Entry::PeerState(peers.to_vec()) })
+    Arc::new(LogEntry { index, term, data: EntryData::PeerState(peers.to_vec()) })
 }
 
 fn append_names(term: u64, commit: u64, prev: (u64, u64), peers: &[PeerId]) -> Said {

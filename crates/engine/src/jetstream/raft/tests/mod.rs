@@ -12,7 +12,7 @@ mod scenarios;
 
 use std::sync::Arc;
 
-use super::{Config, Entry, LogEntry, Message, Output, PeerId, Raft, Timing};
+use super::{Config, EntryData, LogEntry, Message, Output, PeerId, Raft, Timing};
 use crate::kernel::{Rng, Span, Time};
 
 /// The member under test: entries are numbers, a snapshot is a string.
@@ -26,11 +26,11 @@ const fn ms(millis: u64) -> Time {
 }
 
 fn entry(index: u64, term: u64) -> Arc<LogEntry<u64>> {
-    Arc::new(LogEntry { index, term, data: Entry::Normal(index * 10) })
+    Arc::new(LogEntry { index, term, data: EntryData::Normal(index * 10) })
 }
 
 fn peer_state(index: u64, term: u64) -> Arc<LogEntry<u64>> {
-    Arc::new(LogEntry { index, term, data: Entry::PeerState(vec![1, 2, 3]) })
+    Arc::new(LogEntry { index, term, data: EntryData::PeerState(vec![1, 2, 3]) })
 }
 
 /// Returns an `Append` of entries with these terms after `prev`, which is (term, index).

@@ -11,7 +11,7 @@ fn an_entry_is_committed_by_the_first_answer_and_everybody_is_told_at_once() {
         commit,
         prev_term: 1,
         prev_index: 1,
-        entries: [Arc::new(LogEntry { index: 2, term: 1, data: Entry::Normal(42) })]
+        entries: [Arc::new(LogEntry { index: 2, term: 1, data: EntryData::Normal(42) })]
             .into_iter()
             .collect(),
     };

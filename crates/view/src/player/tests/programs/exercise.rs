@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::model::lesson::{LessonView, NextStep, TestState, WordsView};
 use crate::{LessonCommand, Player, PlayerCommand, ProgramCommand};
-use windtunnel_engine::client::program::Language;
+use windtunnel_engine::client::user_program::Language;
 use windtunnel_lesson::{Lesson, check};
 
 use super::fake::Page;

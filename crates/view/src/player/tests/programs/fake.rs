@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 
 use crate::model::ProgramView;
 use crate::{Player, PlayerCommand, ProgramCommand};
-use windtunnel_engine::client::program::protocol::{Act, ActKind, Event, Request};
-use windtunnel_engine::client::program::{Language, Reply, Source, Stream};
+use windtunnel_engine::client::user_program::protocol::{Effect, EffectKind, Event, Request};
+use windtunnel_engine::client::user_program::{Language, Reply, Source, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{WorkerCommand, WorkerId, World, scenes};
 
@@ -38,7 +38,7 @@ pub(crate) struct Worker {
     ping: Option<Time>,
     redial: Option<Time>,
     now: Time,
-    acts: Vec<Act>,
+    effects: Vec<Effect>,
 }
 
 impl Worker {
@@ -71,9 +71,9 @@ impl Worker {
             Some(Wait::Ack(at) | Wait::Until(at)) => Some(at),
             _ => None,
         };
-        let acts = std::mem::take(&mut self.acts);
+        let effects = std::mem::take(&mut self.effects);
         let until = timer.into_iter().chain(self.ping).chain(self.redial).min();
-        serde_json::to_string(&Reply { acts, until, waits: self.at }).ok()
+        serde_json::to_string(&Reply { effects, until, waits: self.at }).ok()
     }
 
     fn handle(&mut self, event: Event) {
@@ -105,7 +105,7 @@ impl Worker {
         let at = self.at.as_mut()?;
         let Some(line) = self.lines.get(at.line as usize).cloned() else {
             let fragment = self.at.take()?.fragment;
-            self.act(ActKind::Done { fragment, error: None, hint: None });
+            self.act(EffectKind::Done { fragment, error: None, hint: None });
             return Some(());
         };
         at.line += 1;
@@ -138,7 +138,7 @@ impl Worker {
 
     fn connect(&mut self) {
         self.conn += 1;
-        self.act(ActKind::Open { conn: self.conn, host: "localhost".to_owned(), port: 4222 });
+        self.act(EffectKind::Open { conn: self.conn, host: "localhost".to_owned(), port: 4222 });
     }
 
     fn end_wait(&mut self, text: &str) {
@@ -147,19 +147,19 @@ impl Worker {
     }
 
     fn print(&mut self, text: &str) {
-        self.act(ActKind::Output { stream: Stream::Stdout, text: format!("{text}\n").into() });
+        self.act(EffectKind::Output { stream: Stream::Stdout, text: format!("{text}\n").into() });
     }
 
     fn send(&mut self, text: &str) {
-        self.act(ActKind::Bytes {
+        self.act(EffectKind::Bytes {
             conn: self.conn,
             bytes: text.to_owned().into(),
             source: self.at,
         });
     }
 
-    fn act(&mut self, kind: ActKind) {
-        self.acts.push(Act { at: self.now, kind });
+    fn act(&mut self, kind: EffectKind) {
+        self.effects.push(Effect { at: self.now, kind });
     }
 }
 

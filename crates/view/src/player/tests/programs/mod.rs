@@ -9,7 +9,7 @@ use crate::model::ProgramState;
 use crate::what_if::{OnStage, WhatIf};
 use crate::{Entity, Pace, Player, PlayerCommand, ProgramCommand};
 use windtunnel_engine::client::object::Content;
-use windtunnel_engine::client::program::{Source, Stream};
+use windtunnel_engine::client::user_program::{Source, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::faults::{CRASH, PAUSE, partition};
 use windtunnel_engine::world::results::Count;

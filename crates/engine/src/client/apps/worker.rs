@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde_json::Map;
 
-use crate::client::behaviour::{Activity, Behaviour, ProgramTimer, Task, Worker, WorkerMode};
+use crate::client::app_config::{Activity, AppTimer, Behaviour, Task, Worker, WorkerMode};
 use crate::client::consume::{AGAIN, EXISTS, PULL_EXPIRES, PULL_HEARTBEAT};
 use crate::client::{Answer, Call, Context, Note, OpId, Outcome};
 use crate::kernel::Time;
@@ -141,17 +141,17 @@ impl RunningWorker<'_> {
             AppEvent::CaughtUp => {}
             AppEvent::Message { message, .. } => self.take(cx, message),
             AppEvent::Ended { op, outcome } => self.call_ended(cx, *op, outcome),
-            AppEvent::ProgramTimer(alarm, number) => match alarm {
-                ProgramTimer::Again if Pending::fired(&mut self.state.again, *number) => {
+            AppEvent::AppTimer(alarm, number) => match alarm {
+                AppTimer::Again if Pending::fired(&mut self.state.again, *number) => {
                     self.take_more(cx);
                 }
-                ProgramTimer::WorkDone => {
+                AppTimer::WorkDone => {
                     let work = self.state.work.as_mut();
                     if work.is_some_and(|work| Pending::fired(&mut work.done, *number)) {
                         self.work_done(cx);
                     }
                 }
-                ProgramTimer::StillWorking
+                AppTimer::StillWorking
                     if Pending::fired(&mut self.state.still_working, *number) =>
                 {
                     self.still_working(cx);
@@ -201,7 +201,7 @@ impl RunningWorker<'_> {
     /// Looks up its consumer again after a while.
     fn look_up_later(&mut self, cx: &mut Context<'_>) {
         self.state.stage = Stage::Unknown;
-        self.state.again = Some(self.timers.set(cx, AGAIN, ProgramTimer::Again));
+        self.state.again = Some(self.timers.set(cx, AGAIN, AppTimer::Again));
     }
 
     /// Adds a message to those it holds.
@@ -219,9 +219,9 @@ impl RunningWorker<'_> {
         let takes = self.settings.processing;
         let note = cx.note(Note::WorkStarted { task: Arc::clone(&first.task), takes });
         let before = cx.because(note);
-        let done = Some(self.timers.set(cx, takes, ProgramTimer::WorkDone));
+        let done = Some(self.timers.set(cx, takes, AppTimer::WorkDone));
         let sign = self.settings.in_progress.filter(|every| *every < takes);
-        let sign = sign.map(|every| self.timers.set(cx, every, ProgramTimer::StillWorking));
+        let sign = sign.map(|every| self.timers.set(cx, every, AppTimer::StillWorking));
         let since = cx.now();
         let until = cx.now() + takes;
         self.state.work = Some(Work { since, until, done });
@@ -236,7 +236,7 @@ impl RunningWorker<'_> {
         cx.note(Note::StillWorking { task: Arc::clone(&first.task) });
         self.client.connection.answer(cx, reply, Some(&Answer::InProgress));
         if let Some(every) = self.settings.in_progress {
-            self.state.still_working = Some(self.timers.set(cx, every, ProgramTimer::StillWorking));
+            self.state.still_working = Some(self.timers.set(cx, every, AppTimer::StillWorking));
         }
     }
 

@@ -4,9 +4,9 @@ use crate::client::Deliver;
 
 use super::super::value::{self, Value};
 use super::super::{Source, Subscriber};
-use super::{Entry, Knob, KnobKind};
+use super::{Knob, KnobAccess, KnobKind};
 
-pub(super) static SUBSCRIBER: &[Entry<Subscriber>] = &[
+pub(super) static SUBSCRIBER: &[KnobAccess<Subscriber>] = &[
     knob!("running", "Running", KnobKind::Switch, "Switches the app on or off.", running),
     knob!(
         "source",

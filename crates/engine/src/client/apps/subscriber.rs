@@ -1,6 +1,6 @@
 //! The program of a subscriber: it subscribes to subjects, or reads a stream in order.
 
-use crate::client::behaviour::{Activity, Behaviour, ProgramTimer, Source, Subscriber};
+use crate::client::app_config::{Activity, AppTimer, Behaviour, Source, Subscriber};
 use crate::client::consume::AGAIN;
 use crate::client::{Answer, Call, ConsumerDraft, Context, OpId};
 
@@ -93,9 +93,9 @@ impl RunningSubscriber<'_> {
             }
             AppEvent::Ended { op, .. } if self.state.open == Some(*op) => {
                 self.state.open = None;
-                self.state.again = Some(self.timers.set(cx, AGAIN, ProgramTimer::Again));
+                self.state.again = Some(self.timers.set(cx, AGAIN, AppTimer::Again));
             }
-            AppEvent::ProgramTimer(ProgramTimer::Again, number)
+            AppEvent::AppTimer(AppTimer::Again, number)
                 if Pending::fired(&mut self.state.again, *number) =>
             {
                 self.listen(cx);

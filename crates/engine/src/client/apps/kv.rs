@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::client::behaviour::{
-    Activity, Behaviour, Counters, Job, KvApp, KvAppData, KvAppEvent, ProgramTimer,
+use crate::client::app_config::{
+    Activity, AppTimer, Behaviour, Counters, Job, KvApp, KvAppData, KvAppEvent,
 };
 use crate::client::consume::AGAIN;
-use crate::client::kv::{Entry, KvError, KvResult, Op, OpKind, Operation};
+use crate::client::kv::{KvEntry, KvError, KvResult, Op, OpKind, Operation};
 use crate::client::{Call, Context, Note, OpId, Outcome};
 use crate::kernel::Time;
 
@@ -127,7 +127,7 @@ impl RunningKvApp<'_> {
             return;
         }
         if self.settings.job != Job::Config {
-            self.state.next = Some(self.timers.set(cx, self.settings.every, ProgramTimer::Publish));
+            self.state.next = Some(self.timers.set(cx, self.settings.every, AppTimer::Publish));
         }
         // It still waits for the previous answer.
         if self.state.open.is_some() || self.state.seen.is_some() {
@@ -177,7 +177,7 @@ impl RunningKvApp<'_> {
             AppEvent::Configured(before) => self.reconfigure(cx, before.as_deref()),
             AppEvent::Message { op, message } if self.state.open == Some(*op) => {
                 let live = self.state.is_live;
-                if let Some(entry) = Entry::delivered(&self.settings.bucket, message) {
+                if let Some(entry) = KvEntry::delivered(&self.settings.bucket, message) {
                     self.configure(cx, &entry, live);
                 }
             }
@@ -194,12 +194,12 @@ impl RunningKvApp<'_> {
                 self.state.open = None;
                 self.on_reply(cx, outcome);
             }
-            AppEvent::ProgramTimer(ProgramTimer::Publish | ProgramTimer::Again, number)
+            AppEvent::AppTimer(AppTimer::Publish | AppTimer::Again, number)
                 if Pending::fired(&mut self.state.next, *number) =>
             {
                 self.write_or_watch(cx);
             }
-            AppEvent::ProgramTimer(ProgramTimer::WorkDone, number)
+            AppEvent::AppTimer(AppTimer::WorkDone, number)
                 if Pending::fired(&mut self.state.thought, *number) =>
             {
                 self.write_next(cx);
@@ -209,7 +209,7 @@ impl RunningKvApp<'_> {
     }
 
     /// Applies a configuration value from the watch.
-    fn configure(&mut self, cx: &mut Context<'_>, entry: &Entry, live: bool) {
+    fn configure(&mut self, cx: &mut Context<'_>, entry: &KvEntry, live: bool) {
         self.counters.received += 1;
         let text = match entry.operation {
             Operation::Put => {
@@ -299,7 +299,7 @@ impl RunningKvApp<'_> {
                 }
                 self.counters.unanswered += u64::from(self.settings.job != Job::Config);
                 if self.settings.job == Job::Config {
-                    self.state.next = Some(self.timers.set(cx, AGAIN, ProgramTimer::Again));
+                    self.state.next = Some(self.timers.set(cx, AGAIN, AppTimer::Again));
                 }
             }
         }
@@ -307,7 +307,7 @@ impl RunningKvApp<'_> {
 
     /// Starts the thinking time after reading a number.
     fn think(&mut self, cx: &mut Context<'_>) {
-        self.state.thought = Some(self.timers.set(cx, self.settings.think, ProgramTimer::WorkDone));
+        self.state.thought = Some(self.timers.set(cx, self.settings.think, AppTimer::WorkDone));
     }
 
     /// Writes the number after the one it has read.

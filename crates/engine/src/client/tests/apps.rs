@@ -49,7 +49,7 @@ fn a_publisher_waits_for_its_acknowledgement() {
     bench.answer(&first, r#"{"stream":"ORDERS","seq":1}"#);
     let second = bench.request();
     assert_eq!(&*second.subject, "orders.eu", "it was due and follows at once");
-    assert_eq!(bench.client().program().expect("it has one").counters().acked, 1);
+    assert_eq!(bench.client().app().expect("it has one").counters().acked, 1);
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn a_publisher_repeats_only_what_is_harmless() {
         // No answer comes.
         bench.run(Span::millis(5_100));
         assert_eq!(&*bench.request().text(), text, "ids: {message_ids}");
-        assert_eq!(bench.client().program().expect("it has one").counters().unanswered, 1);
+        assert_eq!(bench.client().app().expect("it has one").counters().unanswered, 1);
     }
 }
 
@@ -114,7 +114,7 @@ fn a_worker_makes_its_consumer_and_works_off_what_comes() {
     let sent_text = bench.sent_text();
     assert!(sent_text[0].starts_with("PUB $JS.ACK.S.c.1.7.1.") && sent_text[0].ends_with(" +ACK"));
     assert!(sent_text[2].starts_with("PUB $JS.API.CONSUMER.MSG.NEXT.S.c "), "{sent_text:?}");
-    assert_eq!(bench.client().program().expect("it has one").counters().finished, 1);
+    assert_eq!(bench.client().app().expect("it has one").counters().finished, 1);
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn a_worker_holds_no_more_than_it_may() {
     for seq in 1..=3 {
         bench.deliver("1", seq, seq, 1);
     }
-    assert_eq!(bench.client().program().expect("it has one").held_tasks().len(), 3);
+    assert_eq!(bench.client().app().expect("it has one").held_tasks().len(), 3);
     assert_eq!(bench.sent_text(), ["UNSUB 1"]);
     bench.run(Span::millis(1_100));
     assert_eq!(bench.sent_text().len(), 1, "two in hand leave no room for three");
@@ -193,7 +193,7 @@ fn a_worker_crashes_before_its_ack_and_comes_back() {
     bench.run(Span::secs(2));
     assert_eq!(bench.sim.state(CLIENT), Some(ProcState::Up));
     assert!(bench.sent_text().iter().any(|sent| sent.contains("CONSUMER.INFO.S.c")));
-    assert_eq!(bench.client().program().expect("it has one").counters().crashes, 1);
+    assert_eq!(bench.client().app().expect("it has one").counters().crashes, 1);
 }
 
 #[test]
@@ -226,7 +226,7 @@ fn a_worker_acknowledges_after_a_reconnect() {
     bench.deliver("1", 7, 1, 1);
     bench.sim.cut(CLIENT, SERVER);
     bench.run(Span::secs(2));
-    assert_eq!(bench.client().program().expect("it has one").counters().finished, 1);
+    assert_eq!(bench.client().app().expect("it has one").counters().finished, 1);
     bench.sent();
     bench.sim.heal(CLIENT, SERVER);
     bench.run(Span::secs(1));
@@ -243,7 +243,7 @@ fn a_worker_of_a_queue_group_takes_what_is_pushed() {
     assert_eq!(bench.sent_text(), ["SUB d c 1"]);
     bench.deliver("1", 7, 1, 1);
     bench.deliver("1", 8, 2, 1);
-    assert_eq!(bench.client().program().expect("it has one").held_tasks().len(), 2);
+    assert_eq!(bench.client().app().expect("it has one").held_tasks().len(), 2);
     bench.run(Span::secs(2));
     assert_eq!(bench.sent_text().iter().filter(|sent| sent.ends_with(" +ACK")).count(), 2);
 }
@@ -258,7 +258,7 @@ fn a_subscriber_listens_and_changes_what_it_listens_to() {
     bench.apply_behaviour(listen("a.>"));
     assert_eq!(bench.sent_text(), ["SUB a.> - 1"]);
     bench.send("1", Message::new("a.b", "x"));
-    assert_eq!(bench.client().program().expect("it has one").counters().received, 1);
+    assert_eq!(bench.client().app().expect("it has one").counters().received, 1);
     bench.apply_behaviour(listen("b.>"));
     assert_eq!(bench.sent_text(), ["UNSUB 1", "SUB b.> - 2"]);
     bench.apply_behaviour(listen("b.>").with_running(false));

@@ -181,7 +181,7 @@ impl Client {
             }
             while let Some((event, happened)) = self.events.pop_front() {
                 let before = cx.because(event);
-                self.run_program(cx, &happened);
+                self.run_app(cx, &happened);
                 cx.because(before);
             }
         }

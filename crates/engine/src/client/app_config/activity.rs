@@ -10,7 +10,7 @@ use super::Task;
 
 /// The purpose of a program's timer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ProgramTimer {
+pub enum AppTimer {
     /// Retry after a failure.
     Again = 1,
     /// Publish the next message.

@@ -3,12 +3,12 @@
 use super::super::kv_app::{Job, KvApp};
 use super::super::value::{self, Value};
 use super::steps::{LIMITS, PERHAPS, TIMES};
-use super::{Entry, Knob, KnobKind};
+use super::{Knob, KnobAccess, KnobKind};
 
 const ALL: &[Job] = &Job::ALL;
 const WRITERS: &[Job] = &[Job::Service, Job::Elector, Job::Counter];
 
-static KV_APP: &[(&[Job], Entry<KvApp>)] = &[
+static KV_APP: &[(&[Job], KnobAccess<KvApp>)] = &[
     (ALL, knob!("running", "Running", KnobKind::Switch, "Switches the app on or off.", running)),
     (ALL, knob!("bucket", "Bucket", KnobKind::Text, "The bucket's name, without KV_.", bucket)),
     (
@@ -66,6 +66,6 @@ static KV_APP: &[(&[Job], Entry<KvApp>)] = &[
 ];
 
 /// Returns the settings for this job.
-pub(super) fn entries(job: Job) -> impl Iterator<Item = &'static Entry<KvApp>> + Clone {
+pub(super) fn entries(job: Job) -> impl Iterator<Item = &'static KnobAccess<KvApp>> + Clone {
     KV_APP.iter().filter(move |(jobs, _)| jobs.contains(&job)).map(|(_, entry)| entry)
 }

@@ -109,8 +109,8 @@ pub enum Event {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Reply {
     /// The program's acts, in order.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub acts: Vec<Act>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty", rename = "acts")]
+    pub effects: Vec<Effect>,
     /// The time of its next timer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<Time>,
@@ -121,18 +121,18 @@ pub struct Reply {
 
 /// An act of a program, with its time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Act {
+pub struct Effect {
     /// The time: that of the request, or a later one after a blocking sleep.
     pub at: Time,
     /// The act.
     #[serde(flatten)]
-    pub kind: ActKind,
+    pub kind: EffectKind,
 }
 
 /// The kind of an act, with its details.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
-pub enum ActKind {
+pub enum EffectKind {
     /// It opens a connection. An address that a server has advertised leads to that server, any other to
     /// the program's region.
     Open {
@@ -220,7 +220,7 @@ pub struct Hint {
     pub correction: Option<Arc<str>>,
 }
 
-impl ActKind {
+impl EffectKind {
     /// Returns whether a program does this while it waits for messages: it pings, or polls a consumer.
     pub fn is_waiting(&self) -> bool {
         let Self::Bytes { bytes, .. } = self else { return false };
@@ -243,7 +243,7 @@ impl Reply {
         }
         let reply: Self = serde_json::from_str(json)
             .map_err(|why| format!("Its runtime gave an answer that cannot be read: {why}."))?;
-        if reply.acts.len() > MAX_ACTS { Err(too_much()) } else { Ok(reply) }
+        if reply.effects.len() > MAX_ACTS { Err(too_much()) } else { Ok(reply) }
     }
 }
 
@@ -251,17 +251,19 @@ impl Reply {
 impl Fold for Reply {
     fn fold(&self, digest: &mut Digest) {
         digest.word(self.until.unwrap_or(Time::MAX).0);
-        for Act { at, kind } in &self.acts {
+        for Effect { at, kind } in &self.effects {
             digest.word(at.0);
             digest.variant(kind);
             match kind {
-                ActKind::Open { conn, .. } | ActKind::Close { conn } => digest.word((*conn).into()),
-                ActKind::Bytes { conn, bytes, .. } => {
+                EffectKind::Open { conn, .. } | EffectKind::Close { conn } => {
+                    digest.word((*conn).into())
+                }
+                EffectKind::Bytes { conn, bytes, .. } => {
                     digest.word((*conn).into());
                     digest.bytes(bytes);
                 }
-                ActKind::Output { stream, .. } => digest.variant(stream),
-                ActKind::Done { fragment, error, .. } => {
+                EffectKind::Output { stream, .. } => digest.variant(stream),
+                EffectKind::Done { fragment, error, .. } => {
                     digest.word(u64::from(*fragment) << 1 | u64::from(error.is_some()));
                 }
             }

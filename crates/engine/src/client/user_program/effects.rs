@@ -7,7 +7,7 @@ use crate::client::{Context, Note};
 use crate::kernel::Span;
 
 use super::output::at_most;
-use super::protocol::{Act, ActKind};
+use super::protocol::{Effect, EffectKind};
 use super::{Failure, Hint, ProgramNote, Reply, Source, Stream, UserProgram};
 
 /// The most bytes that are sent in one step …
@@ -30,7 +30,7 @@ impl UserProgram {
         }
         memory.until = reply.until.map(|at| at.max(cx.now() + SOONEST));
         memory.waits = reply.waits;
-        memory.acts.extend(reply.acts.iter().cloned());
+        memory.effects.extend(reply.effects.iter().cloned());
         if let Some(cause) = memory.cause {
             cx.because(cause);
         }
@@ -42,27 +42,30 @@ impl UserProgram {
         let now = cx.now();
         let mut room = STEP_BYTES;
         for _ in 0..STEP_ACTS {
-            let acts = &mut self.memory.acts;
-            let Some(mut act) = acts.pop_front_if(|act| act.at <= now && room > 0) else { break };
-            if let ActKind::Bytes { conn, bytes, source } = &mut act.kind {
+            let effects = &mut self.memory.effects;
+            let Some(mut effect) = effects.pop_front_if(|effect| effect.at <= now && room > 0)
+            else {
+                break;
+            };
+            if let EffectKind::Bytes { conn, bytes, source } = &mut effect.kind {
                 if bytes.len() > room {
                     let conn = *conn;
                     let source = *source;
-                    let kind = ActKind::Bytes { conn, bytes: bytes.split_off(room), source };
-                    acts.push_front(Act { at: now, kind });
+                    let kind = EffectKind::Bytes { conn, bytes: bytes.split_off(room), source };
+                    effects.push_front(Effect { at: now, kind });
                 }
                 room -= bytes.len();
             }
-            self.act(cx, act.kind);
+            self.execute(cx, effect.kind);
         }
     }
 
-    fn act(&mut self, cx: &mut Context<'_>, act: ActKind) {
-        if !act.is_waiting() {
+    fn execute(&mut self, cx: &mut Context<'_>, effect: EffectKind) {
+        if !effect.is_waiting() {
             self.memory.active_at = cx.now();
         }
-        match act {
-            ActKind::Open { conn, host, port } => {
+        match effect {
+            EffectKind::Open { conn, host, port } => {
                 if self.sockets.open(cx, conn, &host)
                     && !std::mem::replace(&mut self.knows_region, true)
                 {
@@ -72,7 +75,7 @@ impl UserProgram {
                         .note(&format!("{host}:{port} leads to the simulated cluster {region}."));
                 }
             }
-            ActKind::Bytes { conn, bytes, source } => {
+            EffectKind::Bytes { conn, bytes, source } => {
                 let before = cx.cause();
                 if let Some(Source { fragment, line }) = source {
                     let note = cx.note(Note::Program(ProgramNote::Sends { fragment, line }));
@@ -81,14 +84,16 @@ impl UserProgram {
                 self.sockets.send(cx, conn, &bytes);
                 cx.because(before);
             }
-            ActKind::Close { conn } => self.sockets.close(cx, conn),
-            ActKind::Output { stream, text } => {
+            EffectKind::Close { conn } => self.sockets.close(cx, conn),
+            EffectKind::Output { stream, text } => {
                 self.output.push(stream, &text);
                 if stream == Stream::Stdout {
                     cx.note(Note::Program(ProgramNote::Prints(text)));
                 }
             }
-            ActKind::Done { fragment, error, hint } => self.end_fragment(cx, fragment, error, hint),
+            EffectKind::Done { fragment, error, hint } => {
+                self.end_fragment(cx, fragment, error, hint)
+            }
         }
     }
 

@@ -4,7 +4,7 @@
 /// Creates an entry of a table.
 macro_rules! knob {
     ($name:literal, $label:literal, $kind:expr, $help:literal, $get:expr, $set:expr) => {
-        Entry {
+        KnobAccess {
             knob: Knob { name: $name, label: $label, help: $help, kind: $kind },
             get: $get,
             set: $set,
@@ -112,17 +112,17 @@ impl KnobKind {
 }
 
 /// A setting, with the functions that read and write it.
-struct Entry<T: 'static> {
+struct KnobAccess<T: 'static> {
     knob: Knob,
     get: fn(&T) -> String,
     set: fn(&mut T, &str) -> Result<(), String>,
 }
 
 fn find<'a, T>(
-    mut table: impl Iterator<Item = &'a Entry<T>> + Clone,
+    mut table: impl Iterator<Item = &'a KnobAccess<T>> + Clone,
     kind: &str,
     name: &str,
-) -> Result<&'a Entry<T>, String> {
+) -> Result<&'a KnobAccess<T>, String> {
     let names = table.clone().map(|entry| entry.knob.name);
     table.find(|entry| entry.knob.is_called(name)).ok_or_else(|| {
         let names: Vec<&str> = names.collect();

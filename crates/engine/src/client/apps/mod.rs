@@ -7,7 +7,7 @@ mod worker;
 
 use std::sync::Arc;
 
-use crate::client::behaviour::{Activity, Behaviour, Counters, KvAppData, ProgramTimer, Task};
+use crate::client::app_config::{Activity, AppTimer, Behaviour, Counters, KvAppData, Task};
 use crate::client::{Client, Context, Note, OpId, Outcome, Timer};
 use crate::kernel::{Span, TimerId};
 use crate::nats::Message;
@@ -24,12 +24,12 @@ pub(in crate::client) enum AppEvent {
     /// One of its watches has delivered all initial values.
     CaughtUp,
     /// A timer fired.
-    ProgramTimer(ProgramTimer, u64),
+    AppTimer(AppTimer, u64),
 }
 
 /// A behaviour and its state.
 #[derive(Debug, Clone)]
-pub struct Program {
+pub struct App {
     behaviour: Arc<Behaviour>,
     state: State,
     counters: Counters,
@@ -58,7 +58,7 @@ impl State {
     }
 }
 
-impl Program {
+impl App {
     fn new(behaviour: Behaviour) -> Self {
         Self {
             state: State::of(&behaviour),
@@ -164,7 +164,7 @@ struct Running<'a, State, Settings> {
 impl Client {
     /// Returns its current activity, if it has a behaviour.
     pub fn activity(&self) -> Option<Activity> {
-        Some(match self.program()?.activity()? {
+        Some(match self.app()?.activity()? {
             Activity::Idle | Activity::Says { .. } | Activity::Preparing { .. }
                 if self.connection.connected_to().is_none() =>
             {
@@ -181,31 +181,31 @@ impl Client {
         behaviour: Behaviour,
     ) {
         let before = self.set_behaviour(behaviour);
-        let Some(program) = self.program.as_deref() else { return };
-        let behaviour = Arc::clone(&program.behaviour);
+        let Some(app) = self.app.as_deref() else { return };
+        let behaviour = Arc::clone(&app.behaviour);
         let changes =
             before.as_ref().map_or_else(Vec::new, |before| before.changed_settings(&behaviour));
         let note = cx.note(Note::BehaviourChanged { behaviour, changes });
         let cause = cx.because(note);
-        self.run_program(cx, &AppEvent::Configured(before));
+        self.run_app(cx, &AppEvent::Configured(before));
         cx.because(cause);
     }
 
     /// Sets its behaviour without applying it, and returns the previous one.
     pub(crate) fn set_behaviour(&mut self, behaviour: Behaviour) -> Option<Arc<Behaviour>> {
-        let Some(program) = &mut self.program else {
-            self.program = Some(Box::new(Program::new(behaviour)));
+        let Some(app) = &mut self.app else {
+            self.app = Some(Box::new(App::new(behaviour)));
             return None;
         };
-        Some(std::mem::replace(&mut program.behaviour, Arc::new(behaviour)))
+        Some(std::mem::replace(&mut app.behaviour, Arc::new(behaviour)))
     }
 
     /// Lets the program handle an event. It is taken out of the client meanwhile, so that it can use the
     /// client.
-    pub(in crate::client) fn run_program(&mut self, cx: &mut Context<'_>, event: &AppEvent) {
-        let Some(mut program) = self.program.take() else { return };
-        program.on_event(self, cx, event);
-        self.program = Some(program);
+    pub(in crate::client) fn run_app(&mut self, cx: &mut Context<'_>, event: &AppEvent) {
+        let Some(mut app) = self.app.take() else { return };
+        app.on_event(self, cx, event);
+        self.app = Some(app);
     }
 }
 
@@ -215,9 +215,9 @@ struct Timers(u64);
 
 impl Timers {
     /// Sets a timer. The caller keeps its number: only the last timer of a kind counts.
-    fn set(&mut self, cx: &mut Context<'_>, after: Span, alarm: ProgramTimer) -> Pending {
+    fn set(&mut self, cx: &mut Context<'_>, after: Span, alarm: AppTimer) -> Pending {
         self.0 += 1;
-        let timer = cx.set_timer(after, Timer::Program(alarm, self.0));
+        let timer = cx.set_timer(after, Timer::App(alarm, self.0));
         Pending { number: self.0, timer }
     }
 }

@@ -9,7 +9,7 @@ use crate::nats::protocol::ClientOp;
 use super::check::check;
 use super::consume::ConsumeState;
 use super::open_op::{Next, OpenOp, Progress};
-use super::scripts::Composite;
+use super::operations::Composite;
 use super::transfer::{Backups, Transfer};
 use super::{API_TIMEOUT, AppEvent, Call, Client, Context, Note, OpId, OpRecord, Outcome};
 

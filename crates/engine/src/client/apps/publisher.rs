@@ -1,6 +1,6 @@
 //! The program of a publisher: it publishes messages at a steady rate.
 
-use crate::client::behaviour::{Activity, Counters, ProgramTimer, Publisher};
+use crate::client::app_config::{Activity, AppTimer, Counters, Publisher};
 use crate::client::publish::is_error;
 use crate::client::{Call, Context, Draft, OpId, Outcome, template};
 use crate::kernel::{Span, Time};
@@ -72,19 +72,19 @@ impl RunningPublisher<'_> {
     }
 
     fn publish_after(&mut self, cx: &mut Context<'_>, wait: Span) {
-        self.state.next = Some(self.timers.set(cx, wait, ProgramTimer::Publish));
+        self.state.next = Some(self.timers.set(cx, wait, AppTimer::Publish));
     }
 
     pub(super) fn on_event(&mut self, cx: &mut Context<'_>, event: &AppEvent) {
         match event {
             AppEvent::Configured(_) => self.reconfigure(cx),
-            AppEvent::ProgramTimer(ProgramTimer::Publish, number) => {
+            AppEvent::AppTimer(AppTimer::Publish, number) => {
                 if Pending::fired(&mut self.state.next, *number) {
                     self.publish_next(cx);
                 }
             }
             AppEvent::Ended { op, outcome } => self.published(cx, *op, outcome),
-            AppEvent::Message { .. } | AppEvent::CaughtUp | AppEvent::ProgramTimer(..) => {}
+            AppEvent::Message { .. } | AppEvent::CaughtUp | AppEvent::AppTimer(..) => {}
         }
     }
 

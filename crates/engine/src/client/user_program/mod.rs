@@ -4,7 +4,7 @@
 //! worker's reply comes back as an input (see [`protocol`]). So the process has all that can be seen of the
 //! program: its code, connections and output.
 
-mod acts;
+mod effects;
 mod input;
 mod output;
 pub mod protocol;
@@ -19,7 +19,7 @@ use crate::nats::protocol::ServerOp;
 
 use super::object::Content;
 use super::{Context, Timer};
-use protocol::{Act, Event, Request};
+use protocol::{Effect, Event, Request};
 use sockets::Sockets;
 
 pub use super::note::ProgramNote;
@@ -66,7 +66,7 @@ struct Memory {
     /// The number of fragments that have begun.
     begun: usize,
     /// The acts whose time has not come yet.
-    acts: VecDeque<Act>,
+    effects: VecDeque<Effect>,
     until: Option<Time>,
     waits: Option<Source>,
     /// The timer that is set, and its time.
@@ -165,9 +165,9 @@ impl UserProgram {
     /// Returns whether it goes on by itself soon. One that only waits for messages does not, even if it
     /// pings, polls a consumer, or sleeps in a loop.
     pub fn is_busy(&self, now: Time) -> bool {
-        let Memory { until, active_at, acts, .. } = &self.memory;
+        let Memory { until, active_at, effects, .. } = &self.memory;
         let quiet_at = *active_at + if self.is_running() { PATIENCE } else { LINGERS };
-        let goes_on = until.is_some_and(|at| at <= quiet_at) || !acts.is_empty();
+        let goes_on = until.is_some_and(|at| at <= quiet_at) || !effects.is_empty();
         let reacts = self.is_running() && self.is_awake(now) && now <= quiet_at;
         !self.is_stalled(now) && (goes_on || reacts || self.is_fresh(now))
     }
@@ -247,7 +247,7 @@ impl UserProgram {
             // A timer that has waited while the process was frozen may not be the current one.
             cx.cancel_timer(timer);
         }
-        if !self.memory.acts.is_empty() {
+        if !self.memory.effects.is_empty() {
             self.perform(cx);
         } else if self.next_alarm(cx.now()).is_some_and(|at| at <= cx.now()) {
             self.ask(cx);
@@ -324,10 +324,10 @@ impl UserProgram {
 
     /// Returns the time at which it acts or asks for a turn next.
     fn next_alarm(&self, now: Time) -> Option<Time> {
-        let Memory { turns, acts, events, until, .. } = &self.memory;
-        match acts.front() {
+        let Memory { turns, effects, events, until, .. } = &self.memory;
+        match effects.front() {
             _ if turns.due().is_some() => None,
-            Some(act) => Some(act.at.max(now)),
+            Some(effect) => Some(effect.at.max(now)),
             None if !events.is_empty() || self.sockets.has_events() => Some(now),
             None => until.map(|at| at.max(now)),
         }

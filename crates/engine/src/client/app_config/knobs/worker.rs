@@ -5,9 +5,9 @@ use crate::client::ConsumerDraft;
 use super::super::Worker;
 use super::super::value::{self, Value};
 use super::steps::{CHANCES, COUNTS, LIMITS, PERHAPS, TIMES};
-use super::{Entry, Knob, KnobKind};
+use super::{Knob, KnobAccess, KnobKind};
 
-pub(super) static WORKER: &[Entry<Worker>] = &[
+pub(super) static WORKER: &[KnobAccess<Worker>] = &[
     knob!("running", "Running", KnobKind::Switch, "Switches the app on or off.", running),
     knob!("stream", "Stream", KnobKind::Text, "The stream it gets its messages from.", stream),
     knob!(

@@ -3,9 +3,9 @@
 use super::super::Publisher;
 use super::super::value::{self, Value};
 use super::steps::{LIMITS, TIMES};
-use super::{Entry, Knob, KnobKind};
+use super::{Knob, KnobAccess, KnobKind};
 
-pub(super) static PUBLISHER: &[Entry<Publisher>] = &[
+pub(super) static PUBLISHER: &[KnobAccess<Publisher>] = &[
     knob!("running", "Running", KnobKind::Switch, "Switches the app on or off.", running),
     knob!(
         "subject",

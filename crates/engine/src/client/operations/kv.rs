@@ -4,7 +4,7 @@
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
-use crate::client::kv::{Bucket, Entry, KvError, KvResult, Op, OpKind, Operation};
+use crate::client::kv::{Bucket, KvEntry, KvError, KvResult, Op, OpKind, Operation};
 use crate::client::{Call, Deliver, Dialect, Outcome, ReadOptions};
 use crate::kernel::Span;
 use crate::nats::Message;
@@ -155,7 +155,7 @@ pub(super) fn entry(
     known: &BoundBucket,
     key: &str,
     revision: Option<u64>,
-) -> StepResult<Result<Entry>> {
+) -> StepResult<Result<KvEntry>> {
     let stream = op.stream();
     let subject = format!("{}{key}", known.reads);
     // Both clients treat revision 0 as the last one.
@@ -174,13 +174,13 @@ pub(super) fn entry(
                 let error = ApiError { code, err_code: 0, description };
                 return Ok(Err(KvError::Api(error)));
             }
-            None => Entry::direct(message, op.dialect),
+            None => KvEntry::direct(message, op.dialect),
         }
     } else {
         let body = by_seq.unwrap_or_else(|| json!({ "last_by_subj": subject }).to_string());
         let message = script.api(&format!("STREAM.MSG.GET.{stream}"), body)?;
         match answer::<MsgGetResponse>(message) {
-            Ok(stored) => stored.message.and_then(|raw| Entry::raw(&raw, op.dialect)),
+            Ok(stored) => stored.message.and_then(|raw| KvEntry::raw(&raw, op.dialect)),
             Err(KvError::Api(error)) if error.err_code == ApiError::NO_MESSAGE_FOUND.err_code => {
                 return Ok(Err(KvError::KeyNotFound));
             }
@@ -195,7 +195,7 @@ pub(super) fn entry(
             Dialect::Go => KvError::KeyNotFound,
         }));
     }
-    Ok(Ok(Entry { key: key.to_owned(), ..entry }))
+    Ok(Ok(KvEntry { key: key.to_owned(), ..entry }))
 }
 
 fn get(op: &Op, script: &mut Script<'_>) -> StepResult<KvResult> {
@@ -238,8 +238,8 @@ pub(super) fn ordered(
 }
 
 /// Returns the entries in the messages of a reader.
-pub(super) fn entries(op: &Op, messages: &[Message]) -> Vec<Entry> {
-    messages.iter().filter_map(|message| Entry::delivered(&op.bucket, message)).collect()
+pub(super) fn entries(op: &Op, messages: &[Message]) -> Vec<KvEntry> {
+    messages.iter().filter_map(|message| KvEntry::delivered(&op.bucket, message)).collect()
 }
 
 /// Returns the settings of a reader that ends with the last existing message.
