@@ -33,7 +33,8 @@ pub(crate) fn bridge(sh: &Shell) -> Result<()> {
         sh,
         "{python} tests/conformance/check.py --spawn {spawn} --ready READY --fault-cmd {fault}"
     )
-    .args(["--jobs", "4", "--attempts", "1", "--quiet"])
+    // The cases mostly wait for timers, and the bridge needs little CPU.
+    .args(["--jobs", "12", "--attempts", "1", "--quiet"])
     .run()?;
     Ok(())
 }

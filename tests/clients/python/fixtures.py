@@ -36,13 +36,19 @@ def creatable_config(config):
     return {k: v for k, v in config.items() if k not in ("metadata", "sealed")}
 
 
-async def delete_streams(nc):
-    """No streams are left."""
+async def delete_streams(*connections):
+    """Deletes all streams, in the clusters of these connections at the same time."""
+    await asyncio.gather(*map(_delete_streams, connections))
+
+
+async def _delete_streams(nc):
     # A busy cluster may name a stream once more that is being deleted, or not yet one that was just made.
     quiet = 0
-    while quiet < 3:
+    while True:
         names = (await api(nc, "STREAM.NAMES"))["streams"] or []
         quiet = 0 if names else quiet + 1
+        if quiet == 3:
+            return
         for name in names:
             answer = await nc.request("$JS.API.STREAM.DELETE." + name, b"", timeout=10)
             if json.loads(answer.data).get("error", {}).get("code", 404) != 404:

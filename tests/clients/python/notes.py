@@ -12,6 +12,8 @@ import nats
 from nats.js import errors
 from nats.js.api import ExternalStream, ObjectMeta, StreamSource
 
+from fixtures import delete_streams
+
 # How the first form of each note fails: with this exception, because its value is empty (None), or because
 # this does not hold afterwards.
 FAILS = {
@@ -109,15 +111,14 @@ async def works(urls, note, form):
         await leaf.close()
 
 
-async def check(home, leaf, delete_streams, note):
+async def check(home, leaf, note):
     """Whether a note is right. A busy cluster may not answer in time: a wrong one fails in every attempt."""
     warnings.simplefilter("ignore", RuntimeWarning)  # a call that is not awaited is what some notes are about
     for _ in range(3):
         found = []
         for form in ("seen", "right"):
             try:
-                for each in (home, leaf):
-                    await delete_streams(each)
+                await delete_streams(home, leaf)
                 found.append(await works([each.connected_url.geturl() for each in (home, leaf)], note, form))
             except Exception as error:
                 print(f"    {form}: {error!r}")

@@ -4,6 +4,8 @@
 
 Each program finds what the lesson's world had at that moment: the streams with their messages and consumers.
 It runs as it is shown. Afterwards the server must have what the program says it makes.
+
+It runs one program for each kind of call, in every language; with FULL=1 it runs them all.
 """
 
 import asyncio
@@ -170,8 +172,7 @@ async def run(nc, connections, snippet, language, runner):
     target = parse(snippet["shows"])
     if snippet["python"] is None:
         raise AssertionError("there is nothing to show at this moment")
-    for each in connections:
-        await delete_streams(each)
+    await delete_streams(*connections)
     await set_up(nc, js, snippet, target)
     if target.kind == "Object" and target.fields["call"] == "Put":
         # The file that the snippet opens, in the folder where it runs.
@@ -237,6 +238,17 @@ async def run_with_attempts(nc, connections, snippet, language, runner):
                 raise
 
 
+def select(snippets):
+    """Returns the first snippet for each call and each way of checking it, or all of them in a full run."""
+    if os.environ.get("FULL") == "1":
+        return snippets
+    first = {}
+    for snippet in snippets:
+        target = parse(snippet["shows"])
+        first.setdefault((snippet["title"], target.kind, is_broken(snippet, target)), snippet)
+    return list(first.values())
+
+
 async def main():
     program, shown, rust = [os.path.abspath(path) for path in sys.argv[1:]]
     with open(os.path.join(shown, "snippets.json"), encoding="utf-8") as f:
@@ -260,7 +272,7 @@ async def main():
                 cluster.wait()
             home, other = [await connect(cluster) for cluster in clusters]
             await home.subscribe("svc.>", cb=answer)
-            for snippet in manifest["snippets"]:
+            for snippet in select(manifest["snippets"]):
                 at_home = cluster_of(snippet, parse(snippet["shows"])) == snippet["home"]
                 # In the other languages, the same program runs once.
                 for language in ["python"] if snippet["again"] else runners:
@@ -274,7 +286,7 @@ async def main():
                         wrong.append(f"{what}, program {snippet['number']}: {error!r}")
             for note in manifest["notes"]:
                 count += 1
-                if await notes.check(home, other, delete_streams, note):
+                if await notes.check(home, other, note):
                     print("ok     note  ", note["seen"], flush=True)
                 else:
                     wrong.append("note   " + note["seen"])
