@@ -13,7 +13,7 @@ from goldenlib import fields
 from goldenlib.play import Difference, Unplayable
 
 DIFFERENT = Difference("step 1: the answers differ", None)
-SRC = os.path.join(versus.HERE, "..", "..", "src")
+SRC = os.path.join(versus.HERE, "..", "..", "crates", "engine", "src")
 
 
 def at_step(step):
