@@ -18,7 +18,7 @@ use windtunnel_engine::nats::go_json::is_default;
 use windtunnel_engine::world::what_if::{Change, Run};
 use windtunnel_engine::world::{Input, Role, Topology, TopologyError, World, scenes};
 
-/// The version of links; this engine also reads the earlier ones, whose digests were computed in another way.
+/// The version of links that this page writes, and the only one that it reads.
 pub const VERSION: u32 = 3;
 /// The maximum number of characters of a link.
 const MAX_CHARS: usize = 65_536;
@@ -45,7 +45,7 @@ pub struct Link {
     /// The position that is shown.
     #[serde(rename = "p")]
     pub position: u64,
-    /// The digest of the world there, in hexadecimal; empty if an earlier version computed it.
+    /// The digest of the world there, in hexadecimal; empty if the world is not to be compared.
     #[serde(rename = "d")]
     digest: String,
     /// The place in the lesson in which it was made, if any.
@@ -119,9 +119,15 @@ struct InputDelta(u64, u64, Input);
 /// The reason why a link cannot be opened.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LinkError {
+    /// Its version is no longer read.
+    #[error(
+        "this link was made by an older version ({0}; this page reads only version {VERSION}); \
+         ask for a new link"
+    )]
+    OlderVersion(u32),
     /// It has an unknown version.
     #[error(
-        "this link was made by a newer version ({found:?}; this page reads versions up to \
+        "this link was made by a newer version ({found:?}; this page reads only version \
          {VERSION}); open it on the page it came from"
     )]
     OtherVersion {
@@ -243,15 +249,14 @@ impl Link {
             return Err(LinkError::TooLong(text.len()));
         }
         let (version, body) = text.split_once('.').ok_or(LinkError::Damaged)?;
-        if !(1..=VERSION).any(|known| version == known.to_string()) {
+        if let Ok(older @ 1..VERSION) = version.parse() {
+            return Err(LinkError::OlderVersion(older));
+        }
+        if version != VERSION.to_string() {
             let found = version.chars().take(20).collect();
             return Err(LinkError::OtherVersion { found });
         }
-        let mut link: Self = unpack(body).ok_or(LinkError::Damaged)?;
-        if version != VERSION.to_string() {
-            link.digest.clear();
-        }
-        Ok(link)
+        unpack(body).ok_or(LinkError::Damaged)
     }
 
     /// Returns the world it begins with.
@@ -386,13 +391,21 @@ mod tests {
     }
 
     #[test]
-    fn the_digest_of_an_earlier_version_is_not_compared() {
+    fn another_digest_is_noticed() {
         let link = link_of(&session());
         let other = Link { digest: "0".repeat(16), ..link.clone() };
         let world = open(&link);
         assert!(!Link::decode(&other.encode()).unwrap().is_reproduced_by(&world));
-        let earlier = other.encode().replacen('3', "1", 1);
-        assert!(Link::decode(&earlier).unwrap().is_reproduced_by(&world));
+    }
+
+    #[test]
+    fn a_link_of_an_older_version_is_refused() {
+        let body = pack(&link_of(&session()));
+        for version in [1, 2] {
+            let error = Link::decode(&format!("{version}.{body}")).unwrap_err();
+            assert_eq!(error, LinkError::OlderVersion(version));
+            assert!(error.to_string().contains("made by an older version"), "{error}");
+        }
     }
 
     #[test]
@@ -401,11 +414,11 @@ mod tests {
         let body = text.split_once('.').unwrap().1;
         let other = Link::decode(&format!("7.{body}")).unwrap_err();
         assert_eq!(other, LinkError::OtherVersion { found: "7".to_owned() });
-        assert!(other.to_string().contains("this page reads versions up to 3"), "{other}");
+        assert!(other.to_string().contains("this page reads only version 3"), "{other}");
         let cut = &text[..text.len() / 2];
         assert_eq!(Link::decode(cut).unwrap_err(), LinkError::Damaged);
         assert_eq!(Link::decode("nonsense").unwrap_err(), LinkError::Damaged);
-        let long = "1.".to_owned() + &"A".repeat(MAX_CHARS);
+        let long = "3.".to_owned() + &"A".repeat(MAX_CHARS);
         assert_eq!(Link::decode(&long).unwrap_err(), LinkError::TooLong(MAX_CHARS + 2));
         let mut link = link_of(&session());
         link.scene = SceneRef::Named("nowhere".to_owned());
@@ -420,7 +433,7 @@ mod tests {
         #[test]
         fn no_text_is_too_much(text in ".{0,300}", body in "[A-Za-z0-9_-]{0,300}") {
             let _ = Link::decode(&text);
-            let _ = Link::decode(&format!("1.{body}"));
+            let _ = Link::decode(&format!("{VERSION}.{body}"));
         }
     }
 }

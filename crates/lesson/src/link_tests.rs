@@ -71,7 +71,7 @@ fn a_what_if_without_a_change_repeats_an_old_link_exactly() {
         let link = Link::decode(text).unwrap();
         let script = Arc::new(Analysis::new(link.run().unwrap()).unwrap().finish());
         let repeated = Repeat::new(Arc::clone(&script), None).unwrap().finish();
-        // Not their times: a link of an earlier version can name one that has passed at its position.
+        // Not their times: a link that an earlier engine made can name one that has passed at its position.
         let [is, was] = [&repeated.run, &script.run].map(|run| {
             run.inputs.iter().map(|logged| (logged.position, &logged.input)).collect::<Vec<_>>()
         });

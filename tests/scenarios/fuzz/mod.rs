@@ -15,7 +15,7 @@ use windtunnel_engine::jetstream::backup::Backup;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
 use windtunnel_engine::world::{Topology, World, scenes};
-use windtunnel_lesson::link::Link;
+use windtunnel_lesson::link::{Link, VERSION};
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
 use windtunnel_testing::fuzzer::Target;
 use windtunnel_view::Player;
@@ -144,7 +144,7 @@ fn lesson() {
 fn link() {
     let run = |input: &[u8]| {
         let _ = Link::decode(&String::from_utf8_lossy(input));
-        let text = format!("2.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(input, 1)));
+        let text = format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(input, 1)));
         let Ok(link) = Link::decode(&text) else { return false };
         let Ok(world) = link.world() else { return false };
         // Opened like on the page, but not played as far.
