@@ -16,7 +16,6 @@
 
 mod chance;
 mod change;
-mod chart;
 mod columns;
 pub mod commands;
 mod complete;

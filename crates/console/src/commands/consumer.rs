@@ -1,16 +1,16 @@
 //! Consumers: create, change, look at, take messages from, remove.
 
+use crate::scripts::balance;
 use crate::scripts::consumer::{change, list, state, take};
-use crate::scripts::{balance, graph};
 
-use super::stream::{ALL, FILE, GRAPH_HELP};
+use super::stream::{ALL, FILE};
 use super::{Arg, Command, Flag, Kind, Verb};
 
 pub(super) const CONSUMER: Command = Command {
     aliases: &["con", "obs", "c"],
     subs: &[
         ADD, EDIT, LS, FIND, INFO, STATE, RM, COPY, NEXT, SUB, PAUSE, UNPIN, RESUME, RESET, REPORT,
-        GRAPH, CLUSTER,
+        CLUSTER,
     ],
     flags: &[&[ALL]],
     ..Command::new("consumer", "Work with consumers", &[])
@@ -269,12 +269,6 @@ const REPORT: Command = Command {
         Flag::new("leaders", Kind::Switch, "Count the consumers that each server leads").short('l'),
     ]],
     ..Command::new("report", "Compare the consumers of a stream", &[])
-};
-
-const GRAPH: Command = Command {
-    script: Some(graph::of_consumer),
-    args: &[STREAM, CONSUMER_NAME],
-    ..Command::new("graph", "Draw a consumer's deliveries and acks, every second", GRAPH_HELP)
 };
 
 const CLUSTER: Command = Command {

@@ -1,7 +1,7 @@
 //! Streams: create, change, look at, read, empty, remove.
 
 use crate::scripts::{
-    balance, cluster, graph, stream_backup, stream_change, stream_find, stream_list, stream_read,
+    balance, cluster, stream_backup, stream_change, stream_find, stream_list, stream_read,
 };
 
 use super::{Arg, Command, Flag, Kind, Verb};
@@ -10,7 +10,7 @@ pub(super) const STREAM: Command = Command {
     aliases: &["str", "st", "ms", "s"],
     subs: &[
         ADD, LS, REPORT, FIND, INFO, STATE, SUBJECTS, EDIT, RM, PURGE, COPY, RMM, VIEW, GET, SEAL,
-        GAPS, GRAPH, BACKUP, RESTORE, CLUSTER,
+        GAPS, BACKUP, RESTORE, CLUSTER,
     ],
     flags: &[&[ALL]],
     ..Command::new("stream", "Work with streams", &[])
@@ -323,18 +323,6 @@ const GAPS: Command = Command {
     ]],
     ..Command::new("gaps", "List the gaps that removed messages left", &[])
 };
-
-const GRAPH: Command = Command {
-    script: Some(graph::of_stream),
-    args: &[NAME],
-    ..Command::new("graph", "Draw what a stream stores and removes, every second", GRAPH_HELP)
-};
-
-/// The help on how `graph` differs from the real CLI.
-pub(super) const GRAPH_HELP: &[&str] = &[
-    "It draws a new value every second until you press Ctrl+C, and shows the last 60. After 300",
-    "values it ends; the real CLI continues.",
-];
 
 const PROGRESS: Flag = Flag::new("progress", Kind::Toggle, "Ignored: you can watch the chunks");
 

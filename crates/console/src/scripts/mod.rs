@@ -10,7 +10,6 @@ mod config;
 pub(super) mod consumer;
 mod differences;
 pub(super) mod events;
-pub(super) mod graph;
 mod invocation;
 pub(super) mod kv;
 pub(super) mod mapping;

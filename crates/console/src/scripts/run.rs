@@ -173,11 +173,6 @@ impl<'a> Run<'a> {
         self.used
     }
 
-    /// Returns the number of operations that the script has not used yet.
-    pub(crate) fn unused_ops(&self) -> usize {
-        self.ops.len().saturating_sub(self.used)
-    }
-
     /// Marks the script as running until it is interrupted, though each of its operations ends by itself.
     pub(crate) fn set_continuous(&mut self) {
         self.goes_on = true;
@@ -299,11 +294,7 @@ impl<'a> Run<'a> {
     }
 
     /// Calls the JetStream API and returns the outcome.
-    pub(crate) fn request(
-        &mut self,
-        endpoint: &str,
-        body: impl Into<String>,
-    ) -> ScriptResult<&'a Outcome> {
+    fn request(&mut self, endpoint: &str, body: impl Into<String>) -> ScriptResult<&'a Outcome> {
         let subject = match self.domain {
             Some(domain) => format!("$JS.{domain}.API.{endpoint}"),
             None => format!("$JS.API.{endpoint}"),
@@ -333,7 +324,7 @@ impl<'a> Run<'a> {
 }
 
 /// Reads an answer of the API, which may be an error.
-pub(super) fn decode<T: DeserializeOwned>(reply: &Message) -> Result<T, String> {
+fn decode<T: DeserializeOwned>(reply: &Message) -> Result<T, String> {
     let answer = answer(reply)?;
     T::deserialize(answer).map_err(|why| why.to_string())
 }

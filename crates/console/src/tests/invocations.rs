@@ -52,7 +52,6 @@ const LINES: &[(&str, &str)] = &[
     ("nats stream purge ORDERS --subject orders.new --keep 1 -f", "Purged"),
     ("nats stream purge ORDERS --seq 1 -f", "Purged 0 messages from ORDERS"),
     ("nats stream cluster step-down ORDERS", "New leader elected"),
-    ("nats stream graph ORDERS", "Stream Statistics for ORDERS"),
     ("nats stream cluster balance --server-name n", " streams."),
     ("nats stream seal JOBS -f", "Sealed: true"),
     ("nats stream rm JOBS -f", "Stream JOBS was removed"),
@@ -132,7 +131,6 @@ const CONSUMERS: &[(&str, &str)] = &[
     ("nats consumer pause ORDERS worker 1h -f", "Paused ORDERS > worker until 2026-01-05 10:00:"),
     ("nats consumer resume ORDERS worker -f", "was resumed while previously paused until"),
     ("nats consumer cluster step-down ORDERS worker", "New leader elected"),
-    ("nats consumer graph ORDERS worker", "Consumer Statistics for ORDERS > worker"),
     ("nats consumer cluster balance ORDERS --pull", "Balanced "),
     ("nats consumer rm ORDERS other -f", "Consumer ORDERS > other was removed"),
     ("nats bench js fetch --stream ORDERS --msgs 10 --batch 4", "durable consumer (fetch) stats:"),
@@ -200,5 +198,16 @@ fn what_is_not_here_is_refused_with_a_way_out() {
         ),
     ] {
         assert_eq!(parse(line).expect_err(line).lines().join("\n"), expected);
+    }
+}
+
+#[test]
+fn a_graph_is_not_simulated_and_points_to_the_results() {
+    let mut console = TestConsole::new();
+    for line in ["nats stream graph ORDERS", "nats consumer graph ORDERS worker"] {
+        let (text, state) = console.types(line);
+        assert_eq!(state, State::Failed, "{text}");
+        assert!(text.contains("is not part of this simulation"), "{text}");
+        assert!(text.contains("The tab Results has charts"), "{text}");
     }
 }

@@ -5,7 +5,7 @@ mod backup;
 mod balance;
 mod fault;
 mod forms;
-mod graph;
+mod interrupt;
 mod invocations;
 mod kv;
 mod mirrors;
@@ -30,6 +30,22 @@ impl TestConsole {
     fn new() -> Self {
         let world = World::new(scenes::one_order()).expect("a scene");
         Self { world, session: Session::new("cli") }
+    }
+
+    /// Lets time pass, giving the world the inputs of running lines.
+    fn waits(&mut self, span: Span) {
+        let end = self.world.now() + span;
+        loop {
+            for input in self.session.poll(&self.world) {
+                self.world.try_apply_input(&input).expect("what a line needs");
+            }
+            if self.world.now() >= end {
+                return;
+            }
+            let next = (self.world.now() + Span::millis(50)).min(end);
+            let wakes = self.session.wakes_at(&self.world);
+            self.world.run_until(wakes.map_or(next, |at| at.min(next)));
+        }
     }
 
     /// Types a line, waits until it ends or listens, and returns its output.
