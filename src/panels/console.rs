@@ -6,18 +6,34 @@ use leptos::html::{Div, Textarea};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use windtunnel_console::{LineKind, State};
+use windtunnel_console::{Line, LineKind, State};
 use windtunnel_engine::client::object::File;
+use windtunnel_view::drawer::DrawerTab;
 
 use crate::actions::command_link::with_command_links;
 use crate::browser::download::save;
 use crate::browser::focus;
+use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
+use crate::state::panels::Panels;
 
 use super::console_question::{give_files, question, waiting};
 
 /// The most lines of a pasted block that the input shows at once.
 const MOST_ROWS: usize = 5;
+
+/// A typed line with its output, as it is drawn.
+#[derive(Clone, PartialEq)]
+struct PrintedEntry {
+    prompt: String,
+    typed: String,
+    lines: Vec<Line>,
+    running: bool,
+    is_python: bool,
+    /// The line's position, and the name of the object that it downloaded.
+    download: Option<(u64, String)>,
+    written: Option<Arc<File>>,
+}
 
 #[component]
 pub(crate) fn Console() -> impl IntoView {
@@ -33,15 +49,21 @@ pub(crate) fn Console() -> impl IntoView {
             .into_iter()
             .map(|(entry, output)| {
                 let running = matches!(output.state, State::Running | State::Listening);
-                let lines: Vec<(LineKind, String)> =
-                    output.lines.into_iter().map(|line| (line.kind, line.text)).collect();
                 // A downloaded object can be saved.
                 let download =
                     (!running).then(|| player.download_of_line(entry.position)).flatten();
                 let download = download.map(|(name, _)| (entry.position, name));
                 let (client, typed) = entry.prompt();
                 let prompt = if entry.is_answer { "?".to_owned() } else { format!("{client}>") };
-                (prompt, typed.to_owned(), lines, running, download, entry.written.clone())
+                PrintedEntry {
+                    prompt,
+                    typed: typed.to_owned(),
+                    lines: output.lines,
+                    running,
+                    is_python: entry.is_python,
+                    download,
+                    written: entry.written.clone(),
+                }
             })
             .collect::<Vec<_>>()
     });
@@ -171,8 +193,9 @@ pub(crate) fn Console() -> impl IntoView {
                     printed
                         .get()
                         .into_iter()
-                        .map(|(prompt, typed, lines, running, download, written)| {
+                        .map(|PrintedEntry { prompt, typed, lines, running, is_python, download, written }| {
                             let is_remark = typed.is_empty();
+                            let offer = is_python.then(|| program_button(typed.clone()));
                             view! {
                                 <div class="console__entry">
                                     <div class="console__typed" hidden=is_remark>
@@ -181,7 +204,7 @@ pub(crate) fn Console() -> impl IntoView {
                                     </div>
                                     {lines
                                         .into_iter()
-                                        .map(|(kind, text)| {
+                                        .map(|Line { kind, text }| {
                                             let class = match kind {
                                                 LineKind::Plain => "console__line",
                                                 LineKind::Error => "console__line error",
@@ -199,6 +222,7 @@ pub(crate) fn Console() -> impl IntoView {
                                         .collect_view()}
                                     {download.map(|(position, name)| save_button(player, position, &name))}
                                     {written.map(file_button)}
+                                    {offer}
                                     {running.then(|| view! { <div class="console__line hint">"…"</div> })}
                                 </div>
                             }
@@ -267,6 +291,19 @@ fn save_button(player: PlayerHandle, position: u64, name: &str) -> impl IntoView
             {format!("Download {name}")}
         </button>
     }
+}
+
+/// Returns the button that opens a line of Python in the tab *Program*, if the page has that tab.
+fn program_button(line: String) -> impl IntoView {
+    let drafts = expect_context::<Drafts>();
+    let panels = expect_context::<Panels>();
+    let open = move |_| {
+        drafts.open_console_line(&line);
+        panels.show_tab(DrawerTab::Program);
+    };
+    panels.offers(DrawerTab::Program).then(
+        || view! { <button type="button" class="btn" on:click=open>"Open in Program"</button> },
+    )
 }
 
 /// Returns the button that saves a file that a line wrote.

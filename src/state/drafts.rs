@@ -23,6 +23,8 @@ use crate::browser::url_options::{is_framed, path_and_query};
 const KEY: &str = "windtunnel.program";
 /// The name of the draft for a new program.
 pub(crate) const NEW: &str = "";
+/// The name of the draft for Python that was typed at the console.
+const FROM_CONSOLE: &str = "from the console";
 
 /// Code, and how to run it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -31,7 +33,7 @@ pub(crate) struct Draft {
     pub(crate) language: Language,
     /// The region in which to run it.
     pub(crate) region: String,
-    /// True if it is one of the page's samples, unchanged: the next sample may take its place.
+    /// True if the page put it there, and it is unchanged: the next sample may take its place.
     pub(crate) is_sample: bool,
 }
 
@@ -221,6 +223,21 @@ impl Drafts {
         });
         self.choose(NEW);
         self.start(free, draft);
+    }
+
+    /// Adds a line of Python to the console's draft, and puts that into the editor. Other drafts stay.
+    pub(crate) fn open_console_line(self, line: &str) {
+        let earlier = self.stored.read_untracked().all.get(FROM_CONSOLE).cloned();
+        let code = match earlier {
+            Some(draft) if draft.code.ends_with(line) => draft.code,
+            Some(draft) => format!("{}\n{line}", draft.code.trim_end()),
+            None => line.to_owned(),
+        };
+        let region = self.draft.read_untracked().region.clone();
+        self.choose(NEW);
+        let draft = Draft { code, language: Language::Python, region, is_sample: true };
+        self.put(FROM_CONSOLE.to_owned(), draft);
+        self.wants_focus.set(true);
     }
 
     /// Interrupts or ends the program of the draft in the editor.

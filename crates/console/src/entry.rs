@@ -25,6 +25,8 @@ pub struct Entry {
     pub at: Time,
     /// True if its line is a question with the answer, and no command.
     pub is_answer: bool,
+    /// True if its line is Python, which the page offers to open as a program.
+    pub is_python: bool,
     /// The file that it wrote with `>`.
     pub written: Option<Arc<File>>,
     pub(super) what: EntryKind,
@@ -129,7 +131,7 @@ impl Entry {
         let line = line.trim().to_owned();
         let position = world.position();
         let at = world.now();
-        Self { line, client, position, at, is_answer: false, written: None, what }
+        Self { line, client, position, at, is_answer: false, is_python: false, written: None, what }
     }
 
     /// Returns the client and the rest of the line: `bob> nats …` already has its prompt.

@@ -2,8 +2,6 @@
 //! plain value, gathered from the world when a line is typed.
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::nats::subject::overlaps;
-use windtunnel_engine::world::bucket::BucketKind;
 
 /// The state of a world.
 #[derive(Debug, Clone, Default)]
@@ -30,34 +28,6 @@ pub struct Facts {
     pub consumers: Vec<ConsumerFacts>,
     /// The subjects on which applications of this world publish.
     pub subjects: Vec<String>,
-}
-
-impl Facts {
-    /// Returns a command with the name of a bucket or stream that exists, if it has only a placeholder. If
-    /// the command filters subjects, that is a stream that has them.
-    pub(super) fn fill(&self, command: &str) -> String {
-        let mut names = self.streams.iter().map(|stream| &*stream.name);
-        let mut words: Vec<&str> = command.split(' ').collect();
-        let found = match words.get(1..4) {
-            Some(["kv", _, "BUCKET"]) => names.find_map(|name| name.strip_prefix("KV_")),
-            Some(["object", _, "BUCKET"]) => names.find_map(|name| name.strip_prefix("OBJ_")),
-            Some([_, _, "STREAM"]) => {
-                let filter = command.split_once("--filter ").map(|(_, rest)| rest);
-                let filter = filter.and_then(|rest| rest.split(' ').next()).unwrap_or(">");
-                let filter = filter.trim_matches('\'');
-                let has = |stream: &&StreamFacts| {
-                    stream.subjects.iter().any(|subject| overlaps(subject, filter))
-                };
-                let is_plain = |stream: &&StreamFacts| BucketKind::of_name(&stream.name).is_none();
-                self.streams.iter().filter(is_plain).find(has).map(|stream| &*stream.name)
-            }
-            _ => None,
-        };
-        if let (Some(found), Some(word)) = (found, words.get_mut(3)) {
-            *word = found;
-        }
-        words.join(" ")
-    }
 }
 
 /// A stream.

@@ -101,10 +101,7 @@ pub enum UsageError {
     },
     /// A line of Python.
     #[error("this console takes commands of the nats CLI, not Python")]
-    Python {
-        /// The command that does the same, if it is known.
-        command: Option<String>,
-    },
+    Python,
     /// An unknown client.
     #[error("there is no client {}", super::format::quoted(.name))]
     NoClient {
@@ -170,11 +167,8 @@ impl UsageError {
             Self::Absent { instead, .. } if !instead.is_empty() => {
                 Some(format!("{}.", capitalized(instead)))
             }
-            Self::Python { command } => {
-                let command = command.as_ref().map(|command| format!("Type `{command}`. "));
-                let place = "(Your calls in Python are under Code.)";
-                Some(command.unwrap_or_default() + place)
-            }
+            // The page offers the tab Program, if it has one.
+            Self::Python => None,
             Self::NoClient { clients, .. } => {
                 Some(format!("The clients are {}.", clients.join(", ")))
             }

@@ -6,8 +6,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::samples::as_command;
-
 use super::commands::{
     Arg, CREDENTIALS, Command, Flag, Kind, NATS, SETTINGS, instead_of_command, instead_of_flag,
     real,
@@ -16,6 +14,7 @@ use super::scripts::{Invocation, Verb};
 use super::suggest::nearest;
 use super::usage::UsageError;
 
+mod python;
 mod value;
 
 pub(super) use value::check;
@@ -44,10 +43,11 @@ pub fn parse(line: &str) -> Result<Parsed, UsageError> {
         UsageError::OpenQuote
         | UsageError::UnknownCommand { .. }
         | UsageError::Absent { .. }
-        | UsageError::Unexpected { .. } => match as_command(line) {
-            Some(command) => UsageError::Python { command },
-            None => error,
-        },
+        | UsageError::Unexpected { .. }
+            if python::is_python(line) =>
+        {
+            UsageError::Python
+        }
         _ => error,
     })
 }

@@ -186,40 +186,19 @@ fn a_number_that_is_too_large_is_told_how_large_it_can_be() {
 }
 
 #[test]
-fn a_line_of_python_has_a_command_that_loses_nothing() {
-    for (python, command) in [
-        (r#"sub = await nc.subscribe("orders.>")"#, "nats sub 'orders.>'"),
-        (r#"await nc.subscribe("tasks.>", queue="workers")"#, "nats sub 'tasks.>' --queue workers"),
-        (r#"reply = await nc.request("svc.time", b"now", timeout=2)"#, "nats request svc.time now"),
-        (r#"await kv.update("a", b"b", last=3)"#, "nats kv update BUCKET a b 3"),
-        (r#"await kv.put("temperature", b"-5")"#, "nats kv put BUCKET temperature -- -5"),
-        (
-            r#"await js.add_stream(name="X", subjects=["a.>", "b"], retention="workqueue")"#,
-            "nats stream add X --subjects 'a.>,b' --retention work --defaults",
-        ),
-        (
-            "await js.create_key_value(bucket='c', max_bytes=1000, direct=True)",
-            "nats kv add c --max-bucket-size 1000",
-        ),
-        (
-            r#"await js.add_consumer("X", durable_name="w", ack_wait=0.5, max_deliver=3)"#,
-            "nats consumer add X w --pull --wait 500ms --max-deliver 3 --defaults",
-        ),
-        ("await js.publish(subject, json.dumps(order).encode())", "nats pub -J SUBJECT VALUE"),
+fn python_is_told_from_a_mistyped_command() {
+    for line in [
+        r#"sub = await nc.subscribe("orders.>")"#,
+        r#"await kv.put("temperature", b"-5")"#,
+        "js.stream_info(name)",
+        "config = ConsumerConfig(ack_wait=2)",
+        "import nats",
+        "try:",
+        r#"a.b(""#,
     ] {
-        assert!(matches!(parse(command), Ok(Parsed::Run(_))), "{command}: {:?}", parse(command));
-        let expected = UsageError::Python { command: Some(command.to_owned()) };
-        assert_eq!(parse(python).expect_err(python), expected);
+        assert_eq!(parse(line).expect_err(line), UsageError::Python, "{line}");
     }
-    for lost in [
-        r#"await js.subscribe("tasks.>", queue="workers", durable="task-processor")"#,
-        r#"await js.purge_stream("ORDERS", 100)"#,
-        r#"await nc.subscribe("a", "workers", handler)"#,
-        r#"await kv.create("a", b"b", True)"#,
-        r#"await js.publish("a", b"b", headers={"Nats-Msg-Id": "1"})"#,
-        r#"await js.add_stream(StreamConfig(name="X", subjects=["a"]))"#,
-        r#"await js.add_stream(name="X", placement=Placement(cluster="us-east"))"#,
-    ] {
-        assert_eq!(parse(lost).expect_err(lost), UsageError::Python { command: None });
+    for line in ["steam ls", "pub orders.new (x)", "pub orders.new a.b(c)", ".(", "é.é(é"] {
+        assert_ne!(parse(line).err(), Some(UsageError::Python), "{line}");
     }
 }

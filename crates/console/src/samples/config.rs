@@ -7,40 +7,11 @@
 use serde_json::Value as Json;
 
 use super::layout::folded;
-use super::options::{
-    BUCKET, CONSUMER, EXTERNAL, SOURCE, STORE, STREAM, TRANSFORM, Table, UNNAMED, WORDS,
-};
+use super::options::{EXTERNAL, SOURCE, TRANSFORM, Table, UNNAMED, WORDS};
 use super::value::{ConfigOption, Field, SPANS, TEXTS, Value, shell};
 
 /// The default time for which a stream remembers message IDs, in nanoseconds.
 const DUPLICATES: i64 = 120_000_000_000;
-
-/// Returns the options of what a command creates.
-pub(super) fn of_command(command: &str) -> &'static Table {
-    match command.split(' ').nth(1) {
-        Some("kv") => &BUCKET,
-        Some("object") => &STORE,
-        Some("consumer") => &CONSUMER,
-        _ => &STREAM,
-    }
-}
-
-/// Returns an option with its name and value in Python; none if the CLI does not have it.
-pub(super) fn named(table: &Table, name: &str, json: &Json) -> Option<Field> {
-    let option = table.rows.iter().find(|option| option.names.python == name)?;
-    let cli = option.names.cli;
-    let json = if cli.starts_with('~') { &nanos(json) } else { json };
-    (cli != "!").then(|| Field { option, value: value(option, json) })
-}
-
-/// Returns seconds as nanoseconds.
-fn nanos(seconds: &Json) -> Json {
-    match seconds {
-        Json::Array(items) => items.iter().map(nanos).collect(),
-        // The largest number of seconds is an i64 in nanoseconds, too: the conversion saturates.
-        _ => Json::from((seconds.as_f64().unwrap_or_default() * 1e9) as i64),
-    }
-}
 
 /// Returns a field of a configuration.
 pub(super) fn at<'a>(config: &'a Json, name: &str) -> &'a Json {

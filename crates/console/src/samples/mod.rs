@@ -7,7 +7,6 @@
 //! * `language`: the program around a call; `layout`: lines that fit.
 //! * `notes`: forms of a call that are often printed, and fail.
 //! * `build`: a [`Snippet`] of a world as [`Code`]; `action`: the same for a call that a client made.
-//! * `typed`: a line of Python as a command.
 //!
 //! `cargo xtask test` runs the programs that lessons show, and those for the calls that
 //! `tests/clients/samples.md` makes, on the real nats-server. Those in Go are compiled; the commands of the CLI
@@ -18,7 +17,6 @@ mod build;
 mod calls;
 mod code;
 mod config;
-mod from_python;
 mod language;
 mod layout;
 mod notes;
@@ -31,7 +29,6 @@ mod value;
 pub use action::{latest, latest_of};
 pub use build::{code, stored};
 pub use code::Code;
-pub(crate) use from_python::as_command;
 pub use language::Language;
 pub use notes::{NOTES, Note};
 pub use snippet::{KeyCall, ObjectCall, Snippet, WorkAnswer};

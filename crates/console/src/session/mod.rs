@@ -217,18 +217,11 @@ impl Session {
     pub fn enter(&mut self, line: &str, world: &World) -> Vec<Input> {
         match self.submit(line, world) {
             Ok(submission) => submission.inputs,
-            Err(mut error) => {
-                if let UsageError::Python { command: Some(command) } = &mut error {
-                    *command = world_facts::facts(world).fill(command);
-                }
+            Err(error) => {
                 let mut lines = vec![Line::error(&error)];
                 lines.extend(error.hint().map(Line::hint));
-                self.entries.push(Entry::new(
-                    line,
-                    self.client.clone(),
-                    fixed(lines, false),
-                    world,
-                ));
+                let entry = Entry::new(line, self.client.clone(), fixed(lines, false), world);
+                self.entries.push(Entry { is_python: error == UsageError::Python, ..entry });
                 Vec::new()
             }
         }

@@ -293,12 +293,3 @@ fn values_that_are_not_plain_are_shown_in_base64_but_in_watches_and_lists() {
     let (list, _) = console.types("nats kv ls CONFIG -v --display-value");
     assert!(list.contains("│ Zoë   │"), "{list}");
 }
-
-#[test]
-fn a_call_in_python_is_answered_with_a_command_that_can_be_run() {
-    let mut console = TestConsole::new();
-    console.types("nats kv add config");
-    let (out, state) = console.types(r#"await kv.put("db.host", b"db-1")"#);
-    assert_eq!(state, State::Failed);
-    assert!(out.contains("nats kv put config db.host db-1"), "{out}");
-}
