@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use windtunnel_engine::world::scenes;
-use windtunnel_lesson::index::Entry;
+use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::link::Link;
 use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::embed::{Embed, Subject};
@@ -123,7 +123,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
 }
 
 /// Returns the lessons of a list, once it has loaded.
-fn listed(list: Option<Result<Vec<Entry>, String>>) -> Vec<Choice> {
+fn listed(list: Option<Result<Vec<LessonSummary>, String>>) -> Vec<Choice> {
     let entries = list.and_then(Result::ok).unwrap_or_default();
     entries
         .into_iter()

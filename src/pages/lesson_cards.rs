@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::index::{self, Entry};
+use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::page;
 use windtunnel_view::saved::{LessonProgress, Progress};
 
@@ -40,8 +40,8 @@ pub(super) fn ClearProgress() -> impl IntoView {
 }
 
 /// Returns the cards, grouped by subject.
-fn groups(entries: &[Entry], progress: &Progress) -> impl IntoView + use<> {
-    let group = |(subject, entries): (&'static str, Vec<&Entry>)| {
+fn groups(entries: &[LessonSummary], progress: &Progress) -> impl IntoView + use<> {
+    let group = |(subject, entries): (&'static str, Vec<&LessonSummary>)| {
         let cards = entries.into_iter().map(|entry| card(entry, progress.of(entry.order)));
         let cards = cards.collect_view();
         view! {
@@ -61,7 +61,7 @@ pub(super) fn progress_text(progress: Option<LessonProgress>) -> String {
     }
 }
 
-fn card(entry: &Entry, progress: Option<LessonProgress>) -> impl IntoView + use<> {
+fn card(entry: &LessonSummary, progress: Option<LessonProgress>) -> impl IntoView + use<> {
     let tapes = entry.cells().map(|(kind, cells)| {
         let cells = cells.map(|is_filled| view! { <i class:gap=!is_filled></i> }).collect_view();
         view! { <span class=format!("card__tape {kind}")>{cells}</span> }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::index::{self, Entry};
+use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::{Lesson, page};
 
 use crate::browser::fetch::fetch_text;
@@ -24,17 +24,17 @@ pub(crate) async fn lesson(file: &str) -> Result<Lesson, String> {
 }
 
 /// Returns all lessons, in their order.
-pub(crate) async fn lessons() -> Result<Vec<Entry>, String> {
+pub(crate) async fn lessons() -> Result<Vec<LessonSummary>, String> {
     index::read(&fetch("index.json").await?)
 }
 
 /// Returns all demonstrations, in their order.
-pub(crate) async fn demonstrations() -> Result<Vec<Entry>, String> {
+pub(crate) async fn demonstrations() -> Result<Vec<LessonSummary>, String> {
     index::read(&fetch(&format!("{}index.json", index::DEMOS)).await?)
 }
 
 /// Returns the lesson or demonstration after the one with this place.
-pub(crate) async fn after(order: u32) -> Option<Entry> {
+pub(crate) async fn after(order: u32) -> Option<LessonSummary> {
     let all = if order > index::LAST_LESSON { demonstrations().await } else { lessons().await };
     all.ok()?.into_iter().find(|next| next.order > order)
 }

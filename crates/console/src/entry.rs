@@ -14,7 +14,7 @@ use super::scripts::Invocation;
 /// A line that was typed. Its output follows from it and the world that is shown; see
 /// [`super::Session::render`].
 #[derive(Debug, Clone)]
-pub struct Entry {
+pub struct ConsoleEntry {
     /// The line as it was typed.
     pub line: String,
     /// The client that runs it.
@@ -125,7 +125,7 @@ pub enum State {
     Failed,
 }
 
-impl Entry {
+impl ConsoleEntry {
     /// Creates the entry of a line that is typed in this state of the world.
     pub(super) fn new(line: &str, client: String, what: EntryKind, world: &World) -> Self {
         let line = line.trim().to_owned();

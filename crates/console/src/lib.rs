@@ -54,7 +54,7 @@ mod tests;
 pub use change::{Change, LinkChange, NewApp, with_full_names};
 pub use complete::{Completion, complete};
 pub use echo::echo;
-pub use entry::{Entry, Output, State};
+pub use entry::{ConsoleEntry, Output, State};
 pub use facts::{
     ConnectionFacts, ConsumerFacts, Facts, MetaFacts, MetaPeerFacts, ServerFacts, StreamFacts,
 };

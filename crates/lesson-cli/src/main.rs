@@ -10,7 +10,7 @@ use std::sync::Arc;
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Parser;
 use windtunnel_lesson::attempt::{self, Attempt};
-use windtunnel_lesson::{Lesson, Playthrough, advice, check, prose, wrong_ways};
+use windtunnel_lesson::{Lesson, Playthrough, advice, check, prose, wrong_answers};
 use windtunnel_view::{LONGEST_WAIT_MS, pacing};
 
 /// Works with Windtunnel's lessons without the page.
@@ -24,7 +24,7 @@ enum Cli {
         files: Vec<String>,
         /// Also try destructive and lazy answers to every task
         #[arg(long)]
-        wrong_ways: bool,
+        wrong_answers: bool,
     },
     /// Write the code that lessons show as programs in every language, for the tests in tests/clients
     Programs {
@@ -38,8 +38,8 @@ enum Cli {
 
 fn main() -> Result<()> {
     match Cli::parse() {
-        Cli::Check { files, wrong_ways } => {
-            let results = files.iter().filter_map(|file| check_file(file, wrong_ways).err());
+        Cli::Check { files, wrong_answers } => {
+            let results = files.iter().filter_map(|file| check_file(file, wrong_answers).err());
             let failed = results.inspect(|error| println!("{error:#}")).count();
             println!("{} passed, {failed} failed", files.len() - failed);
             ensure!(failed == 0, "not all lessons pass");
@@ -55,7 +55,7 @@ fn read_lesson(file: &str) -> Result<Arc<Lesson>> {
 }
 
 /// Plays a lesson and prints a report.
-fn check_file(file: &str, wrong_ways: bool) -> Result<()> {
+fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
     let lesson = read_lesson(file)?;
     let mut played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
     let misses = attempt::tasks(&played.play).into_iter().flat_map(|task| task.check_misses());
@@ -77,22 +77,24 @@ fn check_file(file: &str, wrong_ways: bool) -> Result<()> {
     }
     println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);
     let is_well_paced = print_waits(&lesson)?;
-    let is_strict = !wrong_ways || print_wrong_ways(file, &played.play);
+    let is_strict = !wrong_answers || print_wrong_answers(file, &played.play);
     ensure!(report.is_ok() && is_well_paced && is_strict, "{file} does not pass");
     Ok(())
 }
 
-/// Prints what each wrong way of each task leads to. Returns whether none gets a tick and then a false text.
-fn print_wrong_ways(file: &str, author: &Playthrough) -> bool {
+/// Prints what each wrong answer of each task leads to. Returns whether none gets a tick and then a false text.
+fn print_wrong_answers(file: &str, author: &Playthrough) -> bool {
     let mut is_strict = true;
     for task in attempt::tasks(author) {
-        for (way, attempt) in wrong_ways::play(&task) {
+        for (answer, attempt) in wrong_answers::play(&task) {
             is_strict &= !matches!(attempt, Attempt::DoneButFalse(_));
             let result = match attempt {
-                Attempt::Done => format!("counts {way}"),
-                Attempt::DoneButFalse(what) => format!("WRONG  {way} counts, but then {what}"),
-                Attempt::Missed(Some(why)) => format!("misses {way}: {}", prose::plain(&why.text)),
-                Attempt::Missed(None) => format!("misses {way}"),
+                Attempt::Done => format!("counts {answer}"),
+                Attempt::DoneButFalse(what) => format!("WRONG  {answer} counts, but then {what}"),
+                Attempt::Missed(Some(why)) => {
+                    format!("misses {answer}: {}", prose::plain(&why.text))
+                }
+                Attempt::Missed(None) => format!("misses {answer}"),
             };
             println!("  {file}:{}: {result}", task.line);
         }

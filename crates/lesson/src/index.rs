@@ -29,7 +29,7 @@ const LATER: [(u32, &str); 2] = [(21, "Running it in production"), (24, "Repair 
 /// A lesson in the list, as described by the front matter of its file.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Entry {
+pub struct LessonSummary {
     /// Its file, in the same folder.
     pub file: String,
     /// Its title.
@@ -47,7 +47,7 @@ pub struct Entry {
     pub tapes: Vec<String>,
 }
 
-impl Entry {
+impl LessonSummary {
     /// Returns the kind of each tape, and for each of its cells whether it holds a message.
     pub fn cells(&self) -> impl Iterator<Item = (&str, impl Iterator<Item = bool>)> {
         self.tapes.iter().map(|tape| {
@@ -58,7 +58,7 @@ impl Entry {
 }
 
 /// Groups the lessons by their subjects, and returns each subject's name with its lessons.
-pub fn by_subject(entries: &[Entry]) -> Vec<(&'static str, Vec<&Entry>)> {
+pub fn by_subject(entries: &[LessonSummary]) -> Vec<(&'static str, Vec<&LessonSummary>)> {
     let mut groups = SUBJECTS.map(|(_, name)| (name, Vec::new()));
     let mut later = LATER.map(|(_, name)| (name, Vec::new()));
     let mut reached = 0;
@@ -80,8 +80,8 @@ pub fn by_subject(entries: &[Entry]) -> Vec<(&'static str, Vec<&Entry>)> {
 ///
 /// # Errors
 /// Why it cannot be read.
-pub fn read(text: &str) -> Result<Vec<Entry>, String> {
-    let mut list: Vec<Entry> = serde_json::from_str(text).map_err(|why| why.to_string())?;
+pub fn read(text: &str) -> Result<Vec<LessonSummary>, String> {
+    let mut list: Vec<LessonSummary> = serde_json::from_str(text).map_err(|why| why.to_string())?;
     list.sort_by_key(|entry| entry.order);
     Ok(list)
 }

@@ -8,7 +8,7 @@
 //! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
-//! * [`attempt`]: what a learner's try at a task leads to; [`wrong_ways`]: tries that should not count.
+//! * [`attempt`]: what a learner's try at a task leads to; [`wrong_answers`]: tries that should not count.
 //! * [`third_party`]: lessons from other authors, which are checked within limits before they are shown.
 //! * [`index`]: the list of published lessons; [`page`]: the names of their pages.
 //! * [`link`]: a session as a link.
@@ -39,7 +39,7 @@ pub(crate) mod sample;
 pub mod show;
 mod start;
 pub mod third_party;
-pub mod wrong_ways;
+pub mod wrong_answers;
 
 pub use autoplay::Autoplay;
 pub use compare::first_difference;

@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow};
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::index::{self, DEMOS, Entry};
+use windtunnel_lesson::index::{self, DEMOS, LessonSummary};
 
 /// The two lists, each in its order.
 pub(crate) struct Catalog {
     folder: PathBuf,
-    pub(crate) lessons: Vec<Entry>,
-    pub(crate) demonstrations: Vec<Entry>,
+    pub(crate) lessons: Vec<LessonSummary>,
+    pub(crate) demonstrations: Vec<LessonSummary>,
 }
 
 impl Catalog {
@@ -27,7 +27,7 @@ impl Catalog {
     }
 
     /// Reads a lesson or a demonstration.
-    pub(crate) fn lesson(&self, entry: &Entry) -> Result<Arc<Lesson>> {
+    pub(crate) fn lesson(&self, entry: &LessonSummary) -> Result<Arc<Lesson>> {
         let lesson = Lesson::parse(&entry.file, &text(&self.folder, &entry.file)?);
         Ok(Arc::new(lesson.map_err(|why| anyhow!("{why}"))?))
     }

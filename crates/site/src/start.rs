@@ -5,7 +5,7 @@
 use anyhow::Result;
 use maud::{Markup, html};
 use windtunnel_engine::world::scenes::{self, Scene};
-use windtunnel_lesson::index::{self, Entry};
+use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::page;
 use windtunnel_view::ViewModel;
 use windtunnel_view::embed::{Embed, Subject};
@@ -125,7 +125,7 @@ fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
     }
 }
 
-fn lesson_card(entry: &Entry) -> Markup {
+fn lesson_card(entry: &LessonSummary) -> Markup {
     html! {
         li {
             a .card href=(page::of_lesson(&entry.file)) data-order=(entry.order) {
@@ -138,7 +138,7 @@ fn lesson_card(entry: &Entry) -> Markup {
     }
 }
 
-fn demonstration_card(entry: &Entry) -> Markup {
+fn demonstration_card(entry: &LessonSummary) -> Markup {
     html! {
         li {
             a .card href={ (page::of_lesson(&entry.file)) "?present=1" } {
@@ -151,7 +151,7 @@ fn demonstration_card(entry: &Entry) -> Markup {
 }
 
 /// Draws a lesson's streams with the most messages they have.
-fn tapes(entry: &Entry) -> Markup {
+fn tapes(entry: &LessonSummary) -> Markup {
     html! {
         span .card__tapes aria-hidden="true" {
             @for (kind, cells) in entry.cells() {

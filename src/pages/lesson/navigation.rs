@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::index::{Entry, LAST_LESSON};
+use windtunnel_lesson::index::{LAST_LESSON, LessonSummary};
 use windtunnel_view::model::lesson::NextStep;
 use windtunnel_view::saved::LessonProgress;
 use windtunnel_view::{LessonCommand, PlayerCommand};
@@ -26,7 +26,7 @@ pub(super) fn Navigation(lesson: CurrentLesson) -> impl IntoView {
         Memo::new(move |_| lesson.with(|view| view.as_ref().is_some_and(|view| view.is_free)));
     let is_end = Memo::new(move |_| at_end(lesson));
     // None while the list is loading.
-    let following = RwSignal::new(None::<Option<Entry>>);
+    let following = RwSignal::new(None::<Option<LessonSummary>>);
     Effect::new(move |_| {
         let Some(view) = lesson.get().filter(|view| !view.is_third_party) else { return };
         let reached = view.steps.iter().filter(|step| step.entered).count();
@@ -138,7 +138,7 @@ fn step_bar(player: PlayerHandle, lesson: CurrentLesson, playing: Memo<bool>) ->
     }
 }
 
-fn end_bar(player: PlayerHandle, following: Option<Option<Entry>>) -> impl IntoView {
+fn end_bar(player: PlayerHandle, following: Option<Option<LessonSummary>>) -> impl IntoView {
     view! {
         {button(player, "Back", "btn", LessonCommand::Back)}
         {next_lesson_link(following)}
@@ -152,7 +152,7 @@ pub(crate) fn go_to_next_lesson(player: PlayerHandle) -> bool {
 }
 
 /// Returns the link to the next lesson, once it is known.
-fn next_lesson_link(following: Option<Option<Entry>>) -> AnyView {
+fn next_lesson_link(following: Option<Option<LessonSummary>>) -> AnyView {
     match following {
         None => ().into_any(),
         Some(Some(next)) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use leptos::prelude::*;
 
-use windtunnel_console::{Completion, Entry, Output, Question, consequences};
+use windtunnel_console::{Completion, ConsoleEntry, Output, Question, consequences};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Consequence;
 use windtunnel_view::actions::table::is_query;
@@ -76,7 +76,7 @@ impl PlayerHandle {
     }
 
     /// Returns the console's lines with their output at this moment.
-    pub(crate) fn console_lines(self) -> Vec<(Entry, Output)> {
+    pub(crate) fn console_lines(self) -> Vec<(ConsoleEntry, Output)> {
         self.state.with_value(|state| state.player.console_output())
     }
 

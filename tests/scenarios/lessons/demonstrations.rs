@@ -9,7 +9,7 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, Measure};
 use windtunnel_lesson::Autoplay;
-use windtunnel_lesson::index::{self, DEMOS, Entry};
+use windtunnel_lesson::index::{self, DEMOS, LessonSummary};
 use windtunnel_lesson::{Lesson, Part};
 use windtunnel_view::model::lesson::{LessonItem, NextStep};
 use windtunnel_view::model::{CellKind, Stage};
@@ -228,7 +228,7 @@ fn the_list_says_what_the_files_say() {
     let listed = index::read(&fs::read_to_string(path).unwrap()).unwrap();
     let files = POINTS.iter().map(|(name, _)| {
         let lesson = read(name);
-        Entry {
+        LessonSummary {
             file: lesson.file.to_string(),
             title: lesson.title.clone(),
             summary: lesson.summary.clone(),
@@ -238,7 +238,7 @@ fn the_list_says_what_the_files_say() {
             tapes: index::tapes(&lesson).unwrap(),
         }
     });
-    let files: Vec<Entry> = files.collect();
+    let files: Vec<LessonSummary> = files.collect();
     assert_eq!(listed, files, "{}", serde_json::to_string(&files).unwrap());
 }
 

@@ -1,8 +1,8 @@
-//! Lessons are fair: a guess does not find the answer, a wrong way gets no tick, and a miss gets its reason.
+//! Lessons are fair: a guess does not find the answer, a wrong answer gets no tick, and a miss gets its reason.
 
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::guessing::{self, GUESSES};
-use windtunnel_lesson::{advice, wrong_ways};
+use windtunnel_lesson::{advice, wrong_answers};
 use windtunnel_view::LessonCommand;
 
 use super::learner::Learner;
@@ -81,14 +81,16 @@ fn no_destructive_or_lazy_way_gets_a_tick() {
     let mut wrong = Vec::new();
     for lesson in published() {
         for (n, task) in attempt::tasks(&play(&lesson).play).iter().enumerate() {
-            for (way, attempt) in wrong_ways::play(task) {
+            for (answer, attempt) in wrong_answers::play(task) {
                 let is_right = RIGHT.iter().any(|(order, number, end)| {
-                    (*order, *number) == (lesson.order, n + 1) && way.ends_with(end)
+                    (*order, *number) == (lesson.order, n + 1) && answer.ends_with(end)
                 });
                 match attempt {
                     Attempt::Missed(_) => {}
                     Attempt::Done if is_right => {}
-                    _ => wrong.push(format!("{}:{}: {way}: {attempt:?}", lesson.file, task.line)),
+                    _ => {
+                        wrong.push(format!("{}:{}: {answer}: {attempt:?}", lesson.file, task.line))
+                    }
                 }
             }
         }

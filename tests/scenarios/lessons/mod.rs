@@ -364,7 +364,7 @@ fn the_list_of_lessons_says_what_their_files_say() {
         .into_iter()
         .map(|(name, text)| {
             let lesson = read(&name, &text);
-            windtunnel_lesson::index::Entry {
+            windtunnel_lesson::index::LessonSummary {
                 file: name.trim_start_matches("lessons/").to_owned(),
                 title: lesson.title.clone(),
                 summary: lesson.summary.clone(),

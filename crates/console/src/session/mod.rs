@@ -26,7 +26,7 @@ pub(super) use terminal::{Label, base_name, new_file};
 use super::complete::{Completion, complete};
 use super::contexts::Contexts;
 use super::echo::echo;
-use super::entry::{Earlier, Entry, EntryKind, IssuedOp, Output, State};
+use super::entry::{ConsoleEntry, Earlier, EntryKind, IssuedOp, Output, State};
 use super::facts::Facts;
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
@@ -42,7 +42,7 @@ const TIMEOUT: Span = Span::secs(5);
 #[derive(Debug, Clone)]
 pub struct Session {
     client: String,
-    entries: Vec<Entry>,
+    entries: Vec<ConsoleEntry>,
     files: Vec<Arc<File>>,
     awaited: Option<String>,
     /// While a person enters a line, who can answer questions: its work before earlier ones.
@@ -96,7 +96,7 @@ impl Session {
     }
 
     /// Returns the entries, oldest first.
-    pub fn entries(&self) -> &[Entry] {
+    pub fn entries(&self) -> &[ConsoleEntry] {
         &self.entries
     }
 
@@ -113,7 +113,7 @@ impl Session {
     }
 
     /// Returns the object that a line downloaded, if any.
-    pub fn download_of<'a>(&self, entry: &Entry, world: &'a World) -> Option<&'a Download> {
+    pub fn download_of<'a>(&self, entry: &ConsoleEntry, world: &'a World) -> Option<&'a Download> {
         let EntryKind::Script { ops, .. } = &entry.what else { return None };
         let (_, client) = world_facts::client(world, &entry.client)?;
         ops.iter().rev().find_map(|issued| {
@@ -208,7 +208,7 @@ impl Session {
         if !inputs.is_empty() {
             self.forget_after(world.position());
         }
-        self.entries.push(Entry::new(line, client, what, world));
+        self.entries.push(ConsoleEntry::new(line, client, what, world));
         Submission { entry: Some(self.entries.len() - 1), inputs }
     }
 
@@ -220,8 +220,9 @@ impl Session {
             Err(error) => {
                 let mut lines = vec![Line::error(&error)];
                 lines.extend(error.hint().map(Line::hint));
-                let entry = Entry::new(line, self.client.clone(), fixed(lines, false), world);
-                self.entries.push(Entry { is_python: error == UsageError::Python, ..entry });
+                let entry =
+                    ConsoleEntry::new(line, self.client.clone(), fixed(lines, false), world);
+                self.entries.push(ConsoleEntry { is_python: error == UsageError::Python, ..entry });
                 Vec::new()
             }
         }
@@ -237,7 +238,7 @@ impl Session {
             _ => None,
         };
         let (client, what) = called.unwrap_or_else(|| (self.client.clone(), applied(Vec::new())));
-        self.entries.push(Entry::new(&line, client, what, world));
+        self.entries.push(ConsoleEntry::new(&line, client, what, world));
         Some(line)
     }
 
@@ -378,7 +379,7 @@ impl Session {
     fn next_op(&self, client: &str, next: OpId, ahead: u64, position: u64) -> OpId {
         let scripts = self.entries.iter().filter(|entry| entry.client == client);
         let waiting = scripts
-            .flat_map(Entry::ops)
+            .flat_map(ConsoleEntry::ops)
             .filter(|issued| issued.position < position && issued.op >= next)
             .count() as u64;
         OpId(next.0 + waiting + ahead)

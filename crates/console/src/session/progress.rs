@@ -6,7 +6,7 @@ use windtunnel_engine::nats::NO_RESPONDERS;
 use windtunnel_engine::world::{Input, World};
 
 use super::{Session, TIMEOUT};
-use crate::entry::{Entry, EntryKind, IssuedOp, Output, State};
+use crate::entry::{ConsoleEntry, EntryKind, IssuedOp, Output, State};
 use crate::line::Line;
 use crate::scripts::publish::LINES;
 use crate::scripts::{self, Invocation, OpView, Run, Stop, Verb};
@@ -97,7 +97,7 @@ impl Session {
     }
 
     /// Returns the times when the latest operations of an entry ended, as far as they have, newest first.
-    fn end_times(&self, entry: &Entry, world: &World) -> Vec<Option<Time>> {
+    fn end_times(&self, entry: &ConsoleEntry, world: &World) -> Vec<Option<Time>> {
         let EntryKind::Script { ops, .. } = &entry.what else { return Vec::new() };
         let found = world_facts::client(world, &entry.client);
         let end = |issued: &IssuedOp| {
@@ -156,7 +156,7 @@ impl Session {
 
     /// Returns the commands that have not ended, each with the number of its calls so far. Every poll runs
     /// their scripts again from the beginning.
-    pub fn unfinished(&self) -> impl Iterator<Item = (&Entry, usize)> {
+    pub fn unfinished(&self) -> impl Iterator<Item = (&ConsoleEntry, usize)> {
         self.entries.iter().filter_map(|entry| match &entry.what {
             EntryKind::Script { ops, finished: None, .. } => Some((entry, ops.len())),
             _ => None,
@@ -164,7 +164,7 @@ impl Session {
     }
 
     /// Returns the output of an entry in this state of the world.
-    pub fn render(&self, entry: &Entry, world: &World) -> Output {
+    pub fn render(&self, entry: &ConsoleEntry, world: &World) -> Output {
         if !entry.is_visible_at(world.position()) {
             return Output::new(Vec::new(), State::NotYet);
         }
@@ -181,7 +181,7 @@ impl Session {
 
     /// Returns the output of an entry that waits for time to pass, as if it ended now; nothing if it does not
     /// wait.
-    pub(super) fn paused(&self, entry: &Entry, world: &World) -> Option<Output> {
+    pub(super) fn paused(&self, entry: &ConsoleEntry, world: &World) -> Option<Output> {
         if !entry.is_visible_at(world.position()) {
             return None;
         }
@@ -191,7 +191,7 @@ impl Session {
 
     /// Runs the script of an entry as far as possible, and returns its output and the time at which it
     /// continues, if it only waits for that.
-    fn advance(&self, entry: &Entry, world: &World) -> (Output, Option<Time>) {
+    fn advance(&self, entry: &ConsoleEntry, world: &World) -> (Output, Option<Time>) {
         let EntryKind::Script { invocation, ops, is_echo, .. } = &entry.what else {
             return (self.render(entry, world), None);
         };

@@ -9,7 +9,7 @@ use windtunnel_engine::world::{ClientSpec, ClusterLink, LinkKind, Role, Topology
 use super::{Line, action, app};
 
 /// A key with the value on its line and the lines indented below it.
-struct Entry<'a> {
+struct Setting<'a> {
     line: u32,
     key: &'a str,
     value: &'a str,
@@ -55,9 +55,9 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
             .ok_or_else(|| (line, format!("{key} is a number from 1 to 999, not {text:?}")))
     };
     let is_demonstration = match find("demonstration") {
-        None | Some(Entry { value: "no", .. }) => false,
-        Some(Entry { value: "yes", .. }) => true,
-        Some(Entry { line, value, .. }) => {
+        None | Some(Setting { value: "no", .. }) => false,
+        Some(Setting { value: "yes", .. }) => true,
+        Some(Setting { line, value, .. }) => {
             return Err((*line, format!("demonstration is yes or no, not {value:?}")));
         }
     };
@@ -101,8 +101,8 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
     })
 }
 
-fn entries<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Entry<'a>>> {
-    let mut entries: Vec<Entry<'a>> = Vec::new();
+fn entries<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
+    let mut entries: Vec<Setting<'a>> = Vec::new();
     for &(number, line) in lines {
         if line.trim().is_empty() {
             continue;
@@ -121,7 +121,7 @@ fn entries<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Entry<'a>>> {
         if entries.iter().any(|entry| entry.key == key) {
             return Err((number, format!("{key} is said twice")));
         }
-        entries.push(Entry { line: number, key, value, below: Vec::new() });
+        entries.push(Setting { line: number, key, value, below: Vec::new() });
     }
     Ok(entries)
 }
@@ -135,7 +135,7 @@ fn pair(number: u32, line: &str) -> ParseResult<(&str, &str)> {
 }
 
 /// Parses `whole-picture`: the world of a scene, with everything in it.
-fn scene(entry: &Entry<'_>, topology: Option<&Entry<'_>>) -> ParseResult<Topology> {
+fn scene(entry: &Setting<'_>, topology: Option<&Setting<'_>>) -> ParseResult<Topology> {
     if let Some(topology) = topology {
         return Err((
             topology.line,
@@ -149,7 +149,7 @@ fn scene(entry: &Entry<'_>, topology: Option<&Entry<'_>>) -> ParseResult<Topolog
 }
 
 /// Parses `us-east: n1 n2 n3`, a line for each cluster.
-fn clusters(entry: &Entry<'_>) -> ParseResult<Topology> {
+fn clusters(entry: &Setting<'_>) -> ParseResult<Topology> {
     let mut topology: Option<Topology> = None;
     for &(number, line) in &entry.below {
         let (name, servers) = pair(number, line)?;
@@ -168,7 +168,7 @@ fn clusters(entry: &Entry<'_>) -> ParseResult<Topology> {
 
 /// Parses a line for each link between clusters. Each JetStream with a leaf link gets a domain, which has the
 /// name of its first cluster.
-fn links(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
+fn links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     let mut leafs = Vec::new();
     for &(number, line) in &entry.below {
         let link = link(number, line)?;
@@ -217,7 +217,7 @@ fn link(number: u32, line: &str) -> ParseResult<ClusterLink> {
 
 /// Parses `us-east: 2ms` for the links between servers, and `us-east apps: 5ms` for those between servers and
 /// apps.
-fn latencies(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
+fn latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (who, value) = pair(number, line)?;
         let span = parse_duration(value).map(Span).ok_or_else(|| {
@@ -238,7 +238,7 @@ fn latencies(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
 }
 
 /// Parses `checkout: us-east/n1 publisher subject=orders.new`, a line for each app.
-fn apps(entry: &Entry<'_>, topology: &mut Topology) -> ParseResult<()> {
+fn apps(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (name, rest) = pair(number, line)?;
         let spec = topology.with_cluster(app::app(number, &format!("{name} {rest}"))?);

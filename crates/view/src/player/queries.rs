@@ -9,7 +9,7 @@ use crate::base::entity::Entity;
 use crate::model::LayoutHints;
 use crate::query::calls::{Calls, calls};
 use crate::query::files::{self, FilePanel};
-use windtunnel_console::{Completion, Entry, Form, Output};
+use windtunnel_console::{Completion, ConsoleEntry, Form, Output};
 use windtunnel_engine::client::object::Download;
 use windtunnel_engine::client::{Client, OpId};
 use windtunnel_engine::kernel::{LoggedInput, ProcId, Time};
@@ -118,7 +118,7 @@ impl Player {
 
     /// Returns the console's lines and their output at this moment: those of the lesson and of the
     /// learner, in the order of typing.
-    pub fn console_output(&self) -> Vec<(Entry, Output)> {
+    pub fn console_output(&self) -> Vec<(ConsoleEntry, Output)> {
         let timeline = self.playback.timeline();
         let lesson = self.playback.lesson();
         let world = timeline.world();
@@ -129,9 +129,10 @@ impl Player {
         let lesson = lesson.filter(|(_, entry)| entry.position < until);
         let own = timeline.console();
         // A talk rests just before its next action, which the audience should not read yet.
-        let is_next = |entry: &Entry| timeline.is_on_talk() && entry.position >= world.position();
+        let is_next =
+            |entry: &ConsoleEntry| timeline.is_on_talk() && entry.position >= world.position();
         let typed = own.entries().iter().filter(|entry| !is_next(entry)).map(|entry| (own, entry));
-        let mut output: Vec<(Entry, Output)> = lesson
+        let mut output: Vec<(ConsoleEntry, Output)> = lesson
             .chain(typed)
             .filter(|(_, entry)| entry.is_visible_at(world.position()))
             .map(|(session, entry)| (entry.clone(), session.render(entry, world)))

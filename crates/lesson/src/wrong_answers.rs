@@ -8,12 +8,12 @@ use super::attempt::{Attempt, OpenTask};
 use super::condition::Selector;
 use super::parse::action;
 
-/// The way that does nothing.
+/// The answer that does nothing.
 const WAIT: &str = "wait";
 /// The number of streams up to which all are tried; of more, only those that the task's step names.
 const FEW: usize = 3;
 
-/// Plays the wrong ways of a task. Each is returned as it would be written after `try:`, with its result.
+/// Plays the wrong answers of a task. Each is returned as it would be written after `try:`, with its result.
 pub fn play(task: &OpenTask<'_>) -> Vec<(String, Attempt)> {
     let played = lines(task).into_iter().filter_map(|line| {
         let actions = if line == WAIT { vec![] } else { vec![action::any(task.line, &line).ok()?] };
