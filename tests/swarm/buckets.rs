@@ -95,7 +95,7 @@ struct Tally {
 }
 
 /// An operation of a writer.
-struct Asked {
+struct WriterOp {
     writer: &'static str,
     id: OpId,
     begin: u64,
@@ -109,7 +109,7 @@ struct Asked {
 /// A storm, and all operations of the writers on a bucket.
 struct Writers {
     storm: Storm,
-    asked: Vec<Asked>,
+    asked: Vec<WriterOp>,
     /// The last revision that each writer saw of each key.
     seen: BTreeMap<(&'static str, &'static str), u64>,
     /// The revisions of all values that any writer saw.
@@ -163,7 +163,7 @@ impl Writers {
     fn ask(&mut self, writer: &'static str, key: &'static str, kind: Kind, value: String, op: Op) {
         let id = self.storm.cluster.state_of(writer).next_op();
         let begin = self.storm.cluster.world.now().nanos();
-        let asked = Asked { writer, id, begin, end: 0, key, kind, value, outcome: None };
+        let asked = WriterOp { writer, id, begin, end: 0, key, kind, value, outcome: None };
         self.asked.push(asked);
         self.storm
             .apply_input(Input::Call { client: writer.to_owned(), call: Call::Kv(Box::new(op)) });
@@ -225,7 +225,7 @@ impl Writers {
     }
 
     /// Returns an operation for the checker; none for a read before the end.
-    fn checked(&self, asked: &Asked) -> Option<Done> {
+    fn checked(&self, asked: &WriterOp) -> Option<Done> {
         let answer = match asked.outcome.as_ref() {
             // Only reads at the end must be up to date.
             Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) if asked.value == "end" => {
@@ -257,7 +257,7 @@ impl Writers {
     }
 
     /// Looks in the history of the bucket for the results of operations that were refused or not answered.
-    fn look(&mut self) -> Vec<String> {
+    fn resolve_unknown_results(&mut self) -> Vec<String> {
         let view = self.storm.cluster.world.stream(0, "KV_b").unwrap();
         let store = view.best().unwrap().stream.store();
         let mut values = Vec::new();
@@ -280,15 +280,15 @@ impl Writers {
             self.pass(span)?;
         }
         self.storm.apply_input(Input::HealAll);
-        self.storm.mend_links();
+        self.storm.restore_links();
         self.pass(Span::secs(30))?;
         for key in KEYS {
             self.ask("w2", key, Kind::Read, "end".to_owned(), Op::key(OpKind::Get, BUCKET, key));
             self.pass(Span::secs(6))?;
         }
-        let values = self.look();
+        let values = self.resolve_unknown_results();
         let is_refused =
-            |asked: &&Asked| self.checked(asked).is_some_and(|done| done.answer == Answer::Refused);
+            |asked: &&WriterOp| self.checked(asked).is_some_and(|done| done.answer == Answer::Refused);
         for asked in self.asked.iter().filter(is_refused) {
             assert!(!values.contains(&asked.value), "{} was refused, and is there", asked.value);
         }

@@ -29,7 +29,7 @@ impl Storm {
             // A lone server would lose its streams.
             1..=2 if cluster.servers.len() > 1 => {
                 // Or it would take over a bad link for good.
-                self.mend_links();
+                self.restore_links();
                 self.grow(Growth::AddServer { cluster: cluster.name });
             }
             3 => self.deny(),

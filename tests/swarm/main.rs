@@ -134,9 +134,9 @@ fn violation_with(stream: &str, spoil: impl Fn(&mut Storm)) -> Option<Violation>
     };
     let mut storm = begin((0..).find(fits).unwrap());
     storm.load();
-    storm.rest().unwrap();
+    storm.settle().unwrap();
     spoil(&mut storm);
-    storm.rest().err()
+    storm.settle().err()
 }
 
 fn ask(storm: &mut Storm, verb: &str, body: &str) {
@@ -167,7 +167,7 @@ fn results_that_miss_a_message_are_found() {
     let mut storm = begin(0);
     let before = storm.cluster.world.results();
     storm.load();
-    storm.rest().unwrap();
+    storm.settle().unwrap();
     let recount = Recount::of(&storm.cluster.world, false);
     assert_eq!(recount.differences(&storm.cluster.world.results()), [""; 0]);
     assert!(

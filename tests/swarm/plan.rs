@@ -89,11 +89,11 @@ impl Plan {
         }
         let mut rng = Rng::new(seed).fork("more");
         for at in 0..sizes.len() {
-            plan.hand_on(&mut rng, at);
+            plan.add_mirrored_queues(&mut rng, at);
         }
         let has_gateways = plan.topology.links.iter().any(|link| link.kind == LinkKind::Gateway);
         if rng.below(2) == 0 && !has_gateways {
-            plan.stay_at_home(&mut rng);
+            plan.add_local_streams(&mut rng);
         }
         plan.flush(&mut Rng::new(seed).fork("flush"));
         plan
@@ -181,7 +181,7 @@ impl Plan {
 
     /// Sometimes gives a cluster a work queue and an interest stream that are mirrored, here or in another
     /// cluster.
-    fn hand_on(&mut self, rng: &mut Rng, at: usize) {
+    fn add_mirrored_queues(&mut self, rng: &mut Rng, at: usize) {
         let c = self.topology.clusters[at].name.clone();
         for (kind, retention) in [("QUEUE", "workqueue"), ("NEWS", "interest")] {
             if rng.below(3) > 0 {
@@ -204,7 +204,7 @@ impl Plan {
     }
 
     /// Gives all clusters a stream with the same subjects, which no link forwards.
-    fn stay_at_home(&mut self, rng: &mut Rng) {
+    fn add_local_streams(&mut self, rng: &mut Rng) {
         for link in &mut self.topology.links {
             for denied in [&mut link.deny_imports, &mut link.deny_exports] {
                 denied.push("home.>".to_owned());

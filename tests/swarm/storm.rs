@@ -74,11 +74,11 @@ impl Storm {
         }
         self.heal()?;
         (self.plan.once_healed)(self);
-        self.rest()?;
+        self.settle()?;
         self.lose_disks()?;
         let before = self.acknowledged();
         self.load();
-        self.rest()?;
+        self.settle()?;
         let more = self.acknowledged() - before;
         assert_eq!(more, self.plan.publishes.len(), "not all publishes were acknowledged at rest");
         Ok(())
@@ -174,7 +174,7 @@ impl Storm {
             self.pass(span)?;
             self.apply_input(Input::Restart { process });
             self.load();
-            self.rest()?;
+            self.settle()?;
         }
         Ok(())
     }
@@ -194,7 +194,7 @@ impl Storm {
     /// Heals all faults, and checks that everything is available again soon.
     fn heal(&mut self) -> Result<(), Violation> {
         self.apply_input(Input::HealAll);
-        self.mend_links();
+        self.restore_links();
         self.recover(Self::pass)
     }
 
@@ -210,7 +210,7 @@ impl Storm {
     }
 
     /// Restores all links.
-    pub(crate) fn mend_links(&mut self) {
+    pub(crate) fn restore_links(&mut self) {
         for ((a, b), spec) in std::mem::take(&mut self.links) {
             self.apply_input(Input::Link { a, b, spec });
         }
@@ -229,11 +229,11 @@ impl Storm {
     }
 
     /// Waits until the world has settled, for as long as the plan allows.
-    pub(crate) fn rest(&mut self) -> Result<(), Violation> {
+    pub(crate) fn settle(&mut self) -> Result<(), Violation> {
         let end = self.cluster.world.now() + self.plan.rest;
         loop {
             self.pass(GLANCE)?;
-            let found = self.is_at_rest();
+            let found = self.is_settled();
             let busy = self.is_busy();
             if found.is_ok() && busy.is_none() {
                 return found;
@@ -244,7 +244,7 @@ impl Storm {
         }
     }
 
-    fn is_at_rest(&self) -> Result<(), Violation> {
+    fn is_settled(&self) -> Result<(), Violation> {
         has_converged(&self.cluster.world)?;
         nothing_is_lost(&self.cluster.world)?;
         mirrors_are_complete(&self.cluster.world)?;

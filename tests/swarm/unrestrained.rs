@@ -34,7 +34,7 @@ impl Storm {
         self.apply_input(Input::HealAll);
         // Sometimes links stay slow and lossy.
         if self.rng.below(4) > 0 {
-            self.mend_links();
+            self.restore_links();
         }
         self.recover(|storm, span| {
             storm.pass_unchecked(span);

@@ -79,7 +79,7 @@ pub(crate) fn connz(
         };
         let known: BTreeMap<u64, &ClosedConn> =
             engine.closed_conns().filter(here).map(|closed| (closed.cid, closed)).collect();
-        all.extend(server.router().clients().past().map(|(at, client)| {
+        all.extend(server.router().clients().closed_connections().map(|(at, client)| {
             let closed = known.get(&client.id);
             let reason = closed.map_or("Client Closed", |closed| closed.reason);
             ConnRow {

@@ -23,7 +23,7 @@ const TIMES: usize = 5;
 const MANY: u32 = 200;
 
 /// Returns the duration of the quickest run in milliseconds.
-fn quickest(mut act: impl FnMut()) -> f64 {
+fn fastest_run(mut act: impl FnMut()) -> f64 {
     let runs = (0..TIMES).map(|_| {
         let before = js_sys::Date::now();
         act();
@@ -33,7 +33,7 @@ fn quickest(mut act: impl FnMut()) -> f64 {
 }
 
 fn rate(name: &str, start: &World, messages: u32, act: fn(World) -> World) {
-    let ms = quickest(|| drop(act(start.clone())));
+    let ms = fastest_run(|| drop(act(start.clone())));
     console_log!("FIGURE {name}: {:.0} messages/s", f64::from(messages) / ms * 1e3);
 }
 
@@ -56,7 +56,7 @@ fn buckets() {
 }
 
 fn speed(name: &str, mut act: impl FnMut()) {
-    let ms = quickest(&mut act);
+    let ms = fastest_run(&mut act);
     console_log!("FIGURE {name}: {:.0} MiB/s", (BYTES >> 20) as f64 / ms * 1e3);
 }
 
@@ -78,18 +78,18 @@ fn mirrors() {
 #[wasm_bindgen_test]
 fn nine_servers() {
     let start = nine();
-    let ms = quickest(|| drop(play(start.clone())));
+    let ms = fastest_run(|| drop(play(start.clone())));
     console_log!("FIGURE nine_servers: {:.0} events/s", f64::from(PLAYED) / ms * 1e3);
 }
 
 #[wasm_bindgen_test]
 fn clones_and_seeks() {
     let mut history = history();
-    let clones = quickest(|| (0..MANY).for_each(|_| drop(history.cursor().clone())));
+    let clones = fastest_run(|| (0..MANY).for_each(|_| drop(history.cursor().clone())));
     console_log!("FIGURE clone_world: {:.1} µs", clones / f64::from(MANY) * 1e3);
     let start = history.start_position();
     let end = history.end_position();
     let mut rng = Rng::new(1);
-    let seeks = quickest(|| (0..MANY).for_each(|_| history.seek(start + rng.below(end - start))));
+    let seeks = fastest_run(|| (0..MANY).for_each(|_| history.seek(start + rng.below(end - start))));
     console_log!("FIGURE seek: {:.2} ms", seeks / f64::from(MANY));
 }

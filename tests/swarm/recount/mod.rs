@@ -29,7 +29,7 @@ pub(crate) struct Recount {
 
 /// What the clients did and were told.
 #[derive(Default)]
-struct Told {
+struct ClientReports {
     /// The subject of each payload that was sent.
     sent: BTreeMap<String, String>,
     /// The answer for each payload, unless its client crashed or still waits.
@@ -41,8 +41,8 @@ fn text(payload: &[u8]) -> String {
     String::from_utf8_lossy(payload).into_owned()
 }
 
-fn told(world: &World) -> Told {
-    let mut told = Told::default();
+fn reports(world: &World) -> ClientReports {
+    let mut reports = ClientReports::default();
     let mut calls = BTreeMap::new();
     let mut last_sent = BTreeMap::new();
     let mut last_retry = BTreeMap::new();
@@ -51,7 +51,7 @@ fn told(world: &World) -> Told {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. }
                 if !message.subject.starts_with("$JS.") =>
             {
-                told.sent.insert(text(&message.payload), message.subject.to_string());
+                reports.sent.insert(text(&message.payload), message.subject.to_string());
                 last_sent.insert(text(&message.payload), event.id);
             }
             EventKind::Note(Note::Client(client::Note::Retried { op, .. })) => {
@@ -66,17 +66,17 @@ fn told(world: &World) -> Told {
                     // If a retry never leaves the client, the rejection before it is the last word.
                     let is_unsent = last_retry.get(&key) > last_sent.get(&payload);
                     let is_rejected = answer == Count::Unanswered && is_unsent;
-                    told.answers
+                    reports.answers
                         .insert(payload, if is_rejected { Count::Rejected } else { answer });
                 }
             }
             EventKind::Note(Note::Server(server::Note::StreamDeleted { stream, .. })) => {
-                told.deleted_streams.insert(stream.to_string());
+                reports.deleted_streams.insert(stream.to_string());
             }
             _ => {}
         }
     }
-    told
+    reports
 }
 
 /// Returns the payloads of a call, each with the answer that it got.
@@ -117,7 +117,7 @@ fn keeps_everything(config: &StreamConfig) -> bool {
 impl Recount {
     /// Counts a world that has recovered. `may_have_lost`: streams may have lost what they once stored.
     pub(crate) fn of(world: &World, may_have_lost: bool) -> Self {
-        let told = told(world);
+        let reports = reports(world);
         // For each payload in any stream, the most copies in one that it was published to.
         let mut copies: BTreeMap<String, usize> = BTreeMap::new();
         for view in world.streams() {
@@ -147,7 +147,7 @@ impl Recount {
         let views = at_first.streams();
         let configs: Vec<_> = views.iter().filter_map(|view| view.config()).collect();
         let lasting =
-            || configs.iter().filter(|config| !told.deleted_streams.contains(&config.name));
+            || configs.iter().filter(|config| !reports.deleted_streams.contains(&config.name));
         // Several clusters can have a stream for a subject; a client publishes to that of its own.
         let stream_of = |client, subject: &str, deleted_so_far: &BTreeSet<String>| {
             let all = views.iter().filter_map(|view| Some((view.cluster, view.config()?)));
@@ -156,7 +156,7 @@ impl Recount {
                 all.filter(|(_, config)| config.subjects.iter().any(|own| matches(own, subject)));
             let (_, config) =
                 own.min_by_key(|(cluster, _)| Some(*cluster) != world.cluster_of(client))?;
-            Some(config.name.clone()).filter(|name| !told.deleted_streams.contains(name))
+            Some(config.name.clone()).filter(|name| !reports.deleted_streams.contains(name))
         };
         let mut recount = Self {
             messages: BTreeMap::new(),
@@ -170,13 +170,13 @@ impl Recount {
             .filter(|view| is_mirror(view))
             .any(|view| world.stream(view.cluster, view.name).is_none_or(|now| !is_mirror(&now)));
         let work = Work::of(world);
-        for (payload, subject) in &told.sent {
+        for (payload, subject) in &reports.sent {
             let own = || {
                 configs
                     .iter()
                     .filter(|config| config.subjects.iter().any(|own| matches(own, subject)))
             };
-            if own().any(|config| told.deleted_streams.contains(&config.name)) {
+            if own().any(|config| reports.deleted_streams.contains(&config.name)) {
                 continue;
             }
             let mut know = |count, is_counted: bool| {
@@ -195,7 +195,7 @@ impl Recount {
             if let Some(is_twice) = work.is_processed_twice(payload) {
                 know(Count::ProcessedTwice, is_twice);
             }
-            let Some(&answer) = told.answers.get(payload) else { continue };
+            let Some(&answer) = reports.answers.get(payload) else { continue };
             for count in [Count::Acknowledged, Count::Rejected, Count::Unanswered] {
                 know(count, count == answer);
             }

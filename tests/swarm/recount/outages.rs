@@ -17,7 +17,7 @@ const PAUSE: Span = Span::secs(10);
 pub(super) type Outage = (String, String, Time, Time);
 
 /// A publish, until its client stopped waiting for an answer, or for a connection to send it.
-struct Try {
+struct Attempt {
     stream: String,
     sent: Time,
     ended: Time,
@@ -47,7 +47,7 @@ pub(super) fn outages(
                     // A fault can send a frame twice, and each gets an answer.
                     tries.insert(
                         (event.place, reply, event.id),
-                        Try { stream, sent, ended, end: None, is_answered: false },
+                        Attempt { stream, sent, ended, end: None, is_answered: false },
                     );
                 }
             }
@@ -80,7 +80,7 @@ pub(super) fn outages(
     let waits = waits(world, &stream_of);
     let sent = tries.iter().map(|((client, ..), one)| (*client, one));
     let waited = waits.iter().map(|(client, one)| (*client, one));
-    let mut publishers: BTreeMap<(&str, &str), Vec<&Try>> = BTreeMap::new();
+    let mut publishers: BTreeMap<(&str, &str), Vec<&Attempt>> = BTreeMap::new();
     for (client, one) in sent.chain(waited).filter(|(_, one)| one.ended <= world.now()) {
         publishers.entry((world.name(client), &one.stream)).or_default().push(one);
     }
@@ -97,13 +97,13 @@ pub(super) fn outages(
 fn waits(
     world: &World,
     stream_of: &impl Fn(ProcId, &str, &BTreeSet<String>) -> Option<String>,
-) -> Vec<(ProcId, Try)> {
+) -> Vec<(ProcId, Attempt)> {
     let mut connected = BTreeSet::new();
     let mut failed = BTreeSet::new();
     let mut deleted = BTreeSet::new();
     let mut subjects = BTreeMap::new();
     let mut all = Vec::new();
-    let mut open: Vec<(ProcId, client::OpId, Try)> = Vec::new();
+    let mut open: Vec<(ProcId, client::OpId, Attempt)> = Vec::new();
     for event in world.sim().trace().iter() {
         let client = event.place;
         let note =
@@ -122,7 +122,7 @@ fn waits(
         for (_, _, one) in open.extract_if(.., |(by, op, _)| *by == client && ends(*op)) {
             // A client that has never failed to connect has only just started.
             if failed.contains(&client) {
-                all.push((client, Try { ended: event.at, end: Some(event.id), ..one }));
+                all.push((client, Attempt { ended: event.at, end: Some(event.id), ..one }));
             }
         }
         match (note, &event.kind) {
@@ -145,7 +145,7 @@ fn waits(
                     open.push((
                         client,
                         *op,
-                        Try { stream, sent, ended, end: None, is_answered: false },
+                        Attempt { stream, sent, ended, end: None, is_answered: false },
                     ));
                 }
             }
@@ -166,15 +166,15 @@ fn waits(
 }
 
 /// Returns the times in which the tries of one client, in the order of their ends, were in vain.
-fn of_publisher(tries: &[&Try]) -> Vec<(Time, Time)> {
+fn of_publisher(tries: &[&Attempt]) -> Vec<(Time, Time)> {
     // The stream was there if it answered another publish meanwhile.
-    let is_in_vain = |one: &Try| {
-        let meanwhile = |other: &&Try| {
+    let is_in_vain = |one: &Attempt| {
+        let meanwhile = |other: &&Attempt| {
             one.sent < other.ended && (other.ended, other.end) < (one.ended, one.end)
         };
         !tries.iter().any(|other| other.is_answered && meanwhile(other))
     };
-    let telling: Vec<&Try> =
+    let telling: Vec<&Attempt> =
         tries.iter().copied().filter(|one| one.is_answered || is_in_vain(one)).collect();
     telling
         .chunk_by(|one, next| !one.is_answered && next.sent <= one.ended + PAUSE)

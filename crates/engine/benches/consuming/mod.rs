@@ -12,7 +12,7 @@ use windtunnel_engine::nats::api::{ConsumerCreateRequest, Storage, StreamConfig}
 
 /// A pull consumer over a stream full of messages.
 #[derive(Clone)]
-pub(crate) struct Consuming {
+pub(crate) struct PullBench {
     stream: StreamConfig,
     store: MessageStore,
     consumer: Consumer,
@@ -23,7 +23,7 @@ pub(crate) struct Consuming {
 const BATCH: u64 = 100;
 
 /// Returns a consumer on a stream with this many messages, none of them delivered yet.
-pub(crate) fn consuming(messages: u64) -> Consuming {
+pub(crate) fn consuming(messages: u64) -> PullBench {
     let stream = StreamConfig { num_replicas: 1, ..StreamConfig::new("S", ["s.>"]) };
     let body = br#"{"stream_name":"S","config":{"durable_name":"C","ack_policy":"explicit"}}"#;
     let request = ConsumerCreateRequest::decode(body).expect("a request");
@@ -49,14 +49,14 @@ pub(crate) fn consuming(messages: u64) -> Consuming {
             ttl: Ttl::Unset,
         });
     }
-    let mut consuming = Consuming { stream, store, consumer, rng: Rng::new(1) };
+    let mut consuming = PullBench { stream, store, consumer, rng: Rng::new(1) };
     consuming.with(Time(0), |consumer, cx| {
         consumer.lead(cx, false, false);
     });
     consuming
 }
 
-impl Consuming {
+impl PullBench {
     fn with(
         &mut self,
         now: Time,

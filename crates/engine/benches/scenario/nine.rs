@@ -37,7 +37,7 @@ pub(crate) fn play(mut history: History) -> History {
 }
 
 /// Makes publishers as quick as possible, and workers quick enough for that.
-fn hurry(behaviour: &mut Behaviour) {
+fn speed_up(behaviour: &mut Behaviour) {
     match behaviour {
         Behaviour::Publisher(publisher) => publisher.every = Publisher::EVERY_MIN,
         Behaviour::Worker(worker) => {

@@ -198,7 +198,7 @@ impl Connection {
         let cluster: Vec<ProcId> = info.servers.iter().copied().map(ProcId).collect();
         for server in &cluster {
             if !self.config.servers.contains(server) {
-                self.learn(*server, &cluster);
+                self.add_discovered_server(*server, &cluster);
             }
         }
         let Status::Connecting { conn, server, timeout } = self.status else { return false };
@@ -217,7 +217,7 @@ impl Connection {
     }
 
     /// Adds a new server of a cluster behind those that it knows there, so before those of its fallbacks.
-    fn learn(&mut self, new: ProcId, cluster: &[ProcId]) {
+    fn add_discovered_server(&mut self, new: ProcId, cluster: &[ProcId]) {
         let servers = &mut Arc::make_mut(&mut self.config).servers;
         self.next_server %= servers.len().max(1);
         let at = servers

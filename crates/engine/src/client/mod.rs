@@ -132,7 +132,7 @@ pub struct Client {
     ops: BTreeMap<OpId, OpRecord>,
     /// The operations that are still to end by themselves. A world asks for them after every step.
     pending: BTreeSet<OpId>,
-    /// The operations in `ops` that its program started, or that are steps of others.
+    /// The operations in `ops` that its app started, or that are steps of others.
     internal: BTreeSet<OpId>,
     next_op: u64,
     /// Ended steps of calls that their scripts have not handled yet.
@@ -140,9 +140,9 @@ pub struct Client {
     /// The buckets and object stores it knows, by their streams, and whether it reads them with direct gets.
     buckets: BTreeMap<String, bool>,
     backups: Backups,
-    /// The program that carries out its behaviour.
+    /// The app that executes its behaviour.
     app: Option<Box<App>>,
-    /// Events that its program has not handled yet.
+    /// Events that its app has not handled yet.
     events: VecDeque<(EventId, AppEvent)>,
 }
 
@@ -228,7 +228,7 @@ impl Client {
     pub fn connection(&self) -> &Connection {
         &self.connection
     }
-    /// Returns the program that carries out its behaviour, if it has one.
+    /// Returns the program that executes its behaviour, if it has one.
     pub fn app(&self) -> Option<&App> {
         self.app.as_deref()
     }

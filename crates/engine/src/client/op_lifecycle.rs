@@ -1,4 +1,4 @@
-//! Operations carry out a call: start, wait, retry, end.
+//! Operations execute a call: start, wait, retry, end.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

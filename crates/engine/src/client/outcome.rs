@@ -42,7 +42,7 @@ pub enum Outcome {
     Object(Result<object::ObjectResult, ObjectError>),
     /// The subject has no subscribers.
     NoResponders,
-    /// No answer arrived in time. The request may or may not have been carried out.
+    /// No answer arrived in time. The request may or may not have been executed.
     TimedOut {
         /// The time that the client waited.
         after: Span,

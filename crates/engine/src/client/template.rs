@@ -9,7 +9,7 @@
 use crate::kernel::Rng;
 
 /// The values for the placeholders of a message.
-pub struct Facts<'a> {
+pub struct Values<'a> {
     /// Its number, from 1.
     pub count: u64,
     /// The application's name.
@@ -20,7 +20,7 @@ pub struct Facts<'a> {
 ///
 /// # Errors
 /// The text names an unknown placeholder, and the valid ones.
-pub fn fill(text: &str, facts: &Facts<'_>, rng: &mut Rng) -> Result<String, String> {
+pub fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, String> {
     let mut filled = String::with_capacity(text.len());
     let mut rest = text;
     while let Some((before, from)) = rest.split_once("{{") {
@@ -28,7 +28,7 @@ pub fn fill(text: &str, facts: &Facts<'_>, rng: &mut Rng) -> Result<String, Stri
         let Some((word, after)) = from.split_once("}}") else {
             return Err(format!("{text:?} has an opening {{{{ without }}}}"));
         };
-        filled.push_str(&replace(word, facts, rng)?);
+        filled.push_str(&replace(word, values, rng)?);
         rest = after;
     }
     filled.push_str(rest);
@@ -40,10 +40,10 @@ pub fn fill(text: &str, facts: &Facts<'_>, rng: &mut Rng) -> Result<String, Stri
 /// # Errors
 /// As [`fill`].
 pub fn example(text: &str) -> Result<String, String> {
-    fill(text, &Facts { count: 1, name: "app" }, &mut Rng::new(0))
+    fill(text, &Values { count: 1, name: "app" }, &mut Rng::new(0))
 }
 
-fn replace(word: &str, facts: &Facts<'_>, rng: &mut Rng) -> Result<String, String> {
+fn replace(word: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, String> {
     let mut parts = word.split_whitespace();
     let name = parts.next().unwrap_or_default();
     let arguments: Vec<&str> = parts.collect();
@@ -51,15 +51,15 @@ fn replace(word: &str, facts: &Facts<'_>, rng: &mut Rng) -> Result<String, Strin
         text.parse::<u64>().map_err(|_| format!("{{{{{word}}}}}: {text:?} is no number"))
     };
     match (name, arguments.as_slice()) {
-        ("Count", []) => Ok(facts.count.to_string()),
-        ("Name", []) => Ok(facts.name.to_owned()),
+        ("Count", []) => Ok(values.count.to_string()),
+        ("Name", []) => Ok(values.name.to_owned()),
         ("Cycle", [_, ..]) => {
-            let turn = (facts.count.saturating_sub(1)) % arguments.len() as u64;
+            let turn = (values.count.saturating_sub(1)) % arguments.len() as u64;
             Ok(arguments[turn as usize].to_owned())
         }
         ("Round", [of]) => match number(of)? {
             0 => Err(format!("{{{{{word}}}}}: a round has at least one message")),
-            of => Ok((facts.count.saturating_sub(1) / of + 1).to_string()),
+            of => Ok((values.count.saturating_sub(1) / of + 1).to_string()),
         },
         ("Random", [low, high]) => {
             let low = number(low)?;
@@ -85,7 +85,7 @@ mod tests {
     fn words_are_replaced_message_by_message() {
         let mut rng = Rng::new(1);
         let mut text = |template: &str, count| {
-            fill(template, &Facts { count, name: "shop" }, &mut rng).expect("a good template")
+            fill(template, &Values { count, name: "shop" }, &mut rng).expect("a good template")
         };
         assert_eq!(text("orders.{{Cycle us eu}}.{{Count}}", 1), "orders.us.1");
         assert_eq!(text("orders.{{Cycle us eu}}.{{ Count }}", 2), "orders.eu.2");

@@ -392,7 +392,7 @@ impl Front {
         let requester = self.remember(server.cluster, request);
         let waits = Arc::clone(&requester.reply);
         self.restores.insert(waits, (receiving.began, receiving.bytes));
-        match receiving.restoration(server, requester.clone()) {
+        match receiving.restore_command(server, requester.clone()) {
             Ok(command) => server.effects.push(Effect::ProposeMeta(command)),
             Err(error) => {
                 let text =

@@ -50,7 +50,7 @@ impl Server {
             return;
         }
         router.is_lame_duck = true;
-        router.routes.announce(cx, router.farewell());
+        router.routes.announce(cx, router.shutdown_announcement());
         if self.transfer_leaderships(cx) {
             cx.set_timer(HANDOVER, Timer::StopJetStream);
         } else {
@@ -67,7 +67,7 @@ impl Server {
         // It may have won an election that was under way.
         self.transfer_leaderships(cx);
         // Again, because the Raft groups of the others have heard from it since, and count on it.
-        self.cluster.router.say_goodbye(cx);
+        self.cluster.router.announce_shutdown(cx);
         for name in self.streams.keys().cloned().collect::<Vec<_>>() {
             self.stop_stream(cx, &name);
         }
@@ -90,7 +90,7 @@ impl Server {
         let Some(stream) = self.streams.get_mut(name) else { return };
         let consumers = stream.consumers.values_mut().filter(|hosted| hosted.leading);
         let mut effects: Effects =
-            consumers.map(|hosted| Effect::Interest(hosted.unlead(cx))).collect();
+            consumers.map(|hosted| Effect::Interest(hosted.stop_leading(cx))).collect();
         stream.end(cx, false, &mut effects);
         self.execute(cx, effects);
     }

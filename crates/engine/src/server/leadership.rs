@@ -37,7 +37,7 @@ impl Server {
         let mut effects = Effects::new();
         match event {
             GroupEvent::Elected => self.lead_stream(cx, name),
-            GroupEvent::Deposed => stream.unlead(cx, &mut effects),
+            GroupEvent::Deposed => stream.stop_leading(cx, &mut effects),
             GroupEvent::QuorumLost => effects.push(stream.quorum_lost(cx.now(), &self.cluster)),
             GroupEvent::MembersChanged => self.offer_direct(cx, name),
             GroupEvent::Follows => {
@@ -53,7 +53,7 @@ impl Server {
         let mut effects = Effects::new();
         match event {
             GroupEvent::Elected => self.lead_consumer(cx, id),
-            GroupEvent::Deposed => effects.push(Effect::Interest(local.hosted.unlead(cx))),
+            GroupEvent::Deposed => effects.push(Effect::Interest(local.hosted.stop_leading(cx))),
             GroupEvent::QuorumLost => {
                 local.hosted.quorum_lost(cx.now(), &self.cluster, &mut effects)
             }

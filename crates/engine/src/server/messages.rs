@@ -152,7 +152,7 @@ impl Server {
     fn system_message(&mut self, cx: &mut Context<'_>, from: ProcId, message: &Message) {
         let Self { cluster, streams, .. } = self;
         if message.subject.starts_with("$SYS.SERVER.") {
-            cluster.router.goodbye(cx, from, &message.subject);
+            cluster.router.on_peer_shutdown(cx, from, &message.subject);
             let groups = streams.members().map(|(_, member)| member);
             let members = cluster.meta.iter_mut().chain(groups);
             return members.for_each(|member| member.raft.mark_stopped(from.0));

@@ -184,7 +184,7 @@ impl Member {
     }
 
     /// Returns the first member of a new group, for a stream or consumer that had none.
-    pub(super) fn founder(
+    pub(super) fn bootstrap(
         cx: &mut Context<'_>,
         me: ProcId,
         group: &str,
@@ -206,7 +206,7 @@ mod tests {
     fn a_founder_leads_its_group_once_its_first_entry_is_on_disk() {
         let (mut cx, group): (_, Arc<str>) = (TestHost::new(), "group".into());
         let state = GroupState::Meta(MetaState::default());
-        let mut member = Member::founder(&mut cx, ProcId(0), &group, state);
+        let mut member = Member::bootstrap(&mut cx, ProcId(0), &group, state);
         member.arm(&mut cx, &group);
         member.arm(&mut cx, &group);
         assert_eq!(cx.timers.len(), 1);

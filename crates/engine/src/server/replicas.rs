@@ -49,7 +49,7 @@ impl Server {
                 );
             }
             (ReconcileAction::FoundGroup(group), _) => {
-                self.streams.found_group(cx, self.cluster.config.me, asset, group);
+                self.streams.bootstrap_group(cx, self.cluster.config.me, asset, group);
             }
             (ReconcileAction::BecomeUnreplicated, _) => {
                 self.become_unreplicated(cx, asset);
@@ -120,7 +120,7 @@ impl Server {
         for name in self.streams.keys().cloned().collect::<Vec<_>>() {
             let Some(stream) = self.streams.get_mut(&name) else { continue };
             stream.read_disk(cx);
-            stream.stream.recall_ids(self.cluster.wall(cx.now()));
+            stream.stream.rebuild_ids(self.cluster.wall(cx.now()));
             let on_disk = stream.is_on_disk();
             let storage = stream.stream.config().storage;
             let consumers = stream.consumers.values();
@@ -284,7 +284,7 @@ impl Server {
             self.call_consumer(cx, id, |consumer, cx| consumer.deleted(cx));
         }
         let Some(mut hosted) = self.streams.take_consumer(cx, id) else { return };
-        let changes = hosted.unlead(cx);
+        let changes = hosted.stop_leading(cx);
         self.change_interest(cx, changes);
         cx.note(hosted.note(match reason {
             RemovalReason::Deleted => ConsumerNote::Deleted,

@@ -34,7 +34,7 @@ impl Server {
     /// Leaves all Raft groups, and announces the stop to the other servers.
     pub(super) fn leave(&mut self, cx: &mut Context<'_>) {
         self.transfer_leaderships(cx);
-        self.cluster.router.say_goodbye(cx);
+        self.cluster.router.announce_shutdown(cx);
         cx.set_timer(GRACE, Timer::Exit);
     }
 

@@ -246,7 +246,7 @@ impl Workers {
         self.terminate_where(|(side, process)| side == Side::Played && !is_alive(process));
     }
 
-    /// Takes the commands that have to be carried out, in order.
+    /// Takes the commands that have to be executed, in order.
     pub fn take_commands(&mut self) -> Vec<WorkerCommand> {
         std::mem::take(&mut self.commands)
     }

@@ -55,7 +55,7 @@ impl ConfirmedAcks {
                     consumer,
                     what,
                 })) => {
-                    self.happened((jetstream, Arc::clone(stream), Arc::clone(consumer)), what)?;
+                    self.on_consumer_note((jetstream, Arc::clone(stream), Arc::clone(consumer)), what)?;
                 }
                 _ => {}
             }
@@ -85,7 +85,7 @@ impl ConfirmedAcks {
         }
     }
 
-    fn happened(&mut self, consumer: Consumer, what: &ConsumerNote) -> Result<(), Violation> {
+    fn on_consumer_note(&mut self, consumer: Consumer, what: &ConsumerNote) -> Result<(), Violation> {
         match what {
             ConsumerNote::Delivered(delivery) | ConsumerNote::Redelivered { delivery, .. } => {
                 let settled = self.settled.get(&consumer);
@@ -131,17 +131,17 @@ mod tests {
         let consumer: Consumer = (0, "S".into(), "c".into());
         let mut settled = ConfirmedAcks::default();
         settled.asked(CLIENT, 0, &ack(7, "+ACK"));
-        assert_eq!(settled.happened(consumer.clone(), &delivered(7)), Ok(()));
+        assert_eq!(settled.on_consumer_note(consumer.clone(), &delivered(7)), Ok(()));
         settled.confirmed(CLIENT, &"r".into());
         assert_eq!(settled.count(), 1);
-        assert_eq!(settled.happened(consumer.clone(), &delivered(8)), Ok(()));
+        assert_eq!(settled.on_consumer_note(consumer.clone(), &delivered(8)), Ok(()));
         let other = (0, "S".into(), "d".into());
-        assert_eq!(settled.happened(other, &delivered(7)), Ok(()));
+        assert_eq!(settled.on_consumer_note(other, &delivered(7)), Ok(()));
         let again =
             Violation::RedeliveredAfterAck { stream: "S".into(), consumer: "c".into(), seq: 7 };
-        assert_eq!(settled.happened(consumer.clone(), &delivered(7)), Err(again));
-        assert_eq!(settled.happened(consumer.clone(), &ConsumerNote::Deleted), Ok(()));
-        assert_eq!(settled.happened(consumer, &delivered(7)), Ok(()));
+        assert_eq!(settled.on_consumer_note(consumer.clone(), &delivered(7)), Err(again));
+        assert_eq!(settled.on_consumer_note(consumer.clone(), &ConsumerNote::Deleted), Ok(()));
+        assert_eq!(settled.on_consumer_note(consumer, &delivered(7)), Ok(()));
     }
 
     #[test]
@@ -153,6 +153,6 @@ mod tests {
         settled.asked(CLIENT, 0, &Message { reply: None, ..ack(8, "") });
         settled.confirmed(CLIENT, &"another".into());
         assert_eq!(settled.count(), 0);
-        assert_eq!(settled.happened(consumer, &delivered(7)), Ok(()));
+        assert_eq!(settled.on_consumer_note(consumer, &delivered(7)), Ok(()));
     }
 }

@@ -45,22 +45,22 @@ fn each(
     world: &World,
     ask: impl Fn(&MessageStore, &MessageStore, &StreamSource) -> Option<u64>,
 ) -> Result<(), Violation> {
-    let wrong = find_wrong(world, |config| config.mirror.as_slice(), ask);
+    let wrong = find_mismatch(world, |config| config.mirror.as_slice(), ask);
     wrong.map_or(Ok(()), |(stream, _, server, seq)| {
         Err(Violation::MirrorDiffers { stream, server, seq })
     })
 }
 
 /// A message that is wrong: the stream, its origin, the server of the replica and the sequence.
-type Wrong = (Arc<str>, Arc<str>, ProcId, u64);
+type Mismatch = (Arc<str>, Arc<str>, ProcId, u64);
 
 /// Calls `ask` for every replica of every stream that has origins, and for each of them. Returns the first
 /// message that is wrong.
-pub(super) fn find_wrong(
+pub(super) fn find_mismatch(
     world: &World,
     origins: fn(&StreamConfig) -> &[StreamSource],
     ask: impl Fn(&MessageStore, &MessageStore, &StreamSource) -> Option<u64>,
-) -> Option<Wrong> {
+) -> Option<Mismatch> {
     let streams = world.streams();
     for view in &streams {
         for source in view.config().map_or(&[][..], |config| origins(config)) {

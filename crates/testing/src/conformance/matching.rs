@@ -11,7 +11,7 @@ use super::values::{Env, is_matcher, payload_bytes, scrub, subst, subst_text, ti
 
 /// The result of a comparison: differences, and captured values.
 #[derive(Debug, Default)]
-pub(crate) struct Found {
+pub(crate) struct Comparison {
     /// Differences, each with the path of the field.
     pub(crate) diffs: Vec<String>,
     /// Captured values.
@@ -28,10 +28,10 @@ fn show(value: &Value) -> String {
 }
 
 /// Compares the expected value with the actual one.
-pub(crate) fn compare(expected: &Value, actual: &Value, path: &str, env: &Env, found: &mut Found) {
+pub(crate) fn compare(expected: &Value, actual: &Value, path: &str, env: &Env, found: &mut Comparison) {
     match (expected, actual) {
         (Value::Object(matcher), _) if is_matcher(matcher) => {
-            special(matcher, actual, path, env, found);
+            compare_matcher(matcher, actual, path, env, found);
         }
         (Value::String(_), _) => {
             let expected = subst(expected, env);
@@ -75,7 +75,7 @@ pub(crate) fn compare(expected: &Value, actual: &Value, path: &str, env: &Env, f
     }
 }
 
-fn special(matcher: &Map<String, Value>, actual: &Value, path: &str, env: &Env, found: &mut Found) {
+fn compare_matcher(matcher: &Map<String, Value>, actual: &Value, path: &str, env: &Env, found: &mut Comparison) {
     let before = found.diffs.len();
     let text = actual.as_str();
     let mut bad = |why: String| found.diffs.push(format!("{path}: {why}, got {}", show(actual)));
@@ -122,7 +122,7 @@ fn special(matcher: &Map<String, Value>, actual: &Value, path: &str, env: &Env, 
             _ => bad(format!("expected {} items in any order", wanted.len())),
         }
     } else if let Some(inner) = matcher.get("$not") {
-        let mut other = Found::default();
+        let mut other = Comparison::default();
         compare(inner, actual, path, env, &mut other);
         if other.diffs.is_empty() {
             bad(format!("expected anything but {}", show(inner)));
@@ -202,20 +202,20 @@ fn fits_pattern(pattern: &str, text: &str) -> bool {
 pub(crate) fn any_order(
     n: usize,
     path: &str,
-    found: &mut Found,
-    fits: impl Fn(usize, usize, &mut Found),
+    found: &mut Comparison,
+    fits: impl Fn(usize, usize, &mut Comparison),
 ) {
-    let table: Vec<Vec<Found>> = (0..n)
+    let table: Vec<Vec<Comparison>> = (0..n)
         .map(|w| {
             let one = |g| {
-                let mut found = Found::default();
+                let mut found = Comparison::default();
                 fits(w, g, &mut found);
                 found
             };
             (0..n).map(one).collect()
         })
         .collect();
-    fn assign(w: usize, table: &[Vec<Found>], pick: &mut Vec<usize>) -> bool {
+    fn assign(w: usize, table: &[Vec<Comparison>], pick: &mut Vec<usize>) -> bool {
         if w == table.len() {
             return true;
         }
@@ -255,7 +255,7 @@ pub(crate) fn compare_message(
     inbox: Option<&str>,
     path: &str,
     env: &Env,
-    found: &mut Found,
+    found: &mut Comparison,
 ) {
     let subject = expected.get("subject").cloned().unwrap_or_else(|| json!(inbox));
     compare(&subject, &json!(&*message.subject), &format!("{path}.subject"), env, found);
@@ -299,7 +299,7 @@ fn compare_payload(
     message: &Message,
     path: &str,
     env: &Env,
-    found: &mut Found,
+    found: &mut Comparison,
 ) {
     let text = message.text();
     let Some(payload) = expected.filter(|payload| !payload.is_null()) else {
@@ -316,7 +316,7 @@ fn compare_payload(
     } else if let Some(Value::Object(matcher)) = payload.get("text")
         && is_matcher(matcher)
     {
-        special(matcher, &json!(text), &format!("{path}.text"), env, found);
+        compare_matcher(matcher, &json!(text), &format!("{path}.text"), env, found);
     } else if payload_bytes(Some(payload), env) != message.payload {
         let wanted = show(payload);
         found.diffs.push(format!("{path}.payload: expected {wanted} got {text}"));

@@ -10,7 +10,7 @@ use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, Input, Topology
 
 use super::case::{Case, CaseCluster, CaseLink, CaseTopology};
 use super::clients::{Clients, Conn};
-use super::matching::{Found, any_order, compare, compare_message};
+use super::matching::{Comparison, any_order, compare, compare_message};
 use super::values::{Env, payload_bytes, subst, subst_text};
 
 struct Run {
@@ -22,7 +22,7 @@ struct Run {
     headers: Vec<(String, Value)>,
 }
 
-type Outcome = Result<Found, String>;
+type Outcome = Result<Comparison, String>;
 
 /// Replays a case. The error contains the step and the differences.
 pub fn replay(case: &Case) -> Result<(), String> {
@@ -107,7 +107,7 @@ impl Run {
                     self.clients.conns.remove(self.name(step)).ok_or("no such connection")?;
                 self.clients.apply_input(CRASH.at(conn.client))?;
                 self.clients.pass(Span::millis(50));
-                Ok(Found::default())
+                Ok(Comparison::default())
             }
             "subscribe" => self.subscribe(step),
             "unsubscribe" => {
@@ -117,13 +117,13 @@ impl Run {
                 let conn = sub.conn.clone();
                 self.clients.send_op(&conn, &op)?;
                 self.clients.flush(&conn)?;
-                Ok(Found::default())
+                Ok(Comparison::default())
             }
             "publish" => self.publish(step),
             "request" => {
                 let within = millis(step, "within_ms", 5_000);
                 let (reply, inbox) = self.request(step, within)?;
-                Ok(self.judge(step, reply.as_ref(), &inbox))
+                Ok(self.check_reply(step, reply.as_ref(), &inbox))
             }
             "poll" => self.poll(step),
             "expect" => self.expect(step),
@@ -135,7 +135,7 @@ impl Run {
                 });
                 let error =
                     self.clients.conns.get_mut(&conn).and_then(|conn| conn.errors.pop_front());
-                let mut found = Found::default();
+                let mut found = Comparison::default();
                 compare(&step["err"], &json!(error), "-ERR", &self.env, &mut found);
                 Ok(found)
             }
@@ -145,7 +145,7 @@ impl Run {
                     .clients
                     .wait(millis(step, "within_ms", 5_000), |clients| clients.is_closed(&client));
                 if closed {
-                    Ok(Found::default())
+                    Ok(Comparison::default())
                 } else {
                     Err("the connection is still open".into())
                 }
@@ -153,7 +153,7 @@ impl Run {
             "raw" => self.raw(step),
             "sleep" => {
                 self.clients.pass(millis(step, "ms", 0));
-                Ok(Found::default())
+                Ok(Comparison::default())
             }
             "fault" => self.fault(step),
             other => Err(format!("unknown step {other}")),
@@ -185,7 +185,7 @@ impl Run {
         if !self.clients.wait(Span::secs(5), |clients| clients.conns[&name].info.is_object()) {
             return Err("no INFO".into());
         }
-        let mut found = Found::default();
+        let mut found = Comparison::default();
         if let Some(expected) = step.get("expect_info") {
             let info = self.clients.conns[&name].info.clone();
             compare(&json!({"$partial": expected}), &info, "info", &self.env, &mut found);
@@ -214,7 +214,7 @@ impl Run {
         let sub = text(step, "sub").ok_or("no sub")?.to_owned();
         self.clients.add_sub(&conn, &sub, &subject, text(step, "queue"))?;
         self.clients.flush(&conn)?;
-        Ok(Found::default())
+        Ok(Comparison::default())
     }
 
     fn message(&self, step: &Value, env: &Env) -> Result<Message, String> {
@@ -251,7 +251,7 @@ impl Run {
             self.clients.send_op(&conn, &ClientOp::Pub(message))?;
         }
         self.clients.flush(&conn)?;
-        Ok(Found::default())
+        Ok(Comparison::default())
     }
 
     fn request(&mut self, step: &Value, within: Span) -> Result<(Option<Message>, String), String> {
@@ -276,8 +276,8 @@ impl Run {
         Ok((sub.queue.front().map(|(_, message)| message.clone()), inbox))
     }
 
-    fn judge(&self, step: &Value, reply: Option<&Message>, inbox: &str) -> Found {
-        let mut found = Found::default();
+    fn check_reply(&self, step: &Value, reply: Option<&Message>, inbox: &str) -> Comparison {
+        let mut found = Comparison::default();
         let expected = &step["expect"];
         match reply {
             Some(reply) if expected.get("no_reply").is_some() => {
@@ -298,7 +298,7 @@ impl Run {
             let left = end.since(self.clients.world.now());
             let within = left.min(Span::secs(2)).max(Span::millis(200));
             let (reply, inbox) = self.request(step, within)?;
-            let found = self.judge(step, reply.as_ref(), &inbox);
+            let found = self.check_reply(step, reply.as_ref(), &inbox);
             if found.diffs.is_empty() || self.clients.world.now() >= end {
                 return Ok(found);
             }
@@ -327,7 +327,7 @@ impl Run {
             }
             got.len() == wanted.len()
         });
-        let mut found = Found::default();
+        let mut found = Comparison::default();
         if got.len() < wanted.len() {
             let texts: Vec<String> =
                 got.iter().map(|m| format!("{} {}", m.subject, m.text())).collect();
@@ -353,7 +353,7 @@ impl Run {
         let subs = Self::sub_names(step);
         let skip = text(step, "skip") == Some("heartbeats");
         self.clients.pass(millis(step, "for_ms", 0));
-        let mut found = Found::default();
+        let mut found = Comparison::default();
         while let Some(message) = self.clients.next(&subs, skip) {
             let text = message.text();
             found.diffs.push(format!("expected no message, got {} {text}", message.subject));
@@ -373,7 +373,7 @@ impl Run {
         });
         let lines = &mut self.clients.conns.get_mut(&conn).ok_or("no such connection")?.lines;
         let got: Vec<String> = lines.drain(..wanted.min(lines.len())).collect();
-        let mut found = Found::default();
+        let mut found = Comparison::default();
         compare(&step["expect"], &json!(got), "lines", &self.env, &mut found);
         Ok(found)
     }
@@ -390,12 +390,12 @@ impl Run {
         if kind == "corrupt_message" {
             let stream = text(step, "stream").map(str::to_owned);
             self.clients.apply_input(CORRUPT_MESSAGE.of(process, stream))?;
-            return Ok(Found::default());
+            return Ok(Comparison::default());
         }
         if kind == "lame_duck_server" {
             self.clients.apply_input(LAME_DUCK.at(process))?;
             self.clients.pass(Span::millis(500));
-            return Ok(Found::default());
+            return Ok(Comparison::default());
         }
         match kind {
             "stop_server" => self.clients.apply_input(STOP.at(process))?,
@@ -412,7 +412,7 @@ impl Run {
             return Err("the fault does not come to an end".into());
         }
         self.clients.pass(Span::millis(500));
-        Ok(Found::default())
+        Ok(Comparison::default())
     }
 
     /// Cuts the leaf connection between two clusters, so that it cannot come back, or heals it.
@@ -428,6 +428,6 @@ impl Run {
             return Err("the fault does not come to an end".into());
         }
         self.clients.pass(Span::millis(500));
-        Ok(Found::default())
+        Ok(Comparison::default())
     }
 }

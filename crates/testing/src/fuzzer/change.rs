@@ -88,7 +88,7 @@ enum Change {
     /// Replaces a number by another one.
     Number(Index, &'static str),
     /// Replaces a word by one from some sample.
-    Known(Index, Index),
+    Dictionary(Index, Index),
     /// Replaces a word by one with a special meaning.
     Word(Index, &'static str),
     /// Inserts a line from some sample.
@@ -109,7 +109,7 @@ fn change() -> impl Strategy<Value = Change> {
     let at = any::<Index>;
     prop_oneof![
         6 => (at(), select(NUMBERS)).prop_map(|(at, number)| Change::Number(at, number)),
-        5 => (at(), at()).prop_map(|(at, word)| Change::Known(at, word)),
+        5 => (at(), at()).prop_map(|(at, word)| Change::Dictionary(at, word)),
         2 => (at(), select(WORDS)).prop_map(|(at, word)| Change::Word(at, word)),
         3 => (at(), at()).prop_map(|(at, line)| Change::Line(at, line)),
         2 => at().prop_map(Change::Without),
@@ -123,7 +123,7 @@ fn change() -> impl Strategy<Value = Change> {
 
 /// The parts of all samples.
 #[derive(Debug)]
-struct Known {
+struct Dictionary {
     samples: Vec<Vec<u8>>,
     words: Vec<Vec<u8>>,
     lines: Vec<Vec<u8>>,
@@ -139,7 +139,7 @@ pub(super) fn inputs(samples: &[Vec<u8>]) -> impl Strategy<Value = Vec<u8>> + us
     };
     let words = all(&|sample| words(sample, false));
     let lines = all(&lines);
-    let known = Arc::new(Known { samples: samples.to_vec(), words, lines });
+    let known = Arc::new(Dictionary { samples: samples.to_vec(), words, lines });
     let changes = prop_oneof![
         3 => prop::collection::vec(change(), 0..3),
         1 => prop::collection::vec(change(), 3..9),
@@ -155,18 +155,18 @@ pub(super) fn inputs(samples: &[Vec<u8>]) -> impl Strategy<Value = Vec<u8>> + us
 }
 
 impl Change {
-    fn apply(&self, input: &mut Vec<u8>, known: &Known) {
+    fn apply(&self, input: &mut Vec<u8>, known: &Dictionary) {
         let Some(((from, to), new)) = self.replaces(input, known) else { return };
         input.splice(from..to, new);
     }
 
     /// Returns the part that is replaced, and its replacement; none if the input has no such part.
-    fn replaces(&self, input: &[u8], known: &Known) -> Option<(Place, Vec<u8>)> {
+    fn replaces(&self, input: &[u8], known: &Dictionary) -> Option<(Place, Vec<u8>)> {
         let one = |all: Vec<Place>, at: &Index| (!all.is_empty()).then(|| all[at.index(all.len())]);
         let behind = |from: usize, len: usize| (from, (from + len).min(input.len()));
         Some(match self {
             Self::Number(at, number) => (one(words(input, true), at)?, number.as_bytes().to_vec()),
-            Self::Known(at, word) => {
+            Self::Dictionary(at, word) => {
                 (one(words(input, false), at)?, word.get(&known.words).clone())
             }
             Self::Word(at, word) => (one(words(input, false), at)?, word.as_bytes().to_vec()),

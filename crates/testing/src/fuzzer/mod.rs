@@ -36,7 +36,7 @@ pub struct Target<'a> {
 }
 
 /// The input that is being tried, and its start.
-type Trial = Arc<Mutex<Option<(Instant, Vec<u8>)>>>;
+type CurrentInput = Arc<Mutex<Option<(Instant, Vec<u8>)>>>;
 
 impl Target<'_> {
     /// Tries the inputs that failed before, and then new ones.
@@ -46,7 +46,7 @@ impl Target<'_> {
         self.samples.sort_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
         let name = self.name;
         for (file, input) in found(name) {
-            let understood = self.understands(&self.watch(), &input);
+            let understood = self.is_valid(&self.watch(), &input);
             assert!(understood.is_some(), "{name}: {} fails again", file.display());
         }
         let first = number("FUZZ_SEED").unwrap_or(0);
@@ -95,7 +95,7 @@ impl Target<'_> {
         let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &key);
         let mut runner = TestRunner::new_with_rng(config, rng);
         let result = runner.run(&change::inputs(&self.samples), |input| {
-            let result = self.understands(&trial, &input);
+            let result = self.is_valid(&trial, &input);
             prop_assert!(result.is_some());
             understood.set(understood.get() + u32::from(result == Some(true)));
             Ok(())
@@ -113,8 +113,8 @@ impl Target<'_> {
     }
 
     /// Returns whether an input is valid; none if it panics.
-    fn understands(&self, trial: &Trial, input: &[u8]) -> Option<bool> {
-        let of = |trial: &Trial, now| *trial.lock().unwrap_or_else(PoisonError::into_inner) = now;
+    fn is_valid(&self, trial: &CurrentInput, input: &[u8]) -> Option<bool> {
+        let of = |trial: &CurrentInput, now| *trial.lock().unwrap_or_else(PoisonError::into_inner) = now;
         of(trial, Some((Instant::now(), input.to_vec())));
         if std::env::var_os("FUZZ_MINUTES").is_some() {
             leave(self.name, input);
@@ -125,8 +125,8 @@ impl Target<'_> {
     }
 
     /// Ends the process if an input takes too long: nothing else can stop it.
-    fn watch(&self) -> Trial {
-        let mine = Trial::default();
+    fn watch(&self) -> CurrentInput {
+        let mine = CurrentInput::default();
         let name = self.name;
         let trial = Arc::downgrade(&mine);
         std::thread::spawn(move || {
@@ -147,7 +147,7 @@ impl Target<'_> {
     }
 
     /// Shortens an input as long as it still fails, in the same or another way.
-    fn shorten(&self, trial: &Trial, input: Vec<u8>) -> Vec<u8> {
+    fn shorten(&self, trial: &CurrentInput, input: Vec<u8>) -> Vec<u8> {
         let mut best = input;
         let mut tries = TRIES;
         let mut size = best.len().div_ceil(2);
@@ -157,7 +157,7 @@ impl Target<'_> {
                 let mut less = best.clone();
                 less.drain(at..(at + size).min(best.len()));
                 tries -= 1;
-                match self.understands(trial, &less) {
+                match self.is_valid(trial, &less) {
                     Some(_) => at += size,
                     None => best = less,
                 }

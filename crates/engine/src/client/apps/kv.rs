@@ -1,4 +1,4 @@
-//! The programs of applications that use a key-value bucket.
+//! The apps of applications that use a key-value bucket.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -235,13 +235,13 @@ impl RunningKvApp<'_> {
             Outcome::Kv(Ok(KvResult::Entry(entry))) => {
                 let number = entry.text().parse().unwrap_or(0);
                 self.state.seen = Some((number, Some(entry.revision)));
-                self.think(cx);
+                self.start_think_time(cx);
             }
             Outcome::Kv(Err(KvError::KeyNotFound))
                 if self.settings.job == Job::Counter && self.state.seen.is_none() =>
             {
                 self.state.seen = Some((0, None));
-                self.think(cx);
+                self.start_think_time(cx);
             }
             Outcome::Kv(Ok(KvResult::Revision(revision))) => {
                 if self.settings.job == Job::Elector {
@@ -306,7 +306,7 @@ impl RunningKvApp<'_> {
     }
 
     /// Starts the thinking time after reading a number.
-    fn think(&mut self, cx: &mut Context<'_>) {
+    fn start_think_time(&mut self, cx: &mut Context<'_>) {
         self.state.thought = Some(self.timers.set(cx, self.settings.think, AppTimer::WorkDone));
     }
 

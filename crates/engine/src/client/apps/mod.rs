@@ -1,4 +1,4 @@
-//! The programs that carry out behaviours: they react to the outcomes of their calls with new calls.
+//! The apps that execute behaviours: they react to the outcomes of their calls with new calls.
 
 mod kv;
 mod publisher;
@@ -12,7 +12,7 @@ use crate::client::{Client, Context, Note, OpId, Outcome, Timer};
 use crate::kernel::{Span, TimerId};
 use crate::nats::Message;
 
-/// An event for a program.
+/// An event for an app.
 #[derive(Debug, Clone)]
 pub(in crate::client) enum AppEvent {
     /// It starts, or its behaviour changed from this one.
@@ -38,7 +38,7 @@ pub struct App {
     lost: Option<Vec<Arc<Task>>>,
 }
 
-/// The state of a program.
+/// The state of an app.
 #[derive(Debug, Clone)]
 enum State {
     Publisher(publisher::State),
@@ -152,7 +152,7 @@ impl App {
     }
 }
 
-/// A program that handles an event, with the client it uses.
+/// A app that handles an event, with the client it uses.
 struct Running<'a, State, Settings> {
     state: &'a mut State,
     settings: &'a Settings,
@@ -200,7 +200,7 @@ impl Client {
         Some(std::mem::replace(&mut app.behaviour, Arc::new(behaviour)))
     }
 
-    /// Lets the program handle an event. It is taken out of the client meanwhile, so that it can use the
+    /// Lets the app handle an event. It is taken out of the client meanwhile, so that it can use the
     /// client.
     pub(in crate::client) fn run_app(&mut self, cx: &mut Context<'_>, event: &AppEvent) {
         let Some(mut app) = self.app.take() else { return };
@@ -209,7 +209,7 @@ impl Client {
     }
 }
 
-/// The number of timers that a program has set so far, to number them.
+/// The number of timers that an app has set so far, to number them.
 #[derive(Debug, Clone)]
 struct Timers(u64);
 

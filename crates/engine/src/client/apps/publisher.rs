@@ -1,4 +1,4 @@
-//! The program of a publisher: it publishes messages at a steady rate.
+//! The app of a publisher: it publishes messages at a steady rate.
 
 use crate::client::app_config::{Activity, AppTimer, Counters, Publisher};
 use crate::client::publish::is_error;
@@ -162,9 +162,9 @@ impl RunningPublisher<'_> {
 impl Publisher {
     /// Returns the message with this number.
     fn message(&self, name: &str, count: u64, cx: &mut Context<'_>) -> Option<Draft> {
-        let facts = template::Facts { count, name };
-        let subject = template::fill(&self.subject, &facts, cx.rng()).ok()?;
-        let mut text = template::fill(&self.text, &facts, cx.rng()).ok()?;
+        let values = template::Values { count, name };
+        let subject = template::fill(&self.subject, &values, cx.rng()).ok()?;
+        let mut text = template::fill(&self.text, &values, cx.rng()).ok()?;
         let missing = (self.size as usize).saturating_sub(text.len());
         text.extend(std::iter::repeat_n('.', missing));
         let headers = if self.message_ids {

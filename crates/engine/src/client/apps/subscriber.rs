@@ -1,4 +1,4 @@
-//! The program of a subscriber: it subscribes to subjects, or reads a stream in order.
+//! The app of a subscriber: it subscribes to subjects, or reads a stream in order.
 
 use crate::client::app_config::{Activity, AppTimer, Behaviour, Source, Subscriber};
 use crate::client::consume::AGAIN;

@@ -1,4 +1,4 @@
-//! The program of a worker: it finds or creates its consumer, fetches, processes one message at a time, and
+//! The app of a worker: it finds or creates its consumer, fetches, processes one message at a time, and
 //! answers, or crashes before that.
 
 use std::collections::VecDeque;

@@ -21,7 +21,7 @@ pub(in crate::client) fn bucket(name: &str) -> Result<(), String> {
 /// The text says which keys are valid.
 pub(in crate::client) fn key(key: &str, dialect: Dialect) -> Result<(), String> {
     let dots = dialect == Dialect::Go && key.contains("..");
-    if !key.is_empty() && key.chars().all(of_key) && !edged(key) && !dots {
+    if !key.is_empty() && key.chars().all(of_key) && !has_dot_at_edge(key) && !dots {
         return Ok(());
     }
     Err(format!("invalid key: letters, digits, - _ = / and single dots inside, not {key:?}"))
@@ -34,7 +34,7 @@ pub(in crate::client) fn key(key: &str, dialect: Dialect) -> Result<(), String> 
 pub(in crate::client) fn pattern(key: &str) -> Result<(), String> {
     let rest = key.strip_suffix('>').unwrap_or(key);
     let good = rest.chars().all(|c| of_key(c) || c == '*');
-    if !key.is_empty() && good && !edged(key) && !key.contains("..") {
+    if !key.is_empty() && good && !has_dot_at_edge(key) && !key.contains("..") {
         return Ok(());
     }
     Err(format!("invalid key: what a key has, * for a token, > at its end, not {key:?}"))
@@ -44,7 +44,7 @@ fn of_key(c: char) -> bool {
     c.is_ascii_alphanumeric() || matches!(c, '-' | '/' | '_' | '=' | '.')
 }
 
-fn edged(key: &str) -> bool {
+fn has_dot_at_edge(key: &str) -> bool {
     key.starts_with('.') || key.ends_with('.')
 }
 

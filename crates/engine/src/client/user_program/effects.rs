@@ -1,4 +1,4 @@
-//! Carries out the acts of a reply, each at its time. A worker is not trusted: acts that make no sense do
+//! Executes the effects of a reply, each at its time. A worker is not trusted: effects that make no sense do
 //! nothing, and a flood of them takes many small steps.
 
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use super::{Failure, Hint, ProgramNote, Reply, Source, Stream, UserProgram};
 
 /// The most bytes that are sent in one step …
 const STEP_BYTES: usize = 32 << 10;
-/// … and the most acts.
+/// … and the most effects.
 const STEP_ACTS: usize = 256;
 /// The shortest time to a timer. One that is always due would keep time from passing.
 const SOONEST: Span = Span::micros(1);
@@ -37,7 +37,7 @@ impl UserProgram {
         self.perform(cx);
     }
 
-    /// Carries out the acts whose time has come, as far as they fit into one step.
+    /// Executes the effects whose time has come, as far as they fit into one step.
     pub(super) fn perform(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
         let mut room = STEP_BYTES;

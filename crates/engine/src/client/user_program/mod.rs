@@ -28,7 +28,7 @@ pub use output::{Output, Piece};
 pub use protocol::{Failure, Hint, Language, Reply, Source, Stream};
 pub use turns::{Turn, Turns};
 
-/// The time for which a program's acts count as effects of the user's last input …
+/// The time for which a program's effects count as effects of the user's last input …
 const FRESH: Span = Span::secs(3);
 /// … and the most turns for which they do.
 const FRESH_TURNS: usize = 300;
@@ -59,13 +59,13 @@ pub struct Fragment {
 
 /// The state that a program loses when it ends.
 #[derive(Debug, Clone, Default)]
-struct Memory {
+struct VolatileState {
     turns: Turns,
     /// The user's events that the worker has not got yet.
     events: Vec<Event>,
     /// The number of fragments that have begun.
     begun: usize,
-    /// The acts whose time has not come yet.
+    /// The effects whose time has not come yet.
     effects: VecDeque<Effect>,
     until: Option<Time>,
     waits: Option<Source>,
@@ -77,7 +77,7 @@ struct Memory {
     cause: Option<EventId>,
     /// The user's last input: its event, its time, and the number of turns before it.
     prompt: Option<(EventId, Time, usize)>,
-    /// The time of its last activity: an input of the user, a message for it, or an act other than waiting.
+    /// The time of its last activity: an input of the user, a message for it, or an effect other than waiting.
     active_at: Time,
     is_interrupted: bool,
 }
@@ -92,7 +92,7 @@ pub struct UserProgram {
     fragments: Vec<Fragment>,
     output: Output,
     sockets: Sockets,
-    memory: Memory,
+    memory: VolatileState,
     has_ended: bool,
     /// True once its output has said where addresses lead.
     knows_region: bool,
@@ -165,14 +165,14 @@ impl UserProgram {
     /// Returns whether it goes on by itself soon. One that only waits for messages does not, even if it
     /// pings, polls a consumer, or sleeps in a loop.
     pub fn is_busy(&self, now: Time) -> bool {
-        let Memory { until, active_at, effects, .. } = &self.memory;
+        let VolatileState { until, active_at, effects, .. } = &self.memory;
         let quiet_at = *active_at + if self.is_running() { PATIENCE } else { LINGERS };
         let goes_on = until.is_some_and(|at| at <= quiet_at) || !effects.is_empty();
         let reacts = self.is_running() && self.is_awake(now) && now <= quiet_at;
         !self.is_stalled(now) && (goes_on || reacts || self.is_fresh(now))
     }
 
-    /// Returns whether its acts are still effects of the user's last input.
+    /// Returns whether its effects are still effects of the user's last input.
     pub fn is_fresh(&self, now: Time) -> bool {
         let is_recent = |(_, at, turns): (EventId, Time, usize)| {
             now < at + FRESH && self.turns().count() < turns + FRESH_TURNS
@@ -192,7 +192,7 @@ impl UserProgram {
             fragments: Vec::new(),
             output: Output::default(),
             sockets: Sockets::new(servers, max_payload),
-            memory: Memory::default(),
+            memory: VolatileState::default(),
             has_ended: false,
             knows_region: false,
         }
@@ -215,7 +215,7 @@ impl UserProgram {
     /// Forgets everything but its code and output when its process crashes.
     pub fn crash(&mut self) {
         self.sockets.forget();
-        self.memory = Memory::default();
+        self.memory = VolatileState::default();
     }
 
     /// Handles a connection that has opened.
@@ -232,17 +232,17 @@ impl UserProgram {
     }
 
     /// Handles an operation of a server.
-    pub fn arrived(&mut self, cx: &mut Context<'_>, conn: ConnId, op: ServerOp) {
+    pub fn on_server_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: ServerOp) {
         // A status only says that there is no message.
         if matches!(&op, ServerOp::Msg { message, .. } if message.status().is_none()) {
             self.memory.active_at = cx.now();
         }
-        self.sockets.arrived(cx, conn, op);
+        self.sockets.on_server_op(cx, conn, op);
         self.wake(cx);
     }
 
-    /// Handles its timer: goes on with its acts, or asks for a turn.
-    pub fn ring(&mut self, cx: &mut Context<'_>) {
+    /// Handles its timer: goes on with its effects, or asks for a turn.
+    pub fn on_timer(&mut self, cx: &mut Context<'_>) {
         if let Some((timer, _)) = self.memory.alarm.take() {
             // A timer that has waited while the process was frozen may not be the current one.
             cx.cancel_timer(timer);
@@ -287,7 +287,7 @@ impl UserProgram {
             ProgramInput::End { why } => {
                 self.output.note(&why);
                 self.sockets.close_all(cx);
-                self.memory = Memory { alarm: self.memory.alarm, ..Memory::default() };
+                self.memory = VolatileState { alarm: self.memory.alarm, ..VolatileState::default() };
                 self.has_ended = true;
             }
             ProgramInput::Reply(reply) => self.accept(cx, &reply),
@@ -302,7 +302,7 @@ impl UserProgram {
 
     /// Begins the fragments that need not wait any more.
     fn begin_fragments(&mut self) {
-        let Memory { begun, events, .. } = &mut self.memory;
+        let VolatileState { begun, events, .. } = &mut self.memory;
         while let Some((earlier, [next, ..])) = self.fragments.split_at_checked(*begun)
             && (!next.is_queued || earlier.iter().all(|fragment| fragment.is_done))
         {
@@ -324,7 +324,7 @@ impl UserProgram {
 
     /// Returns the time at which it acts or asks for a turn next.
     fn next_alarm(&self, now: Time) -> Option<Time> {
-        let Memory { turns, effects, events, until, .. } = &self.memory;
+        let VolatileState { turns, effects, events, until, .. } = &self.memory;
         match effects.front() {
             _ if turns.due().is_some() => None,
             Some(effect) => Some(effect.at.max(now)),

@@ -14,7 +14,7 @@ use crate::kernel::{Digest, Fold, Time};
 
 /// The most bytes of JSON in a reply.
 const MAX_REPLY: usize = 16 << 20;
-/// The most acts in a reply.
+/// The most effects in a reply.
 const MAX_ACTS: usize = 50_000;
 
 /// The language of a program.
@@ -108,7 +108,7 @@ pub enum Event {
 /// The worker's part of a turn.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Reply {
-    /// The program's acts, in order.
+    /// The program's effects, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty", rename = "acts")]
     pub effects: Vec<Effect>,
     /// The time of its next timer.
@@ -119,7 +119,7 @@ pub struct Reply {
     pub waits: Option<Source>,
 }
 
-/// An act of a program, with its time.
+/// An effect of a program, with its time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Effect {
     /// The time: that of the request, or a later one after a blocking sleep.
@@ -129,7 +129,7 @@ pub struct Effect {
     pub kind: EffectKind,
 }
 
-/// The kind of an act, with its details.
+/// The kind of an effect, with its details.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
 pub enum EffectKind {

@@ -144,7 +144,7 @@ impl Sockets {
     }
 
     /// Handles an operation of a server.
-    pub(super) fn arrived(&mut self, cx: &mut Context<'_>, id: ConnId, mut op: ServerOp) {
+    pub(super) fn on_server_op(&mut self, cx: &mut Context<'_>, id: ConnId, mut op: ServerOp) {
         let is_full = self.unread.1 > MAX_UNREAD;
         let Some((conn, socket)) = self.find(id) else { return };
         if is_full {

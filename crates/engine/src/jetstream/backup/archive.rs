@@ -24,7 +24,7 @@ pub(super) struct ArchiveEntry<'a> {
 
 impl<'a> ArchiveEntry<'a> {
     /// Returns an entry that is not a message.
-    pub(super) fn about(name: &'a str, at: i64, payload: &'a [u8]) -> Self {
+    pub(super) fn metadata(name: &'a str, at: i64, payload: &'a [u8]) -> Self {
         Self { name, at, payload, ..Self::default() }
     }
 }

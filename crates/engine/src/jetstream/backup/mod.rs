@@ -56,11 +56,11 @@ impl Backup {
         let at = unix(now);
         let state = StreamState { consumer_count: consumers.len() as u64, ..state.clone() };
         let text = go_json::to_json_text(&state);
-        write_entry(&mut out, &ArchiveEntry::about(STATE, at, text.as_bytes()));
+        write_entry(&mut out, &ArchiveEntry::metadata(STATE, at, text.as_bytes()));
         for consumer in consumers {
             let name = format!("{CONSUMERS}{}", consumer.config.name);
             let text = go_json::to_json_text(consumer);
-            write_entry(&mut out, &ArchiveEntry::about(&name, at, text.as_bytes()));
+            write_entry(&mut out, &ArchiveEntry::metadata(&name, at, text.as_bytes()));
         }
         for message in store.iter_from(0) {
             let headers = message.headers.as_ref().map_or(&[][..], |headers| headers.block());

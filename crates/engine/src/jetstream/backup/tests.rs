@@ -57,10 +57,10 @@ fn what_is_no_backup_is_refused_in_the_real_servers_words() {
         entries.iter().for_each(|entry| write_entry(&mut out, entry));
         s2::pack(&out)
     };
-    let state = ArchiveEntry::about(STATE, 1, br#"{"first_seq":1,"last_seq":3}"#);
+    let state = ArchiveEntry::metadata(STATE, 1, br#"{"first_seq":1,"last_seq":3}"#);
     let message = |seq| ArchiveEntry { name: "a", seq, ..ArchiveEntry::default() };
     let consumer =
-        ArchiveEntry::about(STATE, 1, br#"{"first_seq":1,"last_seq":3,"consumer_count":1}"#);
+        ArchiveEntry::metadata(STATE, 1, br#"{"first_seq":1,"last_seq":3,"consumer_count":1}"#);
     let most = br#"{"first_seq":1,"last_seq":3,"messages":4}"#;
     let cases = [
         (REAL[..1000].to_vec(), "s2: corrupt input"),
@@ -73,7 +73,7 @@ fn what_is_no_backup_is_refused_in_the_real_servers_words() {
         (archive(&[state, message(2), message(2)]), "message sequence 2 out of order"),
         (archive(&[consumer, message(2)]), "expected consumer, got \"a\""),
         (
-            archive(&[ArchiveEntry::about(STATE, 1, most)]),
+            archive(&[ArchiveEntry::metadata(STATE, 1, most)]),
             "invalid stream state: message count exceeds sequence range",
         ),
     ];

@@ -27,7 +27,7 @@
 //! Configuration, pauses and deletion are not in the record: the meta group replicates them, and the host
 //! calls [`Consumer::reconfigure`] (also for a pause) on every replica.
 //!
-//! A clone of a consumer is its snapshot; call [`Consumer::unlead`] before installing it.
+//! A clone of a consumer is its snapshot; call [`Consumer::stop_leading`] before installing it.
 //!
 //! # The parts of a leader
 //!
@@ -153,7 +153,7 @@ impl Consumer {
     }
 
     /// Ends this server's leadership. Sends nothing.
-    pub(crate) fn unlead(&mut self) {
+    pub(crate) fn stop_leading(&mut self) {
         self.lead = None;
     }
 

@@ -75,12 +75,12 @@ impl SavedConsumer {
         let ack_floor = at(&info.ack_floor);
         let delivered = if info.num_ack_pending > 0 { ack_floor } else { at(&info.delivered) };
         let state = SavedState { delivered, ack_floor, ..SavedState::default() };
-        Self { config: bare(&info.config, &info.name), state }
+        Self { config: without_server_metadata(&info.config, &info.name), state }
     }
 }
 
 /// Returns a configuration with its name, without the metadata that a server adds to its responses.
-fn bare(config: &ConsumerConfig, name: &str) -> ConsumerConfig {
+fn without_server_metadata(config: &ConsumerConfig, name: &str) -> ConsumerConfig {
     let mut config = config.clone();
     name.clone_into(&mut config.name);
     remove_version(&mut config.metadata);
@@ -91,7 +91,7 @@ impl Consumer {
     /// Returns the consumer for a backup whose last message is `last`.
     pub fn saved(&self, last: u64) -> SavedConsumer {
         let Settings { config, name, defaulted, .. } = &self.settings;
-        let mut config = bare(config, name);
+        let mut config = without_server_metadata(config, name);
         if *defaulted {
             config.inactive_threshold = 0;
         }

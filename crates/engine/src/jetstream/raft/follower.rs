@@ -142,7 +142,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             self.disk.log = Log::starting_at(Position::default());
             self.disk.snapshot = None;
         }
-        self.recall_peers(index, out);
+        self.restore_peers(index, out);
         let last_index = self.disk.log.last().index;
         self.volatile.commit = self.volatile.commit.min(last_index);
         self.volatile.applied = self.volatile.applied.min(last_index);

@@ -126,7 +126,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     }
 
     /// Restores the members of the remaining log after the entries from `index` on were removed.
-    pub(super) fn recall_peers(&mut self, index: u64, out: &mut Vec<Output<E, S>>) {
+    pub(super) fn restore_peers(&mut self, index: u64, out: &mut Vec<Output<E, S>>) {
         if index <= self.disk.peers_at {
             let (at, peers) = self.peers_up_to(u64::MAX);
             self.disk.peers_at = at;

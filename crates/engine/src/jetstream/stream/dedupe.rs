@@ -49,7 +49,7 @@ impl Dedupe {
 impl Stream {
     /// Reads the IDs from the stored messages when the server starts. That of the last message, too, is only
     /// known within the duplicate window.
-    pub(crate) fn recall_ids(&mut self, now: Time) {
+    pub(crate) fn rebuild_ids(&mut self, now: Time) {
         self.dedupe = Dedupe::default();
         self.last_msg_id = None;
         self.learn_ids(0, now);

@@ -136,7 +136,7 @@ impl Stream {
         wanted: bool,
         total: Option<Total>,
     ) -> Publication {
-        let raised = known.ttl.and_then(|text| ttl::raised(message, text, &self.config));
+        let raised = known.ttl.and_then(|text| ttl::with_minimum_ttl(message, text, &self.config));
         let mut message = schedule::rolled_up(raised.unwrap_or_else(|| message.clone()), known);
         if let Some(total) = total {
             total.write_to(&mut message);

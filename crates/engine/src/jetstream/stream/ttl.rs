@@ -24,7 +24,7 @@ pub(super) fn parse(text: &str) -> Option<Ttl> {
 
 /// Returns the message with a higher TTL, if it is below that of delete markers: with markers, a message
 /// lives at least as long as one.
-pub(super) fn raised(message: &Message, ttl: &str, config: &StreamConfig) -> Option<Message> {
+pub(super) fn with_minimum_ttl(message: &Message, ttl: &str, config: &StreamConfig) -> Option<Message> {
     let least = config.delete_marker_ttl().filter(|_| config.max_msgs_per_subject != 1)?;
     match parse(ttl)? {
         Ttl::After(span) if span < least => {
@@ -73,10 +73,10 @@ mod tests {
         let config = StreamConfig { subject_delete_marker_ttl: 2 * SECOND, ..Default::default() };
         let headers = Headers::new([("A", "1"), ("Nats-TTL", "1s"), ("B", "2")]);
         let message = Message::new("a", "").with_headers(headers);
-        let raised_to = raised(&message, "1s", &config).unwrap().headers.unwrap();
+        let raised_to = with_minimum_ttl(&message, "1s", &config).unwrap().headers.unwrap();
         assert_eq!(&raised_to.block()[..], b"NATS/1.0\r\nA: 1\r\nNats-TTL: 2\r\nB: 2\r\n\r\n");
-        assert_eq!(raised(&message, "3s", &config), None);
+        assert_eq!(with_minimum_ttl(&message, "3s", &config), None);
         let one = StreamConfig { max_msgs_per_subject: 1, ..config };
-        assert_eq!(raised(&message, "1s", &one), None);
+        assert_eq!(with_minimum_ttl(&message, "1s", &one), None);
     }
 }

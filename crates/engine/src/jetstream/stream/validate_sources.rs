@@ -21,7 +21,7 @@ pub(super) fn check_origins(
     pedantic: bool,
 ) -> Result<(), ApiError> {
     let smaller = |own: i32, origin: i32| own > 0 && origin > 0 && own < origin;
-    if let Some(origin) = config.mirror.as_ref().and_then(|mirror| here(mirror, known)) {
+    if let Some(origin) = config.mirror.as_ref().and_then(|mirror| local_origin(mirror, known)) {
         if smaller(config.max_msg_size, origin.max_msg_size) {
             return Err(ApiError::MIRROR_MAX_MSG_SIZE);
         }
@@ -32,7 +32,7 @@ pub(super) fn check_origins(
         }
         config.mirror_direct = origin.allow_direct;
     }
-    let mut origins = config.sources.iter().filter_map(|source| here(source, known));
+    let mut origins = config.sources.iter().filter_map(|source| local_origin(source, known));
     if origins.any(|origin| smaller(config.max_msg_size, origin.max_msg_size)) {
         return Err(ApiError::SOURCE_MAX_MSG_SIZE);
     }
@@ -43,7 +43,7 @@ pub(super) fn check_origins(
     Ok(())
 }
 
-fn here(source: &StreamSource, known: ConfigLookup<'_>) -> Option<Arc<StreamConfig>> {
+fn local_origin(source: &StreamSource, known: ConfigLookup<'_>) -> Option<Arc<StreamConfig>> {
     known(&source.name).filter(|_| source.external.is_none())
 }
 

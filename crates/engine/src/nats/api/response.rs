@@ -65,7 +65,7 @@ fn kind_of(kind: &str) -> Cow<'static, str> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct EmptyResponse {}
 
-/// The response to a request that was carried out.
+/// The response to a request that was executed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SuccessResponse {
@@ -83,7 +83,7 @@ impl SuccessResponse {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct StreamPurgeResponse {
-    /// True if it was carried out.
+    /// True if it was executed.
     #[serde(skip_serializing_if = "is_default")]
     pub success: bool,
     /// The number of messages removed.

@@ -33,7 +33,7 @@ impl Call<'_> {
             max_consumers: -1,
         };
         if around.stream.retention != Retention::Limits {
-            return self.create_acknowledging(rng, acknowledging(request.config, name), around);
+            return self.create_acknowledging(rng, acknowledging_config(request.config, name), around);
         }
         let name: Arc<str> = if name.is_empty() {
             rng.base62(NAME).into()
@@ -76,7 +76,7 @@ impl Call<'_> {
 }
 
 /// Returns the configuration of the consumer for an origin where acknowledged messages are removed.
-fn acknowledging(wanted: ConsumerConfig, name: &str) -> ConsumerConfig {
+fn acknowledging_config(wanted: ConsumerConfig, name: &str) -> ConsumerConfig {
     ConsumerConfig {
         name: name.to_owned(),
         durable_name: name.to_owned(),

@@ -127,7 +127,7 @@ impl Cluster {
         name: &str,
         body: &[u8],
     ) -> Result<Vec<MetaCommand>, ApiError> {
-        let (assignment, from, to) = self.leaving(name, body)?;
+        let (assignment, from, to) = self.plan_replacement(name, body)?;
         let replace =
             |consumer, to| MetaCommand::Replace { stream: name.into(), consumer, from, to };
         let Some(other) = assignment.peers.iter().copied().find(|peer| *peer != from) else {
@@ -135,7 +135,7 @@ impl Cluster {
         };
         let alone = assignment.consumers.iter().filter(|(_, known)| known.peers == [from]);
         let alone = alone.map(|(consumer, _)| replace(Some(Arc::clone(consumer)), other));
-        let removed = self.given_up(from);
+        let removed = self.unreachable_peer(from);
         let moved = Move { removed, ..move_away(now, rng, assignment, from, to) };
         let moved = MetaCommand::Move { stream: name.into(), consumer: None, to: moved };
         Ok([moved].into_iter().chain(alone).collect())
@@ -152,7 +152,7 @@ impl Cluster {
         name: &str,
         body: &[u8],
     ) -> Result<MetaCommand, ApiError> {
-        let (assignment, from, to) = self.leaving(name, body)?;
+        let (assignment, from, to) = self.plan_replacement(name, body)?;
         let to = move_away(now, rng, assignment, from, to);
         Ok(MetaCommand::Move { stream: name.into(), consumer: None, to })
     }
@@ -186,13 +186,13 @@ impl Cluster {
         let stay = known.peers.iter().copied().filter(|peer| *peer != from);
         let peers: Vec<ProcId> = stay.chain([to]).collect();
         let group = new_consumer_group(rng, &known.config, assignment, peers.len());
-        let removed = if keeps_state { Vec::new() } else { self.given_up(from) };
+        let removed = if keeps_state { Vec::new() } else { self.unreachable_peer(from) };
         let to = Move { peers, created: now, origin: None, removed, group };
         Ok(MetaCommand::Move { stream, consumer, to })
     }
 
     /// Returns a stream, the server it leaves, and the one that replaces it.
-    fn leaving(&self, name: &str, body: &[u8]) -> Result<(&Assignment, ProcId, ProcId), ApiError> {
+    fn plan_replacement(&self, name: &str, body: &[u8]) -> Result<(&Assignment, ProcId, ProcId), ApiError> {
         let request = PeerRequest::decode(body)?;
         let assignment = self.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
         self.check_stays_in_cluster(assignment)?;
@@ -207,7 +207,7 @@ impl Cluster {
 
     /// Returns the server that an operator removes, if it cannot be reached. One that can takes part in its
     /// own replacement, which loses nothing.
-    fn given_up(&self, server: ProcId) -> Vec<ProcId> {
+    fn unreachable_peer(&self, server: ProcId) -> Vec<ProcId> {
         if self.router.routes.is_online(server) { Vec::new() } else { vec![server] }
     }
 

@@ -73,7 +73,7 @@ impl Cluster {
         let group = new_stream_group(rng, &stream.config);
         let to = Move { peers, created: now, origin: None, removed, group };
         if left.is_empty() {
-            return begin_anew(name, None, to);
+            return recreate_empty(name, None, to);
         }
         vec![MetaCommand::Move { stream: Arc::clone(name), consumer: None, to }]
     }
@@ -104,7 +104,7 @@ impl Cluster {
                 let group = new_consumer_group(rng, &known.config, stream, 1);
                 let removed = known.peers.clone();
                 let to = Move { peers: vec![*home], created: now, origin: None, removed, group };
-                commands.extend(begin_anew(name, Some(consumer), to));
+                commands.extend(recreate_empty(name, Some(consumer), to));
             }
         }
         commands
@@ -113,7 +113,7 @@ impl Cluster {
 
 /// Returns the changes that let a stream or consumer whose servers are all removed start again, without its
 /// state, on the first server that it moves to.
-fn begin_anew(stream: &Arc<str>, consumer: Option<&Arc<str>>, moved: Move) -> Vec<MetaCommand> {
+fn recreate_empty(stream: &Arc<str>, consumer: Option<&Arc<str>>, moved: Move) -> Vec<MetaCommand> {
     let (Some(&from), Some(&to)) = (moved.removed.first(), moved.peers.first()) else {
         return Vec::new();
     };

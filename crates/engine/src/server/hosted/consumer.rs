@@ -103,7 +103,7 @@ impl HostedConsumer {
 
     /// Resets the state that is lost when the process crashes.
     pub(super) fn crash(&mut self, stream: Storage) {
-        self.consumer.unlead();
+        self.consumer.stop_leading();
         if !self.is_on_disk(stream) {
             let old = &self.consumer;
             let (stream, name) = self.id();
@@ -151,9 +151,9 @@ impl HostedConsumer {
     }
 
     /// Ends this server's leadership. Returns the subscriptions to end.
-    pub(crate) fn unlead(&mut self, cx: &mut Context<'_>) -> Vec<Change> {
+    pub(crate) fn stop_leading(&mut self, cx: &mut Context<'_>) -> Vec<Change> {
         self.leading = false;
-        self.consumer.unlead();
+        self.consumer.stop_leading();
         self.last_events = CowMap::default();
         if let Some((_, id)) = self.timer.take() {
             cx.cancel_timer(id);

@@ -26,7 +26,7 @@ impl HostedStream {
     }
 
     /// Ends this server's leadership.
-    pub(crate) fn unlead(&mut self, cx: &mut Context<'_>, effects: &mut Effects) {
+    pub(crate) fn stop_leading(&mut self, cx: &mut Context<'_>, effects: &mut Effects) {
         self.leading = false;
         self.leader = Leader::default();
         self.expiring = None;
@@ -40,7 +40,7 @@ impl HostedStream {
     /// other server continues it.
     pub(crate) fn end(&mut self, cx: &mut Context<'_>, for_good: bool, effects: &mut Effects) {
         self.sourcings.end(cx, for_good, effects);
-        self.unlead(cx, effects);
+        self.stop_leading(cx, effects);
         effects.push(self.offer(Vec::new()));
         let group = self.group.as_mut().and_then(|(_, member)| member.timer.take());
         let timers = self.expiry.take().into_iter().chain(group).map(|(_, id)| id);

@@ -24,7 +24,7 @@ impl Streams {
     }
 
     /// Founds a group for a stream or consumer that had none.
-    pub(crate) fn found_group(
+    pub(crate) fn bootstrap_group(
         &mut self,
         cx: &mut Context<'_>,
         me: ProcId,
@@ -34,14 +34,14 @@ impl Streams {
         let Some(hosted) = self.get_mut(stream) else { return };
         let Some(consumer) = consumer else {
             let state = GroupState::Stream(Box::new(hosted.stream.clone()));
-            let founder = Member::founder(cx, me, &group, state);
+            let founder = Member::bootstrap(cx, me, &group, state);
             hosted.group = Some((group, founder));
             return;
         };
         let Some(hosted) = hosted.consumers.get_mut(consumer) else { return };
         let mut state = Box::new(hosted.consumer.clone());
-        state.unlead();
-        let founder = Member::founder(cx, me, &group, GroupState::Consumer(state));
+        state.stop_leading();
+        let founder = Member::bootstrap(cx, me, &group, GroupState::Consumer(state));
         hosted.consumer.set_replicated(true);
         hosted.group = Some((group, founder));
     }

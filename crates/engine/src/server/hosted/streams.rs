@@ -175,7 +175,7 @@ impl Streams {
                 let ((), out) = local.call(cx, cluster, |consumer, cx| {
                     let config = Arc::clone(consumer.config());
                     *consumer = *state;
-                    consumer.unlead();
+                    consumer.stop_leading();
                     consumer.reconfigure(cx, config);
                 });
                 effects.push(Effect::Outputs((name, consumer), out));

@@ -152,17 +152,17 @@ impl MetaState {
         if !home.0.contains(&from) || !home.0.iter().all(|peer| *peer == from || is_removed(peer)) {
             return false;
         }
-        let begin_anew = |(peers, group, desired): Home<'_>| {
+        let recreate_empty = |(peers, group, desired): Home<'_>| {
             *peers = vec![to];
             *group = None;
             *desired = None;
         };
-        begin_anew(home);
+        recreate_empty(home);
         let Some(known) = self.get(stream).filter(|_| consumer.is_none()) else { return true };
         let consumers: Vec<Arc<str>> = known.consumers.keys().cloned().collect();
         for consumer in consumers {
             if let Some(home) = self.home(stream, Some(&consumer)) {
-                begin_anew(home);
+                recreate_empty(home);
             }
         }
         true

@@ -162,7 +162,7 @@ impl Clients {
     }
 
     /// Returns the last closed connections, with the times at which they were closed, oldest first.
-    pub fn past(&self) -> impl Iterator<Item = (Time, &ClientConn)> {
+    pub fn closed_connections(&self) -> impl Iterator<Item = (Time, &ClientConn)> {
         self.past.iter().map(|(at, client)| (*at, &**client))
     }
 

@@ -72,7 +72,7 @@ pub struct GatewayView<'a> {
 
 impl Gateways {
     /// Returns the connection over which a server of another cluster is reached, if it is.
-    pub(super) fn towards(&self, server: ProcId) -> Option<ConnId> {
+    pub(super) fn connection_to(&self, server: ProcId) -> Option<ConnId> {
         self.outbound.values().find(|out| out.reached.contains(&server)).map(|out| out.conn)
     }
 
@@ -275,7 +275,7 @@ impl Router {
         let members = || self.config.members.iter().map(|(id, _)| *id);
         let has_stopped = |server: &ProcId| match *server == self.config.me {
             true => self.has_left || self.is_lame_duck,
-            false => self.routes.has_said_goodbye(*server),
+            false => self.routes.has_announced_shutdown(*server),
         };
         GatewayOp::Servers {
             connected: members().filter(|server| self.routes.is_reachable(*server)).collect(),

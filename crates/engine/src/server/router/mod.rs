@@ -246,23 +246,23 @@ impl Router {
     }
 
     /// Announces to the other servers that this one stops.
-    pub(super) fn say_goodbye(&mut self, cx: &mut Context<'_>) {
-        self.routes.announce(cx, self.farewell());
+    pub(super) fn announce_shutdown(&mut self, cx: &mut Context<'_>) {
+        self.routes.announce(cx, self.shutdown_announcement());
         self.has_left = true;
         self.broadcast_servers(cx);
     }
 
     /// Handles another server's announcement that it stops. The state of another cluster's servers is left
     /// to the gateway, which reports stop and return in order.
-    pub(super) fn goodbye(&mut self, cx: &mut Context<'_>, peer: ProcId, subject: &str) {
+    pub(super) fn on_peer_shutdown(&mut self, cx: &mut Context<'_>, peer: ProcId, subject: &str) {
         if self.config.is_member(peer) {
-            self.routes.goodbye(cx.now(), peer, subject.ends_with(LAME_DUCK_EVENT));
+            self.routes.on_peer_shutdown(cx.now(), peer, subject.ends_with(LAME_DUCK_EVENT));
             self.broadcast_servers(cx);
         }
     }
 
     /// Returns the announcement that this server stops.
-    pub(super) fn farewell(&self) -> RouteOp {
+    pub(super) fn shutdown_announcement(&self) -> RouteOp {
         let event = if self.is_lame_duck { LAME_DUCK_EVENT } else { "SHUTDOWN" };
         RouteOp::system(Message::new(format!("$SYS.SERVER.{}.{event}", self.id), ""))
     }

@@ -22,7 +22,7 @@ pub(super) struct Disconnection {
 
 impl Routes {
     /// Handles another server's announcement that it stops.
-    pub(super) fn goodbye(&mut self, now: Time, peer: ProcId, is_lame_duck: bool) {
+    pub(super) fn on_peer_shutdown(&mut self, now: Time, peer: ProcId, is_lame_duck: bool) {
         self.away.insert(peer, Disconnection { since: now, said_goodbye: true, is_lame_duck });
     }
 
@@ -43,10 +43,10 @@ impl Routes {
         before.iter().for_each(|server| self.disconnected(now, *server));
         self.away.retain(|server, _| !connected.contains(server));
         // One that has stopped and is still connected runs no JetStream, like a lame duck.
-        stopped.iter().for_each(|server| self.goodbye(now, *server, connected.contains(server)));
+        stopped.iter().for_each(|server| self.on_peer_shutdown(now, *server, connected.contains(server)));
     }
 
-    pub(super) fn has_said_goodbye(&self, peer: ProcId) -> bool {
+    pub(super) fn has_announced_shutdown(&self, peer: ProcId) -> bool {
         self.away.get(&peer).is_some_and(|away| away.said_goodbye)
     }
 
@@ -70,7 +70,7 @@ impl Routes {
 
     /// Returns whether a server is this one, or is reached over a route or a gateway.
     pub(super) fn is_reachable(&self, peer: ProcId) -> bool {
-        peer == self.me || self.all.contains_key(&peer) || self.gateways.towards(peer).is_some()
+        peer == self.me || self.all.contains_key(&peer) || self.gateways.connection_to(peer).is_some()
     }
 
     /// Returns whether a server is this one, or is reachable and not in lame duck mode.

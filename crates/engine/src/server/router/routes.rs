@@ -192,7 +192,7 @@ impl Router {
             cx.send(conn, Frame::Route(op));
         }
         if self.is_lame_duck {
-            cx.send(conn, Frame::Route(self.farewell()));
+            cx.send(conn, Frame::Route(self.shutdown_announcement()));
         }
         self.broadcast_servers(cx);
     }

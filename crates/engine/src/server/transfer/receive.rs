@@ -107,7 +107,7 @@ impl Receiving {
     ///
     /// # Errors
     /// The reason why it cannot be restored.
-    pub(in crate::server) fn restoration(
+    pub(in crate::server) fn restore_command(
         &self,
         server: &mut ServerParts<'_>,
         requester: Requester,

@@ -75,13 +75,13 @@ impl Revision {
 
     /// Returns the time at which it expires, and its total lifetime.
     pub fn expires(&self, config: &StreamConfig) -> Option<(Time, Span)> {
-        let span = stays(&self.message, config)?;
+        let span = lifetime(&self.message, config)?;
         Some((self.message.at + span, span))
     }
 }
 
 /// Returns the lifetime of a message in its stream, if it is limited.
-fn stays(message: &StoredMessage, config: &StreamConfig) -> Option<Span> {
+fn lifetime(message: &StoredMessage, config: &StreamConfig) -> Option<Span> {
     let bucket = config.max_age();
     match message.ttl {
         Ttl::Never => None,

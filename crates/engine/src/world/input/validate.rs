@@ -158,7 +158,7 @@ impl World {
 
     /// Returns the servers that an election concerns: those of the cluster. Fails if the stream is not
     /// there.
-    pub(super) fn electors(
+    pub(super) fn voters(
         &self,
         cluster: &str,
         stream: Option<&str>,

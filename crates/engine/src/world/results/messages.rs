@@ -61,17 +61,17 @@ pub struct Placement {
 
 /// What an ack promised: this stream has this payload under this sequence.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Promise {
+pub(super) struct AckedPosition {
     pub stream: Arc<str>,
     pub seq: u64,
     /// The [`digest`] of the payload.
     pub payload: u64,
 }
 
-/// The numbers of a consumer and of its team: the consumers that take over from each other.
+/// The numbers of a consumer and of its lineage: the consumers that take over from each other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Membership {
-    pub team: u32,
+    pub lineage: u32,
     pub consumer: u32,
 }
 
@@ -111,11 +111,11 @@ pub struct TrackedMessage {
     /// The [`digest`] of its payload.
     pub(super) payload: u64,
     /// Acks of duplicates and of batches promise no sequence for this very publish.
-    pub(super) promise: Option<Promise>,
+    pub(super) acked_as: Option<AckedPosition>,
     pub(super) acks: Vec<ConsumerAck>,
     /// The promoted mirror that lacks it, and since when.
     pub(super) left_behind: Option<Box<(StreamKey, Moment)>>,
-    /// The team that has passed over it, and when.
+    /// The lineage that has passed over it, and when.
     pub(super) skipped: Option<(u32, Moment)>,
 }
 
@@ -159,10 +159,10 @@ impl Outcome {
 }
 
 impl ConsumerAck {
-    /// Returns whether the two are for different consumers of one team.
+    /// Returns whether the two are for different consumers of one lineage.
     fn repeats(&self, other: &Self) -> bool {
         let both = self.membership.zip(other.membership);
-        both.is_some_and(|(a, b)| a.team == b.team && a.consumer != b.consumer)
+        both.is_some_and(|(a, b)| a.lineage == b.lineage && a.consumer != b.consumer)
     }
 }
 
@@ -180,7 +180,7 @@ impl TrackedMessage {
             redeliveries: 0,
             redelivered: None,
             payload: digest(&[&message.payload]),
-            promise: None,
+            acked_as: None,
             acks: Vec::new(),
             left_behind: None,
             skipped: None,
@@ -198,7 +198,7 @@ impl TrackedMessage {
     }
 
     /// Adds the outcome of a try.
-    pub(super) fn learn(&mut self, outcome: Outcome, moment: Moment) {
+    pub(super) fn add_outcome(&mut self, outcome: Outcome, moment: Moment) {
         if outcome.rank() > self.outcome.rank() {
             (self.outcome, self.answered) = (outcome, moment);
         }
@@ -220,24 +220,24 @@ impl TrackedMessage {
         )
     }
 
-    /// Returns the moment at which a second consumer of a team got an ack for it.
+    /// Returns the moment at which a second consumer of a lineage got an ack for it.
     pub(super) fn repeated_ack(&self) -> Option<Moment> {
         Some(first_repeated(self.acks.iter(), ConsumerAck::repeats)?.moment)
     }
 
-    /// Records that a consumer has passed over it, unless that one or another of its team got an ack for it.
+    /// Records that a consumer has passed over it, unless that one or another of its lineage got an ack for it.
     pub(super) fn skip(&mut self, by: Membership, moment: Moment) {
         let mut done = self.acks.iter().filter_map(|ack| ack.membership);
-        if !done.any(|done| done.team == by.team || done.consumer == by.consumer) {
-            self.skipped.get_or_insert((by.team, moment));
+        if !done.any(|done| done.lineage == by.lineage || done.consumer == by.consumer) {
+            self.skipped.get_or_insert((by.lineage, moment));
         }
     }
 
     /// Takes over what is known about a message that turns out to be an earlier try of this one.
-    pub(super) fn absorb(&mut self, earlier: &Self) {
+    pub(super) fn merge_earlier(&mut self, earlier: &Self) {
         self.published = earlier.published;
         self.tries = self.tries.saturating_add(earlier.tries);
-        self.learn(earlier.outcome.clone(), earlier.answered);
+        self.add_outcome(earlier.outcome.clone(), earlier.answered);
         self.placements.splice(..0, earlier.placements.iter().cloned());
         self.acks.splice(..0, earlier.acks.iter().cloned());
         self.redeliveries = self.redeliveries.saturating_add(earlier.redeliveries);

@@ -25,9 +25,9 @@ mod publishes;
 mod record;
 mod series;
 mod subjects;
-mod teams;
+mod consumer_lineage;
 mod waits;
-mod whereabouts;
+mod message_locations;
 
 use std::sync::Arc;
 
@@ -44,7 +44,7 @@ pub use messages::{Moment, Outcome, Placement, TrackedMessage};
 pub use outages::Outage;
 pub(super) use record::Record;
 pub use series::Measure;
-pub use whereabouts::AckedMessage;
+pub use message_locations::AckedMessage;
 
 /// The number of the latest messages among which those of an application are searched.
 const LATEST: usize = 200;
@@ -167,7 +167,7 @@ impl World {
     pub fn results(&self) -> Results {
         let Some(mut record) = self.record.clone() else { return Results::default() };
         record.finish(self);
-        let (lost, unreachable) = whereabouts::missing(self, &record);
+        let (lost, unreachable) = message_locations::missing(self, &record);
         let streams = if record.faults.is_any_active() { self.streams() } else { Vec::new() };
         let divergences = self.divergences();
         let is_replaced = |view: &StreamView<'_>| {

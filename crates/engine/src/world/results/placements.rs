@@ -166,7 +166,7 @@ impl Placements {
         let consumer = (stream.clone(), parsed.consumer);
         let membership = membership(&consumer);
         messages.update(id, |message| {
-            message.skipped.take_if(|(team, _)| membership.is_some_and(|own| own.team == *team));
+            message.skipped.take_if(|(lineage, _)| membership.is_some_and(|own| own.lineage == *lineage));
             // The consumer of a mirror can have the same reply subjects as that of its origin.
             if message.acks.iter().all(|old| old.delivery != delivery || old.consumer != consumer) {
                 message.acks.reserve_exact(1);

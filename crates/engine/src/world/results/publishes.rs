@@ -12,7 +12,7 @@ use crate::nats::{Message, NO_RESPONDERS, Subject};
 use crate::world::World;
 
 use super::failovers::Failovers;
-use super::messages::{MessageId, Messages, Promise, StreamKey, digest};
+use super::messages::{MessageId, Messages, AckedPosition, StreamKey, digest};
 use super::outages::Outages;
 use super::placements::Placements;
 use super::programs::{Awaited, SHORTEST_TIMEOUT, earliest_timeout};
@@ -105,13 +105,13 @@ impl Link {
 }
 
 impl Publishes {
-    /// Reads a message that a client sends. `is_twin`: a fault sends the client's last frame again.
+    /// Reads a message that a client sends. `is_duplicate`: a fault sends the client's last frame again.
     pub(super) fn read_publish(
         &mut self,
         (world, messages): (&World, &mut Messages),
         (client, event): (ProcId, EventId),
         message: &Message,
-        is_twin: bool,
+        is_duplicate: bool,
     ) {
         let jetstream = world.jetstream_of(client);
         let Some((stream, config)) = self.subjects.stream_for(jetstream, &message.subject) else {
@@ -142,7 +142,7 @@ impl Publishes {
             repeated_as: None,
         };
         if fast.is_none_or(|(_, is_stored)| is_stored) && commit != Some("eob") {
-            let id = self.identify(messages, &attempt, message, is_twin);
+            let id = self.identify(messages, &attempt, message, is_duplicate);
             attempt.message = Some(id);
             if let Some(batch) = attempt.batch {
                 self.batches.insert((batch, id), ());
@@ -168,13 +168,13 @@ impl Publishes {
         messages: &mut Messages,
         attempt: &Attempt,
         message: &Message,
-        is_twin: bool,
+        is_duplicate: bool,
     ) -> MessageId {
         let last = self.last.get(&attempt.client).and_then(|key| self.attempts.get_mut(key));
         let last = last.filter(|last| last.content == attempt.content);
         let msg_id = message.header("Nats-Msg-Id").filter(|id| !id.is_empty());
         let known = match msg_id {
-            _ if is_twin => last.as_ref().and_then(|last| last.message),
+            _ if is_duplicate => last.as_ref().and_then(|last| last.message),
             Some(id) => self.ids.get(&attempt.stream).and_then(|ids| ids.get(id)).copied(),
             None => self.failed.remove(&(attempt.client, attempt.content)),
         };
@@ -273,7 +273,7 @@ impl Publishes {
         if let Some(error) = ack.error {
             let outcome = Outcome::Rejected((*error.description).into());
             ids.iter().for_each(|id| {
-                messages.update(*id, |message| message.learn(outcome.clone(), moment))
+                messages.update(*id, |message| message.add_outcome(outcome.clone(), moment))
             });
             return None;
         }
@@ -284,11 +284,11 @@ impl Publishes {
         for id in ids {
             messages.update(id, |message| {
                 new += u64::from(!message.is_acknowledged());
-                message.learn(Outcome::Acknowledged, moment);
+                message.add_outcome(Outcome::Acknowledged, moment);
                 if promises {
                     let stream = ack.stream.as_str().into();
                     let seq = ack.seq;
-                    message.promise = Some(Promise { stream, seq, payload: attempt.payload });
+                    message.acked_as = Some(AckedPosition { stream, seq, payload: attempt.payload });
                 }
             });
         }
@@ -316,7 +316,7 @@ impl Publishes {
         moment: Moment,
     ) {
         for id in self.answered_with(attempt) {
-            messages.update(id, |message| message.learn(outcome.clone(), moment));
+            messages.update(id, |message| message.add_outcome(outcome.clone(), moment));
             if messages.get(id).is_some_and(|message| !message.is_acknowledged()) {
                 self.outages.failed(attempt.publisher(), attempt.sent, moment.at);
                 if attempt.repeated_as.is_none() {
@@ -370,7 +370,7 @@ impl Publishes {
     }
 
     /// Gives up the overdue publishes of a program that has no timeout left.
-    pub(super) fn program_rests(
+    pub(super) fn on_program_idle(
         &mut self,
         messages: &mut Messages,
         placements: &mut Placements,
@@ -405,7 +405,7 @@ impl Publishes {
             && let Some(earlier) = messages.take(id)
         {
             earlier.placements.iter().for_each(|placement| placements.point_to(retry, placement));
-            messages.update(retry, |message| message.absorb(&earlier));
+            messages.update(retry, |message| message.merge_earlier(&earlier));
         }
     }
 

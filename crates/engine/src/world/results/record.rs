@@ -19,7 +19,7 @@ use super::messages::{Messages, StreamKey};
 use super::placements::Placements;
 use super::publishes::Publishes;
 use super::series::Buckets;
-use super::teams::Teams;
+use super::consumer_lineage::ConsumerLineages;
 use super::waits::Waits;
 use super::{Moment, Placement, TrackedMessage};
 
@@ -32,7 +32,7 @@ pub(in crate::world) struct Record {
     pub(super) buckets: Buckets,
     pub(super) faults: FaultSpans,
     pub(super) failovers: Failovers,
-    teams: Teams,
+    lineages: ConsumerLineages,
     waits: Waits,
     /// True if a server has ever gone down. Until then, none can have lost a message.
     pub(super) has_crashed: bool,
@@ -41,7 +41,7 @@ pub(in crate::world) struct Record {
     /// The time of the last change of a stream or consumer, if the gauges were not read since.
     changed_at: Option<Time>,
     /// The events that set a fault which sends a frame twice: they are the cause of the second frame.
-    twins: Vec<EventId>,
+    duplicate_faults: Vec<EventId>,
     /// True if a fault may have begun or ended in the events that were read last.
     faults_changed: bool,
 }
@@ -105,7 +105,7 @@ impl Record {
         match &event.kind {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
                 if message.subject.starts_with("$JS.ACK.") {
-                    let membership = |consumer: &_| self.teams.membership(consumer);
+                    let membership = |consumer: &_| self.lineages.membership(consumer);
                     return placements.read_ack(
                         messages,
                         (jetstream(), message),
@@ -113,10 +113,10 @@ impl Record {
                         moment,
                     );
                 }
-                let is_twin = event.cause.is_some_and(|cause| self.twins.contains(&cause));
-                self.twins.retain(|set| Some(*set) != event.cause);
-                self.faults_changed |= is_twin;
-                publishes.read_publish((world, messages), (place, event.id), message, is_twin);
+                let is_duplicate = event.cause.is_some_and(|cause| self.duplicate_faults.contains(&cause));
+                self.duplicate_faults.retain(|set| Some(*set) != event.cause);
+                self.faults_changed |= is_duplicate;
+                publishes.read_publish((world, messages), (place, event.id), message, is_duplicate);
                 if world.program(place).is_some() {
                     self.waits.read_publish(world, &publishes.subjects, place, message);
                     self.read_pull(world, place, message);
@@ -145,7 +145,7 @@ impl Record {
                 self.has_crashed |= world.server(place).is_some();
                 (self.changed_at, self.faults_changed) = (Some(moment.at), true);
             }
-            EventKind::OneShotSet { one_shot: OneShotFault::Twice } => self.twins.push(event.id),
+            EventKind::OneShotSet { one_shot: OneShotFault::Twice } => self.duplicate_faults.push(event.id),
             EventKind::Note(Note::Server(note)) => self.read_note(world, place, note),
             EventKind::Note(Note::Client(note)) => {
                 let record = (world, &publishes.subjects, &mut publishes.outages);
@@ -167,11 +167,11 @@ impl Record {
         if program.is_busy(moment.at) {
             return;
         }
-        waits.program_rests(&mut publishes.outages, process, moment.at);
+        waits.on_program_idle(&mut publishes.outages, process, moment.at);
         if program.has_ended() {
             publishes.client_ended(messages, placements, process, moment);
         } else if is_done || program.turns().ends_with_timer() {
-            publishes.program_rests(messages, placements, process, moment);
+            publishes.on_program_idle(messages, placements, process, moment);
         }
     }
 
@@ -181,9 +181,9 @@ impl Record {
         let Some((stream, consumer)) = names.and_then(|names| names.split_once('.')) else {
             return;
         };
-        let Self { messages, placements, failovers, teams, .. } = self;
+        let Self { messages, placements, failovers, lineages, .. } = self;
         let key = ((world.jetstream_of(program), stream.into()), consumer.into());
-        teams.read_work((world, messages, placements, failovers), (program, key), None);
+        lineages.read_work((world, messages, placements, failovers), (program, key), None);
     }
 
     /// Reads a note of a client, in case it is a worker that turns to its consumer.
@@ -201,9 +201,9 @@ impl Record {
             },
             _ => return,
         };
-        let Self { messages, placements, failovers, teams, .. } = self;
+        let Self { messages, placements, failovers, lineages, .. } = self;
         let key = ((world.jetstream_of(client), stream), consumer);
-        teams.read_work((world, messages, placements, failovers), (client, key), seq);
+        lineages.read_work((world, messages, placements, failovers), (client, key), seq);
     }
 
     fn read_note(&mut self, world: &World, server: ProcId, note: &server::Note) {

@@ -29,17 +29,17 @@ impl Subjects {
         cluster: usize,
         subject: &str,
     ) -> Option<(&Arc<str>, &StreamConfig)> {
-        let nearest = self.taking(subject).min_by_key(|((other, _), _)| *other != cluster);
+        let nearest = self.streams_matching(subject).min_by_key(|((other, _), _)| *other != cluster);
         nearest.map(|((_, name), config)| (name, &**config))
     }
 
     /// Returns whether the streams of several clusters take a subject.
     pub(super) fn is_shared(&self, subject: &str) -> bool {
-        self.taking(subject).nth(1).is_some()
+        self.streams_matching(subject).nth(1).is_some()
     }
 
     /// Returns the streams that take a subject.
-    fn taking(&self, subject: &str) -> impl Iterator<Item = (&StreamKey, &Arc<StreamConfig>)> {
+    fn streams_matching(&self, subject: &str) -> impl Iterator<Item = (&StreamKey, &Arc<StreamConfig>)> {
         let subject = match subject.strip_prefix("$JS.") {
             // A bucket in another domain is written through that domain's API.
             Some(rest) => {

@@ -46,7 +46,7 @@ impl Waits {
     }
 
     /// Ends the wait of a program that is no longer at work.
-    pub(super) fn program_rests(&mut self, outages: &mut Outages, program: ProcId, now: Time) {
+    pub(super) fn on_program_idle(&mut self, outages: &mut Outages, program: ProcId, now: Time) {
         if self.publishing.remove(&program).is_some() {
             self.end(outages, now, |(other, _)| other == program);
         }

@@ -57,7 +57,7 @@ pub fn config_bucket() -> Topology {
     };
     let config = Some(Box::new(bucket));
     let add = Op { config, ..Op::new(OpKind::Add, "config") };
-    topology.setup = vec![does(Call::Kv(Box::new(add)))];
+    topology.setup = vec![console_call(Call::Kv(Box::new(add)))];
     let first = [
         ("db.host", "localhost"),
         ("db.port", "5432"),
@@ -66,7 +66,7 @@ pub fn config_bucket() -> Topology {
     ];
     for (key, value) in first {
         let put = Op::key(OpKind::Put, "config", key).value(value);
-        topology.setup.push(does(Call::Kv(Box::new(put))));
+        topology.setup.push(console_call(Call::Kv(Box::new(put))));
     }
     topology
 }

@@ -107,13 +107,13 @@ fn app(name: &str, cluster: &str, server: &str, behaviour: Behaviour) -> ClientS
 }
 
 /// Returns a setup step: a call by the person at the console.
-fn does(call: Call) -> Setup {
+fn console_call(call: Call) -> Setup {
     Setup { client: "cli".to_owned(), call }
 }
 
 /// Returns a setup step: a call to the JetStream API by the person at the console.
 fn api(subject: &str, body: &str) -> Setup {
-    does(Call::Api { subject: format!("$JS.API.{subject}"), body: body.to_owned() })
+    console_call(Call::Api { subject: format!("$JS.API.{subject}"), body: body.to_owned() })
 }
 
 /// Returns the body that creates a durable pull consumer with an ack wait of 5 s.

@@ -36,7 +36,7 @@ pub fn object_store() -> Topology {
     topology.clients = vec![client("cli", CLUSTER, "n2", Role::Console)];
     let config = BucketConfig { replicas: Some(3), ..BucketConfig::default() };
     let add = Op { config: Some(Box::new(config)), ..Op::new(OpKind::Add, "assets") };
-    topology.setup = vec![does(Call::Object(Box::new(add)))];
+    topology.setup = vec![console_call(Call::Object(Box::new(add)))];
     let objects = [
         (
             "logo.svg",
@@ -55,12 +55,12 @@ pub fn object_store() -> Topology {
         };
         let put = Op::put("assets", name, Content::Text(text.into()));
         let put = Op { meta: Some(Box::new(meta)), ..put };
-        topology.setup.push(does(Call::Object(Box::new(put))));
+        topology.setup.push(console_call(Call::Object(Box::new(put))));
     }
     for text in ["0".repeat(64), "1".repeat(64)] {
         let subject = format!("$O.assets.C.{CUT_OFF}");
         let message = Draft { subject, text, ..Draft::default() };
-        topology.setup.push(does(Call::JsPublish { message, count: 1, retries: 0 }));
+        topology.setup.push(console_call(Call::JsPublish { message, count: 1, retries: 0 }));
     }
     topology
 }

@@ -67,11 +67,11 @@ pub fn two_regions() -> Topology {
             "STREAM.CREATE.ORDERS",
             r#"{"name":"ORDERS","subjects":["orders.>"],"num_replicas":3,"storage":"file"}"#,
         ),
-        over(
+        leaf_call(
             "STREAM.CREATE.ORDERS_MIRROR",
             r#"{"name":"ORDERS_MIRROR","num_replicas":3,"storage":"file","mirror":{"name":"ORDERS","external":{"api":"$JS.us-east.API","deliver":""}}}"#,
         ),
-        over(
+        leaf_call(
             "CONSUMER.CREATE.ORDERS_MIRROR.reports",
             r#"{"stream_name":"ORDERS_MIRROR","config":{"name":"reports","durable_name":"reports","ack_policy":"explicit"}}"#,
         ),
@@ -80,6 +80,6 @@ pub fn two_regions() -> Topology {
 }
 
 /// Returns a setup step: a call from the hub's console to the leaf's API.
-fn over(subject: &str, body: &str) -> Setup {
-    does(Call::Api { subject: format!("$JS.{LEAF}.API.{subject}"), body: body.to_owned() })
+fn leaf_call(subject: &str, body: &str) -> Setup {
+    console_call(Call::Api { subject: format!("$JS.{LEAF}.API.{subject}"), body: body.to_owned() })
 }

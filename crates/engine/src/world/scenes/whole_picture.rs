@@ -101,7 +101,7 @@ pub fn whole_picture() -> Topology {
         })
         .collect();
     topology.clients = REGIONS.iter().flat_map(apps).collect();
-    topology.clients.extend([gatherer("dashboard", "ORDERS-GLOBAL"), console(HUB)]);
+    topology.clients.extend([hub_reader("dashboard", "ORDERS-GLOBAL"), console(HUB)]);
     topology.setup = setup();
     topology
 }
@@ -156,7 +156,7 @@ fn apps(region: &Region) -> Vec<ClientSpec> {
 }
 
 /// Returns an application that reads all messages of a stream of the hub.
-fn gatherer(name: &str, stream: &str) -> ClientSpec {
+fn hub_reader(name: &str, stream: &str) -> ClientSpec {
     let source = Source::Ordered {
         stream: stream.to_owned(),
         filters: Vec::new(),
@@ -183,7 +183,7 @@ fn setup() -> Vec<Setup> {
     let values = [("db.host", "db-0.internal"), ("db.port", "5432"), ("log.level", "info")];
     for (key, value) in values {
         let put = Op::key(OpKind::Put, "config", key).value(value);
-        setup.push(asked(first.name, Call::Kv(Box::new(put))));
+        setup.push(setup_call(first.name, Call::Kv(Box::new(put))));
     }
     let assets = Stream {
         allow_rollup_hdrs: true,
@@ -194,7 +194,7 @@ fn setup() -> Vec<Setup> {
     setup.push(stream(first.name, &assets));
     let motd =
         ObjectOp::put("assets", "motd.txt", Content::Text("Store files as messages.\n".into()));
-    setup.push(asked(first.name, Call::Object(Box::new(motd))));
+    setup.push(setup_call(first.name, Call::Object(Box::new(motd))));
     for at in &REGIONS {
         for of in REGIONS.iter().filter(|of| of.name != at.name) {
             let name = format!("ORDERS-{}", of.short.to_ascii_uppercase());
@@ -275,14 +275,14 @@ impl<'a> Origin<'a> {
     }
 }
 
-fn asked(cluster: &str, call: Call) -> Setup {
+fn setup_call(cluster: &str, call: Call) -> Setup {
     Setup { client: console_of(cluster), call }
 }
 
 fn api(cluster: &str, subject: &str, body: &str) -> Setup {
     let subject = format!("$JS.API.{subject}");
     let body = body.to_owned();
-    asked(cluster, Call::Api { subject, body })
+    setup_call(cluster, Call::Api { subject, body })
 }
 
 fn stream(cluster: &str, config: &Stream<'_>) -> Setup {
@@ -299,5 +299,5 @@ fn bucket(cluster: &str, config: Bucket) -> Setup {
     let config = Some(Box::new(Bucket { replicas: 3, direct: true, ..config }));
     // As the nats command does: the Python client does not know mirrored buckets.
     let dialect = Dialect::Go;
-    asked(cluster, Call::Kv(Box::new(Op { config, dialect, ..Op::new(OpKind::Add, "config") })))
+    setup_call(cluster, Call::Kv(Box::new(Op { config, dialect, ..Op::new(OpKind::Add, "config") })))
 }

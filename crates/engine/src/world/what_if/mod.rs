@@ -3,17 +3,17 @@
 //! A run holds only inputs and their positions, which mean nothing in a world that goes another way. So it
 //! is repeated in two passes, both in slices:
 //!
-//! 1. A [`Analysis`] replays it, and writes a [`Script`]: for each input, what it waited for (`cue`) and what
+//! 1. An [`Analysis`] replays it, and writes a [`Script`]: for each input, what it waited for (`trigger`) and what
 //!    its servers were at that moment (`roles`). That needs nothing but the run, so it works from any link.
-//! 2. A [`Repeat`] acts the script out in a world with a [`Change`]. Without one, it gives the same digest.
+//! 2. A [`Repeat`] replays the script in a world with a [`Change`]. Without one, it gives the same digest.
 
 pub mod changes;
-mod cue;
+mod trigger;
 mod repeat;
 mod roles;
 mod run;
 mod script;
-mod walk;
+mod runner;
 
 pub use changes::{CHANGES, Change, ChangeKind, Offer};
 pub use repeat::{Remark, RemarkKind, Repeat, Repeated};

@@ -1,6 +1,6 @@
-//! Acts out a script in a changed world.
+//! Replays a script in a changed world.
 //!
-//! Each action waits for its cue. Whether that ever comes can only be found out by trying, so a copy of the
+//! Each action waits for its trigger. Whether that ever comes can only be found out by trying, so a copy of the
 //! world runs ahead. What does not come is not waited for; with nothing to wait for, the action comes after
 //! the same time as in the original.
 
@@ -11,16 +11,16 @@ use crate::kernel::{LoggedInput, Machine, Span, Time};
 use crate::world::{Gate, Input, Workers, World};
 
 use super::changes::{Change, Plan};
-use super::cue::{Awaited, Cue, Landmark};
-use super::roles::StandIns;
+use super::trigger::{Awaited, Trigger, KeyEvent};
+use super::roles::ServerMapping;
 use super::run::Run;
 use super::script::{Script, applies, setup_failures};
-use super::walk::Walk;
+use super::runner::Runner;
 
-/// How much longer than in the original a cue may take: enough for a few elections or ack waits.
-const PATIENCE: Span = Span::secs(120);
+/// How much longer than in the original a trigger may take: enough for a few elections or ack waits.
+const MAX_EXTRA_WAIT: Span = Span::secs(120);
 /// The same in steps, for a busy world.
-const PATIENCE_STEPS: u32 = 20_000;
+const MAX_EXTRA_STEPS: u32 = 20_000;
 
 /// An action that went another way than in the original run.
 #[derive(Debug, Clone, PartialEq)]
@@ -58,24 +58,24 @@ pub struct Repeated {
     pub remarks: Vec<Remark>,
 }
 
-/// A copy of the world that runs ahead, and the parts of a cue that have not come yet.
+/// A copy of the world that runs ahead, and the parts of a trigger that have not come yet.
 #[derive(Debug)]
-struct Scout {
-    walk: Walk,
+struct Lookahead {
+    runner: Runner,
     calls: Vec<usize>,
     events: Vec<Awaited>,
     /// The number of steps beyond the time of the action in the original.
     overdue: u32,
 }
 
-/// A script that is being acted out.
+/// A script that is being replayed.
 #[derive(Debug)]
 pub struct Repeat {
     script: Arc<Script>,
     plan: Plan,
-    walk: Walk,
+    runner: Runner,
     start: Time,
-    stand_ins: StandIns,
+    server_mapping: ServerMapping,
     inputs: Vec<LoggedInput<Input>>,
     remarks: Vec<Remark>,
     /// The index of the next action; after the last one comes the end of the run.
@@ -84,7 +84,7 @@ pub struct Repeat {
     usual: Time,
     /// Its time, as far as that is known.
     due: Time,
-    scout: Option<Scout>,
+    lookahead: Option<Lookahead>,
     is_waiting: bool,
 }
 
@@ -109,9 +109,9 @@ impl Repeat {
         let mut repeat = Self {
             script,
             plan,
-            walk: Walk::new(world),
+            runner: Runner::new(world),
             start,
-            stand_ins: StandIns::default(),
+            server_mapping: ServerMapping::default(),
             inputs: Vec::new(),
             remarks: failed
                 .chain(overridden)
@@ -120,11 +120,11 @@ impl Repeat {
             next: 0,
             usual: start,
             due: start,
-            scout: None,
+            lookahead: None,
             is_waiting: false,
         };
         opening.into_iter().for_each(|input| repeat.apply(input));
-        repeat.await_cue();
+        repeat.await_trigger();
         Ok(repeat)
     }
 
@@ -136,21 +136,21 @@ impl Repeat {
     /// Does the same with programs, and stops early if one of these workers has to reply.
     pub fn work_with(&mut self, workers: &mut Workers, steps: u32) -> bool {
         for _ in 0..steps {
-            let walk = self.scout.as_mut().map_or(&mut self.walk, |scout| &mut scout.walk);
-            let gate = workers.gate_of_repeat(&walk.world);
+            let runner = self.lookahead.as_mut().map_or(&mut self.runner, |lookahead| &mut lookahead.runner);
+            let gate = workers.gate_of_repeat(&runner.world);
             self.is_waiting = gate == Gate::Closed;
-            walk.answer = match gate {
+            runner.answer = match gate {
                 Gate::Open => None,
                 Gate::Answered(input) => Some(input),
                 Gate::Closed => return false,
             };
-            if self.scout.is_some() {
+            if self.lookahead.is_some() {
                 self.look_ahead();
             } else if !self.step_towards_action() {
                 if self.next == self.script.actions.len() {
                     return true;
                 }
-                self.act();
+                self.execute_action();
             }
         }
         false
@@ -163,14 +163,14 @@ impl Repeat {
 
     /// Returns the part of the run that is done, in percent; a guess, since its length is not known yet.
     pub fn percent(&self) -> u64 {
-        let done = self.walk.world.now().since(self.start).as_millis();
+        let done = self.runner.world.now().since(self.start).as_millis();
         (done * 100 / self.script.duration.as_millis().max(1)).min(99)
     }
 
     /// Runs the rest at once, and returns the new run.
     pub fn finish(mut self) -> Repeated {
         while !self.work(u32::MAX) {}
-        for (action, call) in self.walk.calls {
+        for (action, call) in self.runner.calls {
             let had_failed =
                 self.script.calls.get(&action).is_some_and(|was| was.failure.is_some());
             if let Some(why) = call.failure.filter(|_| !had_failed) {
@@ -178,43 +178,43 @@ impl Repeat {
             }
         }
         self.remarks.sort_by_key(|remark| remark.action);
-        self.inputs.extend(self.walk.answers);
+        self.inputs.extend(self.runner.answers);
         self.inputs.sort_by_key(|logged| logged.position);
-        let world = self.walk.world;
+        let world = self.runner.world;
         let run = Run { topology: self.plan.topology, inputs: self.inputs, end: world.position() };
         Repeated { run, duration: self.due.since(self.start), world, remarks: self.remarks }
     }
 
-    fn cue(&self) -> &Cue {
-        self.script.actions.get(self.next).map_or(&self.script.ending, |action| &action.cue)
+    fn trigger(&self) -> &Trigger {
+        self.script.actions.get(self.next).map_or(&self.script.ending, |action| &action.trigger)
     }
 
     /// Begins to wait for the next action.
-    fn await_cue(&mut self) {
-        let cue = self.cue();
+    fn await_trigger(&mut self) {
+        let trigger = self.trigger();
         let calls: Vec<usize> =
-            cue.calls.iter().copied().filter(|n| self.walk.is_open(*n)).collect();
-        let events = cue.events.clone();
-        let usual = self.walk.world.now() + cue.gap;
+            trigger.calls.iter().copied().filter(|n| self.runner.is_open(*n)).collect();
+        let events = trigger.events.clone();
+        let usual = self.runner.world.now() + trigger.gap;
         let waits = !calls.is_empty() || !events.is_empty();
-        self.scout = waits.then(|| Scout { walk: self.walk.clone(), calls, events, overdue: 0 });
+        self.lookahead = waits.then(|| Lookahead { runner: self.runner.clone(), calls, events, overdue: 0 });
         (self.usual, self.due) = (usual, usual);
     }
 
-    /// Lets the scout take a step. The world follows it whenever a part of the cue comes.
+    /// Lets the lookahead take a step. The world follows it whenever a part of the trigger comes.
     fn look_ahead(&mut self) {
-        let Some(scout) = &mut self.scout else { return };
-        let now = scout.walk.world.now();
-        scout.overdue += u32::from(now > self.usual);
-        if now > self.usual + PATIENCE || scout.overdue > PATIENCE_STEPS || !scout.walk.step() {
-            self.scout = None;
+        let Some(lookahead) = &mut self.lookahead else { return };
+        let now = lookahead.runner.world.now();
+        lookahead.overdue += u32::from(now > self.usual);
+        if now > self.usual + MAX_EXTRA_WAIT || lookahead.overdue > MAX_EXTRA_STEPS || !lookahead.runner.step() {
+            self.lookahead = None;
             return;
         }
-        let missing = scout.calls.len() + scout.events.len();
-        scout.calls.retain(|action| scout.walk.is_open(*action));
-        for event in scout.walk.events() {
-            let Some(landmark) = Landmark::of(&scout.walk.world, event) else { continue };
-            for awaited in scout.events.iter_mut().filter(|one| one.landmark == landmark) {
+        let missing = lookahead.calls.len() + lookahead.events.len();
+        lookahead.calls.retain(|action| lookahead.runner.is_open(*action));
+        for event in lookahead.runner.events() {
+            let Some(key_event) = KeyEvent::of(&lookahead.runner.world, event) else { continue };
+            for awaited in lookahead.events.iter_mut().filter(|one| one.key_event == key_event) {
                 if awaited.times == 1
                     && let Some(delay) = awaited.delay
                 {
@@ -223,13 +223,13 @@ impl Repeat {
                 awaited.times = awaited.times.saturating_sub(1);
             }
         }
-        scout.events.retain(|awaited| awaited.times > 0);
-        if scout.calls.len() + scout.events.len() < missing {
-            self.walk = scout.walk.clone();
-            self.due = self.due.max(self.walk.world.now());
+        lookahead.events.retain(|awaited| awaited.times > 0);
+        if lookahead.calls.len() + lookahead.events.len() < missing {
+            self.runner = lookahead.runner.clone();
+            self.due = self.due.max(self.runner.world.now());
         }
-        if scout.calls.is_empty() && scout.events.is_empty() {
-            self.scout = None;
+        if lookahead.calls.is_empty() && lookahead.events.is_empty() {
+            self.lookahead = None;
         }
     }
 
@@ -238,30 +238,30 @@ impl Repeat {
         // A run that ends early would have fewer messages for no other reason.
         let is_end = self.next == self.script.actions.len();
         let due = if is_end { self.due.max(self.usual) } else { self.due };
-        let comes_first = self.walk.next_at().is_some_and(|next| {
-            next < due || next == due && self.walk.steps_at(due) < self.cue().steps
+        let comes_first = self.runner.next_at().is_some_and(|next| {
+            next < due || next == due && self.runner.steps_at(due) < self.trigger().steps
         });
-        if comes_first && self.walk.step() {
+        if comes_first && self.runner.step() {
             return true;
         }
-        self.walk.world.idle_until(due);
+        self.runner.world.idle_until(due);
         false
     }
 
     /// Does the next action, as far as it applies.
-    fn act(&mut self) {
+    fn execute_action(&mut self) {
         let script = Arc::clone(&self.script);
         let planned = self.plan.inputs.get_mut(self.next).map(std::mem::take).unwrap_or_default();
         if let Some((action, was)) =
             script.actions.get(self.next).zip(script.run.inputs.get(self.next))
         {
             if planned.is_empty() {
-                self.stand_ins.leave_out(&was.input, &action.roles);
+                self.server_mapping.leave_out(&was.input, &action.roles);
             }
-            let continues = self.next > 0 && action.cue.gap == Span::ZERO;
+            let continues = self.next > 0 && action.trigger.gap == Span::ZERO;
             for input in planned {
-                let world = &self.walk.world;
-                let meant = self.stand_ins.translate(world, &input, &action.roles, continues);
+                let world = &self.runner.world;
+                let meant = self.server_mapping.translate(world, &input, &action.roles, continues);
                 // What did nothing in the original is repeated all the same: it is part of the digest.
                 let checked = meant.and_then(|meant| match applies(world, &meant) {
                     Err(why) if action.applied => Err(why),
@@ -281,9 +281,9 @@ impl Repeat {
                 self.heal_links();
             }
         }
-        self.walk.end_action();
+        self.runner.end_action();
         self.next += 1;
-        self.await_cue();
+        self.await_trigger();
     }
 
     /// Returns an input that refers to an earlier call with the number that this call has here.
@@ -299,7 +299,7 @@ impl Repeat {
         };
         let mut earlier = self.script.calls.range(..self.next).rev();
         let meant = earlier.find(|(action, call)| call.op == *op && is_of_client(**action));
-        if let Some(own) = meant.and_then(|(action, _)| self.walk.calls.get(action)) {
+        if let Some(own) = meant.and_then(|(action, _)| self.runner.calls.get(action)) {
             *op = own.op;
         }
         input
@@ -307,7 +307,7 @@ impl Repeat {
 
     /// Heals the links that are still broken: a partition with other sides has other links.
     fn heal_links(&mut self) {
-        let world = &self.walk.world;
+        let world = &self.runner.world;
         let broken = world.sim().links().filter(|(_, link)| link.is_faulty());
         let name = |process| world.name(process).to_owned();
         let heals: Vec<_> =
@@ -316,9 +316,9 @@ impl Repeat {
     }
 
     fn apply(&mut self, input: Input) {
-        let position = self.walk.world.position();
-        let at = self.walk.world.now();
-        self.walk.apply(self.next, &input);
+        let position = self.runner.world.position();
+        let at = self.runner.world.now();
+        self.runner.apply(self.next, &input);
         self.inputs.push(LoggedInput { position, at, input });
     }
 

@@ -13,7 +13,7 @@ use crate::world::{Fault, Growth, Input, World};
 
 /// The faults that one kind of input heals.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Family {
+enum FaultFamily {
     /// Those that a restart heals.
     Down,
     Paused,
@@ -22,7 +22,7 @@ enum Family {
     Own(&'static str),
 }
 
-impl Family {
+impl FaultFamily {
     fn of(fault: &Fault) -> Self {
         match fault.kind.target {
             _ if *fault.kind == PAUSE => Self::Paused,
@@ -71,12 +71,12 @@ impl Group {
 
 /// A server that a fault names, with its roles: first what it leads, and the fullest stream first.
 #[derive(Debug, Clone)]
-struct Victim {
+struct FaultTarget {
     name: String,
     roles: Vec<(Group, Role)>,
 }
 
-impl Victim {
+impl FaultTarget {
     fn new(world: &World, server: ProcId, apps: &[&str]) -> Self {
         let cluster = world.cluster_of(server);
         let mut streams = world.streams();
@@ -105,7 +105,7 @@ impl Victim {
     }
 
     /// Returns how much a server is like it, in a form that can be compared.
-    fn likeness(&self, world: &World, server: ProcId) -> (Vec<u8>, bool) {
+    fn similarity(&self, world: &World, server: ProcId) -> (Vec<u8>, bool) {
         let score = |(group, wanted): &(Group, Role)| match (*wanted, group.role_of(world, server))
         {
             (wanted, found) if wanted == found => 2,
@@ -120,7 +120,7 @@ impl Victim {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Roles {
     /// Its servers, leaders first.
-    victims: Vec<Victim>,
+    victims: Vec<FaultTarget>,
     /// The processes that had a fault of the same family already.
     affected: Vec<String>,
     /// The apps that a partition left on the side of their server.
@@ -139,10 +139,10 @@ impl Roles {
         apps.retain(|name| !is_partition && server_of(world, name).is_some());
         let servers = names(fault).filter_map(|name| world.process(name));
         let servers = servers.filter(|process| world.server(*process).is_some());
-        let mut victims: Vec<_> = servers.map(|server| Victim::new(world, server, &apps)).collect();
+        let mut victims: Vec<_> = servers.map(|server| FaultTarget::new(world, server, &apps)).collect();
         victims.sort_by_key(|victim| victim.leads().is_none());
         let mut active = world.faults();
-        active.retain(|other| Family::of(other) == Family::of(fault));
+        active.retain(|other| FaultFamily::of(other) == FaultFamily::of(fault));
         let is_with_its_server = |app: &&str| {
             let server = server_of(world, app).map(|server| world.name(server));
             let side = |name| fault.at.iter().position(|side| has(side, name));
@@ -158,12 +158,12 @@ impl Roles {
 
 /// The servers that stand in for those of the original run.
 #[derive(Debug, Default)]
-pub(super) struct StandIns {
+pub(super) struct ServerMapping {
     /// For the last fault of a family on a server, the one that was hit; none if it did not happen.
-    chosen: BTreeMap<(Family, String), Option<String>>,
+    chosen: BTreeMap<(FaultFamily, String), Option<String>>,
 }
 
-impl StandIns {
+impl ServerMapping {
     /// Returns an input with the servers that it means in this world.
     ///
     /// `continues` is true if it comes at the same moment as the input before: the servers of a region that
@@ -181,23 +181,23 @@ impl StandIns {
         Ok(match input {
             Input::Fault(fault) => {
                 for victim in &roles.victims {
-                    self.choose(world, Family::of(fault), victim, roles, continues)?;
+                    self.choose(world, FaultFamily::of(fault), victim, roles, continues)?;
                 }
                 Input::Fault(self.translate_fault(world, fault, roles)?)
             }
             Input::Restart { process } => {
-                Input::Restart { process: self.get(Family::Down, process)? }
+                Input::Restart { process: self.get(FaultFamily::Down, process)? }
             }
             Input::Grow(Growth::Retire { server }) => {
                 let server =
-                    self.get(Family::Down, server).map_err(|_| format!("{server} is not down"))?;
+                    self.get(FaultFamily::Down, server).map_err(|_| format!("{server} is not down"))?;
                 Input::Grow(Growth::Retire { server })
             }
             Input::Resume { process } => {
-                Input::Resume { process: self.get(Family::Paused, process)? }
+                Input::Resume { process: self.get(FaultFamily::Paused, process)? }
             }
             Input::Heal { a, b } => {
-                Input::Heal { a: self.get(Family::Links, a)?, b: self.get(Family::Links, b)? }
+                Input::Heal { a: self.get(FaultFamily::Links, a)?, b: self.get(FaultFamily::Links, b)? }
             }
             other => other.clone(),
         })
@@ -207,11 +207,11 @@ impl StandIns {
     pub(super) fn leave_out(&mut self, input: &Input, roles: &Roles) {
         let Input::Fault(fault) = input else { return };
         for victim in roles.victims.iter().filter(|one| !roles.affected.contains(&one.name)) {
-            self.chosen.insert((Family::of(fault), victim.name.clone()), None);
+            self.chosen.insert((FaultFamily::of(fault), victim.name.clone()), None);
         }
     }
 
-    fn get(&self, family: Family, name: &str) -> Result<String, String> {
+    fn get(&self, family: FaultFamily, name: &str) -> Result<String, String> {
         let chosen = self.chosen.get(&(family, name.to_owned())).cloned();
         let chosen = chosen.unwrap_or_else(|| Some(name.to_owned()));
         chosen.ok_or_else(|| "there is nothing to heal".to_owned())
@@ -221,8 +221,8 @@ impl StandIns {
     fn choose(
         &mut self,
         world: &World,
-        family: Family,
-        victim: &Victim,
+        family: FaultFamily,
+        victim: &FaultTarget,
         roles: &Roles,
         continues: bool,
     ) -> Result<(), String> {
@@ -244,7 +244,7 @@ impl StandIns {
         let free = world
             .processes_of(cluster)
             .filter(|id| !world.is_removed(*id) && !taken.iter().any(|one| one == world.name(*id)));
-        let best = free.max_by_key(|server| victim.likeness(world, *server));
+        let best = free.max_by_key(|server| victim.similarity(world, *server));
         self.chosen.insert(key, Some(best.map_or(&*victim.name, |id| world.name(id)).to_owned()));
         Ok(())
     }
@@ -256,7 +256,7 @@ impl StandIns {
         roles: &Roles,
     ) -> Result<Fault, String> {
         let side = |side: &String| -> Result<Vec<String>, String> {
-            side.split(',').map(|name| self.get(Family::of(fault), name)).collect()
+            side.split(',').map(|name| self.get(FaultFamily::of(fault), name)).collect()
         };
         let mut sides = fault.at.iter().map(side).collect::<Result<Vec<_>, _>>()?;
         for app in &roles.with_their_server {

@@ -1,4 +1,4 @@
-//! Studies a run: replays it, and notes what each of its inputs meant.
+//! Analyses a run: replays it, and notes what each of its inputs meant.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -6,15 +6,15 @@ use crate::kernel::{Link, LoggedInput, Machine, ProcState, Span, Time};
 use crate::world::faults::CRASH;
 use crate::world::{Input, TopologyError, World};
 
-use super::cue::{Cue, CueFinder};
+use super::trigger::{Trigger, TriggerFinder};
 use super::roles::Roles;
 use super::run::Run;
-use super::walk::{MadeCall, Walk, failure};
+use super::runner::{MadeCall, Runner, failure};
 
 /// The intent of an input.
 #[derive(Debug)]
 pub(super) struct Action {
-    pub(super) cue: Cue,
+    pub(super) trigger: Trigger,
     pub(super) roles: Roles,
     /// True if it was possible, and changed something.
     pub(super) applied: bool,
@@ -34,39 +34,39 @@ pub struct Script {
     /// The intent of each input.
     pub(super) actions: Vec<Action>,
     /// What happened between the last input and the end.
-    pub(super) ending: Cue,
+    pub(super) ending: Trigger,
     pub(super) calls: BTreeMap<usize, MadeCall>,
     pub(super) setup_failures: Vec<String>,
 }
 
-/// A run that is being studied.
+/// A run that is being analysed.
 #[derive(Debug)]
 pub struct Analysis {
     run: Run,
     /// The replies of programs that are still to come.
     replies: VecDeque<LoggedInput<Input>>,
-    walk: Walk,
+    runner: Runner,
     start: (u64, Time),
-    finder: CueFinder,
+    finder: TriggerFinder,
     actions: Vec<Action>,
     setup_failures: Vec<String>,
 }
 
 impl Analysis {
-    /// Begins to study a run.
+    /// Begins to analyse a run.
     ///
     /// # Errors
     /// Why its world is invalid.
     pub fn new(run: Run) -> Result<Self, TopologyError> {
-        let walk = Walk::new(World::new(run.topology.clone())?);
+        let runner = Runner::new(World::new(run.topology.clone())?);
         Ok(Self {
-            start: (walk.world.position(), walk.world.now()),
-            finder: CueFinder::new(&walk),
+            start: (runner.world.position(), runner.world.now()),
+            finder: TriggerFinder::new(&runner),
             actions: Vec::new(),
-            setup_failures: setup_failures(&walk.world),
+            setup_failures: setup_failures(&runner.world),
             run: run.without_replies(),
             replies: run.inputs.into_iter().filter(|logged| logged.input.is_reply()).collect(),
-            walk,
+            runner,
         })
     }
 
@@ -75,56 +75,56 @@ impl Analysis {
         for _ in 0..steps {
             let next = self.run.inputs.get(self.actions.len());
             let until = next.map_or(self.run.end, |logged| logged.position);
-            let here = self.walk.world.position();
+            let here = self.runner.world.position();
             if let Some(reply) =
                 self.replies.pop_front_if(|reply| reply.position <= here && here < until)
             {
-                self.walk.world.idle_until(reply.at);
-                self.walk.answer = Some(reply.input);
+                self.runner.world.idle_until(reply.at);
+                self.runner.answer = Some(reply.input);
             }
-            if here < until && self.walk.step() {
-                self.finder.watch(&self.walk);
+            if here < until && self.runner.step() {
+                self.finder.watch(&self.runner);
                 continue;
             }
             let Some(logged) = next.cloned() else { return true };
-            self.walk.world.idle_until(logged.at);
-            self.study(&logged.input);
+            self.runner.world.idle_until(logged.at);
+            self.analyse(&logged.input);
         }
         false
     }
 
     /// Returns the part of the run that is done, in percent.
     pub fn percent(&self) -> u64 {
-        let done = self.walk.world.position().saturating_sub(self.start.0);
+        let done = self.runner.world.position().saturating_sub(self.start.0);
         (done * 100 / self.run.end.saturating_sub(self.start.0).max(1)).min(100)
     }
 
-    /// Studies the rest at once, and returns the script.
+    /// Analyses the rest at once, and returns the script.
     pub fn finish(mut self) -> Script {
         while !self.work(u32::MAX) {}
         Script {
-            ending: self.finder.finish(&self.walk),
-            duration: self.walk.world.now().since(self.start.1),
+            ending: self.finder.finish(&self.runner),
+            duration: self.runner.world.now().since(self.start.1),
             run: self.run,
-            world: self.walk.world,
+            world: self.runner.world,
             actions: self.actions,
-            calls: self.walk.calls,
+            calls: self.runner.calls,
             setup_failures: self.setup_failures,
         }
     }
 
-    fn study(&mut self, input: &Input) {
-        let finder = std::mem::replace(&mut self.finder, CueFinder::new(&self.walk));
-        let cue = finder.finish(&self.walk);
-        let world = &self.walk.world;
+    fn analyse(&mut self, input: &Input) {
+        let finder = std::mem::replace(&mut self.finder, TriggerFinder::new(&self.runner));
+        let trigger = finder.finish(&self.runner);
+        let world = &self.runner.world;
         let roles = Roles::of(world, input);
         let applied = applies(world, input).is_ok();
-        self.walk.apply(self.actions.len(), input);
-        self.walk.end_action();
+        self.runner.apply(self.actions.len(), input);
+        self.runner.end_action();
         let heals_last_link = matches!(input, Input::Heal { .. })
-            && !self.walk.world.sim().links().any(|(_, link)| link.is_faulty());
-        self.actions.push(Action { cue, roles, applied, heals_last_link });
-        self.finder = CueFinder::new(&self.walk);
+            && !self.runner.world.sim().links().any(|(_, link)| link.is_faulty());
+        self.actions.push(Action { trigger, roles, applied, heals_last_link });
+        self.finder = TriggerFinder::new(&self.runner);
     }
 }
 

@@ -145,7 +145,7 @@ fn take_step(bench: &mut Bench, account: &mut Account, step: &Step) {
         Step::Pull { batch, .. } => account.wanted += (*batch).max(1),
         Step::Restart => {
             bench.with(|consumer, cx| {
-                consumer.unlead();
+                consumer.stop_leading();
                 consumer.lead(cx, false, true);
             });
         }

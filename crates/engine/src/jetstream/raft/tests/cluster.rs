@@ -122,7 +122,7 @@ impl Cluster {
         self.act(to, |raft, now, out| raft.handle(now, from, packet, out))
     }
 
-    /// Calls a method of a member, and carries out its outputs.
+    /// Calls a method of a member, and executes its outputs.
     fn act<T>(
         &mut self,
         id: PeerId,

@@ -174,5 +174,5 @@ fn the_same_seed_gives_the_same_story() {
         cluster.run(Span::secs(30)).unwrap();
         (cluster.story, cluster.sent)
     };
-    assert_eq!(tell(), tell());
+    assert_eq!(notify(), notify());
 }

@@ -14,7 +14,7 @@ use crate::nats::subject::{is_literal, is_valid_subject, matches};
 use crate::nats::time::{parse_rfc3339, rfc3339_unix};
 use crate::nats::{Headers, Message, Subject};
 
-use pattern::{Pattern, Wrong, time_zone};
+use pattern::{Pattern, PatternError, time_zone};
 
 use super::check::Candidate;
 use super::headers::{KnownHeaders, SCHEDULE};
@@ -56,8 +56,8 @@ impl Candidate<'_> {
             self.schedules_allowed()?;
             match Pattern::parse(known.schedule.unwrap_or_default(), known.schedule_zone) {
                 Ok(_) => self.scheduled_message()?,
-                Err(Wrong::Zone) => return Err(ApiError::SCHEDULE_TIME_ZONE_INVALID),
-                Err(Wrong::Pattern) => return Err(ApiError::SCHEDULE_PATTERN_INVALID),
+                Err(PatternError::Zone) => return Err(ApiError::SCHEDULE_TIME_ZONE_INVALID),
+                Err(PatternError::Pattern) => return Err(ApiError::SCHEDULE_PATTERN_INVALID),
             }
         }
         match (known.schedule_next, known.scheduler) {

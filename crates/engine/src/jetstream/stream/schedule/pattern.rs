@@ -20,7 +20,7 @@ pub(super) enum Pattern {
 
 /// The reason why a pattern is invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Wrong {
+pub(super) enum PatternError {
     /// The pattern is invalid, or does not allow a time zone.
     Pattern,
     /// The time zone is unknown.
@@ -29,18 +29,18 @@ pub(super) enum Wrong {
 
 impl Pattern {
     /// Reads a pattern, with the time zone from its own header.
-    pub(super) fn parse(text: &str, zone: Option<&str>) -> Result<Self, Wrong> {
-        let known = zone.map(|name| time_zone(name).ok_or(Wrong::Zone)).transpose()?;
+    pub(super) fn parse(text: &str, zone: Option<&str>) -> Result<Self, PatternError> {
+        let known = zone.map(|name| time_zone(name).ok_or(PatternError::Zone)).transpose()?;
         if let Some(at) = text.strip_prefix("@at ") {
             let at = parse_rfc3339(at).filter(|_| zone.is_none());
-            return at.map(Self::At).ok_or(Wrong::Pattern);
+            return at.map(Self::At).ok_or(PatternError::Pattern);
         }
         if let Some(every) = text.strip_prefix("@every ") {
             let every = parse_go_duration(every).ok().map(i128::from);
             let every = every.filter(|&every| zone.is_none() && every >= SECOND);
-            return every.map(Self::Every).ok_or(Wrong::Pattern);
+            return every.map(Self::Every).ok_or(PatternError::Pattern);
         }
-        let cron = Cron::parse(text).ok_or(Wrong::Pattern)?;
+        let cron = Cron::parse(text).ok_or(PatternError::Pattern)?;
         Ok(Self::Cron(cron, known.unwrap_or(TimeZone::UTC)))
     }
 
@@ -97,10 +97,10 @@ mod tests {
     #[test]
     fn wrong_patterns_are_told_from_wrong_zones() {
         for text in ["@every 500ms", "@every soon", "@at noon", "@never", "* * *"] {
-            assert_eq!(Pattern::parse(text, None), Err(Wrong::Pattern), "{text}");
+            assert_eq!(Pattern::parse(text, None), Err(PatternError::Pattern), "{text}");
         }
-        assert_eq!(Pattern::parse("@daily", Some("Nowhere")), Err(Wrong::Zone));
+        assert_eq!(Pattern::parse("@daily", Some("Nowhere")), Err(PatternError::Zone));
         let with_zone = Pattern::parse("@every 1m", Some("UTC"));
-        assert_eq!(with_zone, Err(Wrong::Pattern));
+        assert_eq!(with_zone, Err(PatternError::Pattern));
     }
 }

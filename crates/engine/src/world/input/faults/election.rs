@@ -16,7 +16,7 @@ pub(super) fn apply(
     bias: impl Fn(ProcId) -> ElectionBias,
 ) -> Result<EventId, InputError> {
     let mut event = last(world);
-    for server in world.electors(cluster, fault.stream.as_deref())? {
+    for server in world.voters(cluster, fault.stream.as_deref())? {
         let stream = fault.stream.as_deref().map(Into::into);
         let bias = Some(bias(server));
         let what = NodeInput::Condition(Condition::ElectionBias { stream, bias });

@@ -62,7 +62,7 @@ impl Target {
                 let process = world.find("client", target)?;
                 of_kind(target, "client", world.client_spec(process)).map(|_| ())
             }
-            Self::Cluster => world.electors(target, stream).map(|_| ()),
+            Self::Cluster => world.voters(target, stream).map(|_| ()),
             Self::Link | Self::Direction => world.between(target, fault.end()).map(|_| ()),
             Self::Sides => world.across(&fault.sides()).map(|_| ()),
         }

@@ -21,7 +21,7 @@ pub static WIN: FaultKind = FaultKind {
     }],
     limit: |world, fault| {
         let cluster = world.cluster_name(world.find("server", fault.target_name())?);
-        world.electors(&cluster, fault.stream.as_deref()).map(|_| ())
+        world.voters(&cluster, fault.stream.as_deref()).map(|_| ())
     },
     active: |kind, world| {
         election::active(kind, world, ElectionBias::First, |server| world.name(server).to_owned())

@@ -40,7 +40,7 @@ impl World {
             if let Some((old, new)) = files.find(|(old, new)| old.needs_restart_for(new)) {
                 all.push(restart(&cluster.name, old, new));
                 if new.is_clustered() && !old.is_clustered() {
-                    all.extend(self.orphans(old.me));
+                    all.extend(self.orphaned_streams(old.me));
                 }
             }
         }
@@ -56,7 +56,7 @@ impl World {
                     voters / 2 + 1
                 )));
             }
-            Growth::AddRegion { link: Some(_), .. } => all.extend(after.detour()),
+            Growth::AddRegion { link: Some(_), .. } => all.extend(after.hub_dependency()),
             Growth::AddLink { link } if self.are_connected(&link.from, &link.to) => {
                 all.push(Consequence::note(format!(
                     "{} and {} reach each other already. Leaf links must not form a loop: servers that find \
@@ -70,7 +70,7 @@ impl World {
     }
 
     /// Returns the dependence of the newest leaf on its hub, if that has other links.
-    fn detour(&self) -> Option<Consequence> {
+    fn hub_dependency(&self) -> Option<Consequence> {
         let (link, earlier) = self.topology.links.split_last()?;
         let leaf = &link.from;
         let hub = &link.to;
@@ -82,7 +82,7 @@ impl World {
     }
 
     /// Returns the loss of the streams of a lone server that becomes a member of a cluster.
-    fn orphans(&self, server: ProcId) -> Option<Consequence> {
+    fn orphaned_streams(&self, server: ProcId) -> Option<Consequence> {
         let streams: Vec<&str> = self.server(server)?.streams().map(|(name, _)| &**name).collect();
         (!streams.is_empty()).then(|| {
             Consequence::loss(format!(

@@ -53,7 +53,7 @@ pub(super) struct Visitor<'a> {
 }
 
 impl<'a> Visitor<'a> {
-    pub(super) const fn looking() -> Self {
+    pub(super) const fn read_only() -> Self {
         Self { wanted: None, found: Vec::new() }
     }
 

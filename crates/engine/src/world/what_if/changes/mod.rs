@@ -59,7 +59,7 @@ pub struct Offer {
 impl ChangeKind {
     /// Returns the things of a run that it can change.
     pub fn offers(&self, run: &Run) -> Vec<Offer> {
-        let mut visitor = Visitor::looking();
+        let mut visitor = Visitor::read_only();
         (self.visit)(&mut Plan::of(run), &mut visitor);
         let mut offers: Vec<Offer> = Vec::new();
         for found in visitor.found {

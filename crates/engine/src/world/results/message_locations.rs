@@ -40,18 +40,18 @@ impl World {
     /// Returns what the acks to publishers have promised, oldest first.
     pub fn acked_messages(&self) -> Vec<AckedMessage> {
         let acked = |message: &TrackedMessage| {
-            let promise = message.promise.as_ref()?;
+            let acked_as = message.acked_as.as_ref()?;
             let is_it =
-                |place: &&Placement| place.stream.1 == promise.stream && place.id.0 == promise.seq;
+                |place: &&Placement| place.stream.1 == acked_as.stream && place.id.0 == acked_as.seq;
             let placement = message.originals().find(is_it);
             let publisher = || Some(self.jetstream_of(self.process(message.client.as_deref()?)?));
             Some(AckedMessage {
                 cluster: placement.map(|placement| placement.stream.0).or_else(publisher)?,
-                stream: Arc::clone(&promise.stream),
-                seq: promise.seq,
+                stream: Arc::clone(&acked_as.stream),
+                seq: acked_as.seq,
                 text: String::from_utf8_lossy(&message.excerpt).into_owned(),
                 is_removed: placement.is_some_and(|placement| placement.is_removed),
-                payload: promise.payload,
+                payload: acked_as.payload,
             })
         };
         let messages = self.record.iter().flat_map(|record| record.messages.iter());
@@ -61,7 +61,7 @@ impl World {
 
 /// The best place where a message is, from bad to good.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Whereabouts {
+enum MessageLocation {
     Nowhere,
     Unreachable,
     Reachable,
@@ -77,7 +77,7 @@ struct Holder<'a> {
     stream: &'a Stream,
     /// The times and payloads of the messages in its Raft log that are not applied yet.
     logged: BTreeSet<(Time, u64)>,
-    whereabouts: Whereabouts,
+    location: MessageLocation,
 }
 
 /// Returns the acknowledged messages that are lost, and those that are only on unreachable servers.
@@ -92,15 +92,15 @@ pub(super) fn missing(world: &World, record: &Record) -> (Vec<MessageId>, Vec<Me
     let streams: BTreeMap<StreamKey, Holders<'_>> =
         views.iter().map(|view| (key(view), Holders::of(world, view))).collect();
     for (id, message) in record.messages.iter().filter(|(_, message)| should_exist(message)) {
-        let mut best = Whereabouts::Nowhere;
+        let mut best = MessageLocation::Nowhere;
         for placement in &message.placements {
-            let stream = streams.get(&placement.stream).filter(|_| best != Whereabouts::Reachable);
+            let stream = streams.get(&placement.stream).filter(|_| best != MessageLocation::Reachable);
             best = stream.map_or(best, |stream| best.max(stream.find(placement, message.payload)));
         }
         match best {
-            Whereabouts::Nowhere => lost.push(id),
-            Whereabouts::Unreachable => unreachable.push(id),
-            Whereabouts::Reachable => {}
+            MessageLocation::Nowhere => lost.push(id),
+            MessageLocation::Unreachable => unreachable.push(id),
+            MessageLocation::Reachable => {}
         }
     }
     (lost, unreachable)
@@ -108,7 +108,7 @@ pub(super) fn missing(world: &World, record: &Record) -> (Vec<MessageId>, Vec<Me
 
 /// Returns whether a message was acknowledged as stored, and its stream has not removed it on purpose.
 fn should_exist(message: &TrackedMessage) -> bool {
-    let was_stored = message.promise.is_some() || !message.placements.is_empty();
+    let was_stored = message.acked_as.is_some() || !message.placements.is_empty();
     // After a failback, copies have taken the place of the original.
     let is_removed = match message.originals().next() {
         Some(_) => message.originals().any(|placement| placement.is_removed),
@@ -133,17 +133,17 @@ impl<'a> Holders<'a> {
         let holder = |replica: &Replica<'a>| Holder {
             stream: replica.stream,
             logged: logged(replica),
-            whereabouts: match is_reachable(world, replica.server) {
-                true => Whereabouts::Reachable,
-                false => Whereabouts::Unreachable,
+            location: match is_reachable(world, replica.server) {
+                true => MessageLocation::Reachable,
+                false => MessageLocation::Unreachable,
             },
         };
         let mut replicas: Vec<Holder<'a>> = view.replicas.iter().map(holder).collect();
-        replicas.sort_by_key(|holder| std::cmp::Reverse(holder.whereabouts));
+        replicas.sort_by_key(|holder| std::cmp::Reverse(holder.location));
         Self { leader: view.best().filter(|best| best.is_leader).map(|best| best.stream), replicas }
     }
 
-    fn find(&self, placement: &Placement, payload: u64) -> Whereabouts {
+    fn find(&self, placement: &Placement, payload: u64) -> MessageLocation {
         let (seq, at) = placement.id;
         // If the leader has another message there, a replica that still has this one is out of date.
         if self
@@ -151,13 +151,13 @@ impl<'a> Holders<'a> {
             .and_then(|leader| leader.store().get(seq))
             .is_some_and(|found| found.at != at)
         {
-            return Whereabouts::Nowhere;
+            return MessageLocation::Nowhere;
         }
         let has = |holder: &&Holder<'_>| {
             holder.stream.store().get(seq).is_some_and(|found| found.at == at)
                 || holder.logged.contains(&(at, payload))
         };
-        self.replicas.iter().find(has).map_or(Whereabouts::Nowhere, |holder| holder.whereabouts)
+        self.replicas.iter().find(has).map_or(MessageLocation::Nowhere, |holder| holder.location)
     }
 }
 

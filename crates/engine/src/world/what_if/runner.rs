@@ -1,4 +1,4 @@
-//! A world that is walked through a run, with what study and repeat both have to know about it.
+//! A world that is stepped through a run, with what analysis and repeat both have to know about it.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ pub(super) struct MadeCall {
 
 /// A world, and the state of the calls that were made in it.
 #[derive(Debug, Clone)]
-pub(super) struct Walk {
+pub(super) struct Runner {
     pub(super) world: World,
     /// The calls, by the index of their action.
     pub(super) calls: BTreeMap<usize, MadeCall>,
@@ -33,7 +33,7 @@ pub(super) struct Walk {
     pub(super) answers: Vec<LoggedInput<Input>>,
 }
 
-impl Walk {
+impl Runner {
     pub(super) fn new(world: World) -> Self {
         let first_event = EventId(world.sim().trace().len());
         let moment = (world.now(), 0);

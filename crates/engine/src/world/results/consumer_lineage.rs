@@ -1,7 +1,7 @@
 //! Workers that continue on a mirror. Consumers are not mirrored, so the new one does not know the old one's
 //! acks: it delivers messages that are done, or starts after some that are not.
 //!
-//! The consumers that take over from each other are a *team*. A consumer joins the team of another
+//! The consumers that take over from each other are a *lineage*. A consumer joins the lineage of another
 //!
 //! - when a worker changes from that one to it, and one of the two streams is or was a mirror of the other;
 //! - when its first worker comes, and it has the name of a consumer of its promoted stream's former origin.
@@ -24,13 +24,13 @@ struct Member {
     membership: Membership,
     /// Its creation time, which tells it from a later one of the same name.
     created: Time,
-    /// The sequence at which its team began.
+    /// The sequence at which its lineage began.
     start: u64,
 }
 
 /// The consumers of workers. They change rarely, so clones share them.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Teams {
+pub(super) struct ConsumerLineages {
     members: Arc<BTreeMap<ConsumerKey, Member>>,
     /// The consumer that each worker had last.
     last: Arc<BTreeMap<ProcId, (ConsumerKey, Member)>>,
@@ -59,8 +59,8 @@ fn mirrors(world: &World, failovers: &Failovers, stream: &StreamKey, origin: &St
         })
 }
 
-impl Teams {
-    /// Returns the place of a consumer in its team, if it has had a worker.
+impl ConsumerLineages {
+    /// Returns the place of a consumer in its lineage, if it has had a worker.
     pub(super) fn membership(&self, consumer: &ConsumerKey) -> Option<Membership> {
         self.members.get(consumer).map(|member| member.membership)
     }
@@ -81,7 +81,7 @@ impl Teams {
         let (stream, name) = &key;
         let is_related = |(other, _): &ConsumerKey, member: &Member| match other == stream {
             // A consumer that took over is replaced, to start elsewhere.
-            true => member.membership.team != member.membership.consumer,
+            true => member.membership.lineage != member.membership.consumer,
             false => {
                 mirrors(world, failovers, stream, other) || mirrors(world, failovers, other, stream)
             }
@@ -97,11 +97,11 @@ impl Teams {
         let next = consumer.next_sequence().min(seq.unwrap_or(u64::MAX));
         let mut member = known.unwrap_or_else(|| {
             self.next += 1;
-            let membership = Membership { team: self.next, consumer: self.next };
+            let membership = Membership { lineage: self.next, consumer: self.next };
             Member { membership, created, start: next }
         });
-        if let Some(before) = before.filter(|one| one.membership.team != member.membership.team) {
-            (member.membership.team, member.start) = (before.membership.team, before.start);
+        if let Some(before) = before.filter(|one| one.membership.lineage != member.membership.lineage) {
+            (member.membership.lineage, member.start) = (before.membership.lineage, before.start);
             let stored = replica(world, stream)
                 .into_iter()
                 .flat_map(|one| one.store().iter_from(member.start));

@@ -1,4 +1,4 @@
-//! The cue of an action: what it waited for.
+//! The trigger of an action: what it waited for.
 //!
 //! A lesson waits `until` something happens, a command sends its next request when it has an answer, and a
 //! user acts when the last action is over. None of them says so in the run, but all leave the same traces:
@@ -14,14 +14,14 @@ use crate::kernel::{ProcId, ProcState, Span, Time};
 use crate::server::{self, ConsumerNote, SourcingNote};
 use crate::world::{Event, EventKind, Note, World};
 
-use super::walk::Walk;
+use super::runner::Runner;
 
 /// The number of causes that are followed back to find out whether an action has led to an event.
 const CAUSES: usize = 200;
 
 /// An event, named so that it can be recognised in another run: without servers, terms and indexes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Landmark {
+pub(super) enum KeyEvent {
     /// An event of an app.
     App(ProcId, Discriminant<client::Note>),
     /// An event of a stream in the JetStream with this index.
@@ -41,8 +41,8 @@ pub(super) enum StreamEvent {
     Consumer(Arc<str>, Discriminant<ConsumerNote>, u64, u64),
 }
 
-impl Landmark {
-    /// Returns the landmark that an event is, if it is one.
+impl KeyEvent {
+    /// Returns the key event that an event is, if it is one.
     pub(super) fn of(world: &World, event: &Event) -> Option<Self> {
         match &event.kind {
             // How often a program sends or prints depends on the run.
@@ -103,7 +103,7 @@ fn stream_event<'a>(
 /// An event to wait for.
 #[derive(Debug, Clone)]
 pub(super) struct Awaited {
-    pub(super) landmark: Landmark,
+    pub(super) key_event: KeyEvent,
     /// The number of times it has to happen.
     pub(super) times: u64,
     /// The time from it to the action, if it is the event that the action follows.
@@ -112,7 +112,7 @@ pub(super) struct Awaited {
 
 /// What an action waited for, since the action before.
 #[derive(Debug, Clone)]
-pub(super) struct Cue {
+pub(super) struct Trigger {
     /// The time that passed.
     pub(super) gap: Span,
     /// The earlier actions whose calls ended.
@@ -123,93 +123,93 @@ pub(super) struct Cue {
     pub(super) steps: u64,
 }
 
-/// A landmark as it happened.
+/// A key event as it happened.
 #[derive(Debug, Clone)]
-struct Sighting {
-    landmark: Landmark,
+struct Occurrence {
+    key_event: KeyEvent,
     times: u64,
     /// The time of the last one that counts.
     at: Time,
 }
 
-/// Watches a run from one action to the next, to find the cue of the next.
+/// Watches a run from one action to the next, to find the trigger of the next.
 #[derive(Debug)]
-pub(super) struct CueFinder {
+pub(super) struct TriggerFinder {
     since: Time,
     open_calls: Vec<usize>,
     /// True if an app publishes without end: events then follow each other whatever the user does.
     is_busy: bool,
-    /// The landmarks so far.
-    seen: Vec<Sighting>,
-    /// The last landmark, and the time when it last happened.
-    last: Option<(Sighting, Time)>,
-    /// The last landmark that an action has led to directly.
-    last_effect: Option<Sighting>,
+    /// The key events so far.
+    seen: Vec<Occurrence>,
+    /// The last key event, and the time when it last happened.
+    last: Option<(Occurrence, Time)>,
+    /// The last key event that an action has led to directly.
+    last_effect: Option<Occurrence>,
 }
 
-impl CueFinder {
+impl TriggerFinder {
     /// Begins to watch at the beginning of a run, or after an action.
-    pub(super) fn new(walk: &Walk) -> Self {
-        let mut programs = walk.world.clients().filter_map(|(_, _, client)| client.app());
+    pub(super) fn new(runner: &Runner) -> Self {
+        let mut programs = runner.world.clients().filter_map(|(_, _, client)| client.app());
         let is_busy = programs.any(|program| match &**program.behaviour() {
             Behaviour::Publisher(publisher) => publisher.running && publisher.limit.is_none(),
             _ => false,
         });
         let is_busy = is_busy
-            || walk.world.programs().any(|(_, state, program)| {
+            || runner.world.programs().any(|(_, state, program)| {
                 state == ProcState::Up
                     && program.is_running()
-                    && !program.is_fresh(walk.world.now())
+                    && !program.is_fresh(runner.world.now())
             });
-        let since = walk.world.now();
-        let open_calls = walk.open_calls().collect();
+        let since = runner.world.now();
+        let open_calls = runner.open_calls().collect();
         Self { since, open_calls, is_busy, seen: Vec::new(), last: None, last_effect: None }
     }
 
     /// Looks at the last step.
-    pub(super) fn watch(&mut self, walk: &Walk) {
-        for event in walk.events() {
-            let Some(landmark) = Landmark::of(&walk.world, event) else { continue };
-            if self.is_busy && !is_election(&landmark) {
+    pub(super) fn watch(&mut self, runner: &Runner) {
+        for event in runner.events() {
+            let Some(key_event) = KeyEvent::of(&runner.world, event) else { continue };
+            if self.is_busy && !is_election(&key_event) {
                 continue;
             }
-            let sighting = self.count(landmark, event.at);
-            let mut causes = walk.world.sim().trace().causes(event.id).take(CAUSES);
+            let occurrence = self.count(key_event, event.at);
+            let mut causes = runner.world.sim().trace().causes(event.id).take(CAUSES);
             if !causes.any(|cause| matches!(cause.kind, EventKind::Timer(_))) {
-                self.last_effect = Some(sighting.clone());
+                self.last_effect = Some(occurrence.clone());
             }
-            self.last = Some((sighting, event.at));
+            self.last = Some((occurrence, event.at));
         }
     }
 
-    /// Returns the cue of an action that happens now.
-    pub(super) fn finish(self, walk: &Walk) -> Cue {
-        let now = walk.world.now();
-        let elections = self.seen.into_iter().filter(|seen| is_election(&seen.landmark));
+    /// Returns the trigger of an action that happens now.
+    pub(super) fn finish(self, runner: &Runner) -> Trigger {
+        let now = runner.world.now();
+        let elections = self.seen.into_iter().filter(|seen| is_election(&seen.key_event));
         let mut events: Vec<Awaited> = elections
-            .map(|seen| Awaited { landmark: seen.landmark, times: 1, delay: None })
+            .map(|seen| Awaited { key_event: seen.key_event, times: 1, delay: None })
             .collect();
-        let just_now = self.last.filter(|(_, at)| *at == now).map(|(sighting, _)| sighting);
-        if let Some(Sighting { landmark, times, at }) = just_now.or(self.last_effect) {
-            events.push(Awaited { landmark, times, delay: Some(now.since(at)) });
+        let just_now = self.last.filter(|(_, at)| *at == now).map(|(occurrence, _)| occurrence);
+        if let Some(Occurrence { key_event, times, at }) = just_now.or(self.last_effect) {
+            events.push(Awaited { key_event, times, delay: Some(now.since(at)) });
         }
-        let calls = self.open_calls.into_iter().filter(|action| !walk.is_open(*action)).collect();
-        Cue { gap: now.since(self.since), calls, events, steps: walk.steps_at(now) }
+        let calls = self.open_calls.into_iter().filter(|action| !runner.is_open(*action)).collect();
+        Trigger { gap: now.since(self.since), calls, events, steps: runner.steps_at(now) }
     }
 
-    fn count(&mut self, landmark: Landmark, at: Time) -> Sighting {
-        if let Some(seen) = self.seen.iter_mut().rev().find(|seen| seen.landmark == landmark) {
-            if !landmark.is_per_replica() {
+    fn count(&mut self, key_event: KeyEvent, at: Time) -> Occurrence {
+        if let Some(seen) = self.seen.iter_mut().rev().find(|seen| seen.key_event == key_event) {
+            if !key_event.is_per_replica() {
                 (seen.times, seen.at) = (seen.times + 1, at);
             }
             return seen.clone();
         }
-        let sighting = Sighting { landmark, times: 1, at };
-        self.seen.push(sighting.clone());
-        sighting
+        let occurrence = Occurrence { key_event, times: 1, at };
+        self.seen.push(occurrence.clone());
+        occurrence
     }
 }
 
-const fn is_election(landmark: &Landmark) -> bool {
-    matches!(landmark, Landmark::Stream(_, _, StreamEvent::Elected))
+const fn is_election(key_event: &KeyEvent) -> bool {
+    matches!(key_event, KeyEvent::Stream(_, _, StreamEvent::Elected))
 }
