@@ -2,6 +2,7 @@
 //! for their calls, and from the contents of the streams. Every message of a storm has a payload of its own.
 
 mod outages;
+mod tests;
 mod work;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -66,7 +67,8 @@ fn reports(world: &World) -> ClientReports {
                     // If a retry never leaves the client, the rejection before it is the last word.
                     let is_unsent = last_retry.get(&key) > last_sent.get(&payload);
                     let is_rejected = answer == Count::Unanswered && is_unsent;
-                    reports.answers
+                    reports
+                        .answers
                         .insert(payload, if is_rejected { Count::Rejected } else { answer });
                 }
             }

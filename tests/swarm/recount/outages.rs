@@ -59,7 +59,8 @@ pub(super) fn outages(
                 let key = |sent| (event.place, answer.subject.clone(), sent);
                 let mut asked = tries.range_mut(key(EventId(0))..key(event.id)).map(|(_, one)| one);
                 if let Some(one) = asked.find(|one| event.at < one.ended) {
-                    (one.ended, one.end) = (event.at, Some(event.id));
+                    one.ended = event.at;
+                    one.end = Some(event.id);
                     one.is_answered = answer.status().is_none();
                 }
             }
@@ -70,7 +71,8 @@ pub(super) fn outages(
                 for (_, one) in tries.iter_mut().filter(|((client, ..), _)| *client == event.place)
                 {
                     if event.at < one.ended {
-                        (one.ended, one.end) = (event.at, Some(event.id));
+                        one.ended = event.at;
+                        one.end = Some(event.id);
                     }
                 }
             }

@@ -20,7 +20,7 @@ pub(super) struct Work {
     received_again: BTreeSet<String>,
     /// The payloads that a server sent as one. Not all of them arrive.
     sent_again: BTreeSet<String>,
-    /// The number of times that each job was finished.
+    /// The number of times that each job was finished with an ack that was sent or buffered.
     finished: BTreeMap<Job, usize>,
     /// The payloads that a worker finished without a connection, and never got to acknowledge.
     unreported: BTreeSet<String>,
@@ -33,6 +33,8 @@ impl Work {
         let mut held = BTreeMap::new();
         // For each client without a connection, what it has finished since.
         let mut offline: BTreeMap<ProcId, Vec<String>> = BTreeMap::new();
+        // The connection of each client. One that is paused learns only later that it has closed.
+        let mut open = BTreeMap::new();
         for event in world.sim().trace().iter() {
             match &event.kind {
                 EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), .. } => {
@@ -50,6 +52,10 @@ impl Work {
                     task,
                     answer: Answer::Ack,
                 })) => {
+                    if !open.contains_key(&event.place) && !offline.contains_key(&event.place) {
+                        // An ack that is written to a closed connection is neither sent nor buffered.
+                        continue;
+                    }
                     let payload = &held[&(event.place, task.seq)];
                     let job = (task.consumer.to_string(), payload.clone());
                     *work.finished.entry(job).or_default() += 1;
@@ -62,6 +68,12 @@ impl Work {
                 }
                 EventKind::Note(Note::Client(client::Note::Connected { .. })) => {
                     offline.remove(&event.place);
+                }
+                EventKind::Opened { conn, .. } => {
+                    open.insert(event.place, conn);
+                }
+                EventKind::Closed { conn, .. } if open.get(&event.place) == Some(&conn) => {
+                    open.remove(&event.place);
                 }
                 EventKind::Crashed { .. } => {
                     work.unreported.extend(offline.remove(&event.place).into_iter().flatten());
