@@ -1,26 +1,17 @@
 //! Conformance: the engine answers like a real nats-server 2.15.1.
 //!
 //! The cases in `tests/conformance/cases` were recorded from the real server and are replayed here against
-//! the engine in virtual time. Cases that need missing features are on one list; this test fails if a case on
-//! it passes, or if another one fails.
+//! the engine in virtual time.
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,
-    clippy::print_stdout,
-    reason = "what goes wrong here is to stop the test; how many cases wait is worth a line"
+    reason = "what goes wrong here is to stop the test"
 )]
 
 use std::fs;
 use std::path::PathBuf;
 
 use windtunnel_testing::conformance::{Case, replay};
-
-/// The names of the cases that need missing features, one on each line.
-const UNSUPPORTED: &str = include_str!("conformance/unsupported.txt");
-
-fn is_unsupported(name: &str) -> bool {
-    UNSUPPORTED.lines().any(|line| line == name)
-}
 
 fn cases() -> Vec<(String, String)> {
     let folder = PathBuf::from(env!("CARGO_WORKSPACE_DIR")).join("tests/conformance/cases");
@@ -56,36 +47,18 @@ fn a_mistyped_name_fails() {
 fn the_engine_answers_as_the_real_server_did() {
     let only = std::env::var("CASE").unwrap_or_default();
     let mut wrong = Vec::new();
-    let mut passed = 0;
-    let mut waiting = 0;
     for (name, text) in cases_matching(&only) {
         let case: Case = Case::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
-        match (replay(&case), is_unsupported(&name)) {
-            (Ok(()), false) => passed += 1,
-            (Err(why), true) => {
-                // A case that was selected by name prints its reason.
-                if !only.is_empty() {
-                    println!("{name} waits: {why}");
-                }
-                waiting += 1;
-            }
-            (Ok(()), true) => wrong.push(format!("{name} passes: take it off the list")),
-            (Err(why), false) => wrong.push(format!("{name}: {why}")),
+        if let Err(why) = replay(&case) {
+            wrong.push(format!("{name}: {why}"));
         }
     }
-    println!("{passed} cases pass, {waiting} wait for what is not built yet");
     assert!(wrong.is_empty(), "{} cases are wrong:\n{}", wrong.len(), wrong.join("\n"));
-    if only.is_empty() {
-        assert_eq!(waiting, UNSUPPORTED.lines().count(), "a case on the list is not there");
-    }
 }
 
 #[test]
 fn altered_expectations_are_noticed() {
     for (name, text) in cases() {
-        if is_unsupported(&name) {
-            continue;
-        }
         for (n, altered) in Case::parse(&text).unwrap().altered(5).iter().enumerate() {
             assert!(replay(altered).is_err(), "{name}: alteration {n} was not noticed");
         }
