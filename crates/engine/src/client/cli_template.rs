@@ -5,6 +5,8 @@ use crate::kernel::{Rng, Time};
 use crate::nats::nuid;
 use crate::nats::time::{rfc3339, utc};
 
+use super::template::{Placeholder, Scanner};
+
 /// The length in bytes at which a text stops growing. It is more than a server accepts by default.
 const LONGEST: usize = 2 << 20;
 
@@ -26,16 +28,14 @@ pub struct Values<'a> {
 /// Fills in the functions of a text. Unknown ones stay unchanged.
 pub fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> String {
     let mut filled = String::new();
-    let mut rest = text;
-    while let Some((before, from)) = rest.split_once("{{")
-        && let Some((call, after)) = from.split_once("}}")
-        && filled.len() < LONGEST
+    let mut scanner = Scanner { rest: text };
+    while filled.len() < LONGEST
+        && let Some(Placeholder { before, call }) = scanner.next()
     {
         filled.push_str(before);
         filled.push_str(&evaluate(call, values, rng).unwrap_or_else(|| format!("{{{{{call}}}}}")));
-        rest = after;
     }
-    filled + rest
+    filled + scanner.rest
 }
 
 /// Returns whether a text calls `Random`.

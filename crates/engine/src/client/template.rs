@@ -16,23 +16,44 @@ pub struct Values<'a> {
     pub name: &'a str,
 }
 
+/// A `{{call}}` in a text, with the plain text before it.
+pub(super) struct Placeholder<'a> {
+    pub(super) before: &'a str,
+    pub(super) call: &'a str,
+}
+
+/// Iterates over the placeholders of a text, for applications and for the CLI.
+pub(super) struct Scanner<'a> {
+    /// The text after the last placeholder that was returned.
+    pub(super) rest: &'a str,
+}
+
+impl<'a> Iterator for Scanner<'a> {
+    type Item = Placeholder<'a>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        let (before, opened) = self.rest.split_once("{{")?;
+        let (call, after) = opened.split_once("}}")?;
+        self.rest = after;
+        Some(Placeholder { before, call })
+    }
+}
+
 /// Replaces the placeholders.
 ///
 /// # Errors
 /// The text names an unknown placeholder, and the valid ones.
 pub fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, String> {
     let mut filled = String::with_capacity(text.len());
-    let mut rest = text;
-    while let Some((before, from)) = rest.split_once("{{") {
+    let mut scanner = Scanner { rest: text };
+    for Placeholder { before, call } in &mut scanner {
         filled.push_str(before);
-        let Some((word, after)) = from.split_once("}}") else {
-            return Err(format!("{text:?} has an opening {{{{ without }}}}"));
-        };
-        filled.push_str(&replace(word, values, rng)?);
-        rest = after;
+        filled.push_str(&replace(call, values, rng)?);
     }
-    filled.push_str(rest);
-    Ok(filled)
+    if scanner.rest.contains("{{") {
+        return Err(format!("{text:?} has an opening {{{{ without }}}}"));
+    }
+    Ok(filled + scanner.rest)
 }
 
 /// Returns the text of a first message, to check a template.
