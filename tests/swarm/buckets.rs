@@ -287,8 +287,9 @@ impl Writers {
             self.pass(Span::secs(6))?;
         }
         let values = self.resolve_unknown_results();
-        let is_refused =
-            |asked: &&WriterOp| self.checked(asked).is_some_and(|done| done.answer == Answer::Refused);
+        let is_refused = |asked: &&WriterOp| {
+            self.checked(asked).is_some_and(|done| done.answer == Answer::Refused)
+        };
         for asked in self.asked.iter().filter(is_refused) {
             assert!(!values.contains(&asked.value), "{} was refused, and is there", asked.value);
         }

@@ -90,6 +90,7 @@ fn clones_and_seeks() {
     let start = history.start_position();
     let end = history.end_position();
     let mut rng = Rng::new(1);
-    let seeks = fastest_run(|| (0..MANY).for_each(|_| history.seek(start + rng.below(end - start))));
+    let seeks =
+        fastest_run(|| (0..MANY).for_each(|_| history.seek(start + rng.below(end - start))));
     console_log!("FIGURE seek: {:.2} ms", seeks / f64::from(MANY));
 }

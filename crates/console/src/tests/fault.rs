@@ -4,6 +4,7 @@ use super::mirrors::two_regions;
 use super::*;
 use crate::{Change, Parsed, echo, parse};
 use windtunnel_engine::kernel::{ProcState, Ratio};
+use windtunnel_engine::world::faults::Example;
 use windtunnel_engine::world::faults::{CRASH, FAULTS, LOSE_DISK};
 use windtunnel_engine::world::{Fault, Input, Topology};
 
@@ -98,15 +99,15 @@ fn machines_fail_and_what_is_wrong_is_listed() {
 fn every_fault_does_what_its_examples_say() {
     for kind in FAULTS {
         assert!(!kind.examples.is_empty(), "{kind:?} has no example");
-        for [line, text, state] in kind.examples {
+        for Example { command, json, state } in kind.examples {
             let mut console = TestConsole::new();
             console.types("nats pub orders.new 1");
             console.world.run_until(console.world.now() + Span::secs(2));
-            let line = format!("fault {line}");
+            let line = format!("fault {command}");
             let Ok(Parsed::Run(read)) = parse(&line) else { panic!("{line}") };
             let Some(Ok(Change::Input(input))) = Change::read(&read) else { panic!("{line}") };
-            assert_eq!(serde_json::to_string(&input).unwrap(), *text);
-            assert_eq!(serde_json::from_str::<Input>(text).ok().as_ref(), Some(&input));
+            assert_eq!(serde_json::to_string(&input).unwrap(), *json);
+            assert_eq!(serde_json::from_str::<Input>(json).ok().as_ref(), Some(&input));
             assert_eq!(echo(&input).as_deref(), Some(&*line));
             assert_eq!(console.done(&line), "");
             let states: Vec<String> = console.world.faults().iter().map(Fault::state).collect();

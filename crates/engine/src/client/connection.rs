@@ -123,7 +123,8 @@ impl Connection {
     /// Replaces the servers it may connect to; the first is the next to try.
     pub(super) fn set_servers(&mut self, servers: Vec<ProcId>) {
         Arc::make_mut(&mut self.config).servers = servers;
-        (self.next_server, self.last_server) = (0, None);
+        self.next_server = 0;
+        self.last_server = None;
     }
 
     /// Closes its connection and connects to the first server, unless it is connected to that one.
@@ -143,7 +144,9 @@ impl Connection {
             }
             Status::Disconnected => {}
         }
-        (self.status, self.next_server, self.last_server) = (Status::Disconnected, 0, None);
+        self.status = Status::Disconnected;
+        self.next_server = 0;
+        self.last_server = None;
         self.connect(cx);
     }
 

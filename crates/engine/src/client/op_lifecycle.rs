@@ -124,7 +124,7 @@ impl Client {
                 let number = *message;
                 let payload = answer.payload();
                 let wait = *wait;
-                return self.begin_answer(cx, id, (from, number), payload, wait);
+                return self.begin_answer(cx, id, from, number, payload, wait);
             }
             Call::Backup { .. } => return Transfer::begin_backup(&mut op),
             Call::Restore { .. } => {
@@ -156,7 +156,8 @@ impl Client {
         &mut self,
         cx: &mut Context<'_>,
         id: OpId,
-        (from, number): (OpId, Option<u64>),
+        from: OpId,
+        number: Option<u64>,
         payload: String,
         wait: bool,
     ) {

@@ -346,7 +346,8 @@ mod tests {
                     Step::Remove(k) => prop_assert_eq!(map.remove(&k), model.remove(&k)),
                     Step::Change(k) => {
                         if let (Some(a), Some(b)) = (map.get_mut(&k), model.get_mut(&k)) {
-                            (*a, *b) = (a.wrapping_add(1), b.wrapping_add(1));
+                            *a = a.wrapping_add(1);
+                            *b = b.wrapping_add(1);
                         }
                     }
                     Step::Clone => clones.push((map.clone(), model.clone())),

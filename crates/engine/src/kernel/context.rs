@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::core::{Core, Exit};
+use super::core::{ArmedFault, Core, Exit};
 use super::net::Packet;
 use super::{
     ConnId, EventId, EventKind, Loss, OneShotFault, Port, ProcId, ProcState, ProcessTypes, Rng,
@@ -272,8 +272,11 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
     /// whether it is. It is for a moment at which the process sends no frame that the fault could hit.
     pub(crate) fn crash_if_set(&mut self) -> bool {
         let shots = &mut self.core.one_shots;
-        let at = shots.iter().position(|set| (set.0, set.1) == (self.me, OneShotFault::Crash));
-        let Some((process, _, cause)) = at.map(|at| shots.remove(at)) else { return false };
+        let at =
+            shots.iter().position(|set| (set.process, set.fault) == (self.me, OneShotFault::Crash));
+        let Some(ArmedFault { process, cause, .. }) = at.map(|at| shots.remove(at)) else {
+            return false;
+        };
         self.core.exits.push(Exit { process, cause, again: None });
         true
     }

@@ -33,6 +33,15 @@ pub(super) struct Exit {
     pub(super) again: Option<Span>,
 }
 
+/// A one-shot fault that waits for its frame.
+#[derive(Debug, Clone)]
+pub(super) struct ArmedFault {
+    pub(super) process: ProcId,
+    pub(super) fault: OneShotFault,
+    /// The event that set it.
+    pub(super) cause: EventId,
+}
+
 /// Everything but the processes themselves, so that a process can be borrowed beside it.
 #[derive(Debug, Clone)]
 pub(super) struct Core<P: ProcessTypes> {
@@ -47,7 +56,7 @@ pub(super) struct Core<P: ProcessTypes> {
     /// Processes that asked to exit while they handled an event.
     pub(super) exits: Vec<Exit>,
     /// The one-shot faults that are set, each with the event that recorded it.
-    pub(super) one_shots: Vec<(ProcId, OneShotFault, EventId)>,
+    pub(super) one_shots: Vec<ArmedFault>,
 }
 
 impl<P: ProcessTypes> Core<P> {
@@ -161,15 +170,14 @@ impl<P: ProcessTypes> Core<P> {
         one_shot: OneShotFault,
         frame: &P::Frame,
     ) -> Option<EventId> {
-        let fits =
-            |set: &(ProcId, OneShotFault, EventId)| set.1 == one_shot && ends.contains(&set.0);
+        let fits = |set: &ArmedFault| set.fault == one_shot && ends.contains(&set.process);
         let at = self.one_shots.iter().position(fits)?;
-        P::is_hit_by(frame, one_shot).then(|| self.one_shots.remove(at).2)
+        P::is_hit_by(frame, one_shot).then(|| self.one_shots.remove(at).cause)
     }
 
     /// Removes the one-shot faults of a process.
     pub(super) fn clear_one_shots(&mut self, process: ProcId) {
-        self.one_shots.retain(|set| set.0 != process);
+        self.one_shots.retain(|set| set.process != process);
     }
 
     /// Sends a packet without a frame.

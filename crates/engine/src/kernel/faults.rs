@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::core::QueueEntry;
+use super::core::{ArmedFault, QueueEntry};
 use super::{
     CloseReason, ConnId, DropReason, EventId, EventKind, LinkSpec, Loss, OneShotFault, ProcId,
     ProcState, Process, Sim,
@@ -151,9 +151,9 @@ impl<P: Process> Sim<P> {
     /// Sets a one-shot fault for the next matching frame that this process sends or receives.
     pub(crate) fn set_one_shot(&mut self, process: ProcId, one_shot: OneShotFault) -> EventId {
         self.core.position += 1;
-        self.core.one_shots.retain(|set| (set.0, set.1) != (process, one_shot));
+        self.core.one_shots.retain(|set| (set.process, set.fault) != (process, one_shot));
         let event = self.core.record(process, None, EventKind::OneShotSet { one_shot });
-        self.core.one_shots.push((process, one_shot, event));
+        self.core.one_shots.push(ArmedFault { process, fault: one_shot, cause: event });
         event
     }
 
@@ -166,7 +166,7 @@ impl<P: Process> Sim<P> {
 
     /// Returns the one-shot faults that are set.
     pub(crate) fn one_shots(&self) -> impl Iterator<Item = (ProcId, OneShotFault)> {
-        self.core.one_shots.iter().map(|(process, one_shot, _)| (*process, *one_shot))
+        self.core.one_shots.iter().map(|set| (set.process, set.fault))
     }
 
     /// Changes the properties of the link between two processes, for what is sent from now on.

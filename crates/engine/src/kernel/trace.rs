@@ -172,8 +172,10 @@ pub struct Trace<P: ProcessTypes> {
     /// The number of events at the last call of [`Self::forget`].
     mark: u64,
     digest: Digest,
-    /// The time of the last event, and the number of the first event of that time.
-    moment: (Time, u64),
+    /// The time of the last event.
+    moment: Time,
+    /// The number of the first event at that time.
+    first_of_moment: u64,
     /// The event at which a chain within this moment became too long, if one did.
     endless: Option<(ProcId, EventId)>,
 }
@@ -188,7 +190,8 @@ impl<P: ProcessTypes> Trace<P> {
             keep,
             mark: 0,
             digest: Digest::new(seed),
-            moment: (Time::ZERO, 0),
+            moment: Time::ZERO,
+            first_of_moment: 0,
             endless: None,
         }
     }
@@ -251,7 +254,7 @@ impl<P: ProcessTypes> Trace<P> {
     pub(super) fn forget(&mut self, needed: Option<EventId>) {
         let len = self.len();
         // The search for endless loops reads the events of this moment.
-        let end = std::mem::replace(&mut self.mark, len).min(self.moment.1);
+        let end = std::mem::replace(&mut self.mark, len).min(self.first_of_moment);
         let end = needed.map_or(end, |needed| end.min(needed.0));
         let chunks = (end.saturating_sub(self.forgotten) / CHUNK as u64) as usize;
         self.full = Arc::new(self.full[chunks..].to_vec());
@@ -269,11 +272,13 @@ impl<P: ProcessTypes> Trace<P> {
         self.digest.word(at.0);
         self.digest.word(u64::from(place.0) << 32 ^ cause.map_or(u64::MAX, |cause| cause.0));
         kind.fold(&mut self.digest);
-        if at != self.moment.0 {
-            (self.moment, self.endless) = ((at, id.0), None);
+        if at != self.moment {
+            self.moment = at;
+            self.first_of_moment = id.0;
+            self.endless = None;
         }
         let mut chain = 0;
-        if id.0 - self.moment.1 > u64::from(LONGEST_CHAIN) {
+        if id.0 - self.first_of_moment > u64::from(LONGEST_CHAIN) {
             let before = cause.and_then(|cause| self.get(cause)).filter(|before| before.at == at);
             chain = before.map_or(0, |before| before.chain.saturating_add(1));
             if chain > LONGEST_CHAIN && self.endless.is_none() {

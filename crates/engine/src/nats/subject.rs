@@ -95,7 +95,8 @@ pub fn overlaps(a: &str, b: &str) -> bool {
         if token_a != token_b && token_a != "*" && token_b != "*" {
             return false;
         }
-        (a, b) = (rest_a, rest_b);
+        a = rest_a;
+        b = rest_b;
     }
 }
 
@@ -116,7 +117,8 @@ pub fn is_subset(a: &str, b: &str) -> bool {
         if open_ended || (token_b != "*" && token_a != token_b) {
             return false;
         }
-        (a, b) = (rest_a, rest_b);
+        a = rest_a;
+        b = rest_b;
     }
 }
 

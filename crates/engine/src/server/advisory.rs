@@ -50,7 +50,7 @@ impl Cluster {
     pub(super) fn advise_consumer(
         &self,
         cx: &mut Context<'_>,
-        (stream, consumer): &ConsumerId,
+        ConsumerId { stream, name: consumer }: &ConsumerId,
         advisory: &ConsumerAdvisory,
         effects: &mut Effects,
     ) {

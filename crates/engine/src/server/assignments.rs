@@ -40,7 +40,12 @@ impl Server {
                 if !changed => {}
             MetaCommand::Create { assignment, preferred, requester } => {
                 let name: Arc<str> = assignment.config.name.as_str().into();
-                self.create_replica(cx, &(Arc::clone(&name), None), *preferred, None);
+                self.create_replica(
+                    cx,
+                    &Asset { stream: Arc::clone(&name), consumer: None },
+                    *preferred,
+                    None,
+                );
                 if let Some(stream) = self.streams.get_mut(&name) {
                     stream.created_for = Some(requester.clone());
                 }
@@ -52,7 +57,12 @@ impl Server {
             MetaCommand::Update { config, moved, requester } => {
                 let name: Arc<str> = config.name.as_str().into();
                 if moved.is_some() {
-                    self.reconcile(cx, &(Arc::clone(&name), None), me, None);
+                    self.reconcile(
+                        cx,
+                        &Asset { stream: Arc::clone(&name), consumer: None },
+                        me,
+                        None,
+                    );
                     self.adopt_consumer_configs(cx, &name);
                 }
                 self.reconfigure_stream(cx, &name, config);
@@ -64,14 +74,26 @@ impl Server {
                 }
             }
             MetaCommand::Move { stream, consumer, to } => {
-                self.follow_move(cx, &(Arc::clone(stream), consumer.clone()), me);
+                self.follow_move(
+                    cx,
+                    &Asset { stream: Arc::clone(stream), consumer: consumer.clone() },
+                    me,
+                );
                 self.with_group(cx, &to.group, GroupCall::LeadAlone);
             }
             MetaCommand::Step { stream, consumer, .. } => {
-                self.follow_move(cx, &(Arc::clone(stream), consumer.clone()), me);
+                self.follow_move(
+                    cx,
+                    &Asset { stream: Arc::clone(stream), consumer: consumer.clone() },
+                    me,
+                );
             }
             MetaCommand::Replace { stream, consumer, to, .. } => {
-                self.follow_move(cx, &(Arc::clone(stream), consumer.clone()), *to);
+                self.follow_move(
+                    cx,
+                    &Asset { stream: Arc::clone(stream), consumer: consumer.clone() },
+                    *to,
+                );
                 self.reconcile_consumers(cx, stream);
             }
             MetaCommand::Delete { stream, requester } => {
@@ -105,12 +127,12 @@ impl Server {
     ) {
         match command {
             MetaCommand::CreateConsumer { stream, consumer, preferred, requester, .. } => {
-                let id = (Arc::clone(stream), Arc::clone(consumer));
+                let id = ConsumerId { stream: Arc::clone(stream), name: Arc::clone(consumer) };
                 if self.cluster.assignments.get(stream).is_none() {
                     return self.refuse_deleted(cx, &id, requester);
                 }
                 if changed {
-                    let asset = (id.0, Some(id.1));
+                    let asset = Asset { stream: id.stream, consumer: Some(id.name) };
                     return self.reconcile(cx, &asset, *preferred, Some(requester.clone()));
                 }
                 // If two clients create the same consumer at once, the second gets the one that the first
@@ -124,13 +146,14 @@ impl Server {
                 });
             }
             MetaCommand::UpdateConsumer { stream, consumer, config, moved, pause, requester } => {
-                let id = (Arc::clone(stream), Arc::clone(consumer));
+                let id = ConsumerId { stream: Arc::clone(stream), name: Arc::clone(consumer) };
                 if !changed {
                     return self.refuse_deleted(cx, &id, requester);
                 }
                 let answers_pause = *pause && self.answers_for_meta();
                 if moved.is_some() {
-                    let asset = (Arc::clone(stream), Some(Arc::clone(consumer)));
+                    let asset =
+                        Asset { stream: Arc::clone(stream), consumer: Some(Arc::clone(consumer)) };
                     self.reconcile(cx, &asset, self.cluster.config.me, None);
                 }
                 self.reconfigure_consumer(cx, &id, config, (!pause).then_some(requester));
@@ -147,7 +170,7 @@ impl Server {
             MetaCommand::DeleteConsumer { stream, consumer, requester } => {
                 self.remove_consumer(
                     cx,
-                    &(Arc::clone(stream), Arc::clone(consumer)),
+                    &ConsumerId { stream: Arc::clone(stream), name: Arc::clone(consumer) },
                     RemovalReason::Deleted,
                 );
                 self.with_led_stream(cx, stream, |led, cx, cluster, effects| {
@@ -176,7 +199,7 @@ impl Server {
     fn refuse_deleted(
         &mut self,
         cx: &mut Context<'_>,
-        (stream, name): &ConsumerId,
+        ConsumerId { stream, name }: &ConsumerId,
         requester: &Requester,
     ) {
         if !self.answers_for_meta() {
@@ -193,7 +216,7 @@ impl Server {
     /// Follows a step of a move.
     fn follow_move(&mut self, cx: &mut Context<'_>, asset: &Asset, preferred: ProcId) {
         self.reconcile(cx, asset, preferred, None);
-        if let (stream, None) = asset {
+        if let Asset { stream, consumer: None } = asset {
             self.with_led_stream(cx, stream, |led, cx, cluster, effects| {
                 led.report_update(cx.now(), cluster, None, effects);
             });
@@ -210,7 +233,12 @@ impl Server {
             if before.get(name) == Some(assignment) {
                 continue;
             }
-            self.reconcile(cx, &(Arc::clone(name), None), assignment.peers[0], None);
+            self.reconcile(
+                cx,
+                &Asset { stream: Arc::clone(name), consumer: None },
+                assignment.peers[0],
+                None,
+            );
             self.reconfigure_stream(cx, name, &assignment.config);
             self.reconcile_consumers(cx, name);
             let groups = assignment.consumers.values().filter_map(|known| known.group.as_ref());
@@ -229,15 +257,21 @@ impl Server {
         };
         let assigned = Arc::clone(&assignment.consumers);
         let visible = stream.consumers.values().filter(|hosted| !hosted.is_hidden());
-        let deleted: Vec<ConsumerId> =
-            visible.map(|hosted| hosted.id()).filter(|id| !assigned.contains_key(&id.1)).collect();
+        let deleted: Vec<ConsumerId> = visible
+            .map(|hosted| hosted.id())
+            .filter(|id| !assigned.contains_key(&id.name))
+            .collect();
         for id in deleted {
             self.remove_consumer(cx, &id, RemovalReason::Deleted);
         }
         for (consumer, known) in &*assigned {
-            let asset = (Arc::clone(name), Some(Arc::clone(consumer)));
+            let asset = Asset { stream: Arc::clone(name), consumer: Some(Arc::clone(consumer)) };
             self.reconcile(cx, &asset, known.peers[0], None);
-            self.adopt_config(cx, &(Arc::clone(name), Arc::clone(consumer)), &known.config);
+            self.adopt_config(
+                cx,
+                &ConsumerId { stream: Arc::clone(name), name: Arc::clone(consumer) },
+                &known.config,
+            );
         }
     }
 
@@ -245,7 +279,11 @@ impl Server {
     fn adopt_consumer_configs(&mut self, cx: &mut Context<'_>, name: &Arc<str>) {
         let Some(assignment) = self.cluster.assignments.get(name) else { return };
         for (consumer, known) in &*Arc::clone(&assignment.consumers) {
-            self.adopt_config(cx, &(Arc::clone(name), Arc::clone(consumer)), &known.config);
+            self.adopt_config(
+                cx,
+                &ConsumerId { stream: Arc::clone(name), name: Arc::clone(consumer) },
+                &known.config,
+            );
         }
     }
 }

@@ -120,8 +120,8 @@ impl Server {
                     self.publish(cx, &Message::new(reply, answer));
                 }
                 Output::Released { first, last } => {
-                    self.with_led_stream(cx, &id.0, |led, cx, cluster, effects| {
-                        led.released(cx, cluster, &id.1, (first, last), effects);
+                    self.with_led_stream(cx, &id.stream, |led, cx, cluster, effects| {
+                        led.released(cx, cluster, &id.name, first, last, effects);
                     });
                 }
                 Output::Advise(_) if hosted.is_hidden() => {}
@@ -132,7 +132,7 @@ impl Server {
                     self.remove_consumer(cx, id, RemovalReason::Deleted)
                 }
                 Output::Inactive => {
-                    let (stream, consumer) = id.clone();
+                    let ConsumerId { stream, name: consumer } = id.clone();
                     let requester = None;
                     let command = MetaCommand::DeleteConsumer { stream, consumer, requester };
                     self.forward_meta(cx, command);

@@ -286,9 +286,9 @@ impl Front {
                 .and_then(|()| call.execute(server.cx.rng())),
         };
         let done = outcome
-            .and_then(|outcome| self.handle_outcome(server, outcome, (endpoint, body), &requester));
+            .and_then(|outcome| self.handle_outcome(server, outcome, endpoint, body, &requester));
         if let Err(error) = done {
-            self.refuse(server, &request.subject, (requester, error));
+            self.refuse(server, &request.subject, requester, error);
         }
     }
 
@@ -297,7 +297,8 @@ impl Front {
         &mut self,
         server: &mut ServerParts<'_>,
         outcome: Outcome,
-        (endpoint, body): (Endpoint<'_>, &[u8]),
+        endpoint: Endpoint<'_>,
+        body: &[u8],
         requester: &Requester,
     ) -> Result<(), ApiError> {
         let asker = self.requests.get(&requester.reply).and_then(|request| request.by);
@@ -305,15 +306,13 @@ impl Front {
             Outcome::Effects(mut outcome) => server.effects.append(&mut outcome),
             Outcome::Gather(gather) => self.gather(server, *gather),
             Outcome::Receive(config) => {
-                self.transfers.receive(server, config, (requester, asker));
+                self.transfers.receive(server, config, requester, asker);
             }
             Outcome::Send(consumers) => {
                 let request = SnapshotRequest::decode(body)?;
                 let name = endpoint.stream().unwrap_or_default();
                 let stream = server.streams.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
-                let what = (stream, &consumers[..]);
-                let by = (requester, asker);
-                self.transfers.send(server, what, &request, by);
+                self.transfers.send(server, stream, &consumers[..], &request, requester, asker);
             }
         }
         Ok(())
@@ -352,8 +351,7 @@ impl Front {
         let last = server.streams.get(&name).map_or(0, |stream| stream.stream.store().last_seq());
         let outcome = Outcome::Send(gather.saved(last));
         let endpoint = Endpoint::StreamSnapshot(&name);
-        let request = (endpoint, &body[..]);
-        let done = self.handle_outcome(server, outcome, request, &requester);
+        let done = self.handle_outcome(server, outcome, endpoint, &body[..], &requester);
         if let Err(error) = done {
             self.respond(server, &requester, refusal(endpoint, error));
         }
@@ -373,7 +371,7 @@ impl Front {
             return self.transfers.receive_chunk(server, key, message);
         };
         if let Some(receiving) = self.transfers.stop_receiving(server, key) {
-            self.restore(server, &receiving, (key, reply));
+            self.restore(server, &receiving, key, reply);
         }
     }
 
@@ -382,7 +380,8 @@ impl Front {
         &mut self,
         server: &mut ServerParts<'_>,
         receiving: &Receiving,
-        (key, reply): (&Subject, &Subject),
+        key: &Subject,
+        reply: &Subject,
     ) {
         // It is answered when the stream has a leader, like a request to create a stream.
         let reply = Some(Arc::clone(reply));
@@ -407,7 +406,8 @@ impl Front {
         &mut self,
         server: &mut ServerParts<'_>,
         subject: &Subject,
-        (requester, error): (Requester, ApiError),
+        requester: Requester,
+        error: ApiError,
     ) {
         let offline = [ApiError::STREAM_OFFLINE.err_code, ApiError::CONSUMER_OFFLINE.err_code];
         let refusal = Refusal { requester, subject: Arc::clone(subject), error };
@@ -447,7 +447,8 @@ mod tests {
 
     fn parts<'a>(
         cx: &'a mut TestHost,
-        (cluster, streams): (&'a Cluster, &'a Streams),
+        cluster: &'a Cluster,
+        streams: &'a Streams,
         effects: &'a mut Effects,
     ) -> ServerParts<'a> {
         ServerParts { cx, cluster, streams, effects }
@@ -461,18 +462,17 @@ mod tests {
         let mut cluster = Cluster::new(Arc::new(ServerConfig::of_first(3)));
         cluster.router = cluster.router.with_routes(1..3);
         let asked = Message::new("$JS.API.STREAM.NAMES", "").with_reply("inbox");
-        let known = (&cluster, &streams);
         let mut effects = Effects::new();
-        let server = &mut parts(&mut cx, known, &mut effects);
+        let server = &mut parts(&mut cx, &cluster, &streams, &mut effects);
         let request = front.receive(server, &asked, &asked.subject, None);
         assert_eq!(cx.sent.len(), 2, "every other server gets it");
         // Without a meta leader, this server is not responsible.
-        front.handle(&mut parts(&mut cx, known, &mut effects), ProcId(0), &request);
+        front.handle(&mut parts(&mut cx, &cluster, &streams, &mut effects), ProcId(0), &request);
         assert!(effects.is_empty());
         let answer = Message::new(request.reply.expect("a reply subject"), "{}");
         for expected in [&["inbox"][..], &[]] {
             let mut effects = Effects::new();
-            let server = &mut parts(&mut cx, known, &mut effects);
+            let server = &mut parts(&mut cx, &cluster, &streams, &mut effects);
             front.system_message(server, ProcId(1), &answer);
             assert_eq!(published(&effects), expected);
         }

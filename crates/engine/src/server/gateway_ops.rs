@@ -40,7 +40,7 @@ impl Server {
                 self.handle_peer_op(cx, relayed.from, relayed.op.clone());
             }
             op => {
-                let changes = self.cluster.router.handle_gateway_op(cx, (conn, from), op);
+                let changes = self.cluster.router.handle_gateway_op(cx, conn, from, op);
                 self.change_interest(cx, changes);
             }
         }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::nats::api::StreamAdvisory;
+use crate::server::cluster::Asset;
 
 use super::hosted::{ConsumerId, Effect, Effects, has_subscribers};
 use super::{Context, Server};
@@ -26,8 +27,10 @@ impl Server {
     /// Passes an event in a group to the stream or consumer that it replicates.
     pub(super) fn group_event(&mut self, cx: &mut Context<'_>, group: &str, event: GroupEvent) {
         match self.streams.owner_of(group) {
-            Some((stream, None)) => self.stream_group_event(cx, &stream, event),
-            Some((stream, Some(name))) => self.consumer_group_event(cx, &(stream, name), event),
+            Some(Asset { stream, consumer: None }) => self.stream_group_event(cx, &stream, event),
+            Some(Asset { stream, consumer: Some(name) }) => {
+                self.consumer_group_event(cx, &ConsumerId { stream, name }, event)
+            }
             None => {}
         }
     }

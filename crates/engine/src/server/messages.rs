@@ -7,6 +7,7 @@ use crate::jetstream::stream::PublishDecision;
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::protocol::ClientOp;
 use crate::nats::{Message, Subject};
+use crate::server::hosted::ConsumerId;
 
 use super::disk::Write;
 use super::frame::{Account, LeafOp, RouteOp};
@@ -217,7 +218,7 @@ impl Server {
         while let Some(target) = routing.next(&self.cluster.router, cx.rng()) {
             delivered += usize::from(self.deliver(cx, target, message, origin, trace));
         }
-        delivered + self.cluster.router.forward(cx, wall, routing, (to, message), trace)
+        delivered + self.cluster.router.forward(cx, wall, routing, to, message, trace)
     }
 
     /// Publishes the trace of a message that has been routed. If a stream is to get the message, it does so
@@ -322,7 +323,7 @@ impl Server {
                 stream.direct_get(message, cluster.domain(), effects);
             }),
             Target::Consumer(stream, consumer) => {
-                let id = (Arc::clone(stream), Arc::clone(consumer));
+                let id = ConsumerId { stream: Arc::clone(stream), name: Arc::clone(consumer) };
                 let before = cx.cause();
                 self.with_consumer(cx, &id, |local, cx, cluster, effects| {
                     local.message(cx, cluster, message, effects)
@@ -367,7 +368,7 @@ impl Server {
         let (message, only_traced) =
             traced.as_ref().map_or((message, false), |traced| (&traced.message, traced.only));
         let Some(mut stream) = streams.led(name) else { return };
-        let decision = stream.check_publish(message, only_traced, (now, cx.rng()), cluster);
+        let decision = stream.check_publish(message, only_traced, now, cx.rng(), cluster);
         // The usual case needs no list of effects.
         if traced.is_none()
             && let PublishDecision::Command(command) = decision

@@ -42,6 +42,7 @@ use std::sync::Arc;
 
 use crate::kernel::{Host, Loss, Span, Time};
 use crate::nats::Message;
+use crate::server::hosted::ConsumerId;
 
 use cluster::Cluster;
 use disk::Disk;
@@ -168,7 +169,7 @@ impl Server {
         self.disk.sync_if_due(cx.now(), sync_interval, &mut self.streams);
         match stimulus {
             ServerStimulus::Opened { conn, peer, port, dialled } => {
-                let changes = self.cluster.router.opened(cx, conn, peer, (port, dialled));
+                let changes = self.cluster.router.opened(cx, conn, peer, port, dialled);
                 self.change_interest(cx, changes);
             }
             ServerStimulus::Closed { conn, peer } => {
@@ -231,7 +232,9 @@ impl Server {
             }
             Timer::Move => self.advance_moves(cx),
             Timer::Sweep(name) => self.sweep(cx, &name),
-            Timer::Consumer(stream, consumer) => self.tick_consumer(cx, &(stream, consumer)),
+            Timer::Consumer(stream, consumer) => {
+                self.tick_consumer(cx, &ConsumerId { stream, name: consumer })
+            }
             Timer::Written => {
                 let write = self.disk.written();
                 self.written(cx, write);

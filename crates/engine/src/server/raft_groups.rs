@@ -5,6 +5,8 @@ use std::sync::Arc;
 
 use crate::jetstream::raft::Output;
 use crate::kernel::ProcId;
+use crate::server::cluster::Asset;
+use crate::server::hosted::ConsumerId;
 
 use super::disk::{Outgoing, Write};
 use super::hosted::Effects;
@@ -235,13 +237,15 @@ impl Server {
         match entry {
             GroupEntry::Meta(command) => self.apply_meta(cx, command),
             GroupEntry::Stream(command) => {
-                if let Some((stream, None)) = owner() {
+                if let Some(Asset { stream, consumer: None }) = owner() {
                     self.apply_stream(cx, &stream, command, index);
                 }
             }
             GroupEntry::Consumer(command) => {
-                if let Some((stream, Some(consumer))) = owner() {
-                    self.call_consumer(cx, &(stream, consumer), |one, cx| one.apply(cx, command));
+                if let Some(Asset { stream, consumer: Some(consumer) }) = owner() {
+                    self.call_consumer(cx, &ConsumerId { stream, name: consumer }, |one, cx| {
+                        one.apply(cx, command)
+                    });
                 }
             }
         }
@@ -258,7 +262,7 @@ impl Server {
             let mut effects = Effects::new();
             self.streams.install(cx, &self.cluster, owner.clone(), state, &mut effects);
             self.execute(cx, effects);
-            if let (stream, Some(_)) = owner {
+            if let Asset { stream, consumer: Some(_) } = owner {
                 // Messages acknowledged while the consumer had no replica here are still stored.
                 self.sweep(cx, &stream);
             }

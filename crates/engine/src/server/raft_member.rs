@@ -179,8 +179,8 @@ impl Member {
         if due == Time::MAX {
             return;
         }
-        let times = (cx.now(), due);
-        arm(cx, &mut self.timer, times, || Timer::Raft(Arc::clone(group)));
+        let now = cx.now();
+        arm(cx, &mut self.timer, now, due, || Timer::Raft(Arc::clone(group)));
     }
 
     /// Returns the first member of a new group, for a stream or consumer that had none.

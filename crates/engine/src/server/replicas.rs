@@ -38,13 +38,13 @@ impl Server {
         let contacts = peers.iter().map(|peer| peer.0).collect();
         match (action, asset) {
             (ReconcileAction::Keep, _) => {}
-            (ReconcileAction::Remove, (stream, None)) => {
+            (ReconcileAction::Remove, Asset { stream, consumer: None }) => {
                 self.remove_stream(cx, stream, RemovalReason::Moved)
             }
-            (ReconcileAction::Remove, (stream, Some(name))) => {
+            (ReconcileAction::Remove, Asset { stream, consumer: Some(name) }) => {
                 self.remove_consumer(
                     cx,
-                    &(Arc::clone(stream), Arc::clone(name)),
+                    &ConsumerId { stream: Arc::clone(stream), name: Arc::clone(name) },
                     RemovalReason::Moved,
                 );
             }
@@ -77,9 +77,13 @@ impl Server {
             return;
         }
         match asset {
-            (stream, None) => self.start_stream(cx, stream),
-            (stream, Some(name)) => {
-                self.start_consumer(cx, &(Arc::clone(stream), Arc::clone(name)), GroupCall::Start);
+            Asset { stream, consumer: None } => self.start_stream(cx, stream),
+            Asset { stream, consumer: Some(name) } => {
+                self.start_consumer(
+                    cx,
+                    &ConsumerId { stream: Arc::clone(stream), name: Arc::clone(name) },
+                    GroupCall::Start,
+                );
             }
         }
     }
@@ -104,7 +108,7 @@ impl Server {
     ) {
         let me = self.cluster.config.me;
         let name: Arc<str> = assignment.config.name.as_str().into();
-        let restored = self.streams.restore(cx, me, (assignment, preferred), content, requester);
+        let restored = self.streams.restore(cx, me, assignment, preferred, content, requester);
         let Some(note) = restored else { return };
         let before = cx.because(note);
         let consumers = self.streams.consumer_ids(&name);
@@ -142,7 +146,9 @@ impl Server {
 
     /// Starts the new replica of a stream: as a member of its group, or as its leader if it has none.
     fn start_stream(&mut self, cx: &mut Context<'_>, name: &Arc<str>) {
-        if let Some(group) = self.streams.group_name(&(Arc::clone(name), None)) {
+        if let Some(group) =
+            self.streams.group_name(&Asset { stream: Arc::clone(name), consumer: None })
+        {
             self.offer_direct(cx, name);
             self.with_group(cx, &group, GroupCall::Start);
         } else {
@@ -153,7 +159,10 @@ impl Server {
 
     /// Starts the replica of a consumer: with this call to its group, or as its leader if it has none.
     fn start_consumer(&mut self, cx: &mut Context<'_>, id: &ConsumerId, start: GroupCall) {
-        match self.streams.group_name(&(Arc::clone(&id.0), Some(Arc::clone(&id.1)))) {
+        match self.streams.group_name(&Asset {
+            stream: Arc::clone(&id.stream),
+            consumer: Some(Arc::clone(&id.name)),
+        }) {
             Some(group) => self.with_group(cx, &group, start),
             None => self.lead_consumer(cx, id),
         }
@@ -166,9 +175,12 @@ impl Server {
         }
         self.streams.leave_group(cx, asset);
         match asset {
-            (stream, name) if self.streams.leads(stream, name.as_deref()) => {}
-            (stream, None) => self.lead_stream(cx, stream),
-            (stream, Some(name)) => self.lead_consumer(cx, &(Arc::clone(stream), Arc::clone(name))),
+            Asset { stream, consumer: name } if self.streams.leads(stream, name.as_deref()) => {}
+            Asset { stream, consumer: None } => self.lead_stream(cx, stream),
+            Asset { stream, consumer: Some(name) } => self.lead_consumer(
+                cx,
+                &ConsumerId { stream: Arc::clone(stream), name: Arc::clone(name) },
+            ),
         }
     }
 
@@ -242,7 +254,7 @@ impl Server {
                 server.notify_interest(cx, id);
             }
             if has_other_filters {
-                server.with_led_stream(cx, &id.0, |led, cx, cluster, effects| {
+                server.with_led_stream(cx, &id.stream, |led, cx, cluster, effects| {
                     led.sweep_unwanted(cx, cluster, floor, effects);
                 });
             }

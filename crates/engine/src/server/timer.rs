@@ -75,7 +75,8 @@ pub(super) type DeadlineTimer = Option<(Time, TimerId)>;
 pub(super) fn arm(
     cx: &mut Context<'_>,
     set: &mut DeadlineTimer,
-    (now, due): (Time, Time),
+    now: Time,
+    due: Time,
     timer: impl FnOnce() -> Timer,
 ) {
     if let Some((earlier, id)) = *set {

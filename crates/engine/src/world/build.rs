@@ -129,7 +129,7 @@ impl World {
 
     /// Takes the next step unless it comes after `end`, and returns whether it does.
     fn step_before(&mut self, end: Time, guard: Guard<'_>) -> Result<bool, TopologyError> {
-        guard(self).map_err(TopologyError::Number)?;
+        guard(self).map_err(TopologyError::OverBudget)?;
         Ok(self.next_at().is_some_and(|next| next <= end) && self.step())
     }
 

@@ -234,7 +234,9 @@ impl Process for Node {
                 Stimulus::Closed { conn, reason, .. } => {
                     program.closed(cx, conn, reason.describe())
                 }
-                Stimulus::Frame { conn, frame: Frame::Server(op) } => program.on_server_op(cx, conn, op),
+                Stimulus::Frame { conn, frame: Frame::Server(op) } => {
+                    program.on_server_op(cx, conn, op)
+                }
                 Stimulus::Timer(_) => program.on_timer(cx),
                 Stimulus::Input(NodeInput::Program(input)) => program.input(cx, input),
                 Stimulus::Frame { .. } | Stimulus::Input(_) => {}

@@ -232,7 +232,8 @@ impl Workers {
     pub fn failed(&mut self, id: WorkerId, why: &str) {
         let mut working = self.workers.values_mut().filter(|worker| worker.failure.is_none());
         if let Some(worker) = working.find(|worker| worker.id == id) {
-            (worker.taking, worker.failure) = (None, Some(why.chars().take(MAX_ERROR).collect()));
+            worker.taking = None;
+            worker.failure = Some(why.chars().take(MAX_ERROR).collect());
             self.commands.push(WorkerCommand::Terminate { worker: id });
         }
     }

@@ -55,7 +55,10 @@ impl ConfirmedAcks {
                     consumer,
                     what,
                 })) => {
-                    self.on_consumer_note((jetstream, Arc::clone(stream), Arc::clone(consumer)), what)?;
+                    self.on_consumer_note(
+                        (jetstream, Arc::clone(stream), Arc::clone(consumer)),
+                        what,
+                    )?;
                 }
                 _ => {}
             }
@@ -85,7 +88,11 @@ impl ConfirmedAcks {
         }
     }
 
-    fn on_consumer_note(&mut self, consumer: Consumer, what: &ConsumerNote) -> Result<(), Violation> {
+    fn on_consumer_note(
+        &mut self,
+        consumer: Consumer,
+        what: &ConsumerNote,
+    ) -> Result<(), Violation> {
         match what {
             ConsumerNote::Delivered(delivery) | ConsumerNote::Redelivered { delivery, .. } => {
                 let settled = self.settled.get(&consumer);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::Violation;
-use super::mirrored::{find_wrong, from_the_start, missing, wants};
+use super::mirrored::{find_mismatch, from_the_start, missing, wants};
 use windtunnel_engine::jetstream::sourcing::{position_of, source_id};
 use windtunnel_engine::jetstream::store::MessageStore;
 use windtunnel_engine::nats::api::StreamSource;
@@ -50,7 +50,7 @@ fn each(
     world: &World,
     ask: impl Fn(&MessageStore, &MessageStore, &StreamSource) -> Option<u64>,
 ) -> Result<(), Violation> {
-    let wrong = find_wrong(world, |config| &config.sources, ask);
+    let wrong = find_mismatch(world, |config| &config.sources, ask);
     wrong.map_or(Ok(()), |(stream, origin, server, seq)| {
         Err(Violation::SourceDiffers { stream, origin, server, seq })
     })

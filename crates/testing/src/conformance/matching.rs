@@ -28,7 +28,13 @@ fn show(value: &Value) -> String {
 }
 
 /// Compares the expected value with the actual one.
-pub(crate) fn compare(expected: &Value, actual: &Value, path: &str, env: &Env, found: &mut Comparison) {
+pub(crate) fn compare(
+    expected: &Value,
+    actual: &Value,
+    path: &str,
+    env: &Env,
+    found: &mut Comparison,
+) {
     match (expected, actual) {
         (Value::Object(matcher), _) if is_matcher(matcher) => {
             compare_matcher(matcher, actual, path, env, found);
@@ -75,7 +81,13 @@ pub(crate) fn compare(expected: &Value, actual: &Value, path: &str, env: &Env, f
     }
 }
 
-fn compare_matcher(matcher: &Map<String, Value>, actual: &Value, path: &str, env: &Env, found: &mut Comparison) {
+fn compare_matcher(
+    matcher: &Map<String, Value>,
+    actual: &Value,
+    path: &str,
+    env: &Env,
+    found: &mut Comparison,
+) {
     let before = found.diffs.len();
     let text = actual.as_str();
     let mut bad = |why: String| found.diffs.push(format!("{path}: {why}, got {}", show(actual)));

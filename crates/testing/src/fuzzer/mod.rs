@@ -114,7 +114,8 @@ impl Target<'_> {
 
     /// Returns whether an input is valid; none if it panics.
     fn is_valid(&self, trial: &CurrentInput, input: &[u8]) -> Option<bool> {
-        let of = |trial: &CurrentInput, now| *trial.lock().unwrap_or_else(PoisonError::into_inner) = now;
+        let of =
+            |trial: &CurrentInput, now| *trial.lock().unwrap_or_else(PoisonError::into_inner) = now;
         of(trial, Some((Instant::now(), input.to_vec())));
         if std::env::var_os("FUZZ_MINUTES").is_some() {
             leave(self.name, input);

@@ -126,8 +126,8 @@ fn story(message: &TrackedMessage) -> String {
     }
     let originals: Vec<_> = message.originals().collect();
     for places in originals.chunk_by(|a, b| a.stream == b.stream) {
-        let seqs: Vec<String> = places.iter().map(|place| place.id.0.to_string()).collect();
-        let stream = places.first().map_or("", |place| &*place.stream.1);
+        let seqs: Vec<String> = places.iter().map(|place| place.id.seq.to_string()).collect();
+        let stream = places.first().map_or("", |place| &*place.stream.name);
         sentences.push(format!("{stream} stored it as {}.", list(&seqs)));
     }
     if message.redeliveries > 0 {

@@ -127,7 +127,8 @@ impl App {
             for op in own.map(|(id, _)| *id).collect::<Vec<_>>() {
                 client.cancel(cx, op);
             }
-            (self.state, self.lost) = (State::of(&self.behaviour), None);
+            self.state = State::of(&self.behaviour);
+            self.lost = None;
         }
         let counters = &mut self.counters;
         let timers = &mut self.timers;

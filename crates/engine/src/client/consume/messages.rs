@@ -29,7 +29,7 @@ impl ConsumeState {
         if let Some((code, text)) = message.status() {
             return Some(match code {
                 100 => self.on_heartbeat(op, message),
-                _ if self.inbox.is_some() => self.pull_ended(op, (code, text), message),
+                _ if self.inbox.is_some() => self.pull_ended(op, code, text, message),
                 _ => Next::Wait,
             });
         }
@@ -91,7 +91,8 @@ impl ConsumeState {
     fn pull_ended(
         &mut self,
         op: &mut OpenOp<'_>,
-        (code, text): (u16, &str),
+        code: u16,
+        text: &str,
         message: &Message,
     ) -> Next {
         let goes_on =

@@ -27,7 +27,8 @@ pub(super) const AGAIN: Span = Span::secs(1);
 
 /// Errors that mean that another client created the consumer first: the name is in use, the consumer is
 /// active, or it has another configuration.
-pub(super) const EXISTS: [u16; 3] = [10013, 10105, 10148];
+pub(super) const EXISTS: [u16; 3] =
+    [ApiError::CONSUMER_NAME_EXISTS.err_code, 10105, ApiError::CONSUMER_ALREADY_EXISTS.err_code];
 
 /// The state of an operation that receives from a consumer.
 #[derive(Debug, Clone, Default)]
@@ -79,7 +80,9 @@ struct InfoConfig {
 impl ConsumeState {
     /// Starts creating a consumer as one of the libraries does; returns whether it is the first.
     fn begin_creating(&mut self) -> bool {
-        (self.creating, self.deliver, self.infos) = (true, None, 0);
+        self.creating = true;
+        self.deliver = None;
+        self.infos = 0;
         self.is_first()
     }
 

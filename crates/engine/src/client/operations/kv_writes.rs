@@ -53,7 +53,8 @@ fn send(
 
 /// Returns whether another client was first: the last message has changed, or another write is in progress.
 fn is_conflict(error: &ApiError) -> bool {
-    matches!(error.err_code, 10071 | 10164)
+    [ApiError::WRONG_LAST_SEQUENCE_CODE, ApiError::WRONG_LAST_SEQUENCE_UNKNOWN.err_code]
+        .contains(&error.err_code)
 }
 
 /// Writes a value; an update requires that the last revision is the expected one.

@@ -209,7 +209,8 @@ fn delete(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let go = op.dialect == Dialect::Go;
     let (mut info, _) = meta(op, script, &op.name, go)??;
     info.deleted = true;
-    (info.size, info.chunks) = (0, 0);
+    info.size = 0;
+    info.chunks = 0;
     // nats.go cannot parse the empty time that nats-py writes here.
     info.mtime = if go { written_time(script.now, op.dialect) } else { String::new() };
     info.digest = (!go).then(String::new);

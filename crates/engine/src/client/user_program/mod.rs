@@ -28,7 +28,7 @@ pub use output::{Output, Piece};
 pub use protocol::{Failure, Hint, Language, Reply, Source, Stream};
 pub use turns::{Turn, Turns};
 
-/// The time for which a program's effects count as effects of the user's last input …
+/// The time for which a program's effects are attributed to the user's last input …
 const FRESH: Span = Span::secs(3);
 /// … and the most turns for which they do.
 const FRESH_TURNS: usize = 300;
@@ -172,7 +172,7 @@ impl UserProgram {
         !self.is_stalled(now) && (goes_on || reacts || self.is_fresh(now))
     }
 
-    /// Returns whether its effects are still effects of the user's last input.
+    /// Returns whether its effects are still attributed to the user's last input.
     pub fn is_fresh(&self, now: Time) -> bool {
         let is_recent = |(_, at, turns): (EventId, Time, usize)| {
             now < at + FRESH && self.turns().count() < turns + FRESH_TURNS
@@ -205,7 +205,9 @@ impl UserProgram {
         }
         self.output.note("The program starts again from its beginning.");
         for fragment in &mut self.fragments {
-            (fragment.is_done, fragment.error, fragment.hint) = (false, None, None);
+            fragment.is_done = false;
+            fragment.error = None;
+            fragment.hint = None;
         }
         self.prompt(cx);
         self.begin_fragments();
@@ -275,7 +277,8 @@ impl UserProgram {
                     files,
                     is_queued,
                 });
-                (self.language, self.memory.is_interrupted) = (language, false);
+                self.language = language;
+                self.memory.is_interrupted = false;
                 self.prompt(cx);
                 self.begin_fragments();
             }
@@ -287,7 +290,8 @@ impl UserProgram {
             ProgramInput::End { why } => {
                 self.output.note(&why);
                 self.sockets.close_all(cx);
-                self.memory = VolatileState { alarm: self.memory.alarm, ..VolatileState::default() };
+                self.memory =
+                    VolatileState { alarm: self.memory.alarm, ..VolatileState::default() };
                 self.has_ended = true;
             }
             ProgramInput::Reply(reply) => self.accept(cx, &reply),

@@ -124,7 +124,7 @@ pub struct Reply {
 pub struct Effect {
     /// The time: that of the request, or a later one after a blocking sleep.
     pub at: Time,
-    /// The act.
+    /// What the program does at that time.
     #[serde(flatten)]
     pub kind: EffectKind,
 }

@@ -39,7 +39,13 @@ pub(super) struct Sockets {
     /// The server that has greeted it last.
     last: Option<ProcId>,
     /// The events that the program has not got yet, and the number of bytes in them.
-    unread: (Vec<Event>, usize),
+    unread: Unread,
+}
+
+#[derive(Debug, Clone, Default)]
+struct Unread {
+    events: Vec<Event>,
+    bytes: usize,
 }
 
 /// Returns the host under which a server is advertised.
@@ -70,12 +76,12 @@ impl Sockets {
 
     /// Returns whether there are events for the program.
     pub(super) fn has_events(&self) -> bool {
-        !self.unread.0.is_empty()
+        !self.unread.events.is_empty()
     }
 
     /// Takes the events for the program.
     pub(super) fn take_events(&mut self) -> Vec<Event> {
-        std::mem::take(&mut self.unread).0
+        std::mem::take(&mut self.unread).events
     }
 
     /// Opens a connection. Returns whether the host names no server, and so leads to the region.
@@ -99,7 +105,7 @@ impl Sockets {
             && let Some(socket) = self.open.remove(&conn)
         {
             socket.wire.received_since(0).iter().for_each(|op| self.receive(conn, op));
-            self.unread.0.push(Event::Closed { conn });
+            self.unread.events.push(Event::Closed { conn });
         }
     }
 
@@ -126,7 +132,7 @@ impl Sockets {
     pub(super) fn opened(&mut self, cx: &mut Context<'_>, id: ConnId) {
         let Some((conn, socket)) = self.find(id) else { return };
         socket.wire.opened(cx);
-        self.unread.0.push(Event::Opened { conn });
+        self.unread.events.push(Event::Opened { conn });
         self.send(cx, conn, &[]);
     }
 
@@ -135,7 +141,7 @@ impl Sockets {
         let Some((conn, socket)) = self.find(id) else { return };
         let server = socket.wire.server();
         self.open.remove(&conn);
-        self.unread.0.push(Event::Closed { conn });
+        self.unread.events.push(Event::Closed { conn });
         cx.note(Note::Disconnected { server, why });
         // As with a name that has several addresses, the next attempt reaches another server.
         if self.home.first() == Some(&server) {
@@ -145,7 +151,7 @@ impl Sockets {
 
     /// Handles an operation of a server.
     pub(super) fn on_server_op(&mut self, cx: &mut Context<'_>, id: ConnId, mut op: ServerOp) {
-        let is_full = self.unread.1 > MAX_UNREAD;
+        let is_full = self.unread.bytes > MAX_UNREAD;
         let Some((conn, socket)) = self.find(id) else { return };
         if is_full {
             cx.close(id);
@@ -171,8 +177,8 @@ impl Sockets {
     fn receive(&mut self, conn: u32, op: &ServerOp) {
         let mut bytes = Vec::new();
         write_server_op(op, &mut bytes);
-        self.unread.1 += bytes.len();
-        self.unread.0.push(Event::Bytes { conn, bytes: bytes.into() });
+        self.unread.bytes += bytes.len();
+        self.unread.events.push(Event::Bytes { conn, bytes: bytes.into() });
     }
 
     fn find(&mut self, id: ConnId) -> Option<(u32, &mut Socket)> {

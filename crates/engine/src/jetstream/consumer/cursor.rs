@@ -120,7 +120,8 @@ impl Cursor {
 
     /// Begins again at a sequence, with the first delivery.
     pub(super) fn reset(&mut self, sseq: u64) {
-        (self.next_sseq, self.next_dseq) = (sseq, 1);
+        self.next_sseq = sseq;
+        self.next_dseq = 1;
     }
 
     /// Sets the number of messages never delivered, counted up to the sequence `last`.

@@ -2,6 +2,7 @@
 //!
 //! Every replica has the same ones, except for the random part of the inactive threshold.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::jetstream::cow::CowMap;
@@ -19,7 +20,7 @@ use super::token_bucket::TokenBucket;
 /// The default inactive threshold of a consumer without a durable name, in nanoseconds.
 const DEFAULT_THRESHOLD: i64 = 5_000_000_000;
 /// The least and the most time that is added to a threshold, in milliseconds.
-const JITTER: (u64, u64) = (100, 999);
+const JITTER: Range<u64> = 100..1_000;
 /// The burst of a rate limit if the stream does not limit the message size: the largest message a server
 /// takes.
 const MAX_PAYLOAD: u64 = 1 << 20;
@@ -94,7 +95,7 @@ impl Settings {
     /// Sets the inactive threshold, with random jitter. A consumer without a durable name always has one, and
     /// its configuration says so.
     pub(super) fn set_threshold(&mut self, rng: &mut Rng) {
-        let jitter = Span::millis(JITTER.0 + rng.below(JITTER.1 - JITTER.0 + 1));
+        let jitter = Span::millis(JITTER.start + rng.below(JITTER.end - JITTER.start));
         let span = |nanos: i64| Span(u64::try_from(nanos).unwrap_or(0));
         let configured = self.config.inactive_threshold;
         self.threshold = if self.config.is_durable() && configured <= 0 {

@@ -65,7 +65,8 @@ impl Wakeup {
     }
 
     pub(super) fn end_tick(&mut self) {
-        (self.is_resuming, self.stored_since) = (false, 0);
+        self.is_resuming = false;
+        self.stored_since = 0;
     }
 }
 

@@ -36,9 +36,11 @@ const CHECK: Span = Span::secs(10);
 /// The wait that every failure adds before the next attempt, and the most they add together.
 const BACKOFF: (Span, Span) = (Span::secs(10), Span::secs(120));
 /// The random time added to every wait, from least to most.
-const JITTER: (Span, Span) = (Span::millis(100), Span::millis(200));
+const MIN_JITTER: Span = Span::millis(100);
+const MAX_JITTER: Span = Span::millis(200);
 /// The random time added for a new leader in a group, from least to most.
-const LEADER_JITTER: (Span, Span) = (Span::millis(100), Span::millis(600));
+const MIN_LEADER_JITTER: Span = Span::millis(100);
+const MAX_LEADER_JITTER: Span = Span::millis(600);
 
 /// The relation of an origin to a stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -130,9 +132,9 @@ impl Sourcing {
         now: Time,
         rng: &mut Rng,
     ) -> Self {
-        let mut until = now + rng.span(JITTER.0, JITTER.1);
+        let mut until = now + rng.span(MIN_JITTER, MAX_JITTER);
         if replicated {
-            until += rng.span(LEADER_JITTER.0, LEADER_JITTER.1);
+            until += rng.span(MIN_LEADER_JITTER, MAX_LEADER_JITTER);
         }
         // An invalid transform was refused before. Without a destination it only filters.
         let transform = |dest: &str, src: &str| Transform::new(src, dest).ok();
@@ -308,7 +310,7 @@ impl Sourcing {
         let rested = self.asked_at.map_or(THROTTLE, |at| now.since(at));
         let throttle = Span(THROTTLE.0.saturating_sub(rested.0));
         let backoff = Span((BACKOFF.0.0 * self.fails).min(BACKOFF.1.0));
-        let until = now + throttle + backoff + rng.span(JITTER.0, JITTER.1);
+        let until = now + throttle + backoff + rng.span(MIN_JITTER, MAX_JITTER);
         self.phase = Phase::Waiting { until };
     }
 }

@@ -201,7 +201,9 @@ impl Sourcing {
             self.identity = identity.into();
         }
         self.fails = 0;
-        (self.seq, self.dseq, self.behind) = (self.seq.max(seq), dseq, pending);
+        self.seq = self.seq.max(seq);
+        self.dseq = dseq;
+        self.behind = pending;
         self.heard_at = Some(now);
         let consumer: Arc<str> = name.into();
         let check_at = now + CHECK;

@@ -25,7 +25,13 @@ pub struct StoredMessage {
 
 /// The sequence and the time of a stored message. The sequence alone does not identify it: a stream that has
 /// lost messages uses their sequences again.
-pub type StoredId = (u64, Time);
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct StoredId {
+    /// Its sequence in the stream.
+    pub seq: u64,
+    /// The time that the stream gave it.
+    pub at: Time,
+}
 
 /// The time to live of a message, from its `Nats-TTL` header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -42,7 +48,7 @@ pub enum Ttl {
 impl StoredMessage {
     /// Returns what identifies it on every replica of its stream.
     pub const fn id(&self) -> StoredId {
-        (self.seq, self.at)
+        StoredId { seq: self.seq, at: self.at }
     }
 
     /// Returns the bytes it counts, which differ between file and memory storage.

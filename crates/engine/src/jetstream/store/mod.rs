@@ -231,13 +231,4 @@ impl MessageStore {
         };
         removed
     }
-
-    /// Returns what is left after the process ends: nothing in memory, everything in a file.
-    #[must_use]
-    pub(crate) fn after_crash(self, first_seq: u64) -> Self {
-        match self.storage {
-            Storage::File => self,
-            Storage::Memory => Self::new(Storage::Memory, first_seq),
-        }
-    }
 }

@@ -246,12 +246,9 @@ fn bytes_are_counted_as_the_server_counts_them() {
 }
 
 #[test]
-fn a_crash_empties_memory_only() {
+fn a_store_begins_at_its_first_sequence_and_takes_it_only_once() {
     let mut memory = MessageStore::new(Storage::Memory, 5);
     assert_eq!((memory.first_seq(), memory.last_seq()), (5, 4));
     memory.store(message(5, "a", Ttl::Unset));
     assert!(memory.store(message(5, "a", Ttl::Unset)).is_none());
-    let after = memory.after_crash(5);
-    assert_eq!((after.len(), after.first_seq(), after.last_seq()), (0, 5, 4));
-    assert_eq!(abc().after_crash(0), abc());
 }

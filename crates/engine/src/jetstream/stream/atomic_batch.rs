@@ -65,6 +65,7 @@ impl Leader {
     }
 
     /// Returns the open batches, with the number of messages that wait in each.
+    #[cfg(test)]
     pub(crate) fn open_batches(&self) -> impl Iterator<Item = (&Arc<str>, usize)> {
         self.batches.open.iter().map(|(id, open)| (id, open.messages.len()))
     }
@@ -157,7 +158,7 @@ impl Stream {
                 PublishDecision::Command(StreamCommand::Batch(Batch { id, reply, messages }))
             }
             Err(error) => {
-                let unsupported = error.err_code == 10177;
+                let unsupported = error.err_code == ApiError::BATCH_UNSUPPORTED_HEADER_CODE;
                 let abandoned = unsupported.then(|| abandoned("unsupported")).flatten();
                 PublishDecision::Refused { error, abandoned }
             }

@@ -56,7 +56,7 @@ pub(crate) use store::ROLLUP;
 pub(crate) use update::{check_consumer_limits, check_update};
 pub use validate::Limits;
 pub(crate) use validate::{normalise, normalise_update};
-pub(crate) use validate_sources::{ConfigLookup, check_filters};
+pub(crate) use validate_sources::check_filters;
 
 /// A command that changes a stream after its creation.
 #[derive(Debug, Clone, PartialEq, Eq)]

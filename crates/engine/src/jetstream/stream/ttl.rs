@@ -24,7 +24,11 @@ pub(super) fn parse(text: &str) -> Option<Ttl> {
 
 /// Returns the message with a higher TTL, if it is below that of delete markers: with markers, a message
 /// lives at least as long as one.
-pub(super) fn with_minimum_ttl(message: &Message, ttl: &str, config: &StreamConfig) -> Option<Message> {
+pub(super) fn with_minimum_ttl(
+    message: &Message,
+    ttl: &str,
+    config: &StreamConfig,
+) -> Option<Message> {
     let least = config.delete_marker_ttl().filter(|_| config.max_msgs_per_subject != 1)?;
     match parse(ttl)? {
         Ttl::After(span) if span < least => {

@@ -64,6 +64,15 @@ macro_rules! filled {
     };
 }
 
+/// The `err_code`s by which errors with a variable description are recognised.
+impl ApiError {
+    pub(crate) const WRONG_LAST_MSG_ID_CODE: u16 = 10070;
+    pub(crate) const WRONG_LAST_SEQUENCE_CODE: u16 = 10071;
+    pub(crate) const STORE_FAILED_CODE: u16 = 10077;
+    pub(crate) const ROLLUP_FAILED_CODE: u16 = 10111;
+    pub(crate) const BATCH_UNSUPPORTED_HEADER_CODE: u16 = 10177;
+}
+
 fixed! {
     ACCOUNT_RESOURCES_EXCEEDED = 10002, 400, "resource limits exceeded for account";
     BAD_REQUEST = 10003, 400, "bad request";

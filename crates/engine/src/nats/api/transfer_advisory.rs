@@ -89,10 +89,14 @@ impl TransferAdvisory {
             Self::SnapshotBegun { state } => event.state = Some(state),
             Self::RestoreBegun => {}
             Self::SnapshotDone { start, end, error } => {
-                (event.start, event.end, event.error) = (*start, *end, *error);
+                event.start = *start;
+                event.end = *end;
+                event.error = *error;
             }
             Self::RestoreDone { start, end, bytes } => {
-                (event.start, event.end, event.bytes) = (*start, *end, Some(*bytes));
+                event.start = *start;
+                event.end = *end;
+                event.bytes = Some(*bytes);
             }
         }
         to_json(&event)

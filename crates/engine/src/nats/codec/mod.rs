@@ -14,6 +14,5 @@ mod tests;
 
 pub use client::ClientParser;
 pub use error::ProtocolError;
-pub(crate) use line::MAX_CONTROL_LINE;
 pub use server::ServerParser;
 pub use write::{write_client_op, write_server_op};

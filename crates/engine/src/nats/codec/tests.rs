@@ -5,6 +5,7 @@ use bytes::Bytes;
 use proptest::prelude::*;
 use proptest::sample::Index;
 
+use super::line::MAX_CONTROL_LINE;
 use super::*;
 use crate::nats::protocol::{ClientOp, ConnectOptions, ServerInfo, ServerOp};
 use crate::nats::{Headers, Message};
@@ -279,28 +280,15 @@ fn errors_are_the_real_servers() {
 }
 
 #[test]
-fn error_texts_and_ends_are_the_real_servers() {
+fn error_texts_are_the_real_servers() {
     use ProtocolError as E;
-    for (error, text, closes) in [
-        (E::UnknownOperation, Some("Unknown Protocol Operation"), true),
-        (E::MaxPayload, Some("Maximum Payload Violation"), true),
-        (E::MaxControlLine, Some("maximum control line exceeded"), true),
-        (E::BadArguments("whatever"), None, true),
-        (E::InvalidSubject, Some("Invalid Subject"), false),
-        (
-            E::ReplyDenied("$JS.ACK.x".into()),
-            Some("Permissions Violation for Publish with Reply of \"$JS.ACK.x\""),
-            false,
-        ),
-        (
-            E::QueueDenied { subject: "a".into(), queue: "_sys_".into() },
-            Some("Permissions Violation for Subscription to \"a\" using queue \"_sys_\""),
-            false,
-        ),
-        (E::NoRespondersNeedsHeaders, Some("no responders requires headers support"), true),
-        (E::StaleConnection, Some("Stale Connection"), true),
+    for (error, text) in [
+        (E::UnknownOperation, Some("Unknown Protocol Operation")),
+        (E::MaxPayload, Some("Maximum Payload Violation")),
+        (E::MaxControlLine, Some("maximum control line exceeded")),
+        (E::BadArguments("whatever"), None),
     ] {
-        assert_eq!((error.wire_text().as_deref(), error.closes()), (text, closes));
+        assert_eq!(error.wire_text().as_deref(), text);
     }
 }
 

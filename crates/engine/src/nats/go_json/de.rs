@@ -105,13 +105,15 @@ impl<'a> Document<'a> {
             if parent.kind() == Kind::Object {
                 if let Some((key, child)) = parent.members().find(|(_, it)| it.contains(value)) {
                     path = format!("{path}.{}", unquote(key.bytes));
-                    (position, outer) = (format!("Go struct field {path}"), Some(child));
+                    position = format!("Go struct field {path}");
+                    outer = Some(child);
                 }
             } else if let Some((child, index)) =
                 parent.children().zip(0..).find(|(it, _)| it.contains(value))
             {
                 path = format!("{path}.{index}");
-                (position, outer) = (path.clone(), Some(child));
+                position = path.clone();
+                outer = Some(child);
             }
         }
         position

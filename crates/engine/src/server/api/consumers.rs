@@ -29,7 +29,7 @@ impl Call<'_> {
         stream: &str,
         call: ConsumerCall<'_>,
     ) -> Result<Outcome> {
-        let id = |name: &str| (stream.into(), name.into());
+        let id = |name: &str| ConsumerId { stream: stream.into(), name: name.into() };
         let requester = || self.requester.clone();
         let effects = match call {
             ConsumerCall::List => return self.consumer_list(stream),
@@ -55,9 +55,14 @@ impl Call<'_> {
             ConsumerCall::PeerRemove(name) | ConsumerCall::PeerEvacuate(name) => {
                 let keeps_state = matches!(call, ConsumerCall::PeerEvacuate(_));
                 let now = self.now;
-                let id = (stream, name);
-                let command =
-                    self.cluster.move_consumer_away(now, rng, id, self.body, keeps_state)?;
+                let command = self.cluster.move_consumer_away(
+                    now,
+                    rng,
+                    stream,
+                    name,
+                    self.body,
+                    keeps_state,
+                )?;
                 Ok(vec![Effect::ProposeMeta(command), self.done()])
             }
             ConsumerCall::Reset(_) => Ok(Effects::new()),
@@ -155,14 +160,14 @@ impl Call<'_> {
     }
 
     fn delete_consumer(&self, stream: &str, name: &str) -> Result {
-        let id: ConsumerId = (stream.into(), name.into());
+        let id = ConsumerId { stream: stream.into(), name: name.into() };
         let hidden = self.hosted_here(stream, name).is_some_and(HostedConsumer::is_hidden);
         let is_assigned = self.known_consumer(stream, name).is_ok();
         if hidden && !is_assigned && !self.cluster.config.is_clustered() {
             return Ok(vec![Effect::RemoveConsumer(id), self.done()]);
         }
         self.known_consumer(stream, name)?;
-        let ((stream, consumer), requester) = (id, Some(self.requester.clone()));
+        let (ConsumerId { stream, name: consumer }, requester) = (id, Some(self.requester.clone()));
         let command = MetaCommand::DeleteConsumer { stream, consumer, requester };
         Ok(vec![Effect::ProposeMeta(command)])
     }

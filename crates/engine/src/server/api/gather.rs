@@ -34,8 +34,10 @@ pub(in crate::server) struct Gather {
     missing: BTreeSet<Arc<str>>,
     streams: BTreeMap<Arc<str>, StreamInfo>,
     consumers: BTreeMap<Arc<str>, ConsumerInfo>,
-    /// The names of those that are offline, and all that is known of consumers among them.
-    offline: (Vec<Arc<str>>, Vec<ConsumerInfo>),
+    /// The names of those that are offline.
+    offline: Vec<Arc<str>>,
+    /// All that is known of the consumers among them.
+    offline_consumers: Vec<ConsumerInfo>,
 }
 
 #[derive(Debug, Clone)]
@@ -115,8 +117,15 @@ impl Call<'_> {
         let streams = BTreeMap::new();
         let consumers = BTreeMap::new();
         let requester = self.requester.clone();
-        let offline = Default::default();
-        Gather { what, requester, missing, streams, consumers, offline }
+        Gather {
+            what,
+            requester,
+            missing,
+            streams,
+            consumers,
+            offline: Vec::new(),
+            offline_consumers: Vec::new(),
+        }
     }
 
     /// Answers if nothing is missing; otherwise other servers are asked.
@@ -145,7 +154,7 @@ impl Call<'_> {
             } else if let Some(known) = known.filter(|known| is_away(&known.peers)) {
                 let info = self.cluster.offline_stream(known, now);
                 gather.streams.insert(Arc::clone(&name), info);
-                gather.offline.0.push(name);
+                gather.offline.push(name);
             } else {
                 gather.missing.insert(name);
             }
@@ -161,12 +170,11 @@ impl Call<'_> {
             let known = self.cluster.assignments.consumer(stream, &name).filter(|known| {
                 lists && self.cluster.router.routes.are_gone(&known.peers, self.now)
             });
-            if let Some(info) = led_consumer(self.streams, self.cluster, self.now, (stream, &name))
-            {
+            if let Some(info) = led_consumer(self.streams, self.cluster, self.now, stream, &name) {
                 gather.consumers.insert(name, info);
             } else if let Some(known) = known {
-                gather.offline.0.push(name);
-                gather.offline.1.push(self.cluster.offline_consumer(known, self.now));
+                gather.offline.push(name);
+                gather.offline_consumers.push(self.cluster.offline_consumer(known, self.now));
             } else {
                 gather.missing.insert(name);
             }
@@ -251,7 +259,7 @@ impl Gather {
 
     /// Returns the answer, with the names of those whose leaders have not responded.
     pub(in crate::server) fn answer(self, cluster: &Cluster, stats: &ApiStats) -> Answer {
-        let missing = self.offline.0.iter().chain(self.missing.iter());
+        let missing = self.offline.iter().chain(self.missing.iter());
         let missing: Vec<String> = missing.map(ToString::to_string).collect();
         match self.what {
             GatherKind::Account => answer(Endpoint::AccountInfo, self.account(cluster, stats)),
@@ -282,7 +290,8 @@ impl Gather {
             }
             GatherKind::Consumers(stream, total, offset) => {
                 // The real server sorts them by names that it leaves out.
-                let consumers = self.offline.1.into_iter().chain(self.consumers.into_values());
+                let consumers =
+                    self.offline_consumers.into_iter().chain(self.consumers.into_values());
                 let consumers = consumers.map(|mut info| {
                     remove_version(&mut Arc::make_mut(&mut info.config).metadata);
                     info
@@ -330,7 +339,8 @@ fn led_consumer(
     streams: &Streams,
     cluster: &Cluster,
     now: Time,
-    (stream, name): (&str, &str),
+    stream: &str,
+    name: &str,
 ) -> Option<ConsumerInfo> {
     let is_led = streams.leads(stream, Some(name));
     streams.get(stream).filter(|_| is_led)?.consumer_info(now, cluster, name)
@@ -347,6 +357,6 @@ pub(in crate::server) fn info_response(
         let stream = streams.get(name).filter(|stream| stream.leading)?;
         return Some(to_json(&stream.info(now, cluster)));
     }
-    let id = subject.strip_prefix("$JSC.CI.$G.")?.split_once('.')?;
-    led_consumer(streams, cluster, now, id).map(|info| to_json(&info))
+    let (stream, name) = subject.strip_prefix("$JSC.CI.$G.")?.split_once('.')?;
+    led_consumer(streams, cluster, now, stream, name).map(|info| to_json(&info))
 }

@@ -33,7 +33,11 @@ impl Call<'_> {
             max_consumers: -1,
         };
         if around.stream.retention != Retention::Limits {
-            return self.create_acknowledging(rng, acknowledging_config(request.config, name), around);
+            return self.create_acknowledging(
+                rng,
+                acknowledging_config(request.config, name),
+                around,
+            );
         }
         let name: Arc<str> = if name.is_empty() {
             rng.base62(NAME).into()

@@ -139,7 +139,7 @@ impl Call<'_> {
             return Err(ApiError::STREAM_SUBJECT_OVERLAP);
         }
         let moved =
-            cluster.move_of_stream(self.now, rng, existing, (&config, self.requester.server))?;
+            cluster.move_of_stream(self.now, rng, existing, &config, self.requester.server)?;
         let config = Arc::new(config);
         let requester = self.requester.clone();
         Ok(vec![Effect::ProposeMeta(MetaCommand::Update { config, moved, requester })])

@@ -16,7 +16,12 @@ use super::move_step::{NextMoveStep, next};
 use super::placement::{new_consumer_group, new_stream_group};
 
 /// A stream, or a consumer of it.
-pub(crate) type Asset = (Arc<str>, Option<Arc<str>>);
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Asset {
+    pub(crate) stream: Arc<str>,
+    /// `None` for the stream itself.
+    pub(crate) consumer: Option<Arc<str>>,
+}
 
 /// The time when a stream or consumer was created, its servers and its group.
 type Home<'a> = (Time, &'a [ProcId], Option<&'a Arc<str>>);
@@ -33,7 +38,8 @@ impl Cluster {
         now: Time,
         rng: &mut Rng,
         existing: &Assignment,
-        (config, asker): (&StreamConfig, ProcId),
+        config: &StreamConfig,
+        asker: ProcId,
     ) -> Result<Option<Move>, ApiError> {
         let before = existing.config.num_replicas;
         let is_placed = config.placement.is_some() && config.placement != existing.config.placement;
@@ -167,7 +173,8 @@ impl Cluster {
         &self,
         now: Time,
         rng: &mut Rng,
-        (stream, name): (&str, &str),
+        stream: &str,
+        name: &str,
         body: &[u8],
         keeps_state: bool,
     ) -> Result<MetaCommand, ApiError> {
@@ -192,7 +199,11 @@ impl Cluster {
     }
 
     /// Returns a stream, the server it leaves, and the one that replaces it.
-    fn plan_replacement(&self, name: &str, body: &[u8]) -> Result<(&Assignment, ProcId, ProcId), ApiError> {
+    fn plan_replacement(
+        &self,
+        name: &str,
+        body: &[u8],
+    ) -> Result<(&Assignment, ProcId, ProcId), ApiError> {
         let request = PeerRequest::decode(body)?;
         let assignment = self.assignments.get(name).ok_or(ApiError::STREAM_NOT_FOUND)?;
         self.check_stays_in_cluster(assignment)?;
@@ -241,7 +252,7 @@ impl Cluster {
     }
 
     /// Returns when a stream or consumer was created, its servers and its group.
-    pub(crate) fn home_of(&self, (stream, consumer): &Asset) -> Option<Home<'_>> {
+    pub(crate) fn home_of(&self, Asset { stream, consumer }: &Asset) -> Option<Home<'_>> {
         let stream = self.assignments.get(stream)?;
         let Some(consumer) = consumer else {
             return Some((stream.created, &stream.peers, stream.group.as_ref()));
@@ -251,7 +262,10 @@ impl Cluster {
     }
 
     /// Returns the current servers of something that moves, and the desired ones.
-    pub(crate) fn moving(&self, (stream, consumer): &Asset) -> Option<(&[ProcId], &Desired)> {
+    pub(crate) fn moving(
+        &self,
+        Asset { stream, consumer }: &Asset,
+    ) -> Option<(&[ProcId], &Desired)> {
         let stream = self.assignments.get(stream)?;
         let Some(consumer) = consumer else {
             return Some((&stream.peers, stream.desired.as_ref()?));
@@ -275,7 +289,7 @@ impl Cluster {
     /// Returns the servers that keep something that gets fewer replicas: this one, which leads it, and then
     /// the others in their order, healthy ones first.
     pub(crate) fn remaining_servers(&self, asset: &Asset, raft: &GroupRaft) -> Vec<ProcId> {
-        let (stream, consumer) = asset;
+        let Asset { stream, consumer } = asset;
         let Some(assignment) = self.assignments.get(stream) else { return Vec::new() };
         let (home, count) = match consumer.as_ref().and_then(|name| assignment.consumers.get(name))
         {

@@ -85,7 +85,7 @@ fn a_stream_moves_when_its_number_of_replicas_changes() {
         };
         let rng = &mut Rng::new(1);
         let moved =
-            cluster(3, 3).move_of_stream(Time::ZERO, rng, &existing, (&config(after), ProcId(0)));
+            cluster(3, 3).move_of_stream(Time::ZERO, rng, &existing, &config(after), ProcId(0));
         let ids = |to: Move| to.peers.iter().map(|peer| peer.0).collect::<Vec<u32>>();
         let peers = moved.map(|moved| moved.map(ids));
         assert_eq!(peers, Ok(expected), "{before} to {after} replicas");

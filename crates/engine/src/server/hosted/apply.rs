@@ -30,7 +30,8 @@ impl LedStream<'_> {
         &mut self,
         message: &Message,
         only_traced: bool,
-        (now, rng): (Time, &mut Rng),
+        now: Time,
+        rng: &mut Rng,
         cluster: &Cluster,
     ) -> PublishDecision {
         let replicated = self.group.is_some() && !only_traced;
@@ -173,7 +174,7 @@ impl HostedStream {
                 }
                 self.notify_stored(&[], effects);
             }
-            Applied::Batch(all) => self.batch_stored(command, all, (reply, domain), effects),
+            Applied::Batch(all) => self.batch_stored(command, all, reply, domain, effects),
             Applied::Refused(error) if leading => self.reject(reply, error, effects),
             Applied::Refused(_) | Applied::Passed => {}
             Applied::Deleted(result) => {
@@ -294,7 +295,8 @@ impl HostedStream {
         &mut self,
         command: &StreamCommand,
         all: Vec<Applied>,
-        (reply, domain): (Option<&Subject>, Option<&str>),
+        reply: Option<&Subject>,
+        domain: Option<&str>,
         effects: &mut Effects,
     ) {
         let StreamCommand::Batch(batch) = command else { return };

@@ -82,12 +82,15 @@ impl HostedConsumer {
 
     /// Returns its stream and its name.
     pub(crate) fn id(&self) -> ConsumerId {
-        (Arc::clone(self.consumer.stream()), Arc::clone(self.consumer.name()))
+        ConsumerId {
+            stream: Arc::clone(self.consumer.stream()),
+            name: Arc::clone(self.consumer.name()),
+        }
     }
 
     /// Returns the record of an event of the consumer.
     pub(crate) fn note(&self, what: ConsumerNote) -> Note {
-        let (stream, consumer) = self.id();
+        let ConsumerId { stream, name: consumer } = self.id();
         Note::Consumer { stream, consumer, what }
     }
 
@@ -106,7 +109,7 @@ impl HostedConsumer {
         self.consumer.stop_leading();
         if !self.is_on_disk(stream) {
             let old = &self.consumer;
-            let (stream, name) = self.id();
+            let ConsumerId { stream, name } = self.id();
             self.consumer = Consumer::new(stream, name, Arc::clone(old.config()), old.created());
         }
         let group = self.group.take().map(|(name, member)| (name, Member::new(member.raft)));
@@ -127,7 +130,7 @@ impl HostedConsumer {
 
     fn resubscribe(&mut self, wanted: Vec<Subject>) -> Vec<Change> {
         let had = std::mem::replace(&mut self.subscribed, wanted);
-        let (stream, consumer) = self.id();
+        let ConsumerId { stream, name: consumer } = self.id();
         let target = Target::Consumer(stream, consumer);
         resubscribe(&had, &self.subscribed, None, &target)
     }
@@ -164,9 +167,9 @@ impl HostedConsumer {
     /// Sets the timer for the next deadline, if that is earlier than the one set.
     pub(crate) fn arm(&mut self, cx: &mut Context<'_>) {
         let Some(due) = self.consumer.next_deadline() else { return };
-        let times = (cx.now(), due);
         let consumer = &self.consumer;
-        arm(cx, &mut self.timer, times, || {
+        let now = cx.now();
+        arm(cx, &mut self.timer, now, due, || {
             Timer::Consumer(Arc::clone(consumer.stream()), Arc::clone(consumer.name()))
         });
     }
@@ -185,7 +188,7 @@ impl HostedConsumer {
         info: ConsumerInfo,
         requester: &Requester,
     ) -> Effect {
-        let (stream, name) = self.id();
+        let ConsumerId { stream, name } = self.id();
         let mut info = self.complete(now, cluster, info);
         info.cluster = info.cluster.map(without_status);
         let call = ConsumerCall::Create { name: Some(&name), filter: None };
@@ -266,7 +269,8 @@ impl LocalConsumer<'_> {
     ) {
         let (unpinned, out) = self.call(cx, cluster, |consumer, cx| consumer.unpin(cx, group));
         let id = self.hosted.id();
-        let endpoint = Endpoint::Consumer { stream: &id.0, call: ConsumerCall::Unpin(&id.1) };
+        let endpoint =
+            Endpoint::Consumer { stream: &id.stream, call: ConsumerCall::Unpin(&id.name) };
         let answer = match unpinned {
             Ok(()) => answer(endpoint, SuccessResponse::default()),
             Err(error) => refusal(endpoint, error),
@@ -289,10 +293,10 @@ impl LocalConsumer<'_> {
         let id = self.hosted.id();
         let info = self.hosted.complete(cx.now(), cluster, info);
         let call = match created {
-            true => ConsumerCall::Create { name: Some(&id.1), filter: None },
-            false => ConsumerCall::Info(&id.1),
+            true => ConsumerCall::Create { name: Some(&id.name), filter: None },
+            false => ConsumerCall::Info(&id.name),
         };
-        let endpoint = Endpoint::Consumer { stream: &id.0, call };
+        let endpoint = Endpoint::Consumer { stream: &id.stream, call };
         let answer = answer(endpoint, ConsumerInfoResponse { info: Some(info) });
         effects.push(Effect::Outputs(id, out));
         effects.push(Effect::Respond(requester, answer));

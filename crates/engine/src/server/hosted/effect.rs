@@ -22,7 +22,11 @@ use crate::server::{Context, Note};
 use super::{HostedConsumer, Streams};
 
 /// A consumer: its stream and its name.
-pub(crate) type ConsumerId = (Arc<str>, Arc<str>);
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct ConsumerId {
+    pub(crate) stream: Arc<str>,
+    pub(crate) name: Arc<str>,
+}
 
 pub(crate) type Effects = Vec<Effect>;
 

@@ -8,7 +8,8 @@ use crate::kernel::{ProcId, Time};
 use crate::nats::api::response::{SUBJECTS_LIMIT, StreamInfoResponse};
 use crate::nats::api::{ConsumerInfo, StreamInfo, StreamInfoRequest, StreamState, add_version};
 use crate::server::answer::{Answer, answer, page};
-use crate::server::cluster::Cluster;
+use crate::server::cluster::{Asset, Cluster};
+use crate::server::hosted::ConsumerId;
 
 use super::{HostedConsumer, HostedStream};
 
@@ -20,7 +21,7 @@ impl HostedStream {
         let assigned = cluster.assignments.get(&self.name);
         let consumer_count = assigned.map_or(0, |known| known.listed_consumers().count() as u64);
         let (mirror, sources) = self.sourcings.infos(now, &self.stream);
-        let asset = (Arc::clone(&self.name), None);
+        let asset = Asset { stream: Arc::clone(&self.name), consumer: None };
         StreamInfo {
             mirror,
             sources,
@@ -86,9 +87,10 @@ impl HostedConsumer {
         info: ConsumerInfo,
     ) -> ConsumerInfo {
         let config = Arc::new(with_server(&info.config));
-        let (stream, name) = self.id();
+        let ConsumerId { stream, name } = self.id();
         let clustered = cluster.config.is_clustered();
-        let servers = || cluster.info(now, self.group.as_ref(), &(stream, Some(name)));
+        let servers =
+            || cluster.info(now, self.group.as_ref(), &Asset { stream, consumer: Some(name) });
         ConsumerInfo { config, cluster: clustered.then(servers), ..info }
     }
 }

@@ -33,9 +33,9 @@ impl Streams {
             return all;
         }
         for (name, stream) in self.iter() {
-            let consumers = stream.led_consumers().map(|hosted| Some(hosted.id().1));
+            let consumers = stream.led_consumers().map(|hosted| Some(hosted.id().name));
             let led = stream.leading.then_some(None).into_iter().chain(consumers);
-            let led = led.map(|consumer| (Arc::clone(name), consumer));
+            let led = led.map(|consumer| Asset { stream: Arc::clone(name), consumer });
             all.extend(led.filter(|asset| cluster.moving(asset).is_some()));
         }
         all
@@ -60,14 +60,16 @@ impl Streams {
         let Some((next, number)) = cluster.next_step(cx.now(), asset, raft) else {
             return;
         };
-        if next.is_complete() && asset.1.is_none() && move_consumers(cx, cluster, &asset.0, effects)
+        if next.is_complete()
+            && asset.consumer.is_none()
+            && move_consumers(cx, cluster, &asset.stream, effects)
         {
             return;
         }
         let peers = raft.peers().iter().copied();
         let call = |call| Effect::Group(Arc::clone(group), call);
         let step = |step| {
-            let (stream, consumer) = asset.clone();
+            let Asset { stream, consumer } = asset.clone();
             Effect::ForwardMeta(MetaCommand::Step { stream, consumer, number, step })
         };
         effects.push(match next {

@@ -15,7 +15,7 @@ use super::{ConsumerId, HostedConsumer, HostedStream, Streams};
 
 impl Streams {
     /// Returns when a stream or consumer was created, if it has a replica here.
-    pub(crate) fn created(&self, (stream, consumer): &Asset) -> Option<Time> {
+    pub(crate) fn created(&self, Asset { stream, consumer }: &Asset) -> Option<Time> {
         let stream = self.get(stream)?;
         match consumer {
             None => Some(stream.stream.created()),
@@ -28,7 +28,7 @@ impl Streams {
         &mut self,
         cx: &mut Context<'_>,
         me: ProcId,
-        (stream, consumer): &Asset,
+        Asset { stream, consumer }: &Asset,
         group: Arc<str>,
     ) {
         let Some(hosted) = self.get_mut(stream) else { return };
@@ -64,7 +64,7 @@ impl Streams {
             let joins = cluster.moving(asset).is_some() && peers.len() > 1;
             (Arc::clone(group), Member::of(cx, me, group, peers, joins, me == preferred))
         });
-        let (name, consumer) = asset;
+        let Asset { stream: name, consumer } = asset;
         let Some(assignment) = cluster.assignments.get(name) else { return false };
         let Some(consumer) = consumer else {
             let stream = Stream::new(Arc::clone(&assignment.config), assignment.created);
@@ -87,7 +87,7 @@ impl Streams {
 
     /// Adds a consumer to its stream's replica. Returns false if there is none.
     pub(crate) fn add_consumer(&mut self, cx: &mut Context<'_>, hosted: HostedConsumer) -> bool {
-        let (stream, name) = hosted.id();
+        let ConsumerId { stream, name } = hosted.id();
         let Some(stream) = self.get_mut(&stream) else { return false };
         cx.note(hosted.note(ConsumerNote::Created));
         stream.consumers.insert(name, hosted);
@@ -103,7 +103,8 @@ impl Streams {
         &mut self,
         cx: &mut Context<'_>,
         me: ProcId,
-        (assignment, preferred): (&Assignment, ProcId),
+        assignment: &Assignment,
+        preferred: ProcId,
         content: &Backup,
         requester: &Requester,
     ) -> Option<EventId> {
@@ -116,7 +117,7 @@ impl Streams {
         let messages = stream.store().len();
         let own = group.as_ref().map(|group| {
             let state = GroupState::Stream(Box::new(stream.clone()));
-            restored_member(cx, me, group, peers, (me == preferred, state))
+            restored_member(cx, me, group, peers, me == preferred, state)
         });
         let mut hosted = HostedStream::new(Arc::clone(&name), stream, own);
         hosted.created_for = Some(requester.clone());
@@ -136,7 +137,7 @@ impl Streams {
             let own = known.group.as_ref().map(|group| {
                 let preferred = known.peers[0] == me;
                 let snapshot = GroupState::Consumer(Box::new(state.clone()));
-                restored_member(cx, me, group, &known.peers, (preferred, snapshot))
+                restored_member(cx, me, group, &known.peers, preferred, snapshot)
             });
             self.add_consumer(cx, HostedConsumer::new(state, own));
         }
@@ -145,7 +146,7 @@ impl Streams {
     }
 
     /// Lets a stream or consumer continue without its group.
-    pub(crate) fn leave_group(&mut self, cx: &mut Context<'_>, (stream, consumer): &Asset) {
+    pub(crate) fn leave_group(&mut self, cx: &mut Context<'_>, Asset { stream, consumer }: &Asset) {
         let Some(stream) = self.get_mut(stream) else { return };
         let Some(consumer) = consumer else { return leave(cx, &mut stream.group) };
         if let Some(hosted) = stream.consumers.get_mut(consumer) {
@@ -158,7 +159,7 @@ impl Streams {
     pub(crate) fn take_consumer(
         &mut self,
         cx: &mut Context<'_>,
-        (stream, name): &ConsumerId,
+        ConsumerId { stream, name }: &ConsumerId,
     ) -> Option<HostedConsumer> {
         let mut hosted = self.get_mut(stream)?.consumers.remove(name)?;
         leave(cx, &mut hosted.group);
@@ -178,7 +179,8 @@ fn restored_member(
     me: ProcId,
     group: &Arc<str>,
     peers: &[ProcId],
-    (preferred, state): (bool, GroupState),
+    preferred: bool,
+    state: GroupState,
 ) -> (Arc<str>, Member) {
     let mut member = Member::of(cx, me, group, peers, false, preferred);
     member.raft.begin_after(state);

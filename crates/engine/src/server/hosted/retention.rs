@@ -49,7 +49,8 @@ impl LedStream<'_> {
         cx: &mut Context<'_>,
         cluster: &Cluster,
         consumer: &str,
-        (first, last): (u64, u64),
+        first: u64,
+        last: u64,
         effects: &mut Effects,
     ) {
         // A later sweep would leave what only a mirror has taken from a single replica. That need not wait:

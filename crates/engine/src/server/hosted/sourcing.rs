@@ -205,8 +205,8 @@ impl Sourcings {
     pub(crate) fn arm(&mut self, cx: &mut Context<'_>) {
         let due = self.iter().map(|hosted| hosted.sourcing.deadline()).min();
         let Some(due) = due else { return };
-        let times = (cx.now(), due);
-        arm(cx, &mut self.timer, times, || Timer::Sourcing(Arc::clone(&self.of)));
+        let now = cx.now();
+        arm(cx, &mut self.timer, now, due, || Timer::Sourcing(Arc::clone(&self.of)));
     }
 
     /// Ends the mirror or sources that the stream is no longer configured with.

@@ -58,7 +58,10 @@ impl Streams {
     }
 
     /// Returns a consumer that has a replica here.
-    pub(crate) fn consumer(&mut self, (stream, name): &ConsumerId) -> Option<LocalConsumer<'_>> {
+    pub(crate) fn consumer(
+        &mut self,
+        ConsumerId { stream, name }: &ConsumerId,
+    ) -> Option<LocalConsumer<'_>> {
         self.all.get_mut(stream)?.consumer(name)
     }
 
@@ -122,16 +125,20 @@ impl Streams {
     pub(crate) fn owner_of(&self, group: &str) -> Option<Asset> {
         self.all.iter().find_map(|(name, stream)| {
             if is_named(stream.group.as_ref(), group) {
-                return Some((Arc::clone(name), None));
+                return Some(Asset { stream: Arc::clone(name), consumer: None });
             }
             let mut consumers = stream.consumers.iter();
-            let found = consumers.find(|(_, hosted)| is_named(hosted.group.as_ref(), group))?;
-            Some((Arc::clone(name), Some(Arc::clone(found.0))))
+            let (consumer, _) =
+                consumers.find(|(_, hosted)| is_named(hosted.group.as_ref(), group))?;
+            Some(Asset { stream: Arc::clone(name), consumer: Some(Arc::clone(consumer)) })
         })
     }
 
     /// Returns the group of a stream or consumer.
-    pub(crate) fn group_of(&self, (stream, consumer): &Asset) -> Option<&(Arc<str>, Member)> {
+    pub(crate) fn group_of(
+        &self,
+        Asset { stream, consumer }: &Asset,
+    ) -> Option<&(Arc<str>, Member)> {
         let stream = self.all.get(stream)?;
         match consumer {
             None => stream.group.as_ref(),
@@ -145,7 +152,7 @@ impl Streams {
     }
 
     /// Returns the state of a stream or consumer for a snapshot.
-    pub(crate) fn state_of(&self, (stream, consumer): &Asset) -> Option<GroupState> {
+    pub(crate) fn state_of(&self, Asset { stream, consumer }: &Asset) -> Option<GroupState> {
         let stream = self.all.get(stream)?;
         let Some(name) = consumer else {
             return Some(GroupState::Stream(Box::new(stream.stream.clone())));
@@ -158,7 +165,7 @@ impl Streams {
         &mut self,
         cx: &mut Context<'_>,
         cluster: &Cluster,
-        (name, consumer): Asset,
+        Asset { stream: name, consumer }: Asset,
         state: GroupState,
         effects: &mut Effects,
     ) {
@@ -178,7 +185,7 @@ impl Streams {
                     consumer.stop_leading();
                     consumer.reconfigure(cx, config);
                 });
-                effects.push(Effect::Outputs((name, consumer), out));
+                effects.push(Effect::Outputs(ConsumerId { stream: name, name: consumer }, out));
             }
             _ => {}
         }

@@ -34,8 +34,8 @@ impl HostedStream {
             return;
         }
         let Some(due) = self.next_due() else { return };
-        let times = (cluster.wall(cx.now()), due);
-        arm(cx, &mut self.expiry, times, || Timer::Expire(Arc::clone(&self.name)));
+        let now = cluster.wall(cx.now());
+        arm(cx, &mut self.expiry, now, due, || Timer::Expire(Arc::clone(&self.name)));
     }
 
     /// Removes expired messages, and executes the schedules that are due.

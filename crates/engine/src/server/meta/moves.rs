@@ -49,17 +49,26 @@ pub enum MoveStep {
 }
 
 /// The servers, the group and the current move of a stream or consumer.
-type Home<'a> = (&'a mut Vec<ProcId>, &'a mut Option<Arc<str>>, &'a mut Option<Desired>);
+#[derive(Debug)]
+struct Home<'a> {
+    peers: &'a mut Vec<ProcId>,
+    group: &'a mut Option<Arc<str>>,
+    desired: &'a mut Option<Desired>,
+}
 
 impl MetaState {
     /// Returns the servers, the group and the current move of a stream or one of its consumers.
     fn home(&mut self, stream: &str, consumer: Option<&Arc<str>>) -> Option<Home<'_>> {
         let stream = Arc::make_mut(&mut self.streams).get_mut(stream)?;
         let Some(consumer) = consumer else {
-            return Some((&mut stream.peers, &mut stream.group, &mut stream.desired));
+            return Some(Home {
+                peers: &mut stream.peers,
+                group: &mut stream.group,
+                desired: &mut stream.desired,
+            });
         };
         let known = Arc::make_mut(&mut stream.consumers).get_mut(consumer)?;
-        Some((&mut known.peers, &mut known.group, &mut known.desired))
+        Some(Home { peers: &mut known.peers, group: &mut known.group, desired: &mut known.desired })
     }
 
     /// Returns whether there has ever been a move.
@@ -85,7 +94,7 @@ impl MetaState {
                 return false;
             }
         }
-        let Some((_, group, desired)) = self.home(stream, consumer) else { return false };
+        let Some(Home { group, desired, .. }) = self.home(stream, consumer) else { return false };
         group.get_or_insert_with(|| Arc::clone(&to.group));
         let created = to.created;
         let origin = desired.as_ref().map_or(to.origin, |before| before.origin.or(to.origin));
@@ -109,7 +118,9 @@ impl MetaState {
         if *step == MoveStep::Finish && consumer.is_none() && !self.consumers_have_moved(stream) {
             return false;
         }
-        let Some((peers, group, desired)) = self.home(stream, consumer) else { return false };
+        let Some(Home { peers, group, desired }) = self.home(stream, consumer) else {
+            return false;
+        };
         let Some(to) = desired.as_mut().filter(|to| to.number == number) else { return false };
         match step {
             MoveStep::Select(chosen) if to.peers.is_empty() => to.peers.clone_from(chosen),
@@ -148,11 +159,13 @@ impl MetaState {
         to: ProcId,
     ) -> bool {
         let Some(home) = self.home(stream, consumer) else { return false };
-        let is_removed = |peer| home.2.as_ref().is_some_and(|to| to.removed.contains(peer));
-        if !home.0.contains(&from) || !home.0.iter().all(|peer| *peer == from || is_removed(peer)) {
+        let is_removed = |peer| home.desired.as_ref().is_some_and(|to| to.removed.contains(peer));
+        if !home.peers.contains(&from)
+            || !home.peers.iter().all(|peer| *peer == from || is_removed(peer))
+        {
             return false;
         }
-        let recreate_empty = |(peers, group, desired): Home<'_>| {
+        let recreate_empty = |Home { peers, group, desired }: Home<'_>| {
             *peers = vec![to];
             *group = None;
             *desired = None;

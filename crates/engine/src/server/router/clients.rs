@@ -94,8 +94,8 @@ pub struct Clients {
     pub(super) connected: u64,
     /// The last closed connections, with the times at which they were closed.
     past: VecDeque<(Time, Arc<ClientConn>)>,
-    /// Messages that clients have published here, and their size in bytes.
-    published: (u64, u64),
+    in_msgs: u64,
+    in_bytes: u64,
 }
 
 impl Deref for Clients {
@@ -111,8 +111,7 @@ impl Clients {
         let all = BTreeMap::new();
         let connected = 0;
         let past = VecDeque::new();
-        let published = (0, 0);
-        Self { config, server_id, all, connected, past, published }
+        Self { config, server_id, all, connected, past, in_msgs: 0, in_bytes: 0 }
     }
 
     pub(super) fn opened(&mut self, cx: &mut Context<'_>, conn: ConnId, peer: ProcId) {
@@ -166,10 +165,14 @@ impl Clients {
         self.past.iter().map(|(at, client)| (*at, &**client))
     }
 
-    /// Returns the number of messages that clients have published here, and their size in bytes: headers and
-    /// payloads.
-    pub fn published(&self) -> (u64, u64) {
-        self.published
+    /// Returns the number of messages that clients have published here.
+    pub fn in_msgs(&self) -> u64 {
+        self.in_msgs
+    }
+
+    /// Returns the size of their headers and payloads, in bytes.
+    pub fn in_bytes(&self) -> u64 {
+        self.in_bytes
     }
 
     /// Tells the clients that understand a later `INFO` which servers the cluster has now.
@@ -281,8 +284,8 @@ impl Clients {
         let size = message.size();
         client.pings_out = 0;
         client.active = cx.now();
-        self.published.0 += 1;
-        self.published.1 += size as u64;
+        self.in_msgs += 1;
+        self.in_bytes += size as u64;
         let options = &client.options;
         if size > self.config.settings.max_payload {
             let traced = Some(TOO_LARGE.to_owned());

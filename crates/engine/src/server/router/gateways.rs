@@ -235,7 +235,8 @@ impl Router {
     pub(crate) fn handle_gateway_op(
         &mut self,
         cx: &mut Context<'_>,
-        (conn, peer): (ConnId, ProcId),
+        conn: ConnId,
+        peer: ProcId,
         op: GatewayOp,
     ) -> Vec<Change> {
         let cluster = Arc::clone(self.config.cluster_of(peer));

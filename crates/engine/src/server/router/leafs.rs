@@ -274,7 +274,8 @@ pub(super) fn send_leaf(
     conn: ConnId,
     to: &Subject,
     message: Message,
-    (plain, queues): (bool, Vec<Subject>),
+    plain: bool,
+    queues: Vec<Subject>,
 ) {
     let to = (*to != message.subject).then(|| Arc::clone(to));
     cx.send(conn, Frame::Leaf(LeafOp::Message { message, to, queues, plain }));

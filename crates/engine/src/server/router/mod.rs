@@ -213,7 +213,8 @@ impl Router {
         cx: &mut Context<'_>,
         conn: ConnId,
         peer: ProcId,
-        (port, dialled): (Port, bool),
+        port: Port,
+        dialled: bool,
     ) -> Vec<Change> {
         match port {
             ROUTE_PORT => return self.routes.opened(cx, conn, peer),

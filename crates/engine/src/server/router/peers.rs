@@ -43,7 +43,9 @@ impl Routes {
         before.iter().for_each(|server| self.disconnected(now, *server));
         self.away.retain(|server, _| !connected.contains(server));
         // One that has stopped and is still connected runs no JetStream, like a lame duck.
-        stopped.iter().for_each(|server| self.on_peer_shutdown(now, *server, connected.contains(server)));
+        stopped
+            .iter()
+            .for_each(|server| self.on_peer_shutdown(now, *server, connected.contains(server)));
     }
 
     pub(super) fn has_announced_shutdown(&self, peer: ProcId) -> bool {
@@ -70,7 +72,9 @@ impl Routes {
 
     /// Returns whether a server is this one, or is reached over a route or a gateway.
     pub(super) fn is_reachable(&self, peer: ProcId) -> bool {
-        peer == self.me || self.all.contains_key(&peer) || self.gateways.connection_to(peer).is_some()
+        peer == self.me
+            || self.all.contains_key(&peer)
+            || self.gateways.connection_to(peer).is_some()
     }
 
     /// Returns whether a server is this one, or is reachable and not in lame duck mode.

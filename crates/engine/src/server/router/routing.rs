@@ -68,8 +68,10 @@ pub(crate) struct Routing<'a> {
     /// has chosen them.
     chosen: Option<(&'a [Subject], bool)>,
     interested: Arc<Subscribers<Target>>,
-    /// The numbers of plain subscriptions and queue groups that were looked at.
-    seen: (usize, usize),
+    /// The index of the next plain subscriber.
+    next_plain: usize,
+    /// The index of the next queue group.
+    next_queue: usize,
     /// The leaf connections that do not carry the subject.
     closed: Vec<ConnId>,
     forwards: Forwards,
@@ -78,7 +80,16 @@ pub(crate) struct Routing<'a> {
 impl Routing<'_> {
     /// Returns the next recipient on this server.
     pub(crate) fn next(&mut self, router: &Router, rng: &mut Rng) -> Option<&Target> {
-        let Self { origin, is_mapped, chosen, interested, seen, closed, forwards } = self;
+        let Self {
+            origin,
+            is_mapped,
+            chosen,
+            interested,
+            next_plain,
+            next_queue,
+            closed,
+            forwards,
+        } = self;
         let origin = *origin;
         let is_mapped = *is_mapped;
         let may_route = |target: &Target| match target {
@@ -86,8 +97,8 @@ impl Routing<'_> {
             target => router.may_route(target, origin, is_mapped),
         };
         let plain = if chosen.is_none_or(|(_, plain)| plain) { &interested.plain[..] } else { &[] };
-        while let Some(target) = plain.get(seen.0) {
-            seen.0 += 1;
+        while let Some(target) = plain.get(*next_plain) {
+            *next_plain += 1;
             if !may_route(target) {
                 continue;
             }
@@ -96,8 +107,8 @@ impl Routing<'_> {
                 None => return Some(target),
             }
         }
-        while let Some((queue, members)) = interested.queues.get(seen.1) {
-            seen.1 += 1;
+        while let Some((queue, members)) = interested.queues.get(*next_queue) {
+            *next_queue += 1;
             if chosen.is_some_and(|(queues, _)| !queues.contains(queue)) {
                 continue;
             }
@@ -167,9 +178,17 @@ impl Router {
             _ => origin.chosen(),
         };
         let is_mapped = *is_mapped;
-        let seen = (0, 0);
         let forwards = Forwards::default();
-        Some(Routing { origin, is_mapped, chosen, interested, seen, closed, forwards })
+        Some(Routing {
+            origin,
+            is_mapped,
+            chosen,
+            interested,
+            next_plain: 0,
+            next_queue: 0,
+            closed,
+            forwards,
+        })
     }
 
     /// Forwards a message to other servers, after all recipients here. Returns their number.
@@ -178,7 +197,8 @@ impl Router {
         cx: &mut Context<'_>,
         wall: Time,
         Routing { origin, forwards: Forwards { routes, leafs, gateways }, .. }: Routing<'_>,
-        (to, message): (&Subject, &Message),
+        to: &Subject,
+        message: &Message,
         trace: &mut Traced,
     ) -> usize {
         let count = routes.len() + leafs.len() + gateways.len();
@@ -194,7 +214,7 @@ impl Router {
         }
         for (conn, Forward { plain, queues }) in leafs {
             let message = self.with_hop(wall, trace, &Target::Leaf(conn), message);
-            send_leaf(cx, conn, to, message, (plain, queues));
+            send_leaf(cx, conn, to, message, plain, queues);
         }
         for (cluster, Forward { plain, queues }) in gateways {
             let Some(out) = self.routes.gateways.outbound.get(&cluster) else { continue };

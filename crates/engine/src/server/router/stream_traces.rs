@@ -14,8 +14,6 @@ const WAITING: usize = 100;
 
 /// The error with which a server, or a stream without other replicas, rejects a large message.
 pub(super) const TOO_LARGE: &str = "maximum payload exceeded";
-/// The error code of a stream that is full.
-const FULL: u16 = 10077;
 
 /// The traces that wait until a stream has accepted or rejected their message.
 #[derive(Debug, Clone, Default)]
@@ -96,13 +94,16 @@ impl Traces {
                 error = Some("msgid is duplicate".to_owned());
             }
             // Whether there is room is only checked when a message is really stored.
-            PublishDecision::Refused { error: why, .. } if only && why.err_code == FULL => {
+            PublishDecision::Refused { error: why, .. }
+                if only && why.err_code == ApiError::STORE_FAILED_CODE =>
+            {
                 subject = Some(&message.subject);
             }
             PublishDecision::Refused { error: why, .. } => {
                 proceeds = true;
                 error = Some(trace_error_text(why, message, next.map(|_| &*waiting.stream)));
-                subject = Some(&message.subject).filter(|_| why.err_code == FULL && next.is_none());
+                subject = Some(&message.subject)
+                    .filter(|_| why.err_code == ApiError::STORE_FAILED_CODE && next.is_none());
             }
             _ => {}
         }
@@ -132,15 +133,15 @@ fn trace_error_text(error: &ApiError, message: &Message, replicated: Option<&str
     let found = text.split_once(": ").map_or("", |(_, found)| found);
     let wanted = |header| message.header(header).unwrap_or_default();
     match error.err_code {
-        10054 => match replicated {
+        code if code == ApiError::MESSAGE_TOO_LARGE.err_code => match replicated {
             Some(stream) => format!("JetStream message size exceeds limits for '$G > {stream}'"),
             None => TOO_LARGE.to_owned(),
         },
-        10070 => {
+        ApiError::WRONG_LAST_MSG_ID_CODE => {
             let wanted = wanted("Nats-Expected-Last-Msg-Id");
             format!("last msgid mismatch: \"{wanted}\" vs \"{found}\"")
         }
-        10071 => {
+        ApiError::WRONG_LAST_SEQUENCE_CODE => {
             let of_subject = wanted(LAST_SUBJECT_SEQUENCE);
             let (what, wanted) = match of_subject {
                 "" => ("", wanted("Nats-Expected-Last-Sequence")),
@@ -148,8 +149,9 @@ fn trace_error_text(error: &ApiError, message: &Message, replicated: Option<&str
             };
             format!("last sequence{what} mismatch: {wanted} vs {found}")
         }
-        10166 => "message TTL disabled".to_owned(),
-        10060 | FULL | 10111 => text.to_owned(),
+        code if code == ApiError::TTL_DISABLED.err_code => "message TTL disabled".to_owned(),
+        code if code == ApiError::STREAM_NOT_MATCH.err_code => text.to_owned(),
+        ApiError::STORE_FAILED_CODE | ApiError::ROLLUP_FAILED_CODE => text.to_owned(),
         _ => error.to_string(),
     }
 }

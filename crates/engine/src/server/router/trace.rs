@@ -38,7 +38,12 @@ pub(crate) struct Trace {
 
 /// The other end of a connection in a trace: its kind, which is a client (0), a route (1), a gateway (2)
 /// or a leaf link (4); the connection's number, and a name.
-type End = (Option<u32>, Option<u64>, Option<Arc<str>>);
+#[derive(Default)]
+struct End {
+    kind: Option<u32>,
+    cid: Option<u64>,
+    name: Option<Arc<str>>,
+}
 
 /// A message that is traced, or none.
 pub(crate) type Traced = Option<Box<Trace>>;
@@ -92,7 +97,7 @@ impl Router {
         let Some(headers) = &message.headers else { return Ok(None) };
         let dest = headers.get(TRACE_DEST).map(str::trim_end);
         let Some(dest) = dest.filter(|dest| *dest != TRACE_DISABLED) else { return Ok(None) };
-        let (kind, cid, name) = match origin {
+        let End { kind, cid, name } = match origin {
             Origin::Client { conn, .. } => self.client_end(conn),
             Origin::Route { from, .. } => self.link_end(&Target::Route(from)),
             Origin::Leaf { conn, .. } => self.link_end(&Target::Leaf(conn)),
@@ -131,28 +136,32 @@ impl Router {
     fn client_end(&self, conn: ConnId) -> End {
         let client = self.clients.get(&conn);
         let name = client.and_then(|client| client.options.name.as_deref()).map(Into::into);
-        (Some(0), client.map(|client| client.id), name)
+        End { kind: Some(0), cid: client.map(|client| client.id), name }
     }
 
     fn gateway_end(&self, conn: ConnId, peer: ProcId) -> End {
-        (Some(2), Some(conn.0), Some(self.config.member_name(peer).into()))
+        End { kind: Some(2), cid: Some(conn.0), name: Some(self.config.member_name(peer).into()) }
     }
 
     fn link_end(&self, target: &Target) -> End {
         match target {
             Target::Route(peer) => {
                 let conn = self.routes.all.get(peer).map(|route| route.conn.0);
-                (Some(1), conn, Some(self.config.member_name(*peer).into()))
+                End { kind: Some(1), cid: conn, name: Some(self.config.member_name(*peer).into()) }
             }
             Target::Leaf(conn) => {
                 let leaf = self.leafs.get(conn);
-                (Some(4), Some(conn.0), leaf.map(|leaf| Arc::clone(&leaf.name)))
+                End {
+                    kind: Some(4),
+                    cid: Some(conn.0),
+                    name: leaf.map(|leaf| Arc::clone(&leaf.name)),
+                }
             }
             Target::Gateway(cluster) => {
                 let out = self.routes.gateways.outbound.get(cluster);
-                out.map_or((None, None, None), |out| self.gateway_end(out.conn, out.peer))
+                out.map_or(End::default(), |out| self.gateway_end(out.conn, out.peer))
             }
-            _ => (None, None, None),
+            _ => End::default(),
         }
     }
 
@@ -168,7 +177,7 @@ impl Router {
         let trace = trace.as_mut()?;
         trace.hops += 1;
         let hop: Arc<str> = format!("{}{}", trace.way, trace.hops).into();
-        let (kind, cid, name) = self.link_end(target);
+        let End { kind, cid, name } = self.link_end(target);
         trace.steps.push(TraceStep {
             kind,
             cid,
@@ -220,7 +229,7 @@ impl Router {
                 let client = self.clients.get(conn);
                 let sub = client.and_then(|client| client.subs.get(sid));
                 trace.to.extend(client.filter(|_| !is_own_echo).map(|client| client.peer));
-                let (kind, cid, name) = self.client_end(*conn);
+                let End { kind, cid, name } = self.client_end(*conn);
                 let error = is_own_echo.then_some("Not delivered because of no echo");
                 trace.steps.push(TraceStep {
                     kind,

@@ -43,7 +43,8 @@ impl Transfers {
         &mut self,
         server: &mut ServerParts<'_>,
         config: Arc<StreamConfig>,
-        (requester, asker): (&Requester, Option<ConnId>),
+        requester: &Requester,
+        asker: Option<ConnId>,
     ) {
         let name: Arc<str> = config.name.as_str().into();
         let key: Subject =
@@ -183,7 +184,7 @@ mod tests {
         let mut effects = Effects::new();
         let requester = Requester { server: ProcId(0), reply: "r".into() };
         let server = &mut ServerParts { cx: &mut cx, cluster, streams, effects: &mut effects };
-        transfers.receive(server, Arc::default(), (&requester, None));
+        transfers.receive(server, Arc::default(), &requester, None);
         let key = transfers.receivings.keys().next().cloned().expect("a transfer");
         let chunk = Message::new(Arc::clone(&key), "abc");
         let acknowledged = chunk.clone().with_reply("ack");

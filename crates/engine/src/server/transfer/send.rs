@@ -89,9 +89,11 @@ impl Transfers {
     pub(in crate::server) fn send(
         &mut self,
         server: &mut ServerParts<'_>,
-        (hosted, consumers): (&HostedStream, &[SavedConsumer]),
+        hosted: &HostedStream,
+        consumers: &[SavedConsumer],
         request: &SnapshotRequest,
-        (requester, asker): (&Requester, Option<ConnId>),
+        requester: &Requester,
+        asker: Option<ConnId>,
     ) {
         let mut info = hosted.info(server.cx.now(), server.cluster);
         remove_version(&mut Arc::make_mut(&mut info.config).metadata);

@@ -90,7 +90,8 @@ impl World {
         }
         let specs = &mut Arc::make_mut(&mut self.topology).clients;
         if let Some(spec) = specs.iter_mut().find(|spec| spec.name == name) {
-            (spec.cluster, spec.server) = (cluster, None);
+            spec.cluster = cluster;
+            spec.server = None;
         }
     }
 

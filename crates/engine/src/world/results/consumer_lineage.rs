@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::consumer::Consumer;
+use crate::jetstream::store::StoredId;
 use crate::kernel::{ProcId, ProcState, Time};
 use crate::world::World;
 
@@ -28,6 +29,14 @@ struct Member {
     start: u64,
 }
 
+/// A worker's use of a consumer.
+pub(super) struct Work {
+    pub(super) worker: ProcId,
+    pub(super) consumer: ConsumerKey,
+    /// The sequence that it works on; `None` if it only asks for messages.
+    pub(super) seq: Option<u64>,
+}
+
 /// The consumers of workers. They change rarely, so clones share them.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ConsumerLineages {
@@ -39,14 +48,12 @@ pub(super) struct ConsumerLineages {
 }
 
 /// Returns the latest state of a consumer on a running server.
-fn running<'a>(
-    world: &'a World,
-    ((jetstream, stream), name): &ConsumerKey,
-) -> Option<&'a Consumer> {
-    let up = world
-        .servers()
-        .filter(|(id, state, _)| *state == ProcState::Up && world.jetstream_of(*id) == *jetstream);
-    let hosted = up.filter_map(|(.., server)| server.stream(stream)?.consumers.get(name));
+fn running<'a>(world: &'a World, key: &ConsumerKey) -> Option<&'a Consumer> {
+    let up = world.servers().filter(|(id, state, _)| {
+        *state == ProcState::Up && world.jetstream_of(*id) == key.stream.jetstream
+    });
+    let hosted =
+        up.filter_map(|(.., server)| server.stream(&key.stream.name)?.consumers.get(&key.name));
     hosted.max_by_key(|one| (one.consumer.created(), one.leading)).map(|one| &one.consumer)
 }
 
@@ -55,7 +62,8 @@ fn mirrors(world: &World, failovers: &Failovers, stream: &StreamKey, origin: &St
     let mirror = replica(world, stream).and_then(|stream| stream.config().mirror.as_ref());
     failovers.origins_of(stream).any(|former| former == origin)
         || mirror.is_some_and(|mirror| {
-            *mirror.name == *origin.1 && world.origin_jetstream(stream.0, mirror) == Some(origin.0)
+            *mirror.name == *origin.name
+                && world.origin_jetstream(stream.jetstream, mirror) == Some(origin.jetstream)
         })
 }
 
@@ -65,31 +73,39 @@ impl ConsumerLineages {
         self.members.get(consumer).map(|member| member.membership)
     }
 
-    /// Records that a worker asks a consumer for messages, or works on this sequence from it.
+    /// Records that a worker asks a consumer for messages, or works on one from it.
     pub(super) fn read_work(
         &mut self,
-        (world, messages, placements, failovers): (&World, &mut Messages, &Placements, &Failovers),
-        (worker, key): (ProcId, ConsumerKey),
-        seq: Option<u64>,
+        world: &World,
+        messages: &mut Messages,
+        placements: &Placements,
+        failovers: &Failovers,
+        work: Work,
     ) {
+        let Work { worker, consumer: key, seq } = work;
         let Some(consumer) = running(world, &key) else { return };
         let created = consumer.created();
         let last = self.last.get(&worker);
         if last.is_some_and(|(last, member)| *last == key && member.created == created) {
             return;
         }
-        let (stream, name) = &key;
-        let is_related = |(other, _): &ConsumerKey, member: &Member| match other == stream {
-            // A consumer that took over is replaced, to start elsewhere.
-            true => member.membership.lineage != member.membership.consumer,
-            false => {
-                mirrors(world, failovers, stream, other) || mirrors(world, failovers, other, stream)
+        let ConsumerKey { stream, name } = &key;
+        let is_related = |ConsumerKey { stream: other, .. }: &ConsumerKey, member: &Member| {
+            match other == stream {
+                // A consumer that took over is replaced, to start elsewhere.
+                true => member.membership.lineage != member.membership.consumer,
+                false => {
+                    mirrors(world, failovers, stream, other)
+                        || mirrors(world, failovers, other, stream)
+                }
             }
         };
         let known = self.members.get(&key).filter(|member| member.created == created).copied();
         let namesake = || {
             let mut origins = failovers.origins_of(stream).filter(|_| known.is_none());
-            origins.find_map(|origin| self.members.get(&(origin.clone(), Arc::clone(name))))
+            origins.find_map(|origin| {
+                self.members.get(&ConsumerKey { stream: origin.clone(), name: Arc::clone(name) })
+            })
         };
         let before = last.filter(|(last, member)| is_related(last, member));
         let before = before.map(|(_, member)| member).or_else(namesake).copied();
@@ -100,15 +116,20 @@ impl ConsumerLineages {
             let membership = Membership { lineage: self.next, consumer: self.next };
             Member { membership, created, start: next }
         });
-        if let Some(before) = before.filter(|one| one.membership.lineage != member.membership.lineage) {
-            (member.membership.lineage, member.start) = (before.membership.lineage, before.start);
+        if let Some(before) =
+            before.filter(|one| one.membership.lineage != member.membership.lineage)
+        {
+            member.membership.lineage = before.membership.lineage;
+            member.start = before.start;
             let stored = replica(world, stream)
                 .into_iter()
                 .flat_map(|one| one.store().iter_from(member.start));
             for passed in
                 stored.take_while(|one| one.seq < next).filter(|one| consumer.matches(&one.subject))
             {
-                if let Some(id) = placements.get(stream, (passed.seq, passed.at)) {
+                if let Some(id) =
+                    placements.get(stream, StoredId { seq: passed.seq, at: passed.at })
+                {
                     messages
                         .update(id, |message| message.skip(member.membership, Moment::of(world)));
                 }

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Promotion, Stream};
 use crate::kernel::Time;
 use crate::nats::api::StreamSource;
@@ -80,12 +81,15 @@ impl<'a> Divergence<'a> {
     }
 
     fn message(&self, side: &Side<'_>, seq: u64) -> Option<MessageId> {
-        self.placements.get(side.key, (seq, side.stream.store().get(seq)?.at))
+        self.placements.get(side.key, StoredId { seq, at: side.stream.store().get(seq)?.at })
     }
 }
 
 /// Returns the best replica of a stream.
-pub(super) fn replica<'a>(world: &'a World, (jetstream, name): &StreamKey) -> Option<&'a Stream> {
+pub(super) fn replica<'a>(
+    world: &'a World,
+    StreamKey { jetstream, name }: &StreamKey,
+) -> Option<&'a Stream> {
     Some(world.stream(*jetstream, name)?.best()?.stream)
 }
 
@@ -127,7 +131,9 @@ impl Failovers {
     /// Reads a replica that has a new configuration, in case it is the first of a mirror to be promoted.
     pub(super) fn read_config(
         &mut self,
-        (world, messages, placements): (&World, &mut Messages, &Placements),
+        world: &World,
+        messages: &mut Messages,
+        placements: &Placements,
         promoted: StreamKey,
         stream: &Stream,
     ) {
@@ -137,18 +143,19 @@ impl Failovers {
         let created = Some(stream.created());
         let is_known =
             self.0.iter().any(|one| one.promoted == promoted && one.created[1] == created);
-        let Some(jetstream) = world.origin_jetstream(promoted.0, mirror).filter(|_| !is_known)
+        let Some(jetstream) =
+            world.origin_jetstream(promoted.jetstream, mirror).filter(|_| !is_known)
         else {
             return;
         };
-        let origin: StreamKey = (jetstream, mirror.name.as_str().into());
+        let origin = StreamKey { jetstream, name: mirror.name.as_str().into() };
         let shared = *shared;
         let moment = Moment::of(world);
         // The record, not the origin, says what is missing: the origin's disks may be lost.
         for (id, message) in placements.after(&origin, shared) {
             let is_missing = messages.get(message).is_some_and(|message| {
                 let mut places = message.placements.iter();
-                is_wanted(mirror, id.0, &message.subject)
+                is_wanted(mirror, id.seq, &message.subject)
                     && places.any(|at| at.stream == origin && at.id == id && !at.is_removed)
             });
             if is_missing {
@@ -163,9 +170,12 @@ impl Failovers {
     /// promoted stream that takes the same subject may never get the message.
     pub(super) fn stored(
         &self,
-        (world, messages): (&World, &mut Messages),
-        (key, stream): (&StreamKey, &Stream),
-        (id, subject): (MessageId, &str),
+        world: &World,
+        messages: &mut Messages,
+        key: &StreamKey,
+        stream: &Stream,
+        id: MessageId,
+        subject: &str,
     ) {
         let is_origin =
             |one: &&Failover| one.origin == *key && one.created[0] == Some(stream.created());
@@ -187,7 +197,7 @@ impl Failovers {
         placements: &'a Placements,
     ) -> Vec<Divergence<'a>> {
         let side = |key: &'a StreamKey, created: Option<Time>| {
-            let view = world.stream(key.0, &key.1)?;
+            let view = world.stream(key.jetstream, &key.name)?;
             let stream = Some(view.best()?.stream).filter(|one| Some(one.created()) == created)?;
             Some(Side { cluster: view.cluster, name: view.name, key, stream })
         };

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::jetstream::raft::EntryData;
+use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{ProcId, ProcState, Time};
 use crate::server::GroupEntry;
@@ -41,12 +42,15 @@ impl World {
     pub fn acked_messages(&self) -> Vec<AckedMessage> {
         let acked = |message: &TrackedMessage| {
             let acked_as = message.acked_as.as_ref()?;
-            let is_it =
-                |place: &&Placement| place.stream.1 == acked_as.stream && place.id.0 == acked_as.seq;
+            let is_it = |place: &&Placement| {
+                place.stream.name == acked_as.stream && place.id.seq == acked_as.seq
+            };
             let placement = message.originals().find(is_it);
             let publisher = || Some(self.jetstream_of(self.process(message.client.as_deref()?)?));
             Some(AckedMessage {
-                cluster: placement.map(|placement| placement.stream.0).or_else(publisher)?,
+                cluster: placement
+                    .map(|placement| placement.stream.jetstream)
+                    .or_else(publisher)?,
                 stream: Arc::clone(&acked_as.stream),
                 seq: acked_as.seq,
                 text: String::from_utf8_lossy(&message.excerpt).into_owned(),
@@ -87,14 +91,18 @@ pub(super) fn missing(world: &World, record: &Record) -> (Vec<MessageId>, Vec<Me
     if !record.has_crashed && world.servers().all(|(server, ..)| is_reachable(world, server)) {
         return (lost, unreachable);
     }
-    let key = |view: &StreamView<'_>| (view.jetstream, Arc::clone(view.name));
+    let key = |view: &StreamView<'_>| StreamKey {
+        jetstream: view.jetstream,
+        name: Arc::clone(view.name),
+    };
     let views = world.streams();
     let streams: BTreeMap<StreamKey, Holders<'_>> =
         views.iter().map(|view| (key(view), Holders::of(world, view))).collect();
     for (id, message) in record.messages.iter().filter(|(_, message)| should_exist(message)) {
         let mut best = MessageLocation::Nowhere;
         for placement in &message.placements {
-            let stream = streams.get(&placement.stream).filter(|_| best != MessageLocation::Reachable);
+            let stream =
+                streams.get(&placement.stream).filter(|_| best != MessageLocation::Reachable);
             best = stream.map_or(best, |stream| best.max(stream.find(placement, message.payload)));
         }
         match best {
@@ -144,7 +152,7 @@ impl<'a> Holders<'a> {
     }
 
     fn find(&self, placement: &Placement, payload: u64) -> MessageLocation {
-        let (seq, at) = placement.id;
+        let StoredId { seq, at } = placement.id;
         // If the leader has another message there, a replica that still has this one is out of date.
         if self
             .leader

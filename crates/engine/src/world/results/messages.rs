@@ -17,10 +17,22 @@ const RECENT: u64 = 10_000;
 
 /// The number of a message, in the order of their first publishes.
 pub(super) type MessageId = u64;
-/// A stream: its JetStream (`World::jetstream_of`), and its name.
-pub(super) type StreamKey = (usize, Arc<str>);
-/// A consumer: its stream, and its name.
-pub(super) type ConsumerKey = (StreamKey, Arc<str>);
+
+/// Identifies a stream in a world.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct StreamKey {
+    /// The index of its JetStream, from [`World::jetstream_of`].
+    pub jetstream: usize,
+    /// Unique within that JetStream.
+    pub name: Arc<str>,
+}
+
+/// Identifies a consumer in a world.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct ConsumerKey {
+    pub(super) stream: StreamKey,
+    pub(super) name: Arc<str>,
+}
 
 /// A place in the history of a world.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
@@ -47,7 +59,7 @@ pub enum Outcome {
 /// A sequence of a stream under which a message was stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Placement {
-    /// The stream's JetStream (`World::jetstream_of`), and the stream's name.
+    /// The stream that stored it.
     pub stream: StreamKey,
     /// The sequence, with the time that the stream gave the message.
     pub id: StoredId,
@@ -200,7 +212,8 @@ impl TrackedMessage {
     /// Adds the outcome of a try.
     pub(super) fn add_outcome(&mut self, outcome: Outcome, moment: Moment) {
         if outcome.rank() > self.outcome.rank() {
-            (self.outcome, self.answered) = (outcome, moment);
+            self.outcome = outcome;
+            self.answered = moment;
         }
     }
 

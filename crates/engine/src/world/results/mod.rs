@@ -13,10 +13,12 @@
 //!
 //! Equal payloads alone do not: two equal publishes that were both acknowledged are two messages.
 
+mod consumer_lineage;
 mod count;
 mod failovers;
 mod faults;
 mod gauges;
+mod message_locations;
 mod messages;
 mod outages;
 mod placements;
@@ -25,9 +27,7 @@ mod publishes;
 mod record;
 mod series;
 mod subjects;
-mod consumer_lineage;
 mod waits;
-mod message_locations;
 
 use std::sync::Arc;
 
@@ -40,11 +40,11 @@ use series::Buckets;
 pub use count::Count;
 pub use failovers::{Divergence, Side};
 pub use faults::FaultSpan;
-pub use messages::{Moment, Outcome, Placement, TrackedMessage};
+pub use message_locations::AckedMessage;
+pub use messages::{Moment, Outcome, Placement, StreamKey, TrackedMessage};
 pub use outages::Outage;
 pub(super) use record::Record;
 pub use series::Measure;
-pub use message_locations::AckedMessage;
 
 /// The number of the latest messages among which those of an application are searched.
 const LATEST: usize = 200;
@@ -201,8 +201,10 @@ impl World {
     /// Returns whether the first failover between two streams, each given by cluster and name, went from
     /// `home` to `other`. They may have been deleted and created again since.
     pub fn is_home_of(&self, home: (usize, &str), other: (usize, &str)) -> bool {
-        let [home, other] =
-            [home, other].map(|(at, name)| (self.topology().jetstream_of(at), name.into()));
+        let [home, other] = [home, other].map(|(at, name)| StreamKey {
+            jetstream: self.topology().jetstream_of(at),
+            name: name.into(),
+        });
         self.record.as_ref().is_some_and(|record| record.failovers.began_at(&home, &other))
     }
 
@@ -217,7 +219,7 @@ impl World {
     /// consumer. Costs nothing unless some message is repeated.
     pub fn is_repeated_at(&self, at: Time, stream: &str, seq: u64) -> bool {
         let Some(Record { messages, .. }) = self.record.as_deref() else { return false };
-        let is_it = |place: &Placement| *place.stream.1 == *stream && place.id.0 == seq;
+        let is_it = |place: &Placement| *place.stream.name == *stream && place.id.seq == seq;
         messages.total(Count::Repeated) > 0
             && messages.newest_first().any(|message| {
                 message.placements.iter().any(is_it)
@@ -239,10 +241,10 @@ impl World {
             let stream = &message.second_placement()?.stream;
             let own = message.placements.iter().filter(|placement| placement.stream == *stream);
             let current = own.filter(|placement| !record.placements.is_replaced(placement));
-            let mut seqs: Vec<u64> = current.map(|placement| placement.id.0).collect();
+            let mut seqs: Vec<u64> = current.map(|placement| placement.id.seq).collect();
             seqs.sort_unstable();
-            let cluster = stream.0;
-            let stream = Arc::clone(&stream.1);
+            let cluster = stream.jetstream;
+            let stream = Arc::clone(&stream.name);
             (seqs.len() > 1).then_some(Duplicate { cluster, stream, seqs })
         };
         record.messages.stored_twice().filter_map(duplicate).collect()

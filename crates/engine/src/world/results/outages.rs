@@ -54,7 +54,8 @@ impl Outages {
         match self.open.get_mut(&publisher) {
             // A later publish can fail first: "no responders" comes sooner than a timeout.
             Some(outage) if sent.at <= outage.to + PAUSE => {
-                (outage.from, outage.to) = (outage.from.min(sent), now);
+                outage.from = outage.from.min(sent);
+                outage.to = now;
             }
             _ => {
                 let (client, stream) = publisher.clone();
@@ -69,7 +70,8 @@ impl Outages {
     pub(super) fn answered(&mut self, publisher: Publisher, sent: Time, now: Time) {
         let mut outage = self.open.remove(&publisher);
         if let Some(outage) = outage.as_mut().filter(|outage| sent <= outage.to + PAUSE) {
-            (outage.to, outage.is_over) = (now, true);
+            outage.to = now;
+            outage.is_over = true;
         }
         self.end(outage);
         self.last_answers.insert(publisher, now);

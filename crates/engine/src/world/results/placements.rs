@@ -30,8 +30,9 @@ impl Placements {
 
     /// Returns the message that a stream stored last under a sequence, up to a time.
     fn latest(&self, stream: &StreamKey, seq: u64, until: Time) -> Option<(StoredId, MessageId)> {
-        let (id, message) = self.streams.get(stream)?.iter_back_from(&(seq, until)).next()?;
-        (id.0 == seq).then_some((*id, *message))
+        let (id, message) =
+            self.streams.get(stream)?.iter_back_from(&StoredId { seq, at: until }).next()?;
+        (id.seq == seq).then_some((*id, *message))
     }
 
     /// Returns the messages that a stream has stored after a sequence.
@@ -40,14 +41,14 @@ impl Placements {
         stream: &StreamKey,
         seq: u64,
     ) -> impl Iterator<Item = (StoredId, MessageId)> {
-        let from = (seq.saturating_add(1), Time::ZERO);
+        let from = StoredId { seq: seq.saturating_add(1), at: Time::ZERO };
         let later = self.streams.get(stream).into_iter().flat_map(move |all| all.iter_from(&from));
         later.map(|(id, message)| (*id, *message))
     }
 
     /// Returns whether the stream has used the sequence again, for another message.
     pub(super) fn is_replaced(&self, placement: &Placement) -> bool {
-        let latest = self.latest(&placement.stream, placement.id.0, Time::MAX);
+        let latest = self.latest(&placement.stream, placement.id.seq, Time::MAX);
         latest.is_some_and(|(id, _)| id != placement.id)
     }
 
@@ -55,14 +56,19 @@ impl Placements {
     pub(super) fn original_of(
         &self,
         world: &World,
-        (cluster, config): (usize, &StreamConfig),
+        cluster: usize,
+        config: &StreamConfig,
         seq: u64,
         Publication { message, at, .. }: &Publication,
     ) -> Option<MessageId> {
-        let origin =
-            |source| Some((world.origin_jetstream(cluster, source)?, source.name.as_str().into()));
+        let origin = |source| {
+            Some(StreamKey {
+                jetstream: world.origin_jetstream(cluster, source)?,
+                name: source.name.as_str().into(),
+            })
+        };
         if let Some(mirror) = &config.mirror {
-            return self.get(&origin(mirror)?, (seq, *at));
+            return self.get(&origin(mirror)?, StoredId { seq, at: *at });
         }
         let (id, position) = position_of(message.header("Nats-Stream-Source")?)?;
         let source = config.sources.iter().find(|source| source_id(source) == id)?;
@@ -82,7 +88,7 @@ impl Placements {
             message.placements.retain(|old| {
                 let is_gone =
                     || self.is_replaced(old) || old.is_removed && !old.is_copy && new.is_copy;
-                old.stream != new.stream || (old.id.0 < new.id.0 && !is_gone())
+                old.stream != new.stream || (old.id.seq < new.id.seq && !is_gone())
             });
             message.left_behind.take_if(|lacking| lacking.0 == new.stream);
             message.placements.reserve_exact(1);
@@ -116,17 +122,19 @@ impl Placements {
     /// Returns the stream and the message of a delivery. Streams of several clusters can have its name, and
     /// a mirror even has the same sequences and times; then it is the stream in the client's cluster.
     fn delivered(&self, delivery: &Delivery, cluster: usize) -> Option<(&StreamKey, MessageId)> {
-        let id = (delivery.stream_seq, delivery.stored);
-        let named = self.streams.iter().filter(|((_, name), _)| *name == delivery.stream);
+        let id = StoredId { seq: delivery.stream_seq, at: delivery.stored };
+        let named =
+            self.streams.iter().filter(|(StreamKey { name, .. }, _)| *name == delivery.stream);
         let found = named.filter_map(|(key, stream)| Some((key, *stream.get(&id)?)));
-        found.min_by_key(|(key, _)| key.0 != cluster)
+        found.min_by_key(|(key, _)| key.jetstream != cluster)
     }
 
     /// Reads a message that a server sends to a client in a cluster, in case a consumer delivers it.
     pub(super) fn read_delivery(
         &self,
         messages: &mut Messages,
-        (cluster, sent): (usize, &Message),
+        cluster: usize,
+        sent: &Message,
         moment: Moment,
     ) {
         let Some(delivery) = Delivery::of(sent) else { return };
@@ -135,7 +143,7 @@ impl Placements {
         if !is_again && messages.get(id).is_none_or(|message| message.acks.is_empty()) {
             return;
         }
-        let consumer = (stream.clone(), Arc::clone(&delivery.consumer));
+        let consumer = ConsumerKey { stream: stream.clone(), name: Arc::clone(&delivery.consumer) };
         messages.update(id, |message| {
             if is_again {
                 message.redeliveries = message.redeliveries.saturating_add(1);
@@ -153,7 +161,8 @@ impl Placements {
     pub(super) fn read_ack(
         &self,
         messages: &mut Messages,
-        (cluster, ack): (usize, &Message),
+        cluster: usize,
+        ack: &Message,
         membership: impl Fn(&ConsumerKey) -> Option<Membership>,
         moment: Moment,
     ) {
@@ -163,10 +172,12 @@ impl Placements {
         let Some(parsed) = Delivery::parse(&ack.subject) else { return };
         let Some((stream, id)) = self.delivered(&parsed, cluster) else { return };
         let delivery = Some(digest(&[ack.subject.as_bytes()]));
-        let consumer = (stream.clone(), parsed.consumer);
+        let consumer = ConsumerKey { stream: stream.clone(), name: parsed.consumer };
         let membership = membership(&consumer);
         messages.update(id, |message| {
-            message.skipped.take_if(|(lineage, _)| membership.is_some_and(|own| own.lineage == *lineage));
+            message
+                .skipped
+                .take_if(|(lineage, _)| membership.is_some_and(|own| own.lineage == *lineage));
             // The consumer of a mirror can have the same reply subjects as that of its origin.
             if message.acks.iter().all(|old| old.delivery != delivery || old.consumer != consumer) {
                 message.acks.reserve_exact(1);

@@ -12,7 +12,7 @@ use crate::nats::{Message, NO_RESPONDERS, Subject};
 use crate::world::World;
 
 use super::failovers::Failovers;
-use super::messages::{MessageId, Messages, AckedPosition, StreamKey, digest};
+use super::messages::{AckedPosition, MessageId, Messages, StreamKey, digest};
 use super::outages::Outages;
 use super::placements::Placements;
 use super::programs::{Awaited, SHORTEST_TIMEOUT, earliest_timeout};
@@ -108,8 +108,10 @@ impl Publishes {
     /// Reads a message that a client sends. `is_duplicate`: a fault sends the client's last frame again.
     pub(super) fn read_publish(
         &mut self,
-        (world, messages): (&World, &mut Messages),
-        (client, event): (ProcId, EventId),
+        world: &World,
+        messages: &mut Messages,
+        client: ProcId,
+        event: EventId,
         message: &Message,
         is_duplicate: bool,
     ) {
@@ -240,8 +242,11 @@ impl Publishes {
     /// is their first ack.
     pub(super) fn arrived(
         &mut self,
-        (messages, placements, failovers): (&mut Messages, &mut Placements, &Failovers),
-        (client, sent): (ProcId, EventId),
+        messages: &mut Messages,
+        placements: &mut Placements,
+        failovers: &Failovers,
+        client: ProcId,
+        sent: EventId,
         moment: Moment,
     ) -> Option<(Span, u64)> {
         let (reply, answer) = self.answers.remove(&sent)?;
@@ -264,7 +269,8 @@ impl Publishes {
         }
         self.outages.answered(attempt.publisher(), attempt.sent.at, moment.at);
         // A promoted mirror answers in place of its origin, which may have another name.
-        for (_, origin) in attempt.stored_in.iter().flat_map(|stream| failovers.origins_of(stream))
+        for StreamKey { name: origin, .. } in
+            attempt.stored_in.iter().flat_map(|stream| failovers.origins_of(stream))
         {
             let publisher = (Arc::clone(&attempt.name), Arc::clone(origin));
             self.outages.answered(publisher, attempt.sent.at, moment.at);
@@ -288,7 +294,8 @@ impl Publishes {
                 if promises {
                     let stream = ack.stream.as_str().into();
                     let seq = ack.seq;
-                    message.acked_as = Some(AckedPosition { stream, seq, payload: attempt.payload });
+                    message.acked_as =
+                        Some(AckedPosition { stream, seq, payload: attempt.payload });
                 }
             });
         }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use crate::client::user_program::ProgramNote;
 use crate::client::{self, Call};
+use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Publication;
 use crate::kernel::{DropReason, EventId, OneShotFault, ProcId, Time};
 use crate::nats::Message;
@@ -12,14 +13,14 @@ use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{self, Frame};
 use crate::world::{Event, EventKind, Input, NodeInput, Note, World};
 
+use super::consumer_lineage::{ConsumerLineages, Work};
 use super::failovers::Failovers;
 use super::faults::FaultSpans;
 use super::gauges::Gauges;
-use super::messages::{Messages, StreamKey};
+use super::messages::{ConsumerKey, Messages, StreamKey};
 use super::placements::Placements;
 use super::publishes::Publishes;
 use super::series::Buckets;
-use super::consumer_lineage::ConsumerLineages;
 use super::waits::Waits;
 use super::{Moment, Placement, TrackedMessage};
 
@@ -106,17 +107,13 @@ impl Record {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
                 if message.subject.starts_with("$JS.ACK.") {
                     let membership = |consumer: &_| self.lineages.membership(consumer);
-                    return placements.read_ack(
-                        messages,
-                        (jetstream(), message),
-                        membership,
-                        moment,
-                    );
+                    return placements.read_ack(messages, jetstream(), message, membership, moment);
                 }
-                let is_duplicate = event.cause.is_some_and(|cause| self.duplicate_faults.contains(&cause));
+                let is_duplicate =
+                    event.cause.is_some_and(|cause| self.duplicate_faults.contains(&cause));
                 self.duplicate_faults.retain(|set| Some(*set) != event.cause);
                 self.faults_changed |= is_duplicate;
-                publishes.read_publish((world, messages), (place, event.id), message, is_duplicate);
+                publishes.read_publish(world, messages, place, event.id, message, is_duplicate);
                 if world.program(place).is_some() {
                     self.waits.read_publish(world, &publishes.subjects, place, message);
                     self.read_pull(world, place, message);
@@ -124,13 +121,13 @@ impl Record {
             }
             EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), .. } => {
                 match message.reply {
-                    Some(_) => placements.read_delivery(messages, (jetstream(), message), moment),
+                    Some(_) => placements.read_delivery(messages, jetstream(), message, moment),
                     None => publishes.read_answer(event.id, message),
                 }
             }
             EventKind::Arrived { sent, .. } => {
                 if let Some((latency, count)) =
-                    publishes.arrived((messages, placements, failovers), (place, *sent), moment)
+                    publishes.arrived(messages, placements, failovers, place, *sent, moment)
                 {
                     self.buckets.add_acks(moment.at, latency, count);
                 }
@@ -143,13 +140,21 @@ impl Record {
                 publishes.client_ended(messages, placements, place, moment);
                 self.waits.client_ended(&mut publishes.outages, place, moment.at);
                 self.has_crashed |= world.server(place).is_some();
-                (self.changed_at, self.faults_changed) = (Some(moment.at), true);
+                self.changed_at = Some(moment.at);
+                self.faults_changed = true;
             }
-            EventKind::OneShotSet { one_shot: OneShotFault::Twice } => self.duplicate_faults.push(event.id),
+            EventKind::OneShotSet { one_shot: OneShotFault::Twice } => {
+                self.duplicate_faults.push(event.id)
+            }
             EventKind::Note(Note::Server(note)) => self.read_note(world, place, note),
             EventKind::Note(Note::Client(note)) => {
-                let record = (world, &publishes.subjects, &mut publishes.outages);
-                self.waits.read_note(record, place, note);
+                self.waits.read_note(
+                    world,
+                    &publishes.subjects,
+                    &mut publishes.outages,
+                    place,
+                    note,
+                );
                 self.read_work(world, place, note);
                 if matches!(note, client::Note::Program(ProgramNote::Done { .. })) {
                     self.read_turn(world, place, true);
@@ -163,7 +168,8 @@ impl Record {
     /// Reads a program's state after an input or the end of a fragment, in case it has stopped waiting.
     fn read_turn(&mut self, world: &World, process: ProcId, is_done: bool) {
         let Self { messages, publishes, placements, waits, .. } = self;
-        let (Some(program), moment) = (world.program(process), Moment::of(world)) else { return };
+        let Some(program) = world.program(process) else { return };
+        let moment = Moment::of(world);
         if program.is_busy(moment.at) {
             return;
         }
@@ -182,8 +188,15 @@ impl Record {
             return;
         };
         let Self { messages, placements, failovers, lineages, .. } = self;
-        let key = ((world.jetstream_of(program), stream.into()), consumer.into());
-        lineages.read_work((world, messages, placements, failovers), (program, key), None);
+        let stream = StreamKey { jetstream: world.jetstream_of(program), name: stream.into() };
+        let consumer = ConsumerKey { stream, name: consumer.into() };
+        lineages.read_work(
+            world,
+            messages,
+            placements,
+            failovers,
+            Work { worker: program, consumer, seq: None },
+        );
     }
 
     /// Reads a note of a client, in case it is a worker that turns to its consumer.
@@ -202,12 +215,20 @@ impl Record {
             _ => return,
         };
         let Self { messages, placements, failovers, lineages, .. } = self;
-        let key = ((world.jetstream_of(client), stream), consumer);
-        lineages.read_work((world, messages, placements, failovers), (client, key), seq);
+        let stream = StreamKey { jetstream: world.jetstream_of(client), name: stream };
+        let consumer = ConsumerKey { stream, name: consumer };
+        lineages.read_work(
+            world,
+            messages,
+            placements,
+            failovers,
+            Work { worker: client, consumer, seq },
+        );
     }
 
     fn read_note(&mut self, world: &World, server: ProcId, note: &server::Note) {
-        let key = |stream| (world.jetstream_of(server), Arc::clone(stream));
+        let key =
+            |stream| StreamKey { jetstream: world.jetstream_of(server), name: Arc::clone(stream) };
         if let server::Note::StreamCreated { stream }
         | server::Note::StreamRestored { stream, .. }
         | server::Note::StreamUpdated { stream }
@@ -216,14 +237,19 @@ impl Record {
             let assigned = world.server(server).and_then(|server| server.assignments().get(stream));
             self.publishes.subjects.set(key(stream), assigned.map(|assigned| &assigned.config));
             if let Some(hosted) = world.server(server).and_then(|server| server.stream(stream)) {
-                let record = (world, &mut self.messages, &self.placements);
-                self.failovers.read_config(record, key(stream), &hosted.stream);
+                self.failovers.read_config(
+                    world,
+                    &mut self.messages,
+                    &self.placements,
+                    key(stream),
+                    &hosted.stream,
+                );
             }
         }
         match note {
             server::Note::Stored { stream, seq, publication, .. }
             | server::Note::Unwanted { stream, seq, publication } => {
-                self.stored(world, server, (key(stream), *seq), publication);
+                self.stored(world, server, key(stream), *seq, publication);
             }
             server::Note::Removed { stream, messages, .. } => {
                 self.placements.remove(&mut self.messages, &key(stream), messages);
@@ -246,17 +272,24 @@ impl Record {
         &mut self,
         world: &World,
         server: ProcId,
-        (stream, seq): (StreamKey, u64),
+        stream: StreamKey,
+        seq: u64,
         publication: &Publication,
     ) {
-        let id = (seq, publication.at);
+        let id = StoredId { seq, at: publication.at };
         let moment = Moment::of(world);
         if self.placements.get(&stream, id).is_some() {
             return;
         }
-        let hosted = world.server(server).and_then(|server| server.stream(&stream.1));
+        let hosted = world.server(server).and_then(|server| server.stream(&stream.name));
         let original = hosted.and_then(|hosted| {
-            self.placements.original_of(world, (stream.0, hosted.stream.config()), seq, publication)
+            self.placements.original_of(
+                world,
+                stream.jetstream,
+                hosted.stream.config(),
+                seq,
+                publication,
+            )
         });
         let message = original
             .or_else(|| self.publishes.stored(&stream, &publication.message))
@@ -267,9 +300,15 @@ impl Record {
         let is_copy = original.is_some();
         let is_removed = !publication.wanted;
         if let Some(hosted) = hosted.filter(|_| !is_removed) {
-            let stream = (&stream, &hosted.stream);
             let subject = &*publication.message.subject;
-            self.failovers.stored((world, &mut self.messages), stream, (message, subject));
+            self.failovers.stored(
+                world,
+                &mut self.messages,
+                &stream,
+                &hosted.stream,
+                message,
+                subject,
+            );
         }
         self.placements.add(
             &mut self.messages,

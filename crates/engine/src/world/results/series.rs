@@ -43,8 +43,9 @@ pub(super) struct Buckets {
     start: Time,
     width: Span,
     buckets: CowMap<u64, Bucket>,
-    /// The sum of the latencies of all acks, and their number.
-    latencies: (Span, u64),
+    /// The sum of the latencies of all acks.
+    total_latency: Span,
+    ack_count: u64,
 }
 
 impl Measure {
@@ -77,7 +78,13 @@ impl Default for Buckets {
 
 impl Buckets {
     pub(super) fn starting(start: Time) -> Self {
-        Self { start, width: NARROWEST, buckets: CowMap::default(), latencies: (Span::ZERO, 0) }
+        Self {
+            start,
+            width: NARROWEST,
+            buckets: CowMap::default(),
+            total_latency: Span::ZERO,
+            ack_count: 0,
+        }
     }
 
     pub(super) const fn start(&self) -> Time {
@@ -89,7 +96,7 @@ impl Buckets {
     }
 
     pub(super) fn mean_latency(&self) -> Option<Span> {
-        self.latencies.0.0.checked_div(self.latencies.1).map(Span)
+        self.total_latency.0.checked_div(self.ack_count).map(Span)
     }
 
     /// Returns whether the gauges, which changed at one time, must be read before a step at another.
@@ -99,7 +106,8 @@ impl Buckets {
     }
 
     pub(super) fn add_acks(&mut self, at: Time, latency: Span, acks: u64) {
-        self.latencies = (self.latencies.0 + latency, self.latencies.1 + 1);
+        self.total_latency = self.total_latency + latency;
+        self.ack_count += 1;
         self.add(at, &Bucket { acks, slowest: Some(latency), gauges: None });
     }
 

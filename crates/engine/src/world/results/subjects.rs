@@ -29,8 +29,10 @@ impl Subjects {
         cluster: usize,
         subject: &str,
     ) -> Option<(&Arc<str>, &StreamConfig)> {
-        let nearest = self.streams_matching(subject).min_by_key(|((other, _), _)| *other != cluster);
-        nearest.map(|((_, name), config)| (name, &**config))
+        let nearest = self
+            .streams_matching(subject)
+            .min_by_key(|(StreamKey { jetstream: other, .. }, _)| *other != cluster);
+        nearest.map(|(StreamKey { name, .. }, config)| (name, &**config))
     }
 
     /// Returns whether the streams of several clusters take a subject.
@@ -39,7 +41,10 @@ impl Subjects {
     }
 
     /// Returns the streams that take a subject.
-    fn streams_matching(&self, subject: &str) -> impl Iterator<Item = (&StreamKey, &Arc<StreamConfig>)> {
+    fn streams_matching(
+        &self,
+        subject: &str,
+    ) -> impl Iterator<Item = (&StreamKey, &Arc<StreamConfig>)> {
         let subject = match subject.strip_prefix("$JS.") {
             // A bucket in another domain is written through that domain's API.
             Some(rest) => {

@@ -55,7 +55,9 @@ impl Waits {
     /// Reads a note of a client.
     pub(super) fn read_note(
         &mut self,
-        (world, subjects, outages): (&World, &Subjects, &mut Outages),
+        world: &World,
+        subjects: &Subjects,
+        outages: &mut Outages,
         client: ProcId,
         note: &Note,
     ) {

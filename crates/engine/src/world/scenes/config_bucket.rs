@@ -5,7 +5,7 @@ use crate::client::kv::{Bucket, Op, OpKind};
 use crate::client::{Behaviour, Call};
 use crate::kernel::Span;
 
-use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Topology, app, client, does};
+use super::{ClientSpec, FirstAction, FirstStep, Role, Scene, Topology, app, client, console_call};
 
 pub(super) const SCENE: Scene = Scene {
     name: "config-bucket",

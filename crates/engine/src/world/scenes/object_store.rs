@@ -3,7 +3,7 @@
 use crate::client::object::{BucketConfig, Content, ObjectMeta, Op, OpKind};
 use crate::client::{Call, Draft};
 
-use super::{FirstAction, FirstStep, Role, Scene, Topology, client, does};
+use super::{FirstAction, FirstStep, Role, Scene, Topology, client, console_call};
 
 pub(super) const SCENE: Scene = Scene {
     name: "object-store",

@@ -6,7 +6,8 @@ use crate::kernel::{LinkSpec, Span};
 use crate::world::{Cluster, ClusterLink};
 
 use super::{
-    ClientSpec, FirstAction, FirstStep, Role, Scene, Setup, Topology, api, app, client, does,
+    ClientSpec, FirstAction, FirstStep, Role, Scene, Setup, Topology, api, app, client,
+    console_call,
 };
 
 pub(super) const SCENE: Scene = Scene {

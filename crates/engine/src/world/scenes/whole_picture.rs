@@ -134,8 +134,8 @@ fn apps(region: &Region) -> Vec<ClientSpec> {
         ..Publisher::default()
     };
     let worker = |n: u32, server: &str| {
-        let does = Worker { processing: Span::secs(2), create: None, ..Worker::default() };
-        app(&format!("worker-{short}-{n}"), name, server, Behaviour::Worker(Box::new(does)))
+        let console_call = Worker { processing: Span::secs(2), create: None, ..Worker::default() };
+        app(&format!("worker-{short}-{n}"), name, server, Behaviour::Worker(Box::new(console_call)))
     };
     let config = KvApp { key: "db.>".to_owned(), ..KvApp::of(Job::Config) };
     let mut apps = vec![
@@ -299,5 +299,8 @@ fn bucket(cluster: &str, config: Bucket) -> Setup {
     let config = Some(Box::new(Bucket { replicas: 3, direct: true, ..config }));
     // As the nats command does: the Python client does not know mirrored buckets.
     let dialect = Dialect::Go;
-    setup_call(cluster, Call::Kv(Box::new(Op { config, dialect, ..Op::new(OpKind::Add, "config") })))
+    setup_call(
+        cluster,
+        Call::Kv(Box::new(Op { config, dialect, ..Op::new(OpKind::Add, "config") })),
+    )
 }

@@ -79,7 +79,7 @@ pub(super) fn check(topology: &Topology) -> Result<(), TopologyError> {
     let mut domains = BTreeMap::new();
     for (n, link) in topology.links.iter().enumerate() {
         let checked = ends(topology, n, link).and_then(|[from, to]| match link.kind {
-            LinkKind::Gateway => super_cluster::check(topology, link, (from.1, to.1)),
+            LinkKind::Gateway => super_cluster::check(topology, link, from.1, to.1),
             LinkKind::Leaf => check_leaf(topology, link, [from, to], &mut domains),
         });
         checked.map_err(|why| TopologyError::Link {

@@ -187,6 +187,9 @@ pub enum TopologyError {
     /// A number that is too small or too large.
     #[error("{0}")]
     Number(String),
+    /// Building the world takes more work than the guard of [`super::World::guarded`] allows.
+    #[error("{0}")]
+    OverBudget(String),
     /// A name that cannot be used.
     #[error("{what} name {name:?} cannot be used: use letters, digits, '-' and '_', at most 64")]
     BadName {

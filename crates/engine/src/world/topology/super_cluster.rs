@@ -47,7 +47,8 @@ impl Topology {
 pub(super) fn check(
     topology: &Topology,
     link: &ClusterLink,
-    (from, to): (&Cluster, &Cluster),
+    from: &Cluster,
+    to: &Cluster,
 ) -> Result<(), String> {
     if !link.deny_imports.is_empty() || !link.deny_exports.is_empty() {
         return Err("a gateway carries all subjects; only a leaf link can deny some".to_owned());

@@ -8,12 +8,12 @@
 //! 2. A [`Repeat`] replays the script in a world with a [`Change`]. Without one, it gives the same digest.
 
 pub mod changes;
-mod trigger;
 mod repeat;
 mod roles;
 mod run;
-mod script;
 mod runner;
+mod script;
+mod trigger;
 
 pub use changes::{CHANGES, Change, ChangeKind, Offer};
 pub use repeat::{Remark, RemarkKind, Repeat, Repeated};

@@ -11,11 +11,11 @@ use crate::kernel::{LoggedInput, Machine, Span, Time};
 use crate::world::{Gate, Input, Workers, World};
 
 use super::changes::{Change, Plan};
-use super::trigger::{Awaited, Trigger, KeyEvent};
 use super::roles::ServerMapping;
 use super::run::Run;
-use super::script::{Script, applies, setup_failures};
 use super::runner::Runner;
+use super::script::{Script, applies, setup_failures};
+use super::trigger::{Awaited, KeyEvent, Trigger};
 
 /// How much longer than in the original a trigger may take: enough for a few elections or ack waits.
 const MAX_EXTRA_WAIT: Span = Span::secs(120);
@@ -101,7 +101,7 @@ impl Repeat {
         let mut failures = setup_failures(&world);
         failures.retain(|why| !script.setup_failures.contains(why));
         failures.dedup();
-        let failed = failures.into_iter().map(|why| (None, RemarkKind::Failed(why)));
+        let failed = failures.into_iter().map(|why| (None, RemarkKind::Failed(why.to_string())));
         let overridden =
             overridden.into_iter().map(|action| (Some(action), RemarkKind::Overridden));
         let start = world.now();
@@ -136,7 +136,8 @@ impl Repeat {
     /// Does the same with programs, and stops early if one of these workers has to reply.
     pub fn work_with(&mut self, workers: &mut Workers, steps: u32) -> bool {
         for _ in 0..steps {
-            let runner = self.lookahead.as_mut().map_or(&mut self.runner, |lookahead| &mut lookahead.runner);
+            let runner =
+                self.lookahead.as_mut().map_or(&mut self.runner, |lookahead| &mut lookahead.runner);
             let gate = workers.gate_of_repeat(&runner.world);
             self.is_waiting = gate == Gate::Closed;
             runner.answer = match gate {
@@ -174,7 +175,10 @@ impl Repeat {
             let had_failed =
                 self.script.calls.get(&action).is_some_and(|was| was.failure.is_some());
             if let Some(why) = call.failure.filter(|_| !had_failed) {
-                self.remarks.push(Remark { action: Some(action), kind: RemarkKind::Failed(why) });
+                self.remarks.push(Remark {
+                    action: Some(action),
+                    kind: RemarkKind::Failed(why.to_string()),
+                });
             }
         }
         self.remarks.sort_by_key(|remark| remark.action);
@@ -197,8 +201,10 @@ impl Repeat {
         let events = trigger.events.clone();
         let usual = self.runner.world.now() + trigger.gap;
         let waits = !calls.is_empty() || !events.is_empty();
-        self.lookahead = waits.then(|| Lookahead { runner: self.runner.clone(), calls, events, overdue: 0 });
-        (self.usual, self.due) = (usual, usual);
+        self.lookahead =
+            waits.then(|| Lookahead { runner: self.runner.clone(), calls, events, overdue: 0 });
+        self.usual = usual;
+        self.due = usual;
     }
 
     /// Lets the lookahead take a step. The world follows it whenever a part of the trigger comes.
@@ -206,7 +212,10 @@ impl Repeat {
         let Some(lookahead) = &mut self.lookahead else { return };
         let now = lookahead.runner.world.now();
         lookahead.overdue += u32::from(now > self.usual);
-        if now > self.usual + MAX_EXTRA_WAIT || lookahead.overdue > MAX_EXTRA_STEPS || !lookahead.runner.step() {
+        if now > self.usual + MAX_EXTRA_WAIT
+            || lookahead.overdue > MAX_EXTRA_STEPS
+            || !lookahead.runner.step()
+        {
             self.lookahead = None;
             return;
         }

@@ -139,7 +139,8 @@ impl Roles {
         apps.retain(|name| !is_partition && server_of(world, name).is_some());
         let servers = names(fault).filter_map(|name| world.process(name));
         let servers = servers.filter(|process| world.server(*process).is_some());
-        let mut victims: Vec<_> = servers.map(|server| FaultTarget::new(world, server, &apps)).collect();
+        let mut victims: Vec<_> =
+            servers.map(|server| FaultTarget::new(world, server, &apps)).collect();
         victims.sort_by_key(|victim| victim.leads().is_none());
         let mut active = world.faults();
         active.retain(|other| FaultFamily::of(other) == FaultFamily::of(fault));
@@ -189,16 +190,18 @@ impl ServerMapping {
                 Input::Restart { process: self.get(FaultFamily::Down, process)? }
             }
             Input::Grow(Growth::Retire { server }) => {
-                let server =
-                    self.get(FaultFamily::Down, server).map_err(|_| format!("{server} is not down"))?;
+                let server = self
+                    .get(FaultFamily::Down, server)
+                    .map_err(|_| format!("{server} is not down"))?;
                 Input::Grow(Growth::Retire { server })
             }
             Input::Resume { process } => {
                 Input::Resume { process: self.get(FaultFamily::Paused, process)? }
             }
-            Input::Heal { a, b } => {
-                Input::Heal { a: self.get(FaultFamily::Links, a)?, b: self.get(FaultFamily::Links, b)? }
-            }
+            Input::Heal { a, b } => Input::Heal {
+                a: self.get(FaultFamily::Links, a)?,
+                b: self.get(FaultFamily::Links, b)?,
+            },
             other => other.clone(),
         })
     }

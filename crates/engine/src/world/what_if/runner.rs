@@ -2,8 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use crate::client::kv::KvError;
+use crate::client::object::ObjectError;
 use crate::client::{self, Call, OpId, Outcome};
 use crate::kernel::{EventId, LoggedInput, Machine, ProcId, Time};
+use crate::nats::api::ApiError;
 use crate::world::{Event, EventKind, Input, Note, World};
 
 /// A call that an action has made.
@@ -12,7 +15,7 @@ pub(super) struct MadeCall {
     pub(super) op: OpId,
     pub(super) has_ended: bool,
     /// The reason why it failed. A publish has none: the results count those.
-    pub(super) failure: Option<String>,
+    pub(super) failure: Option<CallFailure>,
 }
 
 /// A world, and the state of the calls that were made in it.
@@ -23,8 +26,10 @@ pub(super) struct Runner {
     pub(super) calls: BTreeMap<usize, MadeCall>,
     /// The open ones, each with its action and whether it publishes.
     open: BTreeMap<(ProcId, OpId), (usize, bool)>,
-    /// The time of the last step, and the number of steps at that time since the last action.
-    moment: (Time, u64),
+    /// The time of the last step.
+    last_step_at: Time,
+    /// The number of steps at that time since the last action.
+    steps: u64,
     /// The first event of the last step or input.
     first_event: EventId,
     /// The input that ends the turn of a program, if one is due. It is the next step.
@@ -35,10 +40,16 @@ pub(super) struct Runner {
 
 impl Runner {
     pub(super) fn new(world: World) -> Self {
-        let first_event = EventId(world.sim().trace().len());
-        let moment = (world.now(), 0);
-        let (calls, open, answers) = Default::default();
-        Self { world, calls, open, moment, first_event, answer: None, answers }
+        Self {
+            calls: BTreeMap::new(),
+            open: BTreeMap::new(),
+            last_step_at: world.now(),
+            steps: 0,
+            first_event: EventId(world.sim().trace().len()),
+            answer: None,
+            answers: Vec::new(),
+            world,
+        }
     }
 
     /// Returns the time of the next step, if there is one.
@@ -49,7 +60,8 @@ impl Runner {
     /// Takes a step. Returns false if there is none.
     pub(super) fn step(&mut self) -> bool {
         let Some(at) = self.next_at() else { return false };
-        self.moment = (at, self.steps_at(at) + 1);
+        self.steps = self.steps_at(at) + 1;
+        self.last_step_at = at;
         self.first_event = EventId(self.world.sim().trace().len());
         if let Some(input) = self.answer.take() {
             let position = self.world.position();
@@ -80,12 +92,12 @@ impl Runner {
 
     /// Ends an action: steps are counted from here.
     pub(super) fn end_action(&mut self) {
-        self.moment.1 = 0;
+        self.steps = 0;
     }
 
     /// Returns the number of steps that were taken at this time since the last action.
     pub(super) fn steps_at(&self, at: Time) -> u64 {
-        if self.moment.0 == at { self.moment.1 } else { 0 }
+        if self.last_step_at == at { self.steps } else { 0 }
     }
 
     /// Returns the events of the last step or input.
@@ -114,22 +126,39 @@ impl Runner {
                 && let Some(call) = self.calls.get_mut(&action)
             {
                 call.has_ended = true;
-                call.failure = failure(outcome).filter(|_| !publishes);
+                call.failure = CallFailure::of(outcome).filter(|_| !publishes);
             }
         }
     }
 }
 
-/// Returns the reason why a call failed, if it did.
-pub(super) fn failure(outcome: &Outcome) -> Option<String> {
-    if let Some(error) = outcome.error() {
-        return Some(error.description.to_string());
-    }
-    match outcome {
-        Outcome::NoResponders => Some("no responders".to_owned()),
-        Outcome::TimedOut { .. } | Outcome::ConnectionLost => Some("no answer".to_owned()),
-        Outcome::Kv(Err(error)) => Some(error.to_string()),
-        Outcome::Object(Err(error)) => Some(error.to_string()),
-        _ => None,
+/// The reason why a call failed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(super) enum CallFailure {
+    #[error("{}", .0.description)]
+    Api(ApiError),
+    #[error("no responders")]
+    NoResponders,
+    #[error("no answer")]
+    NoAnswer,
+    #[error("{0}")]
+    Kv(KvError),
+    #[error("{0}")]
+    Object(ObjectError),
+}
+
+impl CallFailure {
+    /// Returns `None` if the call succeeded.
+    pub(super) fn of(outcome: &Outcome) -> Option<Self> {
+        if let Some(error) = outcome.error() {
+            return Some(Self::Api(error));
+        }
+        match outcome {
+            Outcome::NoResponders => Some(Self::NoResponders),
+            Outcome::TimedOut { .. } | Outcome::ConnectionLost => Some(Self::NoAnswer),
+            Outcome::Kv(Err(error)) => Some(Self::Kv(error.clone())),
+            Outcome::Object(Err(error)) => Some(Self::Object(error.clone())),
+            _ => None,
+        }
     }
 }

@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::kernel::{Link, LoggedInput, Machine, ProcState, Span, Time};
+use crate::kernel::{Link, LoggedInput, Machine, ProcState, Span};
 use crate::world::faults::CRASH;
+use crate::world::results::Moment;
 use crate::world::{Input, TopologyError, World};
 
-use super::trigger::{Trigger, TriggerFinder};
 use super::roles::Roles;
 use super::run::Run;
-use super::runner::{MadeCall, Runner, failure};
+use super::runner::{CallFailure, MadeCall, Runner};
+use super::trigger::{Trigger, TriggerFinder};
 
 /// The intent of an input.
 #[derive(Debug)]
@@ -36,7 +37,7 @@ pub struct Script {
     /// What happened between the last input and the end.
     pub(super) ending: Trigger,
     pub(super) calls: BTreeMap<usize, MadeCall>,
-    pub(super) setup_failures: Vec<String>,
+    pub(super) setup_failures: Vec<CallFailure>,
 }
 
 /// A run that is being analysed.
@@ -46,10 +47,10 @@ pub struct Analysis {
     /// The replies of programs that are still to come.
     replies: VecDeque<LoggedInput<Input>>,
     runner: Runner,
-    start: (u64, Time),
+    start: Moment,
     finder: TriggerFinder,
     actions: Vec<Action>,
-    setup_failures: Vec<String>,
+    setup_failures: Vec<CallFailure>,
 }
 
 impl Analysis {
@@ -60,7 +61,7 @@ impl Analysis {
     pub fn new(run: Run) -> Result<Self, TopologyError> {
         let runner = Runner::new(World::new(run.topology.clone())?);
         Ok(Self {
-            start: (runner.world.position(), runner.world.now()),
+            start: Moment::of(&runner.world),
             finder: TriggerFinder::new(&runner),
             actions: Vec::new(),
             setup_failures: setup_failures(&runner.world),
@@ -95,8 +96,8 @@ impl Analysis {
 
     /// Returns the part of the run that is done, in percent.
     pub fn percent(&self) -> u64 {
-        let done = self.runner.world.position().saturating_sub(self.start.0);
-        (done * 100 / self.run.end.saturating_sub(self.start.0).max(1)).min(100)
+        let done = self.runner.world.position().saturating_sub(self.start.position);
+        (done * 100 / self.run.end.saturating_sub(self.start.position).max(1)).min(100)
     }
 
     /// Analyses the rest at once, and returns the script.
@@ -104,7 +105,7 @@ impl Analysis {
         while !self.work(u32::MAX) {}
         Script {
             ending: self.finder.finish(&self.runner),
-            duration: self.runner.world.now().since(self.start.1),
+            duration: self.runner.world.now().since(self.start.at),
             run: self.run,
             world: self.runner.world,
             actions: self.actions,
@@ -153,8 +154,8 @@ pub(super) fn applies(world: &World, input: &Input) -> Result<(), String> {
 }
 
 /// Returns the reasons why calls failed while a new world was set up.
-pub(super) fn setup_failures(world: &World) -> Vec<String> {
+pub(super) fn setup_failures(world: &World) -> Vec<CallFailure> {
     let ops = world.clients().flat_map(|(_, _, client)| client.ops());
     let asked = ops.filter(|(_, record)| !record.own && record.part_of.is_none());
-    asked.filter_map(|(_, record)| failure(record.outcome.as_deref()?)).collect()
+    asked.filter_map(|(_, record)| CallFailure::of(record.outcome.as_deref()?)).collect()
 }

@@ -132,7 +132,8 @@ impl Leader<'_, '_> {
         let mut info = self.info();
         // Its group has not applied that yet, but the requester continues from here.
         if let Some(start) = restarted {
-            (info.delivered, info.ack_floor) = (start.info(None), start.info(None));
+            info.delivered = start.info(None);
+            info.ack_floor = start.info(None);
             info.num_ack_pending = 0;
         }
         self.deliver();

@@ -168,11 +168,11 @@ fn a_member_that_lost_its_disk_cannot_help_to_lose_what_was_committed() {
 
 #[test]
 fn the_same_seed_gives_the_same_story() {
-    let tell = || {
+    let run = || {
         let mut cluster = settled(99);
         cluster.crash(1);
         cluster.run(Span::secs(30)).unwrap();
         (cluster.story, cluster.sent)
     };
-    assert_eq!(notify(), notify());
+    assert_eq!(run(), run());
 }

@@ -218,12 +218,14 @@ fn run(lone: &mut Lone, model: &mut Model, step: &Step) {
             model.expire(lone.now);
         }
         Step::Limits { msgs, bytes, per_subject } => {
-            (model.msgs, model.bytes) = (*msgs, *bytes);
+            model.msgs = *msgs;
+            model.bytes = *bytes;
             if !model.new_per_subject || *per_subject > 0 {
                 model.per_subject = *per_subject;
             }
             let mut config = (**lone.stream.config()).clone();
-            (config.max_msgs, config.max_bytes) = (*msgs, *bytes);
+            config.max_msgs = *msgs;
+            config.max_bytes = *bytes;
             config.max_msgs_per_subject = model.per_subject;
             lone.stream.reconfigure(Arc::new(config));
             for subject in SUBJECTS {

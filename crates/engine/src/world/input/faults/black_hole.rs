@@ -1,6 +1,6 @@
 //! A link is blocked in both directions: nothing passes, and neither end notices.
 
-use super::{BLOCK, FaultKind, MenuEntry, MenuTarget, PARTITION, Target, link, partition};
+use super::{BLOCK, Example, FaultKind, MenuEntry, MenuTarget, PARTITION, Target, link, partition};
 
 /// A link is blocked in both directions. In share links it is a partition.
 pub static BLACK_HOLE: FaultKind = FaultKind {
@@ -18,13 +18,14 @@ pub static BLACK_HOLE: FaultKind = FaultKind {
         })
     },
     heal: link::heal,
-    examples: &[[
-        "black-hole us-east/n1 us-east/n2",
-        r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2"]],"silent":true}"#,
-        "the link us-east/n1 – us-east/n2 is blocked both ways",
-    ]],
+    examples: &[Example {
+        command: "black-hole us-east/n1 us-east/n2",
+        json: r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2"]],"silent":true}"#,
+        state: "the link us-east/n1 – us-east/n2 is blocked both ways",
+    }],
     ..FaultKind::new(
-        ("black-hole", PARTITION.tag),
+        "black-hole",
+        PARTITION.tag,
         Target::Link,
         "Silently drop everything between two ends",
         |world, fault| partition::separate(world, fault, true),

@@ -2,7 +2,7 @@
 
 use crate::world::input::apply::between;
 
-use super::{FaultKind, MenuEntry, MenuTarget, Target, link};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, link};
 
 /// A link is blocked in one direction.
 pub static BLOCK: FaultKind = FaultKind {
@@ -22,13 +22,14 @@ pub static BLOCK: FaultKind = FaultKind {
         })
     },
     heal: link::heal,
-    examples: &[[
-        "block us-east/n2 us-east/n1",
-        r#"{"input":"block","from":"us-east/n2","to":"us-east/n1"}"#,
-        "the link from us-east/n2 to us-east/n1 is blocked",
-    ]],
+    examples: &[Example {
+        command: "block us-east/n2 us-east/n1",
+        json: r#"{"input":"block","from":"us-east/n2","to":"us-east/n1"}"#,
+        state: "the link from us-east/n2 to us-east/n1 is blocked",
+    }],
     ..FaultKind::new(
-        ("block", "block"),
+        "block",
+        "block",
         Target::Direction,
         "Silently drop everything in one direction",
         |world, fault| {

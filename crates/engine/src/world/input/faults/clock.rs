@@ -4,7 +4,9 @@ use crate::kernel::Span;
 use crate::server::Condition;
 use crate::world::{InputError, World, limits};
 
-use super::{Fault, FaultKind, Levels, MachineCondition, Switch, Target, ValueKind, machine};
+use super::{
+    Example, Fault, FaultKind, Levels, MachineCondition, Switch, Target, ValueKind, machine,
+};
 
 const SECOND: i64 = 1_000_000_000;
 /// The most that a clock can be ahead: ten years.
@@ -44,19 +46,20 @@ pub static CLOCK: FaultKind = FaultKind {
     active: machine::active,
     heal: machine::heal,
     examples: &[
-        [
-            "clock us-east/n2 1h0m0s",
-            r#"{"input":"clock","process":"us-east/n2","ahead":3600000000000}"#,
-            "the clock of us-east/n2 is 1h0m0s ahead",
-        ],
-        [
-            "clock us-east/n3 500ms --behind",
-            r#"{"input":"clock","process":"us-east/n3","ahead":-500000000}"#,
-            "the clock of us-east/n3 is 500ms behind",
-        ],
+        Example {
+            command: "clock us-east/n2 1h0m0s",
+            json: r#"{"input":"clock","process":"us-east/n2","ahead":3600000000000}"#,
+            state: "the clock of us-east/n2 is 1h0m0s ahead",
+        },
+        Example {
+            command: "clock us-east/n3 500ms --behind",
+            json: r#"{"input":"clock","process":"us-east/n3","ahead":-500000000}"#,
+            state: "the clock of us-east/n3 is 500ms behind",
+        },
     ],
     ..FaultKind::new(
-        ("clock", "clock"),
+        "clock",
+        "clock",
         Target::Machine,
         "Put a server's clock forward or back",
         machine::apply,

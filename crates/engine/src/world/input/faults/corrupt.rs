@@ -10,7 +10,9 @@ use crate::server::{Condition, Damage, HostedStream, Record, Server};
 use crate::world::input::apply::last;
 use crate::world::{InputError, NodeInput, World};
 
-use super::{Fault, FaultKind, MachineCondition, MenuEntry, MenuTarget, Target, ValueKind};
+use super::{
+    Example, Fault, FaultKind, MachineCondition, MenuEntry, MenuTarget, Target, ValueKind,
+};
 
 /// A stored message is damaged.
 pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
@@ -29,13 +31,14 @@ pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
     }],
     limit: |world, fault| limit(world, fault, "message", message),
     active: |kind, world| active(kind, world, |hosted| !hosted.stream.store().damaged().is_empty()),
-    examples: &[[
-        "corrupt-message us-east/n2 ORDERS",
-        r#"{"input":"corrupt_message","process":"us-east/n2","stream":"ORDERS"}"#,
-        "a stored message of ORDERS is damaged on us-east/n2",
-    ]],
+    examples: &[Example {
+        command: "corrupt-message us-east/n2 ORDERS",
+        json: r#"{"input":"corrupt_message","process":"us-east/n2","stream":"ORDERS"}"#,
+        state: "a stored message of ORDERS is damaged on us-east/n2",
+    }],
     ..corrupt(
-        ("corrupt-message", "corrupt_message"),
+        "corrupt-message",
+        "corrupt_message",
         "Flip a bit of a stored message on a server's disk",
         |world, fault| apply(world, fault, message),
     )
@@ -57,13 +60,14 @@ pub static CORRUPT_LOG: FaultKind = FaultKind {
             hosted.group.as_ref().is_some_and(|(_, member)| member.raft.damaged().is_some())
         })
     },
-    examples: &[[
-        "corrupt-log us-east/n2",
-        r#"{"input":"corrupt_log","process":"us-east/n2","stream":null}"#,
-        "the log of ORDERS is damaged on us-east/n2",
-    ]],
+    examples: &[Example {
+        command: "corrupt-log us-east/n2",
+        json: r#"{"input":"corrupt_log","process":"us-east/n2","stream":null}"#,
+        state: "the log of ORDERS is damaged on us-east/n2",
+    }],
     ..corrupt(
-        ("corrupt-log", "corrupt_log"),
+        "corrupt-log",
+        "corrupt_log",
         "Flip a bit of a stream's Raft log on a server's disk",
         |world, fault| apply(world, fault, entry),
     )
@@ -71,7 +75,8 @@ pub static CORRUPT_LOG: FaultKind = FaultKind {
 
 /// Returns a fault of this kind, without what differs.
 const fn corrupt(
-    names: (&'static str, &'static str),
+    name: &'static str,
+    tag: &'static str,
     help: &'static str,
     apply: fn(&mut World, &Fault) -> Result<EventId, InputError>,
 ) -> FaultKind {
@@ -83,7 +88,7 @@ const fn corrupt(
             value: |_| None,
             read: |server| i64::from(is_damaged(server)),
         }),
-        ..FaultKind::new(names, Target::Member, help, apply)
+        ..FaultKind::new(name, tag, Target::Member, help, apply)
     }
 }
 

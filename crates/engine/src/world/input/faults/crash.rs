@@ -5,7 +5,7 @@ use crate::world::input::apply::{each, is_gone, last};
 use crate::world::{Input, InputError, World};
 
 use super::target::{LEADER, LEADER_2};
-use super::{Fault, FaultKind, MenuEntry, MenuTarget, Switch, Target, ValueKind};
+use super::{Example, Fault, FaultKind, MenuEntry, MenuTarget, Switch, Target, ValueKind};
 
 /// A process dies without warning.
 pub static CRASH: FaultKind = FaultKind {
@@ -27,18 +27,18 @@ pub static CRASH: FaultKind = FaultKind {
     active: down,
     heal: |fault| Some(Input::Restart { process: fault.target_name().to_owned() }),
     examples: &[
-        [
-            "crash us-east/n1",
-            r#"{"input":"crash","process":"us-east/n1","lose_disk":false}"#,
-            "us-east/n1 is down",
-        ],
-        [
-            "crash us-east/n1 --lose-disk",
-            r#"{"input":"crash","process":"us-east/n1","lose_disk":true}"#,
-            "us-east/n1 is down",
-        ],
+        Example {
+            command: "crash us-east/n1",
+            json: r#"{"input":"crash","process":"us-east/n1","lose_disk":false}"#,
+            state: "us-east/n1 is down",
+        },
+        Example {
+            command: "crash us-east/n1 --lose-disk",
+            json: r#"{"input":"crash","process":"us-east/n1","lose_disk":true}"#,
+            state: "us-east/n1 is down",
+        },
     ],
-    ..FaultKind::new(("crash", "crash"), Target::Process, "Kill a server or an app", apply)
+    ..FaultKind::new("crash", "crash", Target::Process, "Kill a server or an app", apply)
 };
 
 /// The value of a crash with which the disk is lost.

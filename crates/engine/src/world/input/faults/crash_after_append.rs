@@ -5,7 +5,7 @@ use crate::kernel::OneShotFault;
 use crate::world::input::apply::each;
 
 use super::target::{LEADER, LEADER_2};
-use super::{CRASH, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
+use super::{CRASH, Example, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
 
 /// A leader dies after it appends its next message, before it replies.
 pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
@@ -24,13 +24,14 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
         value: 0,
     }],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Crash),
-    examples: &[[
-        "crash-after-append us-east/n1",
-        r#"{"input":"crash_after_append","process":"us-east/n1"}"#,
-        "us-east/n1 will be killed after it appends the next message, before it replies",
-    ]],
+    examples: &[Example {
+        command: "crash-after-append us-east/n1",
+        json: r#"{"input":"crash_after_append","process":"us-east/n1"}"#,
+        state: "us-east/n1 will be killed after it appends the next message, before it replies",
+    }],
     ..FaultKind::new(
-        ("crash-after-append", "crash_after_append"),
+        "crash-after-append",
+        "crash_after_append",
         Target::Server,
         "Kill a leader after it appends the next message, before it replies",
         |world, fault| {

@@ -2,7 +2,7 @@
 
 use crate::world::input::apply::between;
 
-use super::{FaultKind, Target, link};
+use super::{Example, FaultKind, Target, link};
 
 /// A link is cut.
 pub static CUT: FaultKind = FaultKind {
@@ -11,13 +11,14 @@ pub static CUT: FaultKind = FaultKind {
     sentence: "the link {} – {} is cut",
     active: |kind, world| link::active(kind, world, |link, ends| link.cut.then_some(ends)),
     heal: link::heal,
-    examples: &[[
-        "cut us-east/n1 us-east/n2",
-        r#"{"input":"cut","a":"us-east/n1","b":"us-east/n2"}"#,
-        "the link us-east/n1 – us-east/n2 is cut",
-    ]],
+    examples: &[Example {
+        command: "cut us-east/n1 us-east/n2",
+        json: r#"{"input":"cut","a":"us-east/n1","b":"us-east/n2"}"#,
+        state: "the link us-east/n1 – us-east/n2 is cut",
+    }],
     ..FaultKind::new(
-        ("cut", "cut"),
+        "cut",
+        "cut",
         Target::Link,
         "Cut a link: its connections are closed",
         |world, fault| {

@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{FaultKind, LOSE_ACK, MenuEntry, MenuTarget, Target, one_shot};
+use super::{Example, FaultKind, LOSE_ACK, MenuEntry, MenuTarget, Target, one_shot};
 
 /// An app sends its next message twice.
 pub static DUPLICATE: FaultKind = FaultKind {
@@ -16,13 +16,14 @@ pub static DUPLICATE: FaultKind = FaultKind {
         value: 0,
     }],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Twice),
-    examples: &[[
-        "duplicate checkout",
-        r#"{"input":"duplicate","client":"checkout"}"#,
-        "checkout will send its next message twice",
-    ]],
+    examples: &[Example {
+        command: "duplicate checkout",
+        json: r#"{"input":"duplicate","client":"checkout"}"#,
+        state: "checkout will send its next message twice",
+    }],
     ..FaultKind::new(
-        ("duplicate", "duplicate"),
+        "duplicate",
+        "duplicate",
         Target::App,
         "Make an app send its next message twice",
         |world, fault| one_shot::apply(world, fault, OneShotFault::Twice),

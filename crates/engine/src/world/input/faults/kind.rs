@@ -34,9 +34,8 @@ pub struct FaultKind {
     pub badge: &'static str,
     /// The menus that offer it.
     pub menu_entries: &'static [MenuEntry],
-    /// Examples for tests, in the scene with one order: the command that injects it, without `fault`; its
-    /// JSON in share links; the sentence while it is active, or nothing.
-    pub examples: &'static [[&'static str; 3]],
+    /// Examples for tests, in the scene with one order.
+    pub examples: &'static [Example],
     /// Its getter and setter, if it is a condition of a server's machine.
     pub(super) machine: Option<MachineCondition>,
     /// Checks its value.
@@ -47,6 +46,17 @@ pub struct FaultKind {
     pub(super) active: fn(&'static Self, &World) -> Vec<Fault>,
     /// Returns the input that heals it.
     pub(super) heal: fn(&Fault) -> Option<Input>,
+}
+
+/// One fault in each of its notations.
+#[derive(Debug, Clone, Copy)]
+pub struct Example {
+    /// The console command that injects it, without `fault`.
+    pub command: &'static str,
+    /// Its form in share links.
+    pub json: &'static str,
+    /// The sentence while it is active; empty if it never is.
+    pub state: &'static str,
 }
 
 /// The kind of a fault's value.
@@ -131,7 +141,8 @@ pub enum MenuTarget {
 impl FaultKind {
     /// Returns a kind of fault without a value, which is never active.
     pub(super) const fn new(
-        (name, tag): (&'static str, &'static str),
+        name: &'static str,
+        tag: &'static str,
         target: Target,
         help: &'static str,
         apply: fn(&mut World, &Fault) -> Result<EventId, InputError>,

@@ -4,7 +4,7 @@ use crate::world::input::apply::each;
 use crate::world::{Input, NodeInput};
 
 use super::target::{LEADER, LEADER_2};
-use super::{FaultKind, MenuEntry, MenuTarget, Target};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target};
 
 /// A server enters lame duck mode.
 pub static LAME_DUCK: FaultKind = FaultKind {
@@ -24,13 +24,14 @@ pub static LAME_DUCK: FaultKind = FaultKind {
         lame.map(|(id, ..)| kind.fault(vec![world.name(id).to_owned()], 0)).collect()
     },
     heal: |fault| Some(Input::Restart { process: fault.target_name().to_owned() }),
-    examples: &[[
-        "lame-duck us-east/n1",
-        r#"{"input":"lame_duck","process":"us-east/n1"}"#,
-        "us-east/n1 is in lame duck mode",
-    ]],
+    examples: &[Example {
+        command: "lame-duck us-east/n1",
+        json: r#"{"input":"lame_duck","process":"us-east/n1"}"#,
+        state: "us-east/n1 is in lame duck mode",
+    }],
     ..FaultKind::new(
-        ("lame-duck", "lame_duck"),
+        "lame-duck",
+        "lame_duck",
         Target::Server,
         "Shut a server down slowly, as SIGUSR2 does: its clients are warned first",
         |world, fault| {

@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{FaultKind, MenuEntry, MenuTarget, Target, one_shot};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, one_shot};
 
 /// The next acknowledgement to or from an app gets lost.
 pub static LOSE_ACK: FaultKind = FaultKind {
@@ -15,13 +15,14 @@ pub static LOSE_ACK: FaultKind = FaultKind {
     badge: "loses an ack",
     menu_entries: &[MenuEntry { on: MenuTarget::App, label: "Lose its next ack", value: 0 }],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Lose),
-    examples: &[[
-        "lose-ack checkout",
-        r#"{"input":"lose_ack","client":"checkout"}"#,
-        "the next ack of checkout will get lost",
-    ]],
+    examples: &[Example {
+        command: "lose-ack checkout",
+        json: r#"{"input":"lose_ack","client":"checkout"}"#,
+        state: "the next ack of checkout will get lost",
+    }],
     ..FaultKind::new(
-        ("lose-ack", "lose_ack"),
+        "lose-ack",
+        "lose_ack",
         Target::App,
         "Lose the next ack to an app, or from it",
         |world, fault| one_shot::apply(world, fault, OneShotFault::Lose),

@@ -5,7 +5,7 @@ use crate::kernel::EventId;
 use crate::world::input::apply::last;
 use crate::world::{InputError, World};
 
-use super::{BLACK_HOLE, CUT, Fault, FaultKind, Switch, Target, ValueKind, link};
+use super::{BLACK_HOLE, CUT, Example, Fault, FaultKind, Switch, Target, ValueKind, link};
 
 /// The links between two or more sides are cut or blocked.
 pub(crate) static PARTITION: FaultKind = FaultKind {
@@ -19,24 +19,25 @@ pub(crate) static PARTITION: FaultKind = FaultKind {
     icon: CUT.icon,
     sentence: "{sides} are isolated from each other",
     examples: &[
-        [
-            "partition us-east/n1 us-east/n2,us-east/n3",
-            r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2","us-east/n3"]],"silent":false}"#,
-            "the link us-east/n1 – us-east/n3 is cut",
-        ],
-        [
-            "partition us-east/n1 us-east/n2 us-east/n3",
-            r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2"],["us-east/n3"]],"silent":false}"#,
-            "the link us-east/n2 – us-east/n3 is cut",
-        ],
-        [
-            "partition us-east/n1,checkout us-east/n2,us-east/n3 --silent",
-            r#"{"input":"partition","sides":[["us-east/n1","checkout"],["us-east/n2","us-east/n3"]],"silent":true}"#,
-            "the link us-east/n1 – us-east/n3 is blocked both ways",
-        ],
+        Example {
+            command: "partition us-east/n1 us-east/n2,us-east/n3",
+            json: r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2","us-east/n3"]],"silent":false}"#,
+            state: "the link us-east/n1 – us-east/n3 is cut",
+        },
+        Example {
+            command: "partition us-east/n1 us-east/n2 us-east/n3",
+            json: r#"{"input":"partition","sides":[["us-east/n1"],["us-east/n2"],["us-east/n3"]],"silent":false}"#,
+            state: "the link us-east/n2 – us-east/n3 is cut",
+        },
+        Example {
+            command: "partition us-east/n1,checkout us-east/n2,us-east/n3 --silent",
+            json: r#"{"input":"partition","sides":[["us-east/n1","checkout"],["us-east/n2","us-east/n3"]],"silent":true}"#,
+            state: "the link us-east/n1 – us-east/n3 is blocked both ways",
+        },
     ],
     ..FaultKind::new(
-        ("partition", "partition"),
+        "partition",
+        "partition",
         Target::Sides,
         "Cut all links between two sides, such as n1 and n2,n3",
         |world, fault| separate(world, fault, fault.value != 0),

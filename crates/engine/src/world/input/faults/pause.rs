@@ -5,7 +5,7 @@ use crate::world::Input;
 use crate::world::input::apply::each;
 
 use super::target::{LEADER, LEADER_2};
-use super::{FaultKind, MenuEntry, MenuTarget, Target};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target};
 
 /// A process freezes.
 pub static PAUSE: FaultKind = FaultKind {
@@ -19,13 +19,14 @@ pub static PAUSE: FaultKind = FaultKind {
         paused.map(|(id, _)| kind.fault(vec![world.name(id).to_owned()], 0)).collect()
     },
     heal: |fault| Some(Input::Resume { process: fault.target_name().to_owned() }),
-    examples: &[[
-        "pause checkout",
-        r#"{"input":"pause","process":"checkout"}"#,
-        "checkout is paused",
-    ]],
+    examples: &[Example {
+        command: "pause checkout",
+        json: r#"{"input":"pause","process":"checkout"}"#,
+        state: "checkout is paused",
+    }],
     ..FaultKind::new(
-        ("pause", "pause"),
+        "pause",
+        "pause",
         Target::Process,
         "Pause a server or an app",
         |world, fault| each(world, fault.target_name(), |world, process| world.sim.pause(process)),

@@ -4,7 +4,7 @@ use crate::kernel::Loss;
 use crate::world::input::apply::each;
 
 use super::target::{LEADER, LEADER_2};
-use super::{FaultKind, MenuEntry, MenuTarget, Target};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target};
 
 /// The power of a server fails.
 pub static POWER_CUT: FaultKind = FaultKind {
@@ -20,13 +20,14 @@ pub static POWER_CUT: FaultKind = FaultKind {
         MenuEntry { on: MenuTarget::Server, label: "Cut the power", value: 0 },
         MenuEntry { on: MenuTarget::Cluster, label: "Cut the power to all servers", value: 0 },
     ],
-    examples: &[[
-        "power-cut us-east/n1",
-        r#"{"input":"power_cut","process":"us-east/n1"}"#,
-        "us-east/n1 is down",
-    ]],
+    examples: &[Example {
+        command: "power-cut us-east/n1",
+        json: r#"{"input":"power_cut","process":"us-east/n1"}"#,
+        state: "us-east/n1 is down",
+    }],
     ..FaultKind::new(
-        ("power-cut", "power_cut"),
+        "power-cut",
+        "power_cut",
         Target::Server,
         "Cut the power: a server dies and loses what was not flushed to its disk",
         |world, fault| {

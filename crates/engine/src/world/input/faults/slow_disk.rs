@@ -4,7 +4,7 @@ use crate::kernel::Span;
 use crate::server::Condition;
 use crate::world::{InputError, limits};
 
-use super::{FaultKind, Levels, MachineCondition, Target, ValueKind, machine};
+use super::{Example, FaultKind, Levels, MachineCondition, Target, ValueKind, machine};
 
 const MILLI: i64 = 1_000_000;
 
@@ -38,13 +38,14 @@ pub static SLOW_DISK: FaultKind = FaultKind {
     },
     active: machine::active,
     heal: machine::heal,
-    examples: &[[
-        "slow-disk us-east/n2 50ms",
-        r#"{"input":"slow_disk","process":"us-east/n2","latency":50000000}"#,
-        "each disk write on us-east/n2 takes 50 ms",
-    ]],
+    examples: &[Example {
+        command: "slow-disk us-east/n2 50ms",
+        json: r#"{"input":"slow_disk","process":"us-east/n2","latency":50000000}"#,
+        state: "each disk write on us-east/n2 takes 50 ms",
+    }],
     ..FaultKind::new(
-        ("slow-disk", "slow_disk"),
+        "slow-disk",
+        "slow_disk",
         Target::Machine,
         "Make a server's disk slow",
         machine::apply,

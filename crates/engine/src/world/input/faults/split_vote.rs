@@ -2,7 +2,7 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{FaultKind, MenuEntry, MenuTarget, Target, ValueKind, WIN, election};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, ValueKind, WIN, election};
 
 /// The next vote is split.
 pub static SPLIT_VOTE: FaultKind = FaultKind {
@@ -20,19 +20,20 @@ pub static SPLIT_VOTE: FaultKind = FaultKind {
         election::active(kind, world, ElectionBias::Together, |server| world.cluster_name(server))
     },
     examples: &[
-        [
-            "split-vote us-east",
-            r#"{"input":"split_vote","cluster":"us-east","stream":null}"#,
-            "the next vote in us-east will be split",
-        ],
-        [
-            "split-vote us-east ORDERS",
-            r#"{"input":"split_vote","cluster":"us-east","stream":"ORDERS"}"#,
-            "the next vote of ORDERS will be split",
-        ],
+        Example {
+            command: "split-vote us-east",
+            json: r#"{"input":"split_vote","cluster":"us-east","stream":null}"#,
+            state: "the next vote in us-east will be split",
+        },
+        Example {
+            command: "split-vote us-east ORDERS",
+            json: r#"{"input":"split_vote","cluster":"us-east","stream":"ORDERS"}"#,
+            state: "the next vote of ORDERS will be split",
+        },
     ],
     ..FaultKind::new(
-        ("split-vote", "split_vote"),
+        "split-vote",
+        "split_vote",
         Target::Cluster,
         "Make the next election end without a winner at first",
         |world, fault| {

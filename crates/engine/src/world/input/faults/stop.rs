@@ -4,7 +4,7 @@ use crate::world::NodeInput;
 use crate::world::input::apply::each;
 
 use super::target::{LEADER, LEADER_2};
-use super::{FaultKind, MenuEntry, MenuTarget, Target};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target};
 
 /// A server is shut down in an orderly way.
 pub static STOP: FaultKind = FaultKind {
@@ -12,9 +12,14 @@ pub static STOP: FaultKind = FaultKind {
     icon: "M4 4h8v8H4z",
     sentence: "{} is shut down",
     menu_entries: &[MenuEntry { on: MenuTarget::Server, label: "Shut down gracefully", value: 0 }],
-    examples: &[["stop us-east/n1", r#"{"input":"stop","process":"us-east/n1"}"#, ""]],
+    examples: &[Example {
+        command: "stop us-east/n1",
+        json: r#"{"input":"stop","process":"us-east/n1"}"#,
+        state: "",
+    }],
     ..FaultKind::new(
-        ("stop", "stop"),
+        "stop",
+        "stop",
         Target::Server,
         "Shut a server down gracefully: it first hands over leadership",
         |world, fault| {

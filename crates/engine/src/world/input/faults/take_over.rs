@@ -3,7 +3,7 @@
 use crate::server::Condition;
 use crate::world::NodeInput;
 
-use super::{FaultKind, Target, ValueKind};
+use super::{Example, FaultKind, Target, ValueKind};
 
 /// A server takes over from a leader.
 pub static TAKE_OVER: FaultKind = FaultKind {
@@ -19,19 +19,20 @@ pub static TAKE_OVER: FaultKind = FaultKind {
         world.voters(&cluster, fault.stream.as_deref()).map(|_| ())
     },
     examples: &[
-        [
-            "take-over us-east/n1",
-            r#"{"input":"take_over","process":"us-east/n1","stream":null}"#,
-            "",
-        ],
-        [
-            "take-over us-east/n3 ORDERS",
-            r#"{"input":"take_over","process":"us-east/n3","stream":"ORDERS"}"#,
-            "",
-        ],
+        Example {
+            command: "take-over us-east/n1",
+            json: r#"{"input":"take_over","process":"us-east/n1","stream":null}"#,
+            state: "",
+        },
+        Example {
+            command: "take-over us-east/n3 ORDERS",
+            json: r#"{"input":"take_over","process":"us-east/n3","stream":"ORDERS"}"#,
+            state: "",
+        },
     ],
     ..FaultKind::new(
-        ("take-over", "take_over"),
+        "take-over",
+        "take_over",
         Target::Member,
         "Make a leader step down in favour of a server",
         |world, fault| {

@@ -2,7 +2,7 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{FaultKind, MenuEntry, MenuTarget, Target, ValueKind, election};
+use super::{Example, FaultKind, MenuEntry, MenuTarget, Target, ValueKind, election};
 
 /// A server wins the next election.
 pub static WIN: FaultKind = FaultKind {
@@ -27,19 +27,20 @@ pub static WIN: FaultKind = FaultKind {
         election::active(kind, world, ElectionBias::First, |server| world.name(server).to_owned())
     },
     examples: &[
-        [
-            "win us-east/n1",
-            r#"{"input":"favour","process":"us-east/n1","stream":null}"#,
-            "us-east/n1 will win the next election in us-east",
-        ],
-        [
-            "win us-east/n3 ORDERS",
-            r#"{"input":"favour","process":"us-east/n3","stream":"ORDERS"}"#,
-            "us-east/n3 will win the next election of ORDERS",
-        ],
+        Example {
+            command: "win us-east/n1",
+            json: r#"{"input":"favour","process":"us-east/n1","stream":null}"#,
+            state: "us-east/n1 will win the next election in us-east",
+        },
+        Example {
+            command: "win us-east/n3 ORDERS",
+            json: r#"{"input":"favour","process":"us-east/n3","stream":"ORDERS"}"#,
+            state: "us-east/n3 will win the next election of ORDERS",
+        },
     ],
     ..FaultKind::new(
-        ("win", "favour"),
+        "win",
+        "favour",
         Target::Member,
         "Make a server win the next election, if it can",
         |world, fault| {

@@ -34,7 +34,7 @@ impl World {
         }
         for cluster in 0..self.topology.clusters.len() {
             for (n, server) in self.processes_of(cluster).enumerate() {
-                self.configure((cluster, n), server, growth, server.0 >= first_new);
+                self.configure(cluster, n, server, growth, server.0 >= first_new);
             }
         }
         if let Some(console) = growth.console().filter(|new| self.process(&new.name).is_none()) {
@@ -45,9 +45,15 @@ impl World {
     }
 
     /// Gives a server its configuration file, if that is new. `place` is its place in the topology.
-    fn configure(&mut self, place: (usize, usize), process: ProcId, growth: &Growth, is_new: bool) {
-        let (Some(server), Some(file)) =
-            (self.server(process), self.server_config(place.0, place.1))
+    fn configure(
+        &mut self,
+        cluster: usize,
+        index: usize,
+        process: ProcId,
+        growth: &Growth,
+        is_new: bool,
+    ) {
+        let (Some(server), Some(file)) = (self.server(process), self.server_config(cluster, index))
         else {
             return;
         };

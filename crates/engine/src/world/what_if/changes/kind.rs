@@ -64,7 +64,8 @@ impl<'a> Visitor<'a> {
     /// Notes a place. Returns the value to put there, if it has to change.
     pub(super) fn visit(&mut self, target: &str, action: Option<usize>, value: u64) -> Option<u64> {
         self.found.push(Found { target: target.to_owned(), value, action });
-        self.wanted.filter(|wanted| wanted.0 == target && wanted.1 != value).map(|wanted| wanted.1)
+        let (wanted_target, wanted_value) = self.wanted?;
+        (wanted_target == target && wanted_value != value).then_some(wanted_value)
     }
 }
 

@@ -37,13 +37,12 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     let clusters = clusters(topology, inputs.iter().flatten());
     let links = links(topology, inputs.iter().flatten());
     for link in &topology.links {
-        if let Some(spec) = changed(visitor, (&link.from, &link.to), None, link.link) {
+        if let Some(spec) = changed(visitor, &link.from, &link.to, None, link.link) {
             opening.push(Input::Link { a: link.from.clone(), b: link.to.clone(), spec });
         }
     }
     for cluster in topology.clusters.iter().filter(|cluster| cluster.servers.len() > 1) {
-        let Some(spec) = changed(visitor, (&cluster.name, &cluster.name), None, cluster.route)
-        else {
+        let Some(spec) = changed(visitor, &cluster.name, &cluster.name, None, cluster.route) else {
             continue;
         };
         let name = |server: &String| format!("{}/{server}", cluster.name);
@@ -68,13 +67,12 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
             Some(Input::Grow(
                 Growth::AddRegion { link: Some(link), .. } | Growth::AddLink { link },
             )) => {
-                let new = changed(visitor, (&link.from, &link.to), None, link.link);
+                let new = changed(visitor, &link.from, &link.to, None, link.link);
                 link.link = new.unwrap_or(link.link);
             }
             Some(Input::Link { a, b, spec }) => {
-                if let Some(new) =
-                    changed(visitor, ends(&clusters, &links, a, b), Some(action), *spec)
-                {
+                let (from, to) = ends(&clusters, &links, a, b);
+                if let Some(new) = changed(visitor, from, to, Some(action), *spec) {
                     *spec = new;
                 }
             }
@@ -87,14 +85,15 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
 fn access(clusters: &[Cluster], visitor: &mut Visitor<'_>, app: &ClientSpec) -> Option<Input> {
     let cluster = clusters.iter().find(|cluster| cluster.name == app.cluster);
     let cluster = cluster.filter(|_| app.role != Role::Console)?;
-    let spec = changed(visitor, (&app.name, &cluster.name), None, cluster.access)?;
+    let spec = changed(visitor, &app.name, &cluster.name, None, cluster.access)?;
     Some(Input::Link { a: app.name.clone(), b: cluster.name.clone(), spec })
 }
 
 /// Visits a link, and returns its new properties if it has to change.
 fn changed(
     visitor: &mut Visitor<'_>,
-    (a, b): (&str, &str),
+    a: &str,
+    b: &str,
     action: Option<usize>,
     spec: LinkSpec,
 ) -> Option<LinkSpec> {

@@ -110,7 +110,8 @@ pub(super) fn for_each_stream(
                 if let Some(new) =
                     changed(&format!("KV_{}", op.bucket), None, config.replicas.into(), in_memory)
                 {
-                    (config.replicas, config.storage) = (new.replicas as u32, storage(new));
+                    config.replicas = new.replicas as u32;
+                    config.storage = storage(new);
                     op.config = Some(config);
                 }
             }
@@ -120,7 +121,8 @@ pub(super) fn for_each_stream(
                 let in_memory = config.storage == Some(Storage::Memory);
                 if let Some(new) = changed(&format!("OBJ_{}", op.bucket), None, replicas, in_memory)
                 {
-                    (config.replicas, config.storage) = (Some(new.replicas as u32), storage(new));
+                    config.replicas = Some(new.replicas as u32);
+                    config.storage = storage(new);
                     op.config = Some(config);
                 }
             }
