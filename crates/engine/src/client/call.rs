@@ -15,7 +15,7 @@ use super::{Answer, ConsumerDraft, Deliver, Draft, OpId, ReadOptions, Upload, kv
 pub enum Call {
     /// Publish without waiting for anything.
     Publish {
-        /// The message.
+        /// The template of each message.
         message: Draft,
         /// The number of messages. In subject, headers and text `{{Count}}` becomes 1, 2, 3 …
         #[serde(default = "one")]
@@ -23,7 +23,7 @@ pub enum Call {
     },
     /// Publish to a stream: wait for its acknowledgement, and retry where that is safe.
     JsPublish {
-        /// The message.
+        /// The template of each message.
         message: Draft,
         /// The number of messages, each sent after the previous one is acknowledged.
         #[serde(default = "one")]
@@ -34,7 +34,7 @@ pub enum Call {
     },
     /// Publish several messages to a stream at once, and wait until all are acknowledged.
     JsPublishAll {
-        /// The message.
+        /// The template of each message.
         message: Draft,
         /// The number of messages.
         #[serde(default = "one")]
@@ -88,9 +88,9 @@ pub enum Call {
     /// Fetch messages from a pull consumer: one request, which ends when all messages have arrived or the
     /// server says that there will be no more.
     Next {
-        /// The stream.
+        /// The name of the stream that the consumer reads.
         stream: String,
-        /// The consumer.
+        /// The name of an existing pull consumer.
         consumer: String,
         /// The number of messages to ask for.
         #[serde(default = "one")]
@@ -120,7 +120,7 @@ pub enum Call {
     /// Receive from a consumer until the subscription ends: subscribe to a push consumer's deliver subject
     /// (with a deliver group, as a member of it), or pull from a pull consumer again and again.
     Consume {
-        /// The stream.
+        /// The name of the stream to read.
         stream: String,
         /// The consumer; `None`: create an ephemeral one, which ends with the subscription.
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -148,7 +148,7 @@ pub enum Call {
     /// Read a stream in order, without acknowledgements: the library creates an ordered consumer (push or
     /// pull), and replaces it whenever a message is missing.
     Ordered {
-        /// The stream.
+        /// The name of the stream to read.
         stream: String,
         /// Only messages on these subjects; all if there are none.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -171,7 +171,7 @@ pub enum Call {
     },
     /// Back up a stream: the client keeps the backup, so that it can restore it later.
     Backup {
-        /// The stream.
+        /// The name of the stream to back up.
         stream: String,
         /// The name to keep the backup under: a directory, for the real CLI.
         directory: String,
@@ -212,7 +212,7 @@ pub enum Call {
         /// The message's number in that operation, counted from 1; `None`: the last one.
         #[serde(skip_serializing_if = "Option::is_none")]
         message: Option<u64>,
-        /// The answer.
+        /// The kind of acknowledgement.
         #[serde(default)]
         answer: Answer,
         /// True to wait until the server confirms the answer ("double ack").
@@ -224,7 +224,7 @@ pub enum Call {
     Flush,
     /// End another operation of this client, such as a subscription.
     Cancel {
-        /// The operation.
+        /// The number under which [`super::Client::op`] finds the operation.
         op: OpId,
     },
 }

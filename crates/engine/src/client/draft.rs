@@ -10,7 +10,7 @@ pub(super) const MAX_COUNT: u32 = 10_000;
 /// A message to send.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Draft {
-    /// Its subject.
+    /// Where it is published.
     pub subject: String,
     /// Its reply subject.
     #[serde(skip_serializing_if = "Option::is_none")]

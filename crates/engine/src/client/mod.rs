@@ -116,10 +116,10 @@ impl Fold for Timer {
     }
 }
 
-/// The configuration of a client.
+/// What a client needs to connect.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientConfig {
-    /// Its name.
+    /// Sent to the server in `CONNECT`.
     pub name: Arc<str>,
     /// The servers it may connect to, in the order in which it tries them.
     pub servers: Vec<ProcId>,
@@ -149,7 +149,7 @@ pub struct Client {
 /// An operation and its outcome.
 #[derive(Debug, Clone)]
 pub struct OpRecord {
-    /// The call.
+    /// What the client was asked to do.
     pub call: Arc<Call>,
     /// True if the application's behaviour made the call.
     pub own: bool,
@@ -220,11 +220,11 @@ impl Client {
         }
     }
 
-    /// Returns its name.
+    /// Returns the name that it sends in `CONNECT`.
     pub fn name(&self) -> &Arc<str> {
         self.connection.client_name()
     }
-    /// Returns its connection.
+    /// Returns the state of its connection, also while it has no server.
     pub fn connection(&self) -> &Connection {
         &self.connection
     }
@@ -363,16 +363,16 @@ impl Client {
 pub enum ClientStimulus {
     /// A connection is closed.
     Closed {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The reason, in words.
         why: &'static str,
     },
     /// A frame arrived.
     Frame {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
-        /// The frame.
+        /// One whole protocol operation; frames are never split.
         frame: Frame,
     },
     /// A timer fired.

@@ -26,21 +26,21 @@ pub enum Note {
     },
     /// An operation starts.
     OpStarted {
-        /// The operation.
+        /// The number under which [`super::Client::op`] finds the operation.
         op: OpId,
-        /// The call.
+        /// What the client was asked to do.
         call: Arc<Call>,
     },
     /// A message arrived for a continuous operation, such as a subscription.
     Received {
-        /// The operation.
+        /// The number under which [`super::Client::op`] finds the operation.
         op: OpId,
         /// The message's subject.
         subject: Subject,
     },
     /// A publish is retried.
     Retried {
-        /// The operation.
+        /// The number under which [`super::Client::op`] finds the operation.
         op: OpId,
         /// The attempt number, from 2.
         attempt: u32,
@@ -56,7 +56,7 @@ pub enum Note {
     },
     /// A reader has received all messages that existed when it started; later ones are new.
     CaughtUp {
-        /// The operation.
+        /// The number under which [`super::Client::op`] finds the operation.
         op: OpId,
     },
     /// An important change for an application with a key-value bucket.
@@ -84,7 +84,7 @@ pub enum Note {
     WorkEnded {
         /// The message.
         task: Arc<Task>,
-        /// The answer.
+        /// The kind of acknowledgement.
         answer: Answer,
     },
     /// A worker reports that a message is still in progress.
@@ -99,9 +99,9 @@ pub enum Note {
     },
     /// An operation has ended.
     OpEnded {
-        /// The operation.
+        /// The number under which [`super::Client::op`] finds the operation.
         op: OpId,
-        /// Its outcome.
+        /// The result, or the reason for the failure.
         outcome: Arc<Outcome>,
     },
     /// An event inside a user's program.

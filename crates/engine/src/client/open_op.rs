@@ -56,7 +56,6 @@ pub(super) enum Next {
     Restart,
     /// It has received all messages that existed when it started.
     CaughtUp,
-    /// It ends.
     End(Outcome),
 }
 

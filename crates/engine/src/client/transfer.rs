@@ -24,7 +24,6 @@ const CHUNK: usize = 128 << 10;
 pub struct BackupFiles {
     /// The stream's configuration and state, from the server's answer.
     info: Bytes,
-    /// The archive.
     archive: Bytes,
 }
 

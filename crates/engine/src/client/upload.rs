@@ -14,7 +14,7 @@ use super::object::{Content, MAX_SIZE};
 pub struct Upload {
     /// The subject of every chunk.
     pub subject: String,
-    /// The content.
+    /// The bytes to split into chunks.
     pub content: Content,
     /// The size of a chunk in bytes; the last one may be smaller.
     pub piece: u32,

@@ -54,7 +54,7 @@ pub enum OneShotFault {
 pub enum Stimulus<P: ProcessTypes> {
     /// A connection is open.
     Opened {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The process at its other end.
         peer: ProcId,
@@ -65,18 +65,18 @@ pub enum Stimulus<P: ProcessTypes> {
     },
     /// A connection closed, or could not be opened.
     Closed {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The process at its other end.
         peer: ProcId,
-        /// The reason.
+        /// Who or what closed it.
         reason: CloseReason,
     },
     /// A frame arrived on a connection.
     Frame {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
-        /// The frame.
+        /// One whole protocol operation; frames are never split.
         frame: P::Frame,
     },
     /// A timer fired.
@@ -107,7 +107,7 @@ impl CloseReason {
     }
 }
 
-/// The state of a process.
+/// Whether a process runs, is paused or is down.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProcState {
     /// Running.

@@ -19,7 +19,7 @@ const CIRCLE: Span = Span::millis(100);
 pub struct Slot<P: Process> {
     /// Its name.
     pub name: Arc<str>,
-    /// Its state.
+    /// Whether it runs, is paused or is down.
     pub state: ProcState,
     /// The time at which it was last started.
     pub started: Time,

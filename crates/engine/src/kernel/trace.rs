@@ -34,7 +34,7 @@ pub struct Event<P: ProcessTypes> {
     chain: u32,
 }
 
-/// The kind of an event.
+/// What happened in an event, with its details.
 #[derive(Debug, Clone)]
 pub enum EventKind<P: ProcessTypes> {
     /// The process started, or started again.
@@ -50,27 +50,27 @@ pub enum EventKind<P: ProcessTypes> {
     },
     /// A connection is open, as seen by this process.
     Opened {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The other end.
         peer: ProcId,
     },
     /// A connection closed, as seen by this process.
     Closed {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The other end.
         peer: ProcId,
-        /// The reason.
+        /// Who or what closed it.
         reason: CloseReason,
     },
     /// A frame was sent.
     Sent {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The receiver.
         to: ProcId,
-        /// The frame.
+        /// One whole protocol operation; frames are never split.
         frame: P::Frame,
         /// The time when it will arrive unless something happens first. [`Time::MAX`] while the link is
         /// blocked.
@@ -80,7 +80,7 @@ pub enum EventKind<P: ProcessTypes> {
     Arrived {
         /// The event of its sending, which has the frame.
         sent: EventId,
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The sender.
         from: ProcId,
@@ -89,7 +89,7 @@ pub enum EventKind<P: ProcessTypes> {
     Dropped {
         /// The event of its sending.
         sent: EventId,
-        /// The reason.
+        /// Why it never arrived.
         reason: DropReason,
     },
     /// A packet of a frame was lost and is sent again: the frame, and all behind it, arrive later.

@@ -11,9 +11,9 @@ use super::Message;
 pub struct Delivery {
     /// The JetStream domain, if the subject names one.
     pub domain: Option<Arc<str>>,
-    /// The stream.
+    /// The stream's name, from the delivery's reply subject.
     pub stream: Arc<str>,
-    /// The consumer.
+    /// The consumer's name, from the delivery's reply subject.
     pub consumer: Arc<str>,
     /// The number of deliveries of this message, including this one.
     pub deliveries: u64,

@@ -15,7 +15,7 @@ pub struct Message {
     pub reply: Option<Subject>,
     /// The header block, if there is one.
     pub headers: Option<Headers>,
-    /// The payload.
+    /// The body, without headers; may be empty.
     pub payload: Bytes,
 }
 

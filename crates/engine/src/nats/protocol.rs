@@ -35,9 +35,9 @@ pub enum ClientOp {
         /// The number of deliveries; `None` means at once.
         max: Option<u64>,
     },
-    /// `PING`.
+    /// `PING`: asks the other side for a `PONG`.
     Ping,
-    /// `PONG`.
+    /// `PONG`: the answer to a `PING`.
     Pong,
 }
 
@@ -67,16 +67,16 @@ pub enum ServerOp {
     Msg {
         /// The subscription it is for.
         sid: Sid,
-        /// The message.
+        /// Subject, reply subject, headers and payload.
         message: Message,
     },
     /// `+OK`, in verbose mode only.
     Ok,
     /// `-ERR`: the text between the quotes.
     Err(Arc<str>),
-    /// `PING`.
+    /// `PING`: asks the other side for a `PONG`.
     Ping,
-    /// `PONG`.
+    /// `PONG`: the answer to a `PING`.
     Pong,
 }
 
@@ -123,7 +123,7 @@ pub struct ConnectOptions {
     /// The user's password.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pass: Option<String>,
-    /// A token.
+    /// The secret for token authentication.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub auth_token: Option<String>,
     /// True if the client requires TLS.

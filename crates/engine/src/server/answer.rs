@@ -15,10 +15,8 @@ use crate::nats::api::{
 };
 use crate::nats::{Headers, Subject};
 
-/// An answer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Answer {
-    /// Its JSON.
     pub json: Bytes,
     /// The code of the error it carries.
     pub err_code: Option<u16>,

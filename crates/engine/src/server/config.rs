@@ -8,7 +8,7 @@ use crate::nats::Subject;
 
 use super::settings::{JetStreamSettings, ServerSettings};
 
-/// The configuration of a server.
+/// What a server would read from its configuration file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerConfig {
     /// Its name, unique in its cluster and its super-cluster.

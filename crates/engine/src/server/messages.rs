@@ -22,7 +22,6 @@ const LATER: Span = Span::micros(10);
 const NESTED: u32 = 16;
 
 impl Server {
-    /// Handles an operation of a client.
     pub(super) fn handle_client_op(&mut self, cx: &mut Context<'_>, conn: ConnId, op: ClientOp) {
         let clients = &mut self.cluster.router.clients;
         let ClientOp::Pub(message) = op else {
@@ -243,7 +242,6 @@ impl Server {
         self.deliver(cx, &Target::Stream(stream), &message, origin, &mut None);
     }
 
-    /// Publishes a trace.
     pub(super) fn publish_trace(&mut self, cx: &mut Context<'_>, trace: &Trace) {
         let message = self.cluster.router.trace_message(self.cluster.wall(cx.now()), trace);
         self.publish(cx, &message);

@@ -110,7 +110,7 @@ pub(crate) enum GroupCall {
 /// A server's membership in a group.
 #[derive(Debug, Clone)]
 pub struct Member {
-    /// Its Raft.
+    /// This server's log and election state.
     pub raft: GroupRaft,
     /// The timer for its next deadline, and that deadline.
     pub(super) timer: DeadlineTimer,

@@ -9,7 +9,7 @@ use super::{Condition, Frame, Timer};
 pub enum ServerStimulus {
     /// A connection was opened.
     Opened {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The other end.
         peer: ProcId,
@@ -20,16 +20,16 @@ pub enum ServerStimulus {
     },
     /// A connection was closed.
     Closed {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
         /// The other end.
         peer: ProcId,
     },
     /// A frame was received.
     Frame {
-        /// The connection.
+        /// Identifies the connection at both of its ends.
         conn: ConnId,
-        /// The frame.
+        /// One whole protocol operation; frames are never split.
         frame: Frame,
     },
     /// A timer fired.

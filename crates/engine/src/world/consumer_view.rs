@@ -19,9 +19,9 @@ pub struct ConsumerView<'a> {
     pub cluster: usize,
     /// The JetStream of its stream: see [`World::jetstream_of`].
     pub jetstream: usize,
-    /// Its stream.
+    /// The name of the stream that the consumer reads.
     pub stream: &'a Arc<str>,
-    /// Its name.
+    /// Unique within its stream.
     pub name: &'a Arc<str>,
     /// Its Raft group, if it is replicated.
     pub group: Option<&'a Arc<str>>,

@@ -44,7 +44,7 @@ pub use workers::{Awaited, Gate, WorkerCommand, WorkerId, Workers};
 
 /// An event of a world's trace.
 pub type Event = crate::kernel::Event<Node>;
-/// The kind of an event.
+/// What happened in an event, with its details.
 pub type EventKind = crate::kernel::EventKind<Node>;
 /// A world with its whole history.
 pub type History = crate::kernel::History<World>;
@@ -144,14 +144,14 @@ impl World {
         };
         self.topology.links.iter().find(joins)
     }
-    /// Returns a server.
+    /// Returns `None` if the process is not a server.
     pub fn server(&self, process: ProcId) -> Option<&Server> {
         match self.sim.process(process)? {
             Node::Server(server) => Some(server),
             Node::Client(_) | Node::Wire(_) | Node::Program(_) => None,
         }
     }
-    /// Returns a client.
+    /// Returns `None` if the process is not a built-in client.
     pub fn client(&self, process: ProcId) -> Option<&Client> {
         match self.sim.process(process)? {
             Node::Client(client) => Some(client),

@@ -14,7 +14,7 @@ use super::World;
 pub struct SourcingView<'a> {
     /// The index of the stream's cluster in the topology.
     pub cluster: usize,
-    /// The stream.
+    /// The name of the stream that receives the copies.
     pub stream: &'a Arc<str>,
     /// The server that leads the stream, as far as that server knows.
     pub server: ProcId,

@@ -19,7 +19,7 @@ pub struct StreamView<'a> {
     pub cluster: usize,
     /// Its JetStream, in which its name is unique: see [`World::jetstream_of`].
     pub jetstream: usize,
-    /// Its name.
+    /// Unique within its JetStream.
     pub name: &'a Arc<str>,
     /// Its Raft group, if it is replicated.
     pub group: Option<&'a Arc<str>>,

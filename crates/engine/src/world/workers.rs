@@ -33,19 +33,19 @@ pub enum WorkerCommand {
     Spawn {
         /// The new worker.
         worker: WorkerId,
-        /// Its language.
+        /// Selects the runtime to load.
         language: Language,
     },
     /// Sends it a request, which may have to wait until it is ready.
     Send {
-        /// The worker.
+        /// The ID with which it was spawned.
         worker: WorkerId,
         /// The request.
         json: String,
     },
     /// Ends it.
     Terminate {
-        /// The worker.
+        /// The ID with which it was spawned.
         worker: WorkerId,
     },
 }

@@ -57,13 +57,12 @@ pub use tasks::Tasks;
 
 /// A violated property.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[expect(missing_docs, reason = "the messages explain the fields")]
 pub enum Violation {
     /// Two members of a group led it in the same term.
     #[error("group {group}: processes {first:?} and {second:?} both led term {term}")]
     TwoLeaders {
-        /// The group.
         group: Arc<str>,
-        /// The term.
         term: u64,
         /// The member that led it first.
         first: ProcId,
@@ -75,7 +74,6 @@ pub enum Violation {
         "group {group}: the logs of {first:?} and {second:?} differ at {index}, before they agree"
     )]
     LogsDiffer {
-        /// The group.
         group: Arc<str>,
         /// One member.
         first: ProcId,
@@ -87,19 +85,16 @@ pub enum Violation {
     /// Two replicas of a stream have different messages at the same sequence.
     #[error("stream {stream}: the copies on {first:?} and {second:?} differ at sequence {seq}")]
     CopiesDiffer {
-        /// The stream.
         stream: Arc<str>,
         /// One server.
         first: ProcId,
         /// The other.
         second: ProcId,
-        /// The sequence.
         seq: u64,
     },
     /// A message was acknowledged, but a replica of the stream does not have it.
     #[error("stream {stream}: {text:?} was acknowledged as {seq}, but is not there on {server:?}")]
     Lost {
-        /// The stream.
         stream: Arc<str>,
         /// The sequence that was acknowledged.
         seq: u64,
@@ -112,20 +107,11 @@ pub enum Violation {
     #[error(
         "stream {stream}: {consumer} delivers sequence {seq}, whose acknowledgement it has confirmed"
     )]
-    RedeliveredAfterAck {
-        /// The stream.
-        stream: Arc<str>,
-        /// The consumer.
-        consumer: Arc<str>,
-        /// The sequence.
-        seq: u64,
-    },
+    RedeliveredAfterAck { stream: Arc<str>, consumer: Arc<str>, seq: u64 },
     /// A work queue lost a message before a client acknowledged it.
     #[error("work queue {stream}: {server:?} has lost sequence {seq} before its acknowledgement")]
     TaskLost {
-        /// The stream.
         stream: Arc<str>,
-        /// The sequence.
         seq: u64,
         /// The server whose replica lacks it.
         server: ProcId,
@@ -133,9 +119,7 @@ pub enum Violation {
     /// A work queue still has a message, or nobody acknowledged it.
     #[error("work queue {stream}: sequence {seq} is still on {server:?}, or was never done")]
     TaskLeft {
-        /// The stream.
         stream: Arc<str>,
-        /// The sequence.
         seq: u64,
         /// The server with that replica.
         server: ProcId,
@@ -147,7 +131,6 @@ pub enum Violation {
         stream: Arc<str>,
         /// The server with that replica.
         server: ProcId,
-        /// The sequence.
         seq: u64,
     },
     /// A message of a source came twice, out of order, changed or not at all.
@@ -155,7 +138,6 @@ pub enum Violation {
         "stream {stream} on {server:?}: sequence {seq} of {origin} is not there once, in order"
     )]
     SourceDiffers {
-        /// The stream.
         stream: Arc<str>,
         /// The source.
         origin: Arc<str>,
@@ -169,11 +151,9 @@ pub enum Violation {
         "stream {stream} on {server:?}: sequence {seq} comes from afar, where the links deny it"
     )]
     DeniedSubjectCrossed {
-        /// The stream.
         stream: Arc<str>,
         /// The server with that replica.
         server: ProcId,
-        /// The sequence.
         seq: u64,
     },
     /// A group has not converged.

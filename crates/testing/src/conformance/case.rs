@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::values::{Pairs, is_matcher};
 
-/// A case.
+/// A recording of the real server: what was sent, and what it answered.
 #[derive(Debug, Clone)]
 pub struct Case {
     pub(super) topology: CaseTopology,

@@ -117,7 +117,6 @@ fn format_time(nanos: i128) -> String {
     )
 }
 
-/// Returns the bytes of a payload.
 #[expect(clippy::expect_used, reason = "cases are written by record.py; a malformed one is a bug")]
 pub(crate) fn payload_bytes(payload: Option<&Value>, env: &Env) -> Vec<u8> {
     let Some(Value::Object(payload)) = payload else { return Vec::new() };

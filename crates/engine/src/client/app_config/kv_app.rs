@@ -53,11 +53,11 @@ impl Job {
 /// The settings of an application with a key-value bucket; each job uses some of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KvApp {
-    /// The job.
+    /// What it does with the bucket; decides which of the other settings apply.
     pub job: Job,
     /// True if it is switched on.
     pub running: bool,
-    /// The bucket.
+    /// The bucket's name, without the `KV_` of its stream.
     pub bucket: String,
     /// The key it writes. For a configured service, the pattern it watches; for a registered service, the
     /// prefix of its key, which its name follows.

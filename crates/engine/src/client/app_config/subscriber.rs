@@ -13,7 +13,7 @@ use crate::nats::subject::is_valid_pattern;
 pub enum Source {
     /// A core subscription: messages published while it is subscribed.
     Core {
-        /// The subjects.
+        /// May contain wildcards.
         subject: String,
         /// The queue group, if it is a member of one.
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -21,7 +21,7 @@ pub enum Source {
     },
     /// A stream through an ordered consumer: everything once and in order, without acknowledgements.
     Ordered {
-        /// The stream.
+        /// The name of the stream to read.
         stream: String,
         /// Only messages on these subjects; all if there are none.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -35,7 +35,7 @@ pub enum Source {
     },
     /// A stream through an ephemeral push consumer, each message acknowledged at once.
     Ephemeral {
-        /// The stream.
+        /// The name of the stream to read.
         stream: String,
         /// Only messages on these subjects; all if there are none.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -8,15 +8,15 @@ use crate::nats::{Message, Subject};
 /// A message that a worker processes, as described by its reply subject.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Task {
-    /// The stream.
+    /// The stream's name, from the delivery's reply subject.
     pub stream: Arc<str>,
-    /// The consumer.
+    /// The consumer's name, from the delivery's reply subject.
     pub consumer: Arc<str>,
     /// Its sequence in the stream.
     pub seq: u64,
     /// The number of deliveries of this message, including this one.
     pub deliveries: u64,
-    /// Its subject.
+    /// The subject to which it was published.
     pub subject: Subject,
 }
 

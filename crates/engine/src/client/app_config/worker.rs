@@ -34,7 +34,7 @@ impl fmt::Display for WorkerMode {
 pub struct Worker {
     /// True if it is switched on. When switched off, it finishes the messages it holds and takes no more.
     pub running: bool,
-    /// The stream.
+    /// The name of the stream that the consumer reads.
     pub stream: String,
     /// The consumer, which it shares with the other workers.
     pub consumer: String,

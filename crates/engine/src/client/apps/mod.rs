@@ -69,7 +69,7 @@ impl App {
         }
     }
 
-    /// Returns its behaviour.
+    /// Returns its current settings, which survive a crash.
     pub fn behaviour(&self) -> &Arc<Behaviour> {
         &self.behaviour
     }

@@ -39,7 +39,7 @@ pub struct Bucket {
     /// The largest size of the bucket in bytes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_bytes: Option<u64>,
-    /// The description.
+    /// Free text for people.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub description: String,
     /// The storage type; `None`: the server's default, files.

@@ -48,7 +48,7 @@ impl Operation {
 /// A value or marker of a key, read from a stored message.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct KvEntry {
-    /// The key.
+    /// The part of the subject after `$KV.<bucket>.`.
     pub key: String,
     /// Its value; empty if only the size was requested.
     pub value: Bytes,

@@ -79,13 +79,13 @@ impl OpKind {
 pub struct Op {
     /// The kind of operation.
     pub act: OpKind,
-    /// The bucket.
+    /// The bucket's name, without the `KV_` of its stream.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub bucket: String,
     /// The key, or the pattern of a history.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub key: String,
-    /// The value.
+    /// The payload, if the operation writes one.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub value: String,
     /// The revision to get, to update (without it 0: the key must have no message), to delete or purge (purge

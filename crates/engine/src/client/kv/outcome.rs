@@ -16,7 +16,7 @@ pub enum KvResult {
     Entry(KvEntry),
     /// Values, in the order of their revisions.
     Entries(Vec<KvEntry>),
-    /// Keys.
+    /// The names of the keys that have a value.
     Keys(Vec<String>),
     /// A bucket, as its stream.
     Bucket(Box<StreamInfo>),

@@ -17,7 +17,7 @@ use crate::client::kv::refuse_unknown;
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct BucketConfig {
-    /// The description.
+    /// Free text for people.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub description: String,
     /// The time after which objects expire; `None`: never.

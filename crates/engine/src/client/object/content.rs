@@ -17,13 +17,13 @@ pub const MAX_SIZE: u64 = 64 << 20;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "ContentJson", into = "ContentJson")]
 pub enum Content {
-    /// A text.
+    /// Literal content, in UTF-8.
     Text(Arc<str>),
     /// Pseudorandom bytes.
     Generated {
         /// The number of bytes.
         size: u64,
-        /// The seed.
+        /// The same seed gives the same bytes.
         seed: u64,
     },
     /// A file from outside. In JSON it has only its name, size and digest, so one read from JSON lacks its

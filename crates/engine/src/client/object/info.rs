@@ -25,7 +25,7 @@ pub struct ObjectMeta {
     /// Its name, if it differs from the name in the operation.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// The description.
+    /// Free text for people.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
     /// The headers; a name may occur several times.
@@ -57,14 +57,14 @@ impl ObjectMeta {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Link {
-    /// The bucket.
+    /// The object store's name, without the `OBJ_` of its stream.
     pub bucket: String,
     /// The object; empty for the bucket itself.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
 }
 
-/// The options of an object.
+/// The `options` member of an object's meta message.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ObjectOptions {
@@ -80,21 +80,21 @@ pub struct ObjectOptions {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ObjectInfo {
-    /// Its name.
+    /// Unique in its store. The meta subject has it in base64.
     pub name: String,
-    /// The description.
+    /// Free text for people.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
     /// The headers: usually a list of values for each name.
     #[serde(skip_serializing_if = "Map::is_empty")]
     pub headers: Map<String, Value>,
-    /// The metadata.
+    /// Keys and values that the application chose.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub metadata: BTreeMap<String, String>,
-    /// The options.
+    /// Its chunk size, or the target if it is a link.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub options: Option<ObjectOptions>,
-    /// The bucket.
+    /// The object store's name, without the `OBJ_` of its stream.
     pub bucket: String,
     /// The id of the upload: the last token of its chunks' subject.
     pub nuid: String,
@@ -104,7 +104,7 @@ pub struct ObjectInfo {
     pub mtime: String,
     /// The number of chunks.
     pub chunks: u64,
-    /// Its digest.
+    /// `SHA-256=` and the hash of the content in URL-safe base64.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub digest: Option<String>,
     /// True if it is deleted.

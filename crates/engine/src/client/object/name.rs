@@ -39,14 +39,14 @@ pub fn meta(bucket: &str, name: &str) -> String {
 pub enum SubjectKind<'a> {
     /// A chunk of an upload.
     Chunk {
-        /// The bucket.
+        /// The object store's name, without the `OBJ_` of its stream.
         bucket: &'a str,
         /// The id of the upload.
         nuid: &'a str,
     },
     /// The meta of an object.
     Meta {
-        /// The bucket.
+        /// The object store's name, without the `OBJ_` of its stream.
         bucket: &'a str,
         /// The object's name.
         name: String,

@@ -45,7 +45,7 @@ pub enum OpKind {
 pub struct Op {
     /// The kind of operation.
     pub act: OpKind,
-    /// The bucket.
+    /// The object store's name, without the `OBJ_` of its stream.
     pub bucket: String,
     /// The object.
     #[serde(default, skip_serializing_if = "String::is_empty")]

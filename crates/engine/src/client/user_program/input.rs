@@ -18,7 +18,7 @@ pub enum ProgramInput {
     Run {
         /// The language: the same for all fragments of a program.
         language: Language,
-        /// The code.
+        /// Source text in the program's language.
         code: Arc<str>,
         /// The files that the code can open from now on.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]

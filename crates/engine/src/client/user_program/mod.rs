@@ -43,7 +43,7 @@ const LINGERS: Span = Span::secs(15);
 /// A piece of code that was run in a program.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fragment {
-    /// The code.
+    /// Source text in the program's language.
     pub code: Arc<str>,
     /// True once it has ended.
     pub is_done: bool,
@@ -100,7 +100,7 @@ pub struct UserProgram {
 
 /// Reading.
 impl UserProgram {
-    /// Returns its language.
+    /// Returns the language in which its code was last run.
     pub const fn language(&self) -> Language {
         self.language
     }
@@ -108,7 +108,7 @@ impl UserProgram {
     pub fn fragments(&self) -> &[Fragment] {
         &self.fragments
     }
-    /// Returns its output.
+    /// Returns what it has printed.
     pub const fn output(&self) -> &Output {
         &self.output
     }

@@ -15,7 +15,7 @@ const MAX_BYTES: usize = 128 << 10;
 pub struct Piece {
     /// Its number in the whole output, from 0.
     pub number: u64,
-    /// Its stream.
+    /// The standard stream to which it was written.
     pub stream: Stream,
     /// The text, with its newlines.
     pub text: Arc<str>,

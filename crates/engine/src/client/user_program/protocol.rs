@@ -80,27 +80,27 @@ pub enum Event {
     Run {
         /// The fragment's number.
         fragment: u32,
-        /// Its code.
+        /// Source text in the program's language.
         code: Arc<str>,
     },
     /// It is interrupted, as by Ctrl+C.
     Interrupt,
     /// A connection is open.
     Opened {
-        /// The connection.
+        /// The number that the program gave the connection when it opened it.
         conn: u32,
     },
     /// Bytes arrive.
     Bytes {
-        /// The connection.
+        /// The number that the program gave the connection when it opened it.
         conn: u32,
-        /// The bytes.
+        /// Raw NATS protocol, not necessarily whole operations.
         #[serde(with = "base64_bytes")]
         bytes: Bytes,
     },
     /// A connection is closed. If it was not open before, it is refused.
     Closed {
-        /// The connection.
+        /// The number that the program gave the connection when it opened it.
         conn: u32,
     },
 }
@@ -138,16 +138,16 @@ pub enum EffectKind {
     Open {
         /// The number of the new connection.
         conn: u32,
-        /// The host.
+        /// The name or address that the program dials.
         host: String,
-        /// The port.
+        /// The TCP port that the program dials.
         port: u32,
     },
     /// It sends bytes.
     Bytes {
-        /// The connection.
+        /// The number that the program gave the connection when it opened it.
         conn: u32,
-        /// The bytes.
+        /// Raw NATS protocol, not necessarily whole operations.
         #[serde(with = "base64_bytes")]
         bytes: Bytes,
         /// The user's line that caused them, if the language can tell.
@@ -156,12 +156,12 @@ pub enum EffectKind {
     },
     /// It closes a connection.
     Close {
-        /// The connection.
+        /// The number that the program gave the connection when it opened it.
         conn: u32,
     },
     /// It prints.
     Output {
-        /// The stream.
+        /// The standard stream to which it was written.
         stream: Stream,
         /// The text, with its newlines.
         text: Arc<str>,

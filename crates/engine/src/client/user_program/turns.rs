@@ -14,7 +14,7 @@ const BLOCK: usize = 64;
 /// A turn of a program.
 #[derive(Debug, Clone)]
 pub struct Turn {
-    /// The request.
+    /// What the worker is sent.
     pub request: Arc<Request>,
     /// The digest of the request and of all turns before it. It differs between kinds of machines.
     pub lineage: u64,

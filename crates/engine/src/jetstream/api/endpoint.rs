@@ -5,15 +5,15 @@ use super::ConsumerCall;
 /// An API endpoint. Streams are named as in the subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Endpoint<'a> {
-    /// `INFO`
+    /// `INFO`.
     AccountInfo,
     /// `STREAM.CREATE.<s>`
     StreamCreate(&'a str),
     /// `STREAM.UPDATE.<s>`
     StreamUpdate(&'a str),
-    /// `STREAM.NAMES`
+    /// `STREAM.NAMES`.
     StreamNames,
-    /// `STREAM.LIST`
+    /// `STREAM.LIST`.
     StreamList,
     /// `STREAM.INFO.<s>`
     StreamInfo(&'a str),
@@ -35,9 +35,9 @@ pub enum Endpoint<'a> {
     StreamSnapshot(&'a str),
     /// `STREAM.RESTORE.<s>`
     StreamRestore(&'a str),
-    /// `CONSUMER.…`
+    /// The subjects below `CONSUMER`.
     Consumer {
-        /// The stream.
+        /// The name of the stream that the consumer reads.
         stream: &'a str,
         /// The request about its consumers.
         call: ConsumerCall<'a>,

@@ -35,7 +35,7 @@ pub struct Backup {
     /// The state of the stream when the backup began. Its first and last sequence are those of the
     /// restored stream.
     pub state: StreamState,
-    /// Its consumers.
+    /// The configuration and state of each saved consumer.
     pub consumers: Vec<SavedConsumer>,
     /// Its messages, in order.
     pub messages: Vec<StoredMessage>,

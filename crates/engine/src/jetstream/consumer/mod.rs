@@ -121,12 +121,12 @@ impl Consumer {
         &self.settings.stream
     }
 
-    /// Returns its name.
+    /// Returns its name, which is unique within its stream.
     pub fn name(&self) -> &Arc<str> {
         &self.settings.name
     }
 
-    /// Returns its configuration.
+    /// Returns its configuration, with the server's defaults filled in.
     pub fn config(&self) -> &Arc<ConsumerConfig> {
         &self.settings.config
     }

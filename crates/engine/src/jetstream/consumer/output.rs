@@ -18,7 +18,7 @@ pub enum Output {
     Deliver {
         /// The subject to send it to: the reply subject of a pull request or the deliver subject.
         to: Subject,
-        /// The message.
+        /// Subject, reply subject, headers and payload.
         message: Message,
         /// Its sequence in the stream.
         sseq: u64,

@@ -86,7 +86,6 @@ impl PendingAcks {
         self.redelivered.get(&sseq).copied().unwrap_or(0)
     }
 
-    /// Returns the end of the last ack wait.
     pub(super) fn last_ack_wait_end(&self, settings: &Settings) -> Option<Time> {
         let pending = self.pending.iter();
         pending.filter_map(|(sseq, one)| settings.deadline(*one, self.redeliveries(*sseq))).max()

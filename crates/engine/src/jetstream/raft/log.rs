@@ -15,7 +15,6 @@ const CHUNK: usize = 64;
 pub(super) struct Position {
     /// The term of the entry there.
     pub term: u64,
-    /// Its index.
     pub index: u64,
 }
 

@@ -45,7 +45,7 @@ pub enum Output<E, S> {
     },
     /// This member leads, and everything committed before its term is applied: it may act as leader.
     BecameLeader {
-        /// Its term.
+        /// The term whose election it won.
         term: u64,
     },
     /// A member that had reported its leadership no longer leads.
@@ -59,7 +59,7 @@ pub enum Output<E, S> {
     LeaderChanged {
         /// The leader.
         leader: Option<PeerId>,
-        /// The term.
+        /// This member's current term.
         term: u64,
     },
     /// The members of the group changed, as far as this member knows.
@@ -76,7 +76,7 @@ pub enum Output<E, S> {
     VotedFor {
         /// The term of the vote.
         term: u64,
-        /// The candidate.
+        /// The member that got the vote.
         candidate: PeerId,
     },
     /// This follower appended entries of its leader to its log.

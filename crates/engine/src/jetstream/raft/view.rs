@@ -34,7 +34,7 @@ impl<E, S> Raft<E, S> {
         &self.timing
     }
 
-    /// Returns its role.
+    /// Returns whether it follows, campaigns or leads.
     pub const fn role(&self) -> Role {
         match self.volatile.state {
             State::Follower => Role::Follower,
@@ -61,7 +61,7 @@ impl<E, S> Raft<E, S> {
         }
     }
 
-    /// Returns its term.
+    /// Returns the latest term that it has seen.
     pub const fn term(&self) -> u64 {
         self.disk.term
     }

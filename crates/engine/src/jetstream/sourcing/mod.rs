@@ -70,7 +70,7 @@ pub enum Phase {
     },
     /// Gets messages from a consumer of the origin.
     Following {
-        /// The consumer.
+        /// The name of its consumer on the origin.
         consumer: Arc<str>,
         /// Its deliver subject.
         deliver: Subject,
@@ -82,7 +82,7 @@ pub enum Phase {
 /// The action that is due.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Tick {
-    /// Nothing.
+    /// No action is due.
     Nothing,
     /// Send a request to the origin.
     Ask,

@@ -162,7 +162,6 @@ impl Sourcing {
         }
     }
 
-    /// Handles a response.
     pub(crate) fn handle_response(
         &mut self,
         now: Time,

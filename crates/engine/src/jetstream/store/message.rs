@@ -9,15 +9,15 @@ use crate::nats::{Headers, Subject};
 /// A message in a stream.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoredMessage {
-    /// Its sequence.
+    /// The position in the stream, from 1.
     pub seq: u64,
     /// The time at which it was stored, by the leader's clock.
     pub at: Time,
     /// Its subject, after any transform.
     pub subject: Subject,
-    /// Its headers.
+    /// `None` for a message without a header block.
     pub headers: Option<Headers>,
-    /// Its payload.
+    /// The body, without headers; may be empty.
     pub payload: Bytes,
     /// Its time to live.
     pub ttl: Ttl,

@@ -15,9 +15,7 @@ use super::Stream;
 /// One message of the response to a direct get: headers and payload.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct DirectReply {
-    /// Its headers.
     pub(crate) headers: Option<Headers>,
-    /// Its payload.
     pub(crate) payload: Bytes,
 }
 

@@ -70,7 +70,7 @@ pub enum StreamCommand {
     Copy {
         /// The message.
         publication: Publication,
-        /// Its sequence.
+        /// The position in the stream, from 1.
         seq: u64,
     },
     /// Use up all sequences up to this one: the origin has no messages there.
@@ -80,7 +80,7 @@ pub enum StreamCommand {
     },
     /// Remove one message.
     Delete {
-        /// Its sequence.
+        /// The position in the stream, from 1.
         seq: u64,
     },
     /// Remove many messages.
@@ -133,11 +133,11 @@ impl Publication {
 /// An atomic batch: its messages are stored together or not at all.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Batch {
-    /// Its ID.
+    /// The ID that the publisher gave the batch.
     pub id: Arc<str>,
     /// The reply subject for the acknowledgement.
     pub reply: Option<Subject>,
-    /// The messages.
+    /// In the order in which they are stored.
     pub messages: Vec<Publication>,
 }
 
@@ -147,7 +147,7 @@ pub type Removed = Vec<Arc<StoredMessage>>;
 /// A stored message, and its effects.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stored {
-    /// The message.
+    /// With the sequence and time that it got.
     pub message: Arc<StoredMessage>,
     /// The messages removed because of limits.
     pub removed: Removed,
@@ -185,7 +185,7 @@ pub enum Applied {
     Expired(Removed),
 }
 
-/// A stream.
+/// One replica's state machine: the same commands give every replica the same messages.
 #[derive(Debug, Clone)]
 pub struct Stream {
     config: Arc<StreamConfig>,
@@ -222,7 +222,7 @@ impl Stream {
         stream
     }
 
-    /// Returns its configuration.
+    /// Returns its configuration, with the server's defaults filled in.
     pub fn config(&self) -> &Arc<StreamConfig> {
         &self.config
     }

@@ -36,7 +36,7 @@ pub enum PublishDecision {
     Command(StreamCommand),
     /// It was stored before, under this sequence.
     Duplicate(u64),
-    /// It is refused.
+    /// The message is not stored, because of an error.
     Refused {
         /// The reason.
         error: ApiError,
@@ -52,7 +52,7 @@ pub enum PublishDecision {
     },
     /// It waits for the last message of its batch.
     Staged {
-        /// The batch.
+        /// The ID that the publisher gave the batch.
         batch: Arc<str>,
         /// Its number in the batch, from 1.
         number: u64,

@@ -40,7 +40,6 @@ pub(crate) struct AuditedClient<'a> {
     pub(crate) host: &'a str,
     /// Its connection's number on its server.
     pub(crate) id: u64,
-    /// Its account.
     pub(crate) acc: &'a str,
     /// Its connection's name.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -66,7 +65,6 @@ impl ApiAudit<'_> {
     /// Its type.
     pub(crate) const TYPE: &'static str = "io.nats.jetstream.advisory.v1.api_audit";
 
-    /// Returns its JSON.
     pub(crate) fn to_json(&self) -> Bytes {
         to_json(self)
     }

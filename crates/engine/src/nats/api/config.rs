@@ -84,7 +84,7 @@ pub struct StreamConfig {
     pub discard: Discard,
     /// The storage of the messages.
     pub storage: Storage,
-    /// The number of replicas.
+    /// The number of servers that store it, at most 5.
     #[serde(deserialize_with = "go_json::int")]
     pub num_replicas: i64,
     /// True if publishers get no acknowledgements.

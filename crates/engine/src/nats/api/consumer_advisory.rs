@@ -129,7 +129,7 @@ struct Event<'a> {
 /// The consumer that publishes an advisory.
 #[derive(Debug, Clone, Copy)]
 pub struct AdvisorySource<'a> {
-    /// The stream.
+    /// The name of the stream that the consumer reads.
     pub stream: &'a str,
     /// The consumer.
     pub consumer: &'a str,

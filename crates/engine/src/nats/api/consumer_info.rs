@@ -25,13 +25,13 @@ pub struct SequenceInfo {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConsumerInfo {
-    /// Its stream.
+    /// The name of the stream that the consumer reads.
     pub stream_name: String,
-    /// Its name.
+    /// Unique within its stream.
     pub name: String,
     /// The time when it was created.
     pub created: ServerTime,
-    /// Its configuration.
+    /// With the server's defaults filled in.
     pub config: Arc<ConsumerConfig>,
     /// The last message it delivered.
     pub delivered: SequenceInfo,
@@ -59,7 +59,7 @@ pub struct ConsumerInfo {
     pub pause_remaining: i64,
     /// The time of this report.
     pub ts: ServerTime,
-    /// Its priority groups.
+    /// The state of each priority group in its configuration.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub priority_groups: Vec<PriorityGroupState>,
 }
@@ -68,7 +68,7 @@ pub struct ConsumerInfo {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PriorityGroupState {
-    /// The group.
+    /// One of the consumer's `priority_groups`.
     pub group: String,
     /// The id of the pin, if a client has it.
     #[serde(skip_serializing_if = "String::is_empty")]

@@ -75,7 +75,7 @@ pub enum PriorityPolicy {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename = "server.ConsumerAction", rename_all = "snake_case")]
 pub enum ConsumerAction {
-    /// Create or update.
+    /// Succeeds whether or not the consumer exists.
     #[default]
     #[serde(rename = "")]
     CreateOrUpdate,

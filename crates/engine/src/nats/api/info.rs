@@ -50,7 +50,7 @@ pub struct StreamState {
 pub struct LostData {
     /// Their sequences, if the server knows them.
     pub msgs: Option<Vec<u64>>,
-    /// Their bytes.
+    /// The total size of the lost messages.
     pub bytes: u64,
 }
 
@@ -58,7 +58,7 @@ pub struct LostData {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct StreamInfo {
-    /// Its configuration.
+    /// With the server's defaults filled in.
     pub config: Arc<StreamConfig>,
     /// The time when it was created.
     pub created: ServerTime,
@@ -167,12 +167,12 @@ pub struct SourceInfo {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct StreamAlternate {
-    /// Its name.
+    /// The name of the stream or of its mirror.
     pub name: String,
-    /// Its domain.
+    /// The JetStream domain in which it can be reached.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub domain: String,
-    /// Its cluster.
+    /// The name of the cluster that hosts it.
     pub cluster: String,
 }
 
@@ -193,7 +193,7 @@ pub struct AccountInfo {
     pub consumers: u64,
     /// Its limits.
     pub limits: AccountLimits,
-    /// The domain.
+    /// The JetStream domain of the server that answers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<Arc<str>>,
     /// Its API requests so far.
@@ -208,9 +208,9 @@ pub struct AccountLimits {
     pub max_memory: i64,
     /// Bytes on disk.
     pub max_storage: i64,
-    /// Streams.
+    /// -1 for no limit.
     pub max_streams: i64,
-    /// Consumers.
+    /// -1 for no limit.
     pub max_consumers: i64,
     /// Messages out for acknowledgement per consumer.
     pub max_ack_pending: i64,

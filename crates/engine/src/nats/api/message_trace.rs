@@ -13,11 +13,9 @@ use crate::nats::go_json::is_default;
 /// The server that sends a trace event.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct TracingServer<'a> {
-    /// Its name.
     pub(crate) name: &'a str,
     /// Its address.
     pub(crate) host: &'a str,
-    /// Its id.
     pub(crate) id: &'a str,
     /// Its cluster, if it is in one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -25,12 +23,9 @@ pub(crate) struct TracingServer<'a> {
     /// Its JetStream domain.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) domain: Option<&'a str>,
-    /// Its version.
     pub(crate) ver: &'a str,
-    /// Its tags.
     #[serde(skip_serializing_if = "<[String]>::is_empty")]
     pub(crate) tags: &'a [String],
-    /// Its feature flags.
     pub(crate) feature_flags: FeatureFlags,
     /// True if it has JetStream.
     pub(crate) jetstream: bool,
@@ -75,7 +70,6 @@ pub(crate) struct TracedMessage {
 /// The report of one server about a message.
 #[derive(Debug, Serialize)]
 pub(crate) struct TraceEvent<'a> {
-    /// The server.
     pub(crate) server: TracingServer<'a>,
     /// The message.
     pub(crate) request: &'a TracedMessage,
@@ -102,7 +96,6 @@ pub(crate) struct TraceStep {
     /// The name of its other end.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) name: Option<Arc<str>>,
-    /// The account.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) acc: Option<&'static str>,
     /// The subject with which the message arrived.

@@ -13,7 +13,7 @@ pub struct PubAck {
     /// The reason why it was refused; then `seq` is 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<ApiError>,
-    /// The stream.
+    /// The name of the stream that answers.
     pub stream: String,
     /// Its domain; never with an error.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -89,7 +89,6 @@ pub(crate) enum FlowReply {
 }
 
 impl FlowReply {
-    /// Returns its JSON.
     pub(crate) fn to_json(&self) -> Bytes {
         to_json(self)
     }

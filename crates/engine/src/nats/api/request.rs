@@ -97,7 +97,7 @@ pub(crate) type DirectGetRequest = MsgGetRequest;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
 #[serde(default, rename = "server.JSApiMsgDeleteRequest")]
 pub struct MsgDeleteRequest {
-    /// Its sequence.
+    /// The position in the stream, from 1.
     pub seq: u64,
     /// True if its bytes may stay on disk.
     pub no_erase: bool,

@@ -190,9 +190,9 @@ pub struct MsgGetResponse {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RawMessage {
-    /// Its subject.
+    /// The subject under which it is stored, after any transform.
     pub subject: String,
-    /// Its sequence.
+    /// The position in the stream, from 1.
     pub seq: u64,
     /// Its headers.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -36,7 +36,7 @@ impl External {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default, rename = "server.StreamConsumerSource")]
 pub struct SourceConsumer {
-    /// Its name.
+    /// The name of a consumer on the origin.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// The subject on which it delivers.
@@ -48,7 +48,7 @@ pub struct SourceConsumer {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default, rename = "*server.StreamSource")]
 pub struct StreamSource {
-    /// Its name.
+    /// The name of the origin stream.
     pub name: String,
     /// The sequence from which on messages are copied.
     #[serde(skip_serializing_if = "is_default")]

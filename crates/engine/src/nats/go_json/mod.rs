@@ -43,7 +43,6 @@ struct Int(i64);
 #[serde(rename = "time.Duration")]
 struct Duration(i64);
 
-/// The text of a `time.Time`.
 #[derive(Deserialize)]
 #[serde(rename = "time.Time")]
 pub(super) struct TimeText(pub(super) String);

@@ -41,6 +41,7 @@ fn decimal(value: u64, unit: u64) -> String {
 
 /// The reason why a text is not a duration, in Go's words.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
+#[expect(missing_docs, reason = "the messages explain the fields")]
 pub enum DurationError {
     /// The text has the wrong form, or is out of range.
     #[error("time: invalid duration {0:?}")]
@@ -48,10 +49,8 @@ pub enum DurationError {
     /// A number without unit.
     #[error("time: missing unit in duration {0:?}")]
     MissingUnit(String),
-    /// An unknown unit.
     #[error("time: unknown unit {unit:?} in duration {text:?}")]
     UnknownUnit {
-        /// The unit.
         unit: String,
         /// The whole text.
         text: String,

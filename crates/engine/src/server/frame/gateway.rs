@@ -14,16 +14,16 @@ use super::{RouteOp, fold_message, fold_route};
 pub enum GatewayOp {
     /// `INFO`: the server that accepted the connection introduces itself.
     Info {
-        /// Its name.
+        /// The name of the server that sends it.
         name: Arc<str>,
-        /// Its cluster.
+        /// The name of the sender's cluster.
         cluster: Arc<str>,
     },
     /// `CONNECT`: the server that dialled introduces itself.
     Connect {
-        /// Its name.
+        /// The name of the server that sends it.
         name: Arc<str>,
-        /// Its cluster.
+        /// The name of the sender's cluster.
         cluster: Arc<str>,
     },
     /// The state of the servers in the sender's cluster. Real servers learn it from the heartbeats that each
@@ -36,21 +36,21 @@ pub enum GatewayOp {
     },
     /// `RS+`: interest in these subjects anywhere in the sender's cluster, or at its leaves.
     Sub {
-        /// The subjects.
+        /// May contain wildcards.
         subject: Subject,
         /// The queue group, if it is one.
         queue: Option<Subject>,
     },
     /// `RS-`: the interest has ended.
     Unsub {
-        /// The subjects.
+        /// The same pattern as in the subscription that ends.
         subject: Subject,
         /// The queue group, if it is one.
         queue: Option<Subject>,
     },
     /// `RMSG`: a message for subscribers in the other cluster.
     Message {
-        /// The message.
+        /// Subject, reply subject, headers and payload.
         message: Message,
         /// The subject whose subscribers get it, if that is not its own.
         to: Option<Subject>,

@@ -16,7 +16,7 @@ pub enum LeafOp {
     Connect(Arc<LeafInfo>),
     /// `LS+`: interest in these subjects on the sender's side.
     Sub {
-        /// The subjects.
+        /// May contain wildcards.
         subject: Subject,
         /// The queue group, if it is one.
         queue: Option<Subject>,
@@ -25,14 +25,14 @@ pub enum LeafOp {
     },
     /// `LS-`: the interest has ended.
     Unsub {
-        /// The subjects.
+        /// The same pattern as in the subscription that ends.
         subject: Subject,
         /// The queue group, if it is one.
         queue: Option<Subject>,
     },
     /// `LMSG`: a message for subscribers on the other side.
     Message {
-        /// The message.
+        /// Subject, reply subject, headers and payload.
         message: Message,
         /// The subject whose subscribers get it, if that is not its own.
         to: Option<Subject>,
@@ -52,9 +52,9 @@ pub enum LeafOp {
 /// The properties of a server that it sends when a leaf connection begins.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeafInfo {
-    /// Its name.
+    /// The name of the server that sends it.
     pub name: Arc<str>,
-    /// Its cluster.
+    /// The name of the sender's cluster.
     pub cluster: Arc<str>,
     /// Its JetStream domain.
     pub domain: Option<Arc<str>>,

@@ -75,9 +75,9 @@ pub enum RouteOp {
     },
     /// `RS+`: interest in these subjects on the sender's side.
     Sub {
-        /// The account.
+        /// The account to which the subject belongs.
         account: Account,
-        /// The subjects.
+        /// May contain wildcards.
         subject: Subject,
         /// The queue group, if it is one.
         queue: Option<Subject>,
@@ -88,9 +88,9 @@ pub enum RouteOp {
     },
     /// `RS-`: the interest has ended.
     Unsub {
-        /// The account.
+        /// The account to which the subject belongs.
         account: Account,
-        /// The subjects.
+        /// The same pattern as in the subscription that ends.
         subject: Subject,
         /// The queue group, if it is one.
         queue: Option<Subject>,
@@ -99,9 +99,9 @@ pub enum RouteOp {
     },
     /// `RMSG`: a message for subscribers on the other server.
     Message {
-        /// The account.
+        /// The account to which the subject belongs.
         account: Account,
-        /// The message.
+        /// Subject, reply subject, headers and payload.
         message: Message,
         /// The subject whose subscribers get it, if that is not its own: messages from a consumer reach its
         /// subscribers under the subject they were stored with.
@@ -160,7 +160,7 @@ impl RouteOp {
 /// A message of a Raft group.
 #[derive(Debug, Clone)]
 pub struct RaftFrame {
-    /// The group.
+    /// The name of the Raft group that it is for.
     pub group: Arc<str>,
     /// The Raft message.
     pub message: raft::Message<GroupEntry, GroupState>,

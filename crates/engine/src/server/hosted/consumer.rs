@@ -27,7 +27,7 @@ use super::{ConsumerId, Effect, Effects, HostedStream};
 /// A consumer that has a replica on this server.
 #[derive(Debug, Clone)]
 pub struct HostedConsumer {
-    /// The consumer.
+    /// This replica's state, which may lag behind the leader's.
     pub consumer: Consumer,
     /// Its Raft group and this server's member, if it is replicated.
     pub group: Option<(Arc<str>, Member)>,

@@ -44,7 +44,7 @@ pub(super) use streams::Streams;
 #[derive(Debug, Clone)]
 pub struct HostedStream {
     name: Arc<str>,
-    /// The stream.
+    /// This replica's state, which may lag behind the leader's.
     pub stream: Stream,
     /// Its configuration before the last change, so that the page can tell what has changed.
     pub previous_config: Option<Arc<StreamConfig>>,

@@ -20,7 +20,7 @@ pub use moves::{Desired, Move, MoveStep};
 /// A stream and the servers it lives on.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Assignment {
-    /// Its configuration.
+    /// With the server's defaults filled in.
     pub config: Arc<StreamConfig>,
     /// The time it was created.
     pub created: Time,
@@ -44,7 +44,7 @@ impl Assignment {
 /// A consumer and the servers it lives on.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConsumerAssignment {
-    /// Its configuration.
+    /// With the server's defaults filled in.
     pub config: Arc<ConsumerConfig>,
     /// The time it was created.
     pub created: Time,
@@ -68,6 +68,7 @@ pub struct Requester {
 
 /// A change to the list of streams and consumers.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the variants explain their fields")]
 pub enum MetaCommand {
     /// A new stream.
     Create {
@@ -107,7 +108,6 @@ pub enum MetaCommand {
     },
     /// The move of a stream or consumer to other servers.
     Move {
-        /// The stream.
         stream: Arc<str>,
         /// The consumer, if it is one.
         consumer: Option<Arc<str>>,
@@ -116,13 +116,11 @@ pub enum MetaCommand {
     },
     /// The next step of a move.
     Step {
-        /// The stream.
         stream: Arc<str>,
         /// The consumer, if it is one.
         consumer: Option<Arc<str>>,
         /// The number of the move; no effect if another one has begun.
         number: u64,
-        /// The step.
         step: MoveStep,
     },
     /// Another server for a stream or consumer that loses its only one, and starts again without its state.
@@ -138,7 +136,6 @@ pub enum MetaCommand {
     },
     /// A new consumer.
     CreateConsumer {
-        /// Its stream.
         stream: Arc<str>,
         /// Its name.
         consumer: Arc<str>,
@@ -151,11 +148,9 @@ pub enum MetaCommand {
     },
     /// A new configuration of a consumer.
     UpdateConsumer {
-        /// Its stream.
         stream: Arc<str>,
         /// Its name.
         consumer: Arc<str>,
-        /// The configuration.
         config: Arc<ConsumerConfig>,
         /// The servers it moves to, if that changes.
         moved: Option<Move>,
@@ -166,7 +161,6 @@ pub enum MetaCommand {
     },
     /// The deletion of a consumer.
     DeleteConsumer {
-        /// Its stream.
         stream: Arc<str>,
         /// Its name.
         consumer: Arc<str>,

@@ -20,6 +20,7 @@ pub use sourcing::SourcingNote;
 
 /// Something that happened inside a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the variants explain their fields")]
 pub enum Note {
     /// The leader of a group appended an entry to its own log and sends it to the others.
     Proposed {
@@ -100,48 +101,33 @@ pub enum Note {
         members: Arc<[ProcId]>,
     },
     /// A stream was created on this server.
-    StreamCreated {
-        /// The stream.
-        stream: Arc<str>,
-    },
+    StreamCreated { stream: Arc<str> },
     /// A stream was restored on this server from a backup.
     StreamRestored {
-        /// The stream.
         stream: Arc<str>,
         /// The number of its messages.
         messages: u64,
     },
     /// The configuration of a stream changed on this server.
-    StreamUpdated {
-        /// The stream.
-        stream: Arc<str>,
-    },
+    StreamUpdated { stream: Arc<str> },
     /// A stream was deleted from this server.
     StreamDeleted {
-        /// The stream.
         stream: Arc<str>,
         /// The messages that it had here.
         messages: Arc<[StoredId]>,
     },
     /// The replica of a stream was removed from this server; the stream continues on others.
-    CopyRemoved {
-        /// The stream.
-        stream: Arc<str>,
-    },
+    CopyRemoved { stream: Arc<str> },
     /// A message was stored on this server.
     Stored {
-        /// The stream.
         stream: Arc<str>,
-        /// Its sequence.
         seq: u64,
-        /// Its subject.
         subject: Subject,
         /// The message as the leader accepted it, with its reply subject.
         publication: Publication,
     },
     /// A message was accepted but not stored, because the stream has no consumer for it.
     Unwanted {
-        /// The stream.
         stream: Arc<str>,
         /// The sequence that it used.
         seq: u64,
@@ -150,32 +136,26 @@ pub enum Note {
     },
     /// A message waits for the last one of its batch.
     Staged {
-        /// The stream.
         stream: Arc<str>,
-        /// The batch.
         batch: Arc<str>,
         /// Its place in the batch, from 1.
         number: u64,
     },
     /// A batch was abandoned, and will never be stored.
     BatchAbandoned {
-        /// The stream.
         stream: Arc<str>,
-        /// The batch.
         batch: Arc<str>,
         /// The reason, in the server's words.
         reason: &'static str,
     },
     /// A published message has the message id of one that is stored already.
     Duplicate {
-        /// The stream.
         stream: Arc<str>,
         /// The sequence of the stored message.
         seq: u64,
     },
     /// A published message was rejected.
     Rejected {
-        /// The stream.
         stream: Arc<str>,
         /// The API error code.
         err_code: u16,
@@ -184,35 +164,27 @@ pub enum Note {
     },
     /// Messages were removed from a stream on this server.
     Removed {
-        /// The stream.
         stream: Arc<str>,
         /// The lowest sequence that was removed.
         first_seq: u64,
         /// The number of removed messages.
         count: u64,
-        /// The reason.
         reason: Removal,
         /// The removed messages.
         messages: Arc<[StoredId]>,
     },
     /// A message had no subscribers, and its sender waits for a reply.
-    NoResponders {
-        /// The subject.
-        subject: Subject,
-    },
+    NoResponders { subject: Subject },
     /// A traced message was sent to these recipients; if it is only traced, it would have been.
     Traced {
-        /// The subject.
         subject: Subject,
         /// The servers and clients.
         to: Arc<[ProcId]>,
-        /// The stream.
         stream: Option<Arc<str>>,
     },
     /// A message was not sent over a leaf link although there is interest at the other end, because the
     /// link is configured so.
     Withheld {
-        /// The subject.
         subject: Subject,
         /// The server at the other end.
         peer: ProcId,
@@ -233,7 +205,6 @@ pub enum Note {
     },
     /// Something happened to a consumer.
     Consumer {
-        /// Its stream.
         stream: Arc<str>,
         /// Its name.
         consumer: Arc<str>,
@@ -242,7 +213,6 @@ pub enum Note {
     },
     /// Something happened to a mirror or source of a stream.
     Sourcing {
-        /// The stream.
         stream: Arc<str>,
         /// The origin, in words.
         origin: Arc<str>,
@@ -253,7 +223,6 @@ pub enum Note {
     },
     /// A server found a damaged message when it started, and dropped it with all later ones.
     MessagesDropped {
-        /// The stream.
         stream: Arc<str>,
         /// The sequence of the damaged message.
         seq: u64,
@@ -265,7 +234,6 @@ pub enum Note {
     /// A server found a damaged entry in a stream's Raft log when it started, and dropped it with all later
     /// ones.
     EntriesDropped {
-        /// The stream.
         stream: Arc<str>,
         /// The index of the damaged entry.
         index: u64,
@@ -288,10 +256,7 @@ pub enum Note {
     },
     /// A server that was alone has started in a cluster, whose meta group does not know its stream, and
     /// deleted it.
-    Orphaned {
-        /// The stream.
-        stream: Arc<str>,
-    },
+    Orphaned { stream: Arc<str> },
 }
 
 /// The reason why messages were removed.
@@ -299,7 +264,7 @@ pub enum Note {
 pub enum Removal {
     /// A limit of the stream.
     Limit,
-    /// Their age.
+    /// They were older than `max_age`.
     Age,
     /// A request to delete one message.
     Deleted,

@@ -29,7 +29,7 @@ pub struct ClientConn {
     pub since: Time,
     /// The options in its `CONNECT`.
     pub options: ConnectOptions,
-    /// Its subscriptions.
+    /// Its subscriptions, by the IDs that the client chose.
     pub subs: BTreeMap<Sid, ClientSub>,
     /// The messages it has sent and received.
     pub traffic: Traffic,
@@ -53,7 +53,7 @@ pub struct Traffic {
     pub out_bytes: u64,
 }
 
-/// A subscription of a client.
+/// What a client asked for with `SUB`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientSub {
     /// The subject, which may have wildcards.

@@ -62,7 +62,7 @@ pub(super) struct Gateways {
 pub struct GatewayView<'a> {
     /// The server at the other end.
     pub peer: ProcId,
-    /// Its cluster.
+    /// The name of the cluster at the other end.
     pub cluster: &'a str,
     /// True if this end has dialled, and sends messages over it.
     pub is_outbound: bool,

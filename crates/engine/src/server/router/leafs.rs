@@ -46,7 +46,7 @@ pub(super) struct Leaf {
 pub struct LeafView<'a> {
     /// The server at the other end.
     pub peer: ProcId,
-    /// Its cluster.
+    /// The name of the cluster at the other end.
     pub cluster: &'a str,
     /// True if this end is the leaf.
     pub is_spoke: bool,

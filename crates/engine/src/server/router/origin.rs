@@ -10,7 +10,6 @@ use crate::nats::Subject;
 pub(crate) enum Origin<'a> {
     /// A client of this server.
     Client {
-        /// Its connection.
         conn: ConnId,
         /// True if the client wants its own messages back.
         echo: bool,
@@ -41,7 +40,6 @@ pub(crate) enum Origin<'a> {
     },
     /// A server of another cluster of the super-cluster.
     Gateway {
-        /// The connection.
         conn: ConnId,
         /// That server.
         from: ProcId,

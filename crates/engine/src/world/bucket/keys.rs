@@ -28,7 +28,7 @@ pub struct Bucket {
 /// A key, and its revisions in the stream.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Key {
-    /// Its name.
+    /// The part of the subject after `$KV.<bucket>.`.
     pub name: String,
     /// Its revisions, oldest first; at least one.
     pub revisions: Vec<Revision>,
@@ -39,7 +39,7 @@ pub struct Key {
 pub struct Revision {
     /// The message. Its sequence is the revision.
     pub message: Arc<StoredMessage>,
-    /// Its operation.
+    /// Whether it puts, deletes or purges the key.
     pub operation: Operation,
 }
 
@@ -68,7 +68,7 @@ impl Revision {
         self.message.header(MARKER_REASON)
     }
 
-    /// Returns its number.
+    /// Returns its sequence in the bucket's stream.
     pub fn number(&self) -> u64 {
         self.message.seq
     }

@@ -68,21 +68,21 @@ impl<'a> BucketKind<'a> {
 pub enum SubjectKind<'a> {
     /// A key of a bucket.
     Key {
-        /// The bucket.
+        /// The bucket's name, without the `KV_` of its stream.
         bucket: &'a str,
-        /// The key.
+        /// The part of the subject after `$KV.<bucket>.`.
         key: &'a str,
     },
     /// The description of an object.
     Meta {
-        /// The store.
+        /// The object store's name, without the `OBJ_` of its stream.
         store: &'a str,
         /// The object's name.
         object: String,
     },
     /// A chunk of an object.
     Chunk {
-        /// The store.
+        /// The object store's name, without the `OBJ_` of its stream.
         store: &'a str,
         /// The upload it belongs to.
         nuid: &'a str,

@@ -24,7 +24,7 @@ pub struct ObjectStore {
 /// An object: its meta message, and the chunks that exist.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Object {
-    /// Its name.
+    /// Unique in its store. The meta subject has it in base64.
     pub name: String,
     /// The meta message.
     pub meta: Arc<StoredMessage>,

@@ -28,24 +28,24 @@ pub use validate::InputError;
 pub enum Input {
     /// A client executes a call.
     Call {
-        /// The client.
+        /// The client's name in the topology.
         client: String,
-        /// The call.
+        /// What the client is asked to do.
         call: Call,
     },
     /// A client is added and connects.
     AddClient(ClientSpec),
     /// A client disconnects and is removed for good. Its events stay in the trace.
     RemoveClient {
-        /// The client.
+        /// The client's name in the topology.
         client: String,
     },
     /// A client moves to the region of a cluster, and connects there. If it is there already, only its
     /// fallbacks change.
     MoveClient {
-        /// The client.
+        /// The client's name in the topology.
         client: String,
-        /// The cluster.
+        /// The name of the cluster to which it moves.
         cluster: String,
         /// The clusters whose servers it tries after those of that cluster, in order.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -53,14 +53,14 @@ pub enum Input {
     },
     /// A client gets a new behaviour: its settings change, or it is switched on or off.
     SetBehaviour {
-        /// The client.
+        /// The client's name in the topology.
         client: String,
         /// The new behaviour.
         behaviour: Behaviour,
     },
     /// A single setting of a client's behaviour changes: see [`Behaviour::set`].
     SetKnob {
-        /// The client.
+        /// The client's name in the topology.
         client: String,
         /// The name of the setting.
         knob: String,
@@ -69,22 +69,22 @@ pub enum Input {
     },
     /// Bytes arrive from a connection outside the simulation, for its [`super::Role::Wire`] client.
     Bytes {
-        /// The client.
+        /// The client's name in the topology.
         client: String,
-        /// The bytes.
+        /// Raw NATS protocol, not necessarily whole operations.
         #[serde(with = "base64_bytes")]
         bytes: Vec<u8>,
     },
     /// An outside application has read the server's output to a [`super::Role::Wire`] client.
     Read {
-        /// The client.
+        /// The client's name in the topology.
         client: String,
         /// The number of operations it has read, from the first.
         operations: u64,
     },
     /// A [`super::Role::Program`] client gets code, is stopped, or gets the reply of its worker.
     Program {
-        /// The client.
+        /// The client's name in the topology.
         client: String,
         /// The input.
         does: ProgramInput,

@@ -11,13 +11,13 @@ use super::Input;
 
 /// The reason why an input was rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[expect(missing_docs, reason = "the messages explain the fields")]
 pub enum InputError {
     /// A process that does not exist.
     #[error("there is no {what} called {name:?}; there are {known}")]
     Unknown {
         /// The kind of thing that was looked for.
         what: &'static str,
-        /// Its name.
         name: String,
         /// The names that exist.
         known: String,
@@ -25,7 +25,6 @@ pub enum InputError {
     /// A process of the wrong kind.
     #[error("{name} is not a {wanted}")]
     WrongKind {
-        /// Its name.
         name: String,
         /// The kind that the input needs.
         wanted: &'static str,
@@ -56,9 +55,7 @@ pub enum InputError {
     /// A stream that does not exist in the cluster, or is not replicated.
     #[error("there is no replicated stream {stream:?} in {cluster}; there are {known}")]
     NoStream {
-        /// The stream.
         stream: String,
-        /// The cluster.
         cluster: String,
         /// The streams that exist.
         known: String,
@@ -76,12 +73,7 @@ pub enum InputError {
     Sides(String),
     /// A cluster that a client would have twice, as its home or as a fallback.
     #[error("{client} has the servers of {cluster} already; a fallback is another cluster")]
-    SameCluster {
-        /// The client.
-        client: String,
-        /// The cluster.
-        cluster: String,
-    },
+    SameCluster { client: String, cluster: String },
     /// A client that is not running, and cannot do anything.
     #[error("{0} is not running; restart it first")]
     NotRunning(String),

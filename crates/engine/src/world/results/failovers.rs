@@ -34,7 +34,7 @@ pub(super) struct Failovers(Arc<Vec<Failover>>);
 pub struct Side<'a> {
     /// The index of its cluster in the topology.
     pub cluster: usize,
-    /// Its name.
+    /// Unique within its JetStream.
     pub name: &'a Arc<str>,
     key: &'a StreamKey,
     /// Its best replica.

@@ -103,7 +103,7 @@ pub(super) struct ConsumerAck {
 pub struct TrackedMessage {
     /// The client that published it first; `None` if a server made it, such as a scheduled message.
     pub client: Option<Arc<str>>,
-    /// Its subject.
+    /// The subject to which it was published.
     pub subject: Subject,
     /// The first bytes of its payload.
     pub excerpt: Box<[u8]>,

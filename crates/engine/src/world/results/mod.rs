@@ -89,7 +89,7 @@ pub struct CountedMessage<'a> {
 pub struct Duplicate {
     /// The first cluster of the stream's JetStream: see `World::jetstream_of`.
     pub cluster: usize,
-    /// The stream.
+    /// The name of the stream that stored it more than once.
     pub stream: Arc<str>,
     /// The sequences, oldest first. The stream may have removed some of them since.
     pub seqs: Vec<u64>,

@@ -18,9 +18,9 @@ pub(super) type Publisher = (Arc<str>, Arc<str>);
 /// A time in which a client published to a stream in vain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outage {
-    /// The client.
+    /// The name of the publisher that waited.
     pub client: Arc<str>,
-    /// The stream.
+    /// The name of the stream that did not answer.
     pub stream: Arc<str>,
     /// The first publish that failed, or had to wait for a connection.
     pub from: Moment,
@@ -39,7 +39,7 @@ pub(super) struct Outages {
 }
 
 impl Outage {
-    /// Returns its length.
+    /// Returns the virtual time from its beginning to its end.
     pub const fn length(&self) -> Span {
         self.to.since(self.from.at)
     }

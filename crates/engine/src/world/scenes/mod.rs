@@ -27,12 +27,12 @@ pub use two_regions::two_regions;
 pub use whole_picture::whole_picture;
 pub use work_queue::work_queue;
 
-/// A scene.
+/// A built-in world to start from.
 #[derive(Debug, Clone, Copy)]
 pub struct Scene {
     /// Its name in addresses.
     pub name: &'static str,
-    /// Its title.
+    /// Its name as users see it.
     pub title: &'static str,
     /// Its description, in two sentences.
     pub about: &'static str,

@@ -19,7 +19,7 @@ pub enum Growth {
     },
     /// A new server joins a cluster.
     AddServer {
-        /// The cluster.
+        /// The name of the cluster that it joins.
         cluster: String,
     },
     /// Two clusters are linked.

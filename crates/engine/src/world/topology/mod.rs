@@ -50,7 +50,7 @@ pub struct Topology {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Cluster {
-    /// Its name.
+    /// Unique in the topology: at most 64 letters, digits, `-` and `_`.
     pub name: String,
     /// Its JetStream domain, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -69,18 +69,18 @@ pub struct Cluster {
     pub access: LinkSpec,
 }
 
-/// A client.
+/// Where a client runs, and what it does.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ClientSpec {
-    /// Its name.
+    /// Unique in the topology: at most 64 letters, digits, `-` and `_`.
     pub name: String,
     /// The cluster it connects to.
     pub cluster: String,
     /// The server it connects to first; if `None`, the cluster's servers take turns.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub server: Option<String>,
-    /// Its role.
+    /// Decides the kind of its process.
     #[serde(default)]
     pub role: Role,
     /// The subject and text that its Publish button sends, if it has one; `{{Count}}` counts up.
@@ -160,26 +160,24 @@ impl fmt::Display for Role {
 pub struct Setup {
     /// The client that executes it.
     pub client: String,
-    /// The call.
+    /// What the client is asked to do.
     pub call: Call,
 }
 
 /// The reason why a topology is not possible.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[expect(missing_docs, reason = "the messages explain the fields")]
 pub enum TopologyError {
     /// It is not JSON, or not of this form.
     #[error("the topology cannot be read: {0}")]
     Syntax(String),
-    /// No cluster.
     #[error("a topology needs at least one cluster")]
     NoCluster,
-    /// Too many clusters.
     #[error("a topology has at most 8 clusters, this one has {0}")]
     TooManyClusters(usize),
     /// A cluster without servers, or with too many.
     #[error("cluster {cluster} has {servers} servers; it can have 1 to 5")]
     ServerCount {
-        /// The cluster.
         cluster: String,
         /// The number of its servers.
         servers: usize,
@@ -195,7 +193,6 @@ pub enum TopologyError {
     BadName {
         /// The kind of thing that has the name.
         what: &'static str,
-        /// The name.
         name: String,
     },
     /// A name that is used twice.
@@ -203,7 +200,6 @@ pub enum TopologyError {
     DuplicateName {
         /// The kind of thing that has the name.
         what: &'static str,
-        /// The name.
         name: String,
     },
     /// A link between clusters that is not possible.
@@ -219,7 +215,6 @@ pub enum TopologyError {
     /// A client whose behaviour is not possible.
     #[error("client {client} cannot do that: {why}")]
     Behaviour {
-        /// The client.
         client: String,
         /// The reason, and what would be right.
         why: String,
@@ -227,11 +222,9 @@ pub enum TopologyError {
     /// A client of a cluster or server that does not exist.
     #[error("client {client} needs {what} {name:?}, which does not exist")]
     Unknown {
-        /// The client.
         client: String,
         /// The kind of thing that does not exist.
         what: &'static str,
-        /// Its name.
         name: String,
     },
 }

@@ -50,7 +50,6 @@ pub(super) struct LeaderState {
     is_written: bool,
     /// The time of the next idle heartbeat of a push consumer.
     heartbeat_at: Option<Time>,
-    /// The end of the pause.
     pause_end: Option<Time>,
     /// True if it was already reported that too many messages are pending.
     is_stalled: bool,

@@ -15,7 +15,7 @@ pub struct FaultKind {
     pub(super) tag: &'static str,
     /// The kind of its target.
     pub target: Target,
-    /// The kind of its value.
+    /// How [`Fault::value`] is read.
     pub value_kind: ValueKind,
     /// Its help, in one line.
     pub help: &'static str,
@@ -81,7 +81,7 @@ pub struct Switch {
     pub name: &'static str,
     /// Its name in share links.
     pub(super) field: &'static str,
-    /// Its help.
+    /// Its description in the console's help.
     pub help: &'static str,
     /// The words that it adds to the sentence.
     pub(super) adds: &'static str,
@@ -94,7 +94,7 @@ pub struct Levels {
     pub name: &'static str,
     /// Its name in share links.
     pub(super) field: &'static str,
-    /// Its help.
+    /// Its description in the console's help.
     pub help: &'static str,
     /// Its label on the page, before the value.
     pub label: &'static str,

@@ -87,7 +87,7 @@ pub static FAULTS: [&FaultKind; 19] = [
 /// A fault: one that is injected, or one that is active in a world.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fault {
-    /// Its kind.
+    /// Its entry in [`FAULTS`].
     pub kind: &'static FaultKind,
     /// The names of its targets: a process or cluster, the two ends of a link, or the sides of a partition,
     /// each with commas between its members.
