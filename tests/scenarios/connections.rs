@@ -184,11 +184,11 @@ fn settings_of_a_server_that_is_not_there_are_refused() {
 #[test]
 fn what_is_published_counts_with_its_headers() {
     let mut cluster = with_settings(ServerSettings::default());
-    let before = cluster.world.servers().next().unwrap().2.router().clients().published().1;
+    let before = cluster.world.servers().next().unwrap().2.router().clients().in_bytes();
     let publishes = "PUB a 5\r\nhello\r\nHPUB a 12 14\r\nNATS/1.0\r\n\r\nhi\r\n";
     cluster.wire(WIRE).exchange(&format!("{HELLO}{publishes}"));
     assert_eq!(
-        cluster.world.servers().next().unwrap().2.router().clients().published().1 - before,
+        cluster.world.servers().next().unwrap().2.router().clients().in_bytes() - before,
         19
     );
 }

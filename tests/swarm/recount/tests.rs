@@ -15,7 +15,7 @@ fn an_ack_written_to_a_closed_connection_does_not_count() {
     let worker = Worker { stream: "S".into(), processing: Span::secs(2), ..Worker::default() };
     cluster.apply_input(&Input::SetBehaviour {
         client: "worker".into(),
-        behaviour: Behaviour::Worker(worker),
+        behaviour: Behaviour::Worker(Box::new(worker)),
     });
     cluster.client(APP).publish(1);
     cluster.pass(Span::secs(1));

@@ -16,7 +16,7 @@ const BUSY: [&str; 3] = ["ORDERS", "TASKS", "HIGH-VALUE"];
 pub(crate) fn nine() -> History {
     let mut topology = scenes::whole_picture();
     let all = topology.clients.iter_mut().filter_map(|client| client.behaviour.as_mut());
-    all.for_each(hurry);
+    all.for_each(speed_up);
     let mut world = World::new(topology).expect("a valid topology").without_results();
     world.run_until(world.now() + Span::secs(2));
     for view in world.streams() {

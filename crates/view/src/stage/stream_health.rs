@@ -61,10 +61,14 @@ pub(super) fn acked(world: &World) -> Vec<Acked> {
     for (process, ..) in world.programs() {
         let own = world.latest_messages_of(process).take(CALLS);
         found.extend(own.filter(|message| message.is_acknowledged()).filter_map(|message| {
-            let Placement { stream: (cluster, stream), id: (seq, _), .. } =
-                message.originals().last()?;
+            let Placement { stream, id, .. } = message.originals().last()?;
             let since = message.published.at;
-            Some(Acked { cluster: *cluster, stream: stream.to_string(), seq: *seq, since })
+            Some(Acked {
+                cluster: stream.jetstream,
+                stream: stream.name.to_string(),
+                seq: id.seq,
+                since,
+            })
         }));
     }
     found

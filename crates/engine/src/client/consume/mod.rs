@@ -25,10 +25,15 @@ pub(super) use messages::{PULL_EXPIRES, PULL_HEARTBEAT};
 /// The delay before a retry after a failure.
 pub(super) const AGAIN: Span = Span::secs(1);
 
+/// nats-server's `JSConsumerExistingActiveErr`.
+const STILL_ACTIVE: u16 = 10105;
 /// Errors that mean that another client created the consumer first: the name is in use, the consumer is
 /// active, or it has another configuration.
-pub(super) const EXISTS: [u16; 3] =
-    [ApiError::CONSUMER_NAME_EXISTS.err_code, 10105, ApiError::CONSUMER_ALREADY_EXISTS.err_code];
+pub(super) const EXISTS: [u16; 3] = [
+    ApiError::CONSUMER_NAME_EXISTS.err_code,
+    STILL_ACTIVE,
+    ApiError::CONSUMER_ALREADY_EXISTS.err_code,
+];
 
 /// The state of an operation that receives from a consumer.
 #[derive(Debug, Clone, Default)]

@@ -28,7 +28,7 @@ pub(super) fn messages<'a>(
     let lost = results.entries(Count::Lost).filter(|entry| {
         let mut streams = entry.message.originals().map(|placement| &placement.stream);
         before.is_none_or(|before| entry.moment.at >= before.at)
-            && streams.any(|(cluster, of)| *cluster == cx.jetstream() && **of == *stream)
+            && streams.any(|key| key.jetstream == cx.jetstream() && *key.name == *stream)
     });
     let count = lost.count() as u64;
     let text = match count {

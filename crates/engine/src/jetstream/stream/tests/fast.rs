@@ -3,86 +3,87 @@
 use super::*;
 use crate::nats::api::PubAck;
 
-fn fast() -> Lone {
-    Lone::new(|config| config.allow_batched = true)
+fn fast() -> SingleReplica {
+    SingleReplica::new(|config| config.allow_batched = true)
 }
 
 /// Sends one message, and returns the replies to its publisher as text.
-fn send(lone: &mut Lone, control: &str, headers: &[(&str, &str)]) -> Vec<String> {
-    lone.now += Span(1);
+fn send(replica: &mut SingleReplica, control: &str, headers: &[(&str, &str)]) -> Vec<String> {
+    replica.now += Span(1);
     let reply = format!("inbox.{control}.$FI");
     let message = message("a", headers, control).with_reply(reply.clone());
-    let arrival = Arrival { now: lone.now, replicated: false, domain: None, wanted: &|_| true };
-    let taken = lone.stream.check_publish(&mut lone.leader, &message, arrival, &mut Rng::new(1));
+    let arrival = Arrival { now: replica.now, replicated: false, domain: None, wanted: &|_| true };
+    let taken =
+        replica.stream.check_publish(&mut replica.leader, &message, arrival, &mut Rng::new(1));
     let (mut all, command) = match taken {
         PublishDecision::Fast { replies, command } => (replies, command),
         PublishDecision::Refused { error, .. } => return vec![error.err_code.to_string()],
         other => panic!("{other:?}"),
     };
     if let Some(command) = command {
-        let FastReplies::Stored(seq) = lone.apply(&command) else { panic!("it is stored") };
+        let PublishReply::Stored(seq) = replica.apply(&command) else { panic!("it is stored") };
         let ack = PubAck::stored("S", None, seq);
-        all.extend(lone.leader.ack_fast_message(&reply.into(), &ack));
+        all.extend(replica.leader.ack_fast_message(&reply.into(), &ack));
     }
     all.into_iter().map(|(_, text)| String::from_utf8(text.to_vec()).unwrap()).collect()
 }
 
 #[test]
 fn every_so_many_messages_are_acknowledged() {
-    let mut lone = fast();
-    assert_eq!(send(&mut lone, "b.2.ok.1.0", &[]), [r#"{"type":"ack","seq":0,"msgs":2}"#]);
-    assert_eq!(send(&mut lone, "b.2.ok.2.1", &[]), [r#"{"type":"ack","seq":2,"msgs":2}"#]);
-    assert_eq!(send(&mut lone, "b.2.ok.3.1", &[]), [""; 0]);
-    assert_eq!(send(&mut lone, "b.2.ok.3.4", &[]), [r#"{"type":"ack","seq":3,"msgs":2}"#]);
+    let mut replica = fast();
+    assert_eq!(send(&mut replica, "b.2.ok.1.0", &[]), [r#"{"type":"ack","seq":0,"msgs":2}"#]);
+    assert_eq!(send(&mut replica, "b.2.ok.2.1", &[]), [r#"{"type":"ack","seq":2,"msgs":2}"#]);
+    assert_eq!(send(&mut replica, "b.2.ok.3.1", &[]), [""; 0]);
+    assert_eq!(send(&mut replica, "b.2.ok.3.4", &[]), [r#"{"type":"ack","seq":3,"msgs":2}"#]);
     let end = [r#"{"stream":"S","seq":4,"batch":"b","count":4}"#];
-    assert_eq!(send(&mut lone, "b.2.ok.4.2", &[]), end);
-    assert_eq!(send(&mut lone, "b.2.ok.5.1", &[]), ["10208"]);
-    assert_eq!(lone.seqs(), [1, 2, 3, 4]);
+    assert_eq!(send(&mut replica, "b.2.ok.4.2", &[]), end);
+    assert_eq!(send(&mut replica, "b.2.ok.5.1", &[]), ["10208"]);
+    assert_eq!(replica.seqs(), [1, 2, 3, 4]);
 }
 
 #[test]
 fn a_gap_ends_a_batch_that_must_not_go_on() {
-    let mut lone = fast();
-    send(&mut lone, "b.9.fail.1.0", &[]);
+    let mut replica = fast();
+    send(&mut replica, "b.9.fail.1.0", &[]);
     let gap = r#"{"type":"gap","last_seq":2,"seq":3}"#;
     let end = r#"{"stream":"S","seq":1,"batch":"b","count":1}"#;
-    assert_eq!(send(&mut lone, "b.9.fail.3.1", &[]), [gap, end]);
-    send(&mut lone, "c.9.ok.1.0", &[]);
-    assert_eq!(send(&mut lone, "c.9.ok.3.1", &[]), [gap]);
+    assert_eq!(send(&mut replica, "b.9.fail.3.1", &[]), [gap, end]);
+    send(&mut replica, "c.9.ok.1.0", &[]);
+    assert_eq!(send(&mut replica, "c.9.ok.3.1", &[]), [gap]);
     let end = r#"{"stream":"S","seq":3,"batch":"c","count":3}"#;
-    assert_eq!(send(&mut lone, "c.9.ok.4.3", &[]), [end]);
+    assert_eq!(send(&mut replica, "c.9.ok.4.3", &[]), [end]);
 }
 
 #[test]
 fn a_message_can_be_refused() {
-    let mut lone = fast();
+    let mut replica = fast();
     let wrong = &[("Nats-Expected-Last-Sequence", "7")];
     // The batch has started by then, and is over.
-    let replies = send(&mut lone, "b.9.fail.1.0", wrong);
+    let replies = send(&mut replica, "b.9.fail.1.0", wrong);
     assert_eq!(replies[0], r#"{"type":"ack","seq":0,"msgs":9}"#);
     assert!(replies[1].starts_with(r#"{"error":{"code":400,"err_code":10071"#), "{replies:?}");
-    assert_eq!(send(&mut lone, "b.9.fail.1.2", wrong), ["10071"]);
+    assert_eq!(send(&mut replica, "b.9.fail.1.2", wrong), ["10071"]);
     // One message can be a whole batch.
     let whole = r#"{"stream":"S","seq":1,"batch":"b","count":1}"#;
     assert_eq!(send(&mut fast(), "b.9.ok.1.2", &[]), [whole]);
-    send(&mut lone, "b.9.fail.1.0", &[]);
-    let replies = send(&mut lone, "b.9.fail.2.1", wrong);
+    send(&mut replica, "b.9.fail.1.0", &[]);
+    let replies = send(&mut replica, "b.9.fail.2.1", wrong);
     assert!(
         replies[0].starts_with(r#"{"type":"err","seq":2,"error":{"code":400,"err_code":10071"#)
     );
     assert_eq!(replies[1], r#"{"stream":"S","seq":1,"batch":"b","count":1}"#);
-    assert_eq!(send(&mut lone, "b.9.ok.1.7", &[]), ["10206"]);
+    assert_eq!(send(&mut replica, "b.9.ok.1.7", &[]), ["10206"]);
     let long = format!("{}.9.ok.1.0", "x".repeat(65));
-    assert_eq!(send(&mut lone, &long, &[]), ["10207"]);
-    let mut without = Lone::new(|_| {});
+    assert_eq!(send(&mut replica, &long, &[]), ["10207"]);
+    let mut without = SingleReplica::new(|_| {});
     assert_eq!(send(&mut without, "b.9.ok.1.0", &[]), ["10205"]);
 }
 
 #[test]
 fn a_silent_batch_is_dropped() {
-    let mut lone = fast();
-    send(&mut lone, "b.9.ok.1.0", &[]);
-    let due = lone.leader.next_abandoned().unwrap();
-    assert_eq!(lone.leader.abandon(due).len(), 1);
-    assert_eq!(send(&mut lone, "b.9.ok.2.1", &[]), ["10208"]);
+    let mut replica = fast();
+    send(&mut replica, "b.9.ok.1.0", &[]);
+    let due = replica.leader.next_abandoned().unwrap();
+    assert_eq!(replica.leader.abandon(due).len(), 1);
+    assert_eq!(send(&mut replica, "b.9.ok.2.1", &[]), ["10208"]);
 }

@@ -16,7 +16,7 @@ use crate::nats::api::{Storage, StreamCreateRequest};
 
 /// A stream with one replica, and its leader.
 #[derive(Clone)]
-struct Lone {
+struct SingleReplica {
     stream: Stream,
     leader: Leader,
     now: Time,
@@ -24,7 +24,7 @@ struct Lone {
 
 /// The reply to a publisher.
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum FastReplies {
+enum PublishReply {
     Stored(u64),
     Duplicate(u64),
     Refused(u16),
@@ -49,34 +49,34 @@ fn message(subject: &str, headers: &[(&str, &str)], payload: &str) -> Message {
     }
 }
 
-impl Lone {
+impl SingleReplica {
     fn new(change: impl FnOnce(&mut StreamConfig)) -> Self {
         let stream = Stream::new(Arc::new(config(change)), Time::ZERO);
         Self { stream, leader: Leader::default(), now: Time(1_000) }
     }
 
-    fn publish(&mut self, subject: &str, headers: &[(&str, &str)], payload: &str) -> FastReplies {
+    fn publish(&mut self, subject: &str, headers: &[(&str, &str)], payload: &str) -> PublishReply {
         self.take(&message(subject, headers, payload), &|_| true)
     }
 
-    fn take(&mut self, message: &Message, wanted: &dyn Fn(&str) -> bool) -> FastReplies {
+    fn take(&mut self, message: &Message, wanted: &dyn Fn(&str) -> bool) -> PublishReply {
         self.now += Span(1);
         let arrival = Arrival { now: self.now, replicated: false, domain: None, wanted };
         match self.stream.check_publish(&mut self.leader, message, arrival, &mut Rng::new(1)) {
             PublishDecision::Command(command) => self.apply(&command),
-            PublishDecision::Duplicate(seq) => FastReplies::Duplicate(seq),
-            PublishDecision::Refused { error, .. } => FastReplies::Refused(error.err_code),
-            PublishDecision::Staged { .. } => FastReplies::Staged,
+            PublishDecision::Duplicate(seq) => PublishReply::Duplicate(seq),
+            PublishDecision::Refused { error, .. } => PublishReply::Refused(error.err_code),
+            PublishDecision::Staged { .. } => PublishReply::Staged,
             other @ PublishDecision::Fast { .. } => panic!("{other:?}"),
         }
     }
 
-    fn apply(&mut self, command: &StreamCommand) -> FastReplies {
+    fn apply(&mut self, command: &StreamCommand) -> PublishReply {
         match self.stream.apply(command) {
-            Applied::Stored(stored) => FastReplies::Stored(stored.message.seq),
-            Applied::Skipped { seq, .. } => FastReplies::Stored(seq),
+            Applied::Stored(stored) => PublishReply::Stored(stored.message.seq),
+            Applied::Skipped { seq, .. } => PublishReply::Stored(seq),
             Applied::Batch(all) => match all.last() {
-                Some(Applied::Stored(stored)) => FastReplies::Stored(stored.message.seq),
+                Some(Applied::Stored(stored)) => PublishReply::Stored(stored.message.seq),
                 other => panic!("{other:?}"),
             },
             other => panic!("{other:?}"),
@@ -115,4 +115,25 @@ fn content(stream: &Stream) -> Vec<(u64, String, String)> {
         (message.seq, message.subject.to_string(), payload)
     };
     stream.store().iter_from(0).map(shown).collect()
+}
+
+#[test]
+fn a_crash_empties_memory_only() {
+    let with_one_message = |storage| {
+        let mut replica = SingleReplica::new(|config| {
+            config.storage = storage;
+            config.first_seq = 5;
+        });
+        assert_eq!(replica.publish("a", &[], "x"), PublishReply::Stored(5));
+        replica.stream
+    };
+    let mut memory = with_one_message(Storage::Memory);
+    memory.crash();
+    let after = memory.store();
+    assert_eq!((after.len(), after.first_seq(), after.last_seq()), (0, 5, 4));
+
+    let mut file = with_one_message(Storage::File);
+    let before = file.store().clone();
+    file.crash();
+    assert_eq!(*file.store(), before);
 }

@@ -75,7 +75,7 @@ impl Model {
         self.kept.iter().filter(|kept| kept.subject == subject).count() as u64
     }
 
-    fn publish(&mut self, kept: Kept, rollup: Option<&str>, id: Option<usize>) -> FastReplies {
+    fn publish(&mut self, kept: Kept, rollup: Option<&str>, id: Option<usize>) -> PublishReply {
         let subject = kept.subject;
         let at = kept.at;
         let known = self
@@ -84,13 +84,13 @@ impl Model {
             .rev()
             .find(|(known, _, since)| Some(*known) == id && at < *since + WINDOW);
         if let Some((_, seq, _)) = known {
-            return FastReplies::Duplicate(*seq);
+            return PublishReply::Duplicate(*seq);
         }
         if self.new {
             let replaces = Self::over(self.per_subject, self.on(subject) + 1);
             if replaces && self.new_per_subject {
                 if rollup.is_none() {
-                    return FastReplies::Refused(10077);
+                    return PublishReply::Refused(10077);
                 }
             } else {
                 let full = Self::over(self.msgs, self.kept.len() as u64 + 1);
@@ -98,7 +98,7 @@ impl Model {
                 let makes_room = replaces && oldest.is_some_and(|old| old.size >= kept.size);
                 let too_big = Self::over(self.bytes, self.bytes() + kept.size) && !makes_room;
                 if (full && !replaces) || too_big {
-                    return FastReplies::Refused(10077);
+                    return PublishReply::Refused(10077);
                 }
             }
         }
@@ -113,7 +113,7 @@ impl Model {
             Some(_) => self.kept.retain(|kept| kept.seq >= seq),
             None => {}
         }
-        FastReplies::Stored(seq)
+        PublishReply::Stored(seq)
     }
 
     fn trim_subject(&mut self, subject: &str) {
@@ -163,7 +163,7 @@ impl Model {
     }
 }
 
-fn run(lone: &mut Lone, model: &mut Model, step: &Step) {
+fn run(replica: &mut SingleReplica, model: &mut Model, step: &Step) {
     match step {
         Step::Publish { subject, rollup, ttl, id, len } => {
             let subject = SUBJECTS[*subject];
@@ -193,15 +193,15 @@ fn run(lone: &mut Lone, model: &mut Model, step: &Step) {
                 sent.headers.as_ref().map(Headers::len),
                 *len,
             );
-            let at = lone.now + Span(1);
+            let at = replica.now + Span(1);
             let kept = Kept { seq: 0, subject, at, ttl, size };
-            let replies = lone.take(&sent, &|_| true);
+            let replies = replica.take(&sent, &|_| true);
             assert_eq!(replies, model.publish(kept, rollup, *id));
         }
         Step::Delete(seq) => {
             let there = model.kept.iter().any(|kept| kept.seq == *seq);
             model.kept.retain(|kept| kept.seq != *seq);
-            let applied = lone.stream.apply(&StreamCommand::Delete { seq: *seq });
+            let applied = replica.stream.apply(&StreamCommand::Delete { seq: *seq });
             assert!(matches!(applied, Applied::Deleted(result) if result.is_ok() == there));
         }
         Step::Purge { seq, keep, filter } => {
@@ -209,13 +209,13 @@ fn run(lone: &mut Lone, model: &mut Model, step: &Step) {
             let before = model.kept.len();
             model.purge(*seq, *keep, filter);
             let request = PurgeRequest { seq: *seq, keep: *keep, filter: filter.to_owned() };
-            let applied = lone.stream.apply(&StreamCommand::Purge(request));
+            let applied = replica.stream.apply(&StreamCommand::Purge(request));
             let Applied::Purged(gone) = applied else { panic!("{applied:?}") };
             assert_eq!(gone.len(), before - model.kept.len());
         }
         Step::Wait(millis) => {
-            lone.wait(Span::millis(*millis));
-            model.expire(lone.now);
+            replica.wait(Span::millis(*millis));
+            model.expire(replica.now);
         }
         Step::Limits { msgs, bytes, per_subject } => {
             model.msgs = *msgs;
@@ -223,11 +223,11 @@ fn run(lone: &mut Lone, model: &mut Model, step: &Step) {
             if !model.new_per_subject || *per_subject > 0 {
                 model.per_subject = *per_subject;
             }
-            let mut config = (**lone.stream.config()).clone();
+            let mut config = (**replica.stream.config()).clone();
             config.max_msgs = *msgs;
             config.max_bytes = *bytes;
             config.max_msgs_per_subject = model.per_subject;
-            lone.stream.reconfigure(Arc::new(config));
+            replica.stream.reconfigure(Arc::new(config));
             for subject in SUBJECTS {
                 model.trim_subject(subject);
             }
@@ -248,7 +248,7 @@ proptest! {
         let new_per_subject = new && new_per_subject;
         let per_subject = if new_per_subject { 2 } else { -1 };
         let age = if aged { 2_500_000_000 } else { 0 };
-        let mut lone = Lone::new(|config| {
+        let mut replica = SingleReplica::new(|config| {
             config.max_age = age;
             config.duplicate_window = 2_000_000_000;
             config.allow_msg_ttl = true;
@@ -267,12 +267,12 @@ proptest! {
             ..Model::default()
         };
         for step in &steps {
-            run(&mut lone, &mut model, step);
+            run(&mut replica, &mut model, step);
             let kept: Vec<(u64, &str)> = model.kept.iter().map(|k| (k.seq, k.subject)).collect();
-            let content = lone.content();
+            let content = replica.content();
             let stored: Vec<(u64, &str)> = content.iter().map(|(seq, s, _)| (*seq, &**s)).collect();
             prop_assert_eq!(stored, kept);
-            let state = lone.stream.state();
+            let state = replica.stream.state();
             prop_assert_eq!((state.last_seq, state.bytes), (model.last, model.bytes()));
         }
     }

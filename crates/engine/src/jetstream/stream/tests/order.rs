@@ -4,73 +4,74 @@ use super::*;
 
 #[test]
 fn a_lone_copy_looks_at_sequences_before_ids() {
-    let mut lone = Lone::new(|_| {});
-    assert_eq!(lone.publish("a", &[("Nats-Msg-Id", "1")], ""), FastReplies::Stored(1));
+    let mut replica = SingleReplica::new(|_| {});
+    assert_eq!(replica.publish("a", &[("Nats-Msg-Id", "1")], ""), PublishReply::Stored(1));
     let again = &[("Nats-Msg-Id", "1"), ("Nats-Expected-Last-Sequence", "7")];
-    assert_eq!(lone.publish("a", again, ""), FastReplies::Refused(10071));
+    assert_eq!(replica.publish("a", again, ""), PublishReply::Refused(10071));
     let again = &[("Nats-Msg-Id", "1"), ("Nats-Expected-Last-Msg-Id", "zz")];
-    assert_eq!(lone.publish("a", again, ""), FastReplies::Duplicate(1));
+    assert_eq!(replica.publish("a", again, ""), PublishReply::Duplicate(1));
 }
 
 #[test]
 fn a_time_to_live_is_refused_for_what_is_wrong_first() {
-    let mut lone = Lone::new(|_| {});
-    assert_eq!(lone.publish("a", &[("Nats-TTL", "1s")], ""), FastReplies::Refused(10166));
-    assert_eq!(lone.publish("a", &[("Nats-TTL", "soon")], ""), FastReplies::Refused(10165));
+    let mut replica = SingleReplica::new(|_| {});
+    assert_eq!(replica.publish("a", &[("Nats-TTL", "1s")], ""), PublishReply::Refused(10166));
+    assert_eq!(replica.publish("a", &[("Nats-TTL", "soon")], ""), PublishReply::Refused(10165));
     let both = &[("Nats-TTL", "soon"), ("Nats-Expected-Last-Sequence", "7")];
-    assert_eq!(lone.publish("a", both, ""), FastReplies::Refused(10071));
+    assert_eq!(replica.publish("a", both, ""), PublishReply::Refused(10071));
 }
 
 #[test]
 fn rollups_happen_after_limits() {
-    let mut lone = Lone::new(|config| {
+    let mut replica = SingleReplica::new(|config| {
         config.max_msgs = 3;
         config.allow_rollup_hdrs = true;
     });
     for subject in ["b", "a", "a"] {
-        lone.publish(subject, &[], "");
+        replica.publish(subject, &[], "");
     }
     // The first message is removed for the limit although the roll-up would have made room.
-    assert_eq!(lone.publish("a", &[("Nats-Rollup", "sub")], ""), FastReplies::Stored(4));
-    assert_eq!(lone.seqs(), [4]);
+    assert_eq!(replica.publish("a", &[("Nats-Rollup", "sub")], ""), PublishReply::Stored(4));
+    assert_eq!(replica.seqs(), [4]);
 }
 
 #[test]
 fn nobody_interested_uses_up_a_sequence() {
-    let mut lone = Lone::new(|config| {
+    let mut replica = SingleReplica::new(|config| {
         config.retention = crate::nats::api::Retention::Interest;
         config.discard = crate::nats::api::Discard::New;
         config.max_msgs = 1;
     });
     let wanted = |subject: &str| subject == "wanted";
     let named = message("other", &[("Nats-Msg-Id", "1")], "");
-    assert_eq!(lone.take(&named, &wanted), FastReplies::Stored(1));
-    assert_eq!(lone.take(&named, &wanted), FastReplies::Duplicate(1));
-    assert_eq!(lone.take(&message("wanted", &[], ""), &wanted), FastReplies::Stored(2));
+    assert_eq!(replica.take(&named, &wanted), PublishReply::Stored(1));
+    assert_eq!(replica.take(&named, &wanted), PublishReply::Duplicate(1));
+    assert_eq!(replica.take(&message("wanted", &[], ""), &wanted), PublishReply::Stored(2));
     // The stream is full only for messages that would be stored.
-    assert_eq!(lone.take(&message("other", &[], ""), &wanted), FastReplies::Stored(3));
-    assert_eq!(lone.take(&message("wanted", &[], ""), &wanted), FastReplies::Refused(10077));
-    assert_eq!(lone.seqs(), [2]);
-    let state = lone.stream.state();
+    assert_eq!(replica.take(&message("other", &[], ""), &wanted), PublishReply::Stored(3));
+    assert_eq!(replica.take(&message("wanted", &[], ""), &wanted), PublishReply::Refused(10077));
+    assert_eq!(replica.seqs(), [2]);
+    let state = replica.stream.state();
     assert_eq!((state.first_seq, state.last_seq, state.num_deleted), (2, 3, 1));
 }
 
 #[test]
 fn counters_add_up_and_stay_whole() {
-    let mut lone = Lone::new(|config| config.allow_msg_counter = true);
-    let add = |lone: &mut Lone, n: &str| lone.publish("hits", &[("Nats-Incr", n)], "");
-    assert_eq!(add(&mut lone, "5"), FastReplies::Stored(1));
-    assert_eq!(add(&mut lone, "-7"), FastReplies::Stored(2));
-    assert_eq!(add(&mut lone, "x"), FastReplies::Refused(10171));
-    assert_eq!(lone.publish("hits", &[], ""), FastReplies::Refused(10169));
+    let mut replica = SingleReplica::new(|config| config.allow_msg_counter = true);
+    let add =
+        |replica: &mut SingleReplica, n: &str| replica.publish("hits", &[("Nats-Incr", n)], "");
+    assert_eq!(add(&mut replica, "5"), PublishReply::Stored(1));
+    assert_eq!(add(&mut replica, "-7"), PublishReply::Stored(2));
+    assert_eq!(add(&mut replica, "x"), PublishReply::Refused(10171));
+    assert_eq!(replica.publish("hits", &[], ""), PublishReply::Refused(10169));
     let rolled = &[("Nats-Incr", "1"), ("Nats-Rollup", "sub")];
-    assert_eq!(lone.publish("hits", rolled, ""), FastReplies::Refused(10171));
-    assert_eq!(lone.content()[1].2, "{\"val\":\"-2\"}");
+    assert_eq!(replica.publish("hits", rolled, ""), PublishReply::Refused(10171));
+    assert_eq!(replica.content()[1].2, "{\"val\":\"-2\"}");
 }
 
 #[test]
 fn what_is_republished_tells_where_it_comes_from() {
-    let mut lone = Lone::new(|config| {
+    let mut replica = SingleReplica::new(|config| {
         config.no_ack = false;
         config.subjects = vec!["in.>".to_owned()];
         config.republish = Some(crate::nats::api::Republish {
@@ -85,11 +86,13 @@ fn what_is_republished_tells_where_it_comes_from() {
         let arrival = Arrival { now: Time(5), replicated: false, domain: None, wanted: &|_| true };
         let rng = &mut Rng::new(1);
         let PublishDecision::Command(command) =
-            lone.stream.check_publish(&mut lone.leader, &message, arrival, rng)
+            replica.stream.check_publish(&mut replica.leader, &message, arrival, rng)
         else {
             panic!("it is not refused")
         };
-        let Applied::Stored(stored) = lone.stream.apply(&command) else { panic!("it is stored") };
+        let Applied::Stored(stored) = replica.stream.apply(&command) else {
+            panic!("it is stored")
+        };
         last = stored.republished;
     }
     let last = last.unwrap();
@@ -107,16 +110,16 @@ fn with_copies_a_full_stream_does_not_see_that_an_older_message_would_go() {
         [|config| config.max_msgs = 2, |config| config.max_bytes = 40];
     for limit in limits {
         let full = |replicated| {
-            let mut lone = Lone::new(|config| {
+            let mut replica = SingleReplica::new(|config| {
                 config.discard = crate::nats::api::Discard::New;
                 config.max_msgs_per_subject = 1;
                 limit(config);
             });
-            lone.publish("a", &[], "one");
-            lone.publish("b", &[], "two");
-            let arrival = Arrival { now: lone.now, replicated, domain: None, wanted: &|_| true };
+            replica.publish("a", &[], "one");
+            replica.publish("b", &[], "two");
+            let arrival = Arrival { now: replica.now, replicated, domain: None, wanted: &|_| true };
             let again = message("a", &[], "new");
-            lone.stream.check_publish(&mut lone.leader, &again, arrival, &mut Rng::new(1))
+            replica.stream.check_publish(&mut replica.leader, &again, arrival, &mut Rng::new(1))
         };
         assert!(matches!(full(false), PublishDecision::Command(_)));
         let PublishDecision::Refused { error, .. } = full(true) else { panic!("taken") };
