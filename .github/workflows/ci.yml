@@ -30,7 +30,6 @@ jobs:
           toolchain: ${{ env.RUST_VERSION }}
       - uses: Swatinem/rust-cache@v2
       - run: cargo test --locked --no-fail-fast
-      - run: cargo test --locked --bins
 
   # Everything: lints, the real nats-server, official clients, and the page in a browser.
   xtask-test:
@@ -56,12 +55,25 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: target/tools
-          key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/tools.rs', 'tests/e2e/mkdocs/requirements.txt') }}
-      - run: .ci/run
+          key: tools-${{ runner.os }}-${{ hashFiles('xtask/src/*tools.rs', 'tests/e2e/mkdocs/requirements.txt') }}
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-binstall
+      - if: github.event_name == 'pull_request'
+        run: .ci/run
+      # Before publishing: also the long sweeps, on the fully optimised page.
+      - if: github.event_name != 'pull_request'
+        run: cargo xtask test --full
         env:
           # Link previews need the whole address of their pictures. For a domain of your own, set the variable.
           SITE_URL: ${{ vars.SITE_URL || format('https://{0}.github.io/{1}/', github.repository_owner, github.event.repository.name) }}
-      - uses: actions/upload-pages-artifact@v3
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: traces
+          path: target/playwright
+      - if: github.event_name != 'pull_request'
+        uses: actions/upload-pages-artifact@v3
         with:
           path: dist
 

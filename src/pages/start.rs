@@ -1,4 +1,4 @@
-//! The live parts of the start page. The page itself is static HTML, written by `bin/site/start.rs`: it stays
+//! The live parts of the start page. The page itself is static HTML, written by `crates/site`: it stays
 //! as it is when the engine starts, so the reader keeps their place and their focus.
 
 use leptos::ev;

@@ -192,7 +192,7 @@ class Versus:
 def main(args=None):
     ap = argparse.ArgumentParser(description=__doc__)
     ap.add_argument("--nats-server", default="nats-server")
-    ap.add_argument("--replay", required=True, help="the program of src/bin/replay.rs")
+    ap.add_argument("--replay", required=True, help="the program replay of crates/testing")
     ap.add_argument("--seeds", type=int, default=20)
     ap.add_argument("--first", type=int, default=0, help="the first seed")
     ap.add_argument(

@@ -1,4 +1,4 @@
-//! The rules of this repository that neither the compiler nor clippy checks.
+//! The rules of this repository that no compiler, linter or formatter checks.
 //!
 //! Every rule is a function that returns the findings in a file. It is tested with an invalid example, and
 //! run on the repository.
@@ -47,6 +47,11 @@ impl File {
     fn is_code(&self) -> bool {
         self.is_handwritten()
             && [".rs", ".mjs", ".js", ".css"].iter().any(|end| self.path.ends_with(end))
+    }
+
+    /// Returns whether rustfmt, Biome or Ruff checks its white space.
+    fn is_formatted(&self) -> bool {
+        self.is_code() || self.path.ends_with(".py")
     }
 
     /// Returns a finding for each line for which `is_bad` returns true.
@@ -155,7 +160,7 @@ fn files_are_short(file: &File) -> Vec<String> {
 
 /// Checks that there are no tabs, no spaces at the end of a line, and a newline at the end of the file.
 fn whitespace_is_clean(file: &File) -> Vec<String> {
-    if !file.is_handwritten() {
+    if !file.is_handwritten() || file.is_formatted() {
         return Vec::new();
     }
     // Go is indented with tabs.
@@ -169,15 +174,9 @@ fn whitespace_is_clean(file: &File) -> Vec<String> {
     findings
 }
 
-/// Checks that no marks for unfinished work are left in the code.
+/// Checks that no marks for unfinished work are left in comments. Clippy finds the macros.
 fn nothing_is_left_to_do(file: &File) -> Vec<String> {
-    const MARKS: &[&str] = &[
-        concat!("to", "do!"),
-        concat!("unimple", "mented!"),
-        concat!("FIX", "ME"),
-        concat!("X", "XX"),
-        concat!("TO", "DO:"),
-    ];
+    const MARKS: &[&str] = &[concat!("FIX", "ME"), concat!("X", "XX"), concat!("TO", "DO:")];
     if !file.is_code() {
         return Vec::new();
     }
@@ -342,7 +341,7 @@ fn a_long_file_is_noticed() {
 
 #[test]
 fn stray_whitespace_is_noticed() {
-    let found = |text: &str| found(whitespace_is_clean, "src/a.rs", text);
+    let found = |text: &str| found(whitespace_is_clean, "docs/a.md", text);
     assert_eq!(found("a\n\nb\n"), 0);
     assert_eq!(found("a \nb\n"), 1);
     assert_eq!(found("\ta\n"), 1);
@@ -354,7 +353,6 @@ fn stray_whitespace_is_noticed() {
 #[test]
 fn unfinished_work_is_noticed() {
     let found = |text: &str| found(nothing_is_left_to_do, "src/a.rs", text);
-    assert_eq!(found(concat!("fn f() { to", "do!() }\n")), 1);
     assert_eq!(found(concat!("// FIX", "ME later\n// X", "XX\n")), 2);
     assert_eq!(found("let todos = 1;\n"), 0);
 }

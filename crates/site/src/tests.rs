@@ -29,7 +29,7 @@ fn assert_pictures_fit(page: &Page) {
 fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
     let pages = pages(&Catalog::read(root()).unwrap(), Some(URL), false).unwrap();
     let sheets = fs::read_dir(root().join("style")).unwrap().map(|file| file.unwrap().path());
-    let sheets: BTreeSet<_> = sheets.collect();
+    let sheets: BTreeSet<_> = sheets.filter(|path| path.is_file()).collect();
     let css: String = sheets.iter().map(|sheet| read(sheet).unwrap()).collect();
     let css = ColorScheme::Light.resolve(&css);
     let painter = Painter::new(&css, ColorScheme::Light);
