@@ -5,11 +5,12 @@
 // Times are CPU time of the page's thread, and each frame lasts 1/60 s for the page, however long it really
 // takes. So every run does the same work, and other load on the machine matters little.
 
-import { readFileSync, readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync, gzipSync } from "node:zlib";
-import { hideServiceWorkers, launch, started } from "../tests/e2e/support/browser.mjs";
+import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
 import { DIST, startHost } from "../tests/e2e/support/host.mjs";
+import { started } from "../tests/e2e/support/wait.mjs";
 
 const SCENE = "whole-picture";
 /** The frames before a measurement, in which the browser compiles the hot code, and those of one. */
@@ -19,7 +20,7 @@ const HOUR = 1_275_000;
 
 /** Runs in the page before its own scripts: sets its clock by frames, and finds the module's memory. */
 function instrument() {
-  const bench = (globalThis.bench = { frames: 0, last: Date.now() });
+  globalThis.bench = { frames: 0, last: Date.now() };
   const request = requestAnimationFrame.bind(globalThis);
   let stamp;
   globalThis.requestAnimationFrame = (callback) =>
@@ -93,7 +94,12 @@ async function measureFrames(what, { page, metrics }) {
 }
 
 function size() {
-  const module = readFileSync(join(DIST, readdirSync(DIST).find((name) => name.endsWith(".wasm"))));
+  const module = readFileSync(
+    join(
+      DIST,
+      readdirSync(DIST).find((name) => name.endsWith(".wasm")),
+    ),
+  );
   const [raw, packed] = [module, gzipSync(module)].map((bytes) => (bytes.length / 1e6).toFixed(2));
   console.log(`the module: ${raw} MB, ${packed} MB with gzip`);
 }

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { launch } from "../tests/e2e/support/browser.mjs";
 import { DIST, startHost } from "../tests/e2e/support/host.mjs";
-import { PAGE, outputOf, readWithPage } from "../tests/e2e/support/sandbox.mjs";
+import { outputOf, PAGE, readWithPage } from "../tests/e2e/support/sandbox.mjs";
 
 /** The number of fresh browsers for each language. The median counts. */
 const ROUNDS = 3;

@@ -4,9 +4,10 @@
 import { writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { crc32 } from "node:zlib";
+import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
-import { launch, newPage, started } from "./support/browser.mjs";
 import { caption } from "./support/page.mjs";
+import { PATIENCE, started } from "./support/wait.mjs";
 
 const FILE = process.argv[2] ?? fileURLToPath(new URL("../../docs/leader.png", import.meta.url));
 const SIZE = { width: 840, height: 560 };
@@ -18,12 +19,14 @@ const MOST_BYTES = 1_200_000;
 
 /** A chunk of a PNG file: its type and its content, with four bytes for each number. */
 function chunk(name, ...parts) {
-  const body = Buffer.concat([name, ...parts].map((part) => {
-    if (typeof part !== "number") return Buffer.from(part);
-    const number = Buffer.alloc(4);
-    number.writeUInt32BE(part);
-    return number;
-  }));
+  const body = Buffer.concat(
+    [name, ...parts].map((part) => {
+      if (typeof part !== "number") return Buffer.from(part);
+      const number = Buffer.alloc(4);
+      number.writeUInt32BE(part);
+      return number;
+    }),
+  );
   const [length, sum] = [Buffer.alloc(4), Buffer.alloc(4)];
   length.writeUInt32BE(body.length - 4);
   sum.writeUInt32BE(crc32(body));
@@ -70,9 +73,11 @@ async function changed(png) {
 const host = await startHost();
 const browser = await launch();
 try {
-  const { page } = await newPage(browser, host.origin, { viewport: SIZE, waits: false });
+  const page = await browser.newPage({ ...SURROUNDINGS, viewport: SIZE });
+  page.setDefaultTimeout(PATIENCE);
+  await page.addInitScript(hideServiceWorkers);
   const cutter = await browser.newPage();
-  await page.goto(`${host.url}?scene=one-order&embed=1&start=auto&theme=dark`);
+  await page.goto(`${host.url}scene-one-order.html?embed=1&start=auto&theme=dark`);
   await started(page);
   await page.locator(".server").first().waitFor();
   await page.clock.install();
@@ -118,7 +123,9 @@ try {
   const film = animation(SIZE, frames);
   await writeFile(FILE, film);
   const seconds = frames.reduce((sum, { ms }) => sum + ms, 0) / 1000;
-  console.log(`${FILE}: ${Math.round(film.length / 1000)} kB, ${seconds} s; ${await caption(page)}`);
+  console.log(
+    `${FILE}: ${Math.round(film.length / 1000)} kB, ${seconds} s; ${await caption(page).innerText()}`,
+  );
   if (film.length > MOST_BYTES) throw new Error(`more than ${MOST_BYTES} bytes`);
 } finally {
   await browser.close();

@@ -1,90 +1,86 @@
 // Applications: one is added by keyboard, a knob of it is turned, it is killed and comes back; scenes.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { accessibilityFindings, started } from "./support/browser.mjs";
-import { hopForward, inspector, openMenu, pause, stageFor, undo } from "./support/page.mjs";
-
-const journey = stageFor({ before, after });
-const still = { reducedMotion: "reduce" };
-const queue = { ...still, query: "?scene=work-queue" };
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { hopForward, inspector, open, openMenu, pause, undo } from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
 
 const knob = (page, name) => page.getByTestId("knobs").getByLabel(name, { exact: true });
 
-journey("an app is added, its knob is turned, it is killed and comes back", async (page) => {
+test("an app is added, its knob is turned, it is killed and comes back", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await (await openMenu(page, "Add")).getByRole("button", { name: /^Worker/ }).focus();
   await page.keyboard.press("Enter");
-  await inspector(page).getByRole("heading", { name: "worker-1" }).waitFor();
-  await page.getByRole("button", { name: /^app worker-1/ }).waitFor();
+  await expect(inspector(page).getByRole("heading", { name: "worker-1" })).toBeVisible();
+  await expect(page.getByRole("button", { name: /^app worker-1/ })).toBeVisible();
 
   // A slider goes through usual values; a field takes any.
   const crash = knob(page, "Crash before ack");
-  assert.equal(await crash.getAttribute("aria-valuetext"), "0%");
+  await expect(crash).toHaveAttribute("aria-valuetext", "0%");
   await crash.focus();
   await page.keyboard.press("End");
-  await page.waitForFunction(() => document.getElementById("knob-crash")?.ariaValueText === "100%");
+  await expect(crash).toHaveAttribute("aria-valuetext", "100%");
   const exact = page.locator("#knob-crash-value");
   await exact.fill("12%");
   await exact.press("Enter");
-  await page.waitForFunction(() => document.getElementById("knob-crash")?.ariaValueText === "12%");
-  assert.equal(await exact.inputValue(), "12%");
+  await expect(crash).toHaveAttribute("aria-valuetext", "12%");
+  await expect(exact).toHaveValue("12%");
 
   // What makes no sense is refused with a sentence, and the field says again what holds.
   await exact.fill("often");
   await exact.press("Enter");
-  await page.getByTestId("knobs").getByRole("alert").getByText("10%").waitFor();
-  assert.equal(await exact.inputValue(), "12%");
+  await expect(page.getByTestId("knobs").getByRole("alert").getByText("10%")).toBeVisible();
+  await expect(exact).toHaveValue("12%");
 
   await page.getByRole("button", { name: "Kill worker-1" }).click();
   await page.getByRole("button", { name: "Restart worker-1" }).click();
-  await page.getByRole("button", { name: "Kill worker-1" }).waitFor();
+  await expect(page.getByRole("button", { name: "Kill worker-1" })).toBeVisible();
   await page.getByRole("button", { name: "Switch off worker-1" }).click();
-  await page.getByRole("button", { name: "Switch on worker-1" }).waitFor();
+  await expect(page.getByRole("button", { name: "Switch on worker-1" })).toBeVisible();
   await pause(page);
-  assert.deepEqual(await accessibilityFindings(page), []);
-}, still);
+  expect(await accessibilityFindings(page)).toEqual([]);
+});
 
-journey("an app is removed, and stepping back brings it back", async (page) => {
+test("an app is removed, and stepping back brings it back", async ({ page }) => {
+  await open(page, "scene-work-queue.html");
   const worker = page.getByRole("button", { name: /^app worker-3/ });
   await worker.focus();
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: "Remove worker-3" }).focus();
   await page.keyboard.press("Enter");
-  await worker.waitFor({ state: "detached" });
-  await inspector(page).waitFor({ state: "detached" });
-  assert.equal(await page.getByRole("button", { name: /^app worker-[12]/ }).count(), 2);
+  await expect(worker).toHaveCount(0);
+  await expect(inspector(page)).toHaveCount(0);
+  await expect(page.getByRole("button", { name: /^app worker-[12]/ })).toHaveCount(2);
   await undo(page);
-  await worker.waitFor();
-  await page.getByRole("button", { name: "Remove worker-3" }).waitFor();
+  await expect(worker).toBeVisible();
+  await expect(page.getByRole("button", { name: "Remove worker-3" })).toBeVisible();
   // The console is where lines are typed: it stays.
   await page.getByRole("button", { name: /^app cli/ }).click();
-  await page.getByRole("button", { name: "Kill cli" }).waitFor();
-  assert.equal(await page.getByRole("button", { name: "Remove cli" }).count(), 0);
-}, queue);
+  await expect(page.getByRole("button", { name: "Kill cli" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Remove cli" })).toHaveCount(0);
+});
 
-journey("a worker at work is seen, and what it held when it was killed", async (page) => {
+test("a worker at work is seen, and what it held when it was killed", async ({ page }) => {
+  await open(page, "scene-work-queue.html");
   const worker = page.getByRole("button", { name: /^app worker-1/ });
   // Hop by hop, until it has something in hand.
   for (let hop = 0; hop < 80; hop += 1) {
     if (/working on 1/.test((await worker.getAttribute("aria-label")) ?? "")) break;
     await hopForward(page);
   }
-  assert.match(await worker.getAttribute("aria-label"), /working on 1/);
-  assert.equal(await page.locator(".work__done").count(), 1);
+  await expect(worker).toHaveAttribute("aria-label", /working on 1/);
+  await expect(page.locator(".work__done")).toHaveCount(1);
   await worker.click();
   await page.getByRole("button", { name: "Kill worker-1" }).click();
-  await page.waitForFunction(() =>
-    [...document.querySelectorAll("[aria-label^='app worker-1']")].some((part) =>
-      part.getAttribute("aria-label").includes("crashed while working on 1"),
-    ),
-  );
-}, queue);
+  await expect(worker).toHaveAttribute("aria-label", /crashed while working on 1/);
+});
 
-journey("another scene is one choice away", async (page) => {
+test("another scene is one choice away", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await page.getByTestId("scenes").selectOption("three-retentions");
   await page.waitForURL(/scene-three-retentions\.html$/);
   await started(page);
   for (const stream of ["LIMITS", "INTEREST", "WORK"]) {
-    await page.getByRole("button", { name: new RegExp(`^stream ${stream},`) }).waitFor();
+    await expect(page.getByRole("button", { name: new RegExp(`^stream ${stream},`) })).toBeVisible();
   }
-}, still);
+});

@@ -1,22 +1,31 @@
 // Several clusters: what flows between streams, links that are tuned while the world runs, lanes that
 // fold, traffic that is hidden.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { accessibilityFindings } from "./support/browser.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
-  add, button, enter, inspector, openTab, output, publish, rest, select, stageFor, stepUntil, tab, undo,
+  add,
+  button,
+  enter,
+  inspector,
+  open,
+  openTab,
+  output,
+  publish,
+  rest,
+  select,
+  stepUntil,
+  tab,
+  undo,
 } from "./support/page.mjs";
+import { drawn } from "./support/wait.mjs";
 
-const journey = stageFor({ before, after });
-const regions = { query: "?scene=two-regions", reducedMotion: "reduce" };
-
-const badge = (page) => page.locator(".tape__badge text").first().innerHTML();
+const badge = (page) => page.locator(".tape__badge text").first();
 
 /** Publishes an order in us-east. The action lasts until the mirror has it. */
 async function mirrored(page) {
   await publish(page);
-  await page.locator(".cell.live").nth(1).waitFor();
+  await expect(page.locator(".cell.live").nth(1)).toBeVisible();
   await rest(page);
 }
 
@@ -27,151 +36,165 @@ const innerSwitch = async (page) =>
 /** Returns the number of Raft's lines on the wire. */
 async function raftLines(page) {
   const lines = (await openTab(page, "Wire")).locator(".wire__line");
-  await lines.first().waitFor();
+  await expect(lines.first()).toBeVisible();
   return lines.filter({ hasText: "$NRG" }).count();
 }
 
-journey("a mirror is a labelled flow: keys select it, and it tells of its consumer", async (page) => {
+test("a mirror is a labelled flow: keys select it, and it tells of its consumer", async ({ page }) => {
+  await open(page, "scene-two-regions.html");
   await mirrored(page);
-  assert.equal(await badge(page), "up to date");
+  await expect(badge(page)).toHaveText("up to date");
   const flow = page.locator(".flow__hit").first();
-  assert.equal(
-    await flow.getAttribute("aria-label"),
+  await expect(flow).toHaveAttribute(
+    "aria-label",
     "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date",
   );
-  assert.match(await page.locator(".flow__plate text").first().innerHTML(), /^mirror/);
+  await expect(page.locator(".flow__plate text").first()).toHaveText(/^mirror/);
   await select(page, ".flow__hit", "ORDERS → ORDERS_MIRROR");
   const told = await tab(page, "Status");
-  assert.match(told, /JS_MIRROR_/);
-  assert.match(told, /internal push consumer/);
-  assert.match(told, /Only messages are copied, not deletes/);
-  assert.equal(await page.locator(".flow.selected").count(), 1);
+  await expect(told).toHaveText(/JS_MIRROR_/, AS_SHOWN);
+  await expect(told).toHaveText(/internal push consumer/, AS_SHOWN);
+  await expect(told).toHaveText(/Only messages are copied, not deletes/, AS_SHOWN);
+  await expect(page.locator(".flow.selected")).toHaveCount(1);
   // Its origin tells of it too, and leads there.
   await select(page, '.tape [aria-label^="stream ORDERS,"]', "ORDERS");
   await inspector(page).getByRole("button", { name: "eu-west ORDERS_MIRROR", exact: true }).click();
-  await inspector(page).locator("h2", { hasText: "ORDERS → ORDERS_MIRROR" }).waitFor();
-  assert.deepEqual(await accessibilityFindings(page), []);
+  await expect(inspector(page).locator("h2", { hasText: "ORDERS → ORDERS_MIRROR" })).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
   await undo(page);
   await stepUntil(page, /leader of ORDERS_MIRROR, adds orders\.new to its log/);
-}, regions);
+});
 
-journey("what is deleted at the origin stays in the mirror, and both are seen to differ", async (page) => {
+test("what is deleted at the origin stays in the mirror, and both are seen to differ", async ({ page }) => {
+  await open(page, "scene-two-regions.html");
   await mirrored(page);
-  assert.equal(await page.locator(".cell.kept").count(), 0);
+  await expect(page.locator(".cell.kept")).toHaveCount(0);
   await enter(page, "nats stream rmm ORDERS 1 -f");
-  await page.locator(".cell.kept").waitFor();
-  assert.match(await page.locator(".cell.kept title").innerHTML(), /which its origin has no more/);
+  await expect(page.locator(".cell.kept")).toBeVisible();
+  await expect(page.locator(".cell.kept title")).toHaveText(/which its origin has no more/);
   await select(page, ".flow__hit", "ORDERS → ORDERS_MIRROR");
-  assert.match(await tab(page, "Status"), /removed in ORDERS in us-east, still kept here/i);
-}, regions);
+  await expect(await tab(page, "Status")).toHaveText(
+    /removed in ORDERS in us-east, still kept here/i,
+    AS_SHOWN,
+  );
+});
 
-journey("a leaf link is tuned by its sliders: each turn is an input that undo takes back", async (page) => {
+test("a leaf link is tuned by its sliders: each turn is an input that undo takes back", async ({ page }) => {
+  await open(page, "scene-two-regions.html");
   await select(page, ".link.leaf .link__hit", "us-east");
   const tuner = page.getByTestId("tuner");
   const latency = tuner.getByRole("slider", { name: "Latency" });
-  assert.equal(await latency.getAttribute("aria-valuetext"), "45 ms");
+  await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
   for (const name of ["Jitter", "Loss", "Bandwidth"]) {
-    assert.equal(await tuner.getByRole("slider", { name }).count(), 1, name);
+    await expect(tuner.getByRole("slider", { name }), name).toHaveCount(1);
   }
   await latency.focus();
   await latency.press("ArrowRight");
-  assert.equal(await latency.getAttribute("aria-valuetext"), "50 ms");
+  await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
   await tuner.getByRole("slider", { name: "Loss" }).press("ArrowRight");
-  assert.equal(await tuner.getByRole("slider", { name: "Loss" }).getAttribute("aria-valuetext"), "1 %");
+  await expect(tuner.getByRole("slider", { name: "Loss" })).toHaveAttribute("aria-valuetext", "1 %");
   const plate = page.locator(".link__pill.leaf text").first();
-  assert.match(await plate.innerHTML(), /50 ms · 1 % lost/);
+  await expect(plate).toHaveText(/50 ms · 1 % lost/);
   // What was done is written into the console, as the line that does the same.
   await openTab(page, "Console");
-  assert.match(await output(page).innerText(), /link .*--latency 50ms/);
+  await expect(output(page)).toHaveText(/link .*--latency 50ms/, AS_SHOWN);
   await tuner.getByRole("button", { name: "Reset" }).click();
-  assert.equal(await latency.getAttribute("aria-valuetext"), "45 ms");
+  await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
   await undo(page);
-  assert.equal(await latency.getAttribute("aria-valuetext"), "50 ms");
-  assert.deepEqual(await accessibilityFindings(page), []);
-}, regions);
+  await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
+  expect(await accessibilityFindings(page)).toEqual([]);
+});
 
-journey("a link is tuned on the stage as well, by the slider beside it and by keys", async (page) => {
+test("a link is tuned on the stage as well, by the slider beside it and by keys", async ({ page }) => {
+  await open(page, "scene-two-regions.html");
   const link = page.locator(".link.leaf .link__hit").first();
   await select(page, ".link.leaf .link__hit", "us-east");
   const tuner = page.getByTestId("stage-tuner");
   const latency = tuner.getByRole("slider", { name: "Latency" });
   await link.press("+");
-  assert.equal(await latency.getAttribute("aria-valuetext"), "50 ms");
+  await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
   await link.press("-");
   await link.press("-");
-  assert.equal(await latency.getAttribute("aria-valuetext"), "20 ms");
+  await expect(latency).toHaveAttribute("aria-valuetext", "20 ms");
   await latency.press("ArrowRight");
-  assert.equal(await latency.getAttribute("aria-valuetext"), "45 ms");
+  await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
   await tuner.getByText("More").click();
+  await drawn(page);
   await tuner.getByRole("slider", { name: "Bandwidth" }).press("ArrowLeft");
-  assert.equal(
-    await tuner.getByRole("slider", { name: "Bandwidth" }).getAttribute("aria-valuetext"),
+  await expect(tuner.getByRole("slider", { name: "Bandwidth" })).toHaveAttribute(
+    "aria-valuetext",
     "100.0 MiB/s",
   );
   // The link stays selected while it is tuned.
-  assert.equal(await page.locator(".link.selected").count(), 1);
-}, regions);
+  await expect(page.locator(".link.selected")).toHaveCount(1);
+});
 
-journey("the lanes of a cluster fold into one, by keyboard", async (page) => {
+test("the lanes of a cluster fold into one, by keyboard", async ({ page }) => {
+  await open(page, "scene-two-regions.html");
   await mirrored(page);
   await openTab(page, "Sequence");
-  await page.locator(".diagram__lane").first().waitFor({ state: "attached" });
-  const lanes = () => page.locator(".diagram__lane").count();
-  const before = await lanes();
+  await expect(page.locator(".diagram__lane").first()).toBeAttached();
+  const lanes = page.locator(".diagram__lane");
+  const before = await lanes.count();
   const head = page.getByTestId("folds").getByRole("button", { name: "5 lanes of us-east" });
-  assert.equal(await head.getAttribute("aria-expanded"), "true");
+  await expect(head).toHaveAttribute("aria-expanded", "true");
   await head.focus();
   await head.press("Enter");
-  await page.waitForFunction((n) => document.querySelectorAll(".diagram__lane").length === n, before - 4);
-  assert.equal(await head.getAttribute("aria-expanded"), "false");
-  await page.getByRole("img", { name: /Sequence diagram: 6 lanes/ }).waitFor();
+  await expect(lanes).toHaveCount(before - 4);
+  await expect(head).toHaveAttribute("aria-expanded", "false");
+  await expect(page.getByRole("img", { name: /Sequence diagram: 6 lanes/ })).toBeVisible();
   await head.press(" ");
-  await page.waitForFunction((n) => document.querySelectorAll(".diagram__lane").length === n, before);
-}, regions);
+  await expect(lanes).toHaveCount(before);
+});
 
-journey("Raft and heartbeats are hidden where clusters are several, and one key shows them", async (page) => {
+test("Raft and heartbeats are hidden where clusters are several, and one key shows them", async ({
+  page,
+}) => {
+  await open(page, "scene-two-regions.html");
   await mirrored(page);
-  assert.equal(await raftLines(page), 0);
-  assert.equal(await (await innerSwitch(page)).isChecked(), false);
+  await expect.poll(() => raftLines(page)).toBe(0);
+  await expect(await innerSwitch(page)).not.toBeChecked();
   await page.keyboard.press("h");
-  assert.ok((await raftLines(page)) > 0);
+  expect(await raftLines(page)).toBeGreaterThan(0);
   const shown = await innerSwitch(page);
-  assert.equal(await shown.isChecked(), true);
+  await expect(shown).toBeChecked();
   await shown.uncheck();
-  assert.equal(await raftLines(page), 0);
-}, regions);
+  await expect.poll(() => raftLines(page)).toBe(0);
+});
 
-journey("a single cluster shows its Raft traffic, and the switch adds the heartbeats", async (page) => {
+test("a single cluster shows its Raft traffic, and the switch adds the heartbeats", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publish(page);
   await rest(page);
-  assert.ok((await raftLines(page)) > 0);
+  expect(await raftLines(page)).toBeGreaterThan(0);
   const shown = await innerSwitch(page);
   const heartbeats = page.getByRole("checkbox", { name: /^heartbeat/i });
-  assert.deepEqual([await shown.isChecked(), await heartbeats.isChecked()], [false, false]);
+  expect([await shown.isChecked(), await heartbeats.isChecked()]).toEqual([false, false]);
   await shown.check();
-  assert.equal(await heartbeats.isChecked(), true);
-}, { reducedMotion: "reduce" });
+  await expect(heartbeats).toBeChecked();
+});
 
-journey("a world grows to many clusters, and works", async (page) => {
+test("a world grows to many clusters, and works", async ({ page }) => {
+  await open(page, "scene-two-regions.html");
   await add(page, "Region");
   const form = page.getByTestId("form");
   await form.getByLabel("To", { exact: true }).selectOption("eu-west");
-  await form.getByText("The servers of eu-west restart").waitFor();
-  assert.deepEqual(await accessibilityFindings(page), []);
+  await expect(form.getByText("The servers of eu-west restart")).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
   await button(form, "Run").click();
-  await page.locator(".cluster").nth(2).waitFor();
+  await expect(page.locator(".cluster").nth(2)).toBeVisible();
   await rest(page);
   for (const name of ["us-west", "eu-north", "ap-east", "af-south", "sa-east"]) {
     await enter(page, `region add ${name} --servers 1`);
     await rest(page);
   }
-  await page.locator(".cluster").nth(7).waitFor();
-  assert.equal(await page.locator(".link.leaf, .link.joined").count() > 0, true);
+  await expect(page.locator(".cluster").nth(7)).toBeVisible();
+  await expect(page.locator(".link.leaf, .link.joined")).not.toHaveCount(0);
   await enter(page, "nats stream add EVENTS --subjects events.> --defaults");
   const mirror = '{"name":"EVENTS","domain":"us-east"}';
   await enter(page, `nats --domain sa-east stream add COPY --mirror '${mirror}' --defaults`);
   await enter(page, "nats pub -J events.new hello");
   await enter(page, "nats --domain sa-east stream get COPY 1");
-  assert.match(await output(page).innerText(), /hello/);
-  assert.deepEqual(await accessibilityFindings(page), []);
-}, regions);
+  await expect(output(page)).toHaveText(/hello/, AS_SHOWN);
+  expect(await accessibilityFindings(page)).toEqual([]);
+});

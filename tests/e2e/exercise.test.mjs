@@ -1,25 +1,21 @@
 // A lesson in which the learner repairs a program.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { button, stageFor } from "./support/page.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import { button, open } from "./support/page.mjs";
 import { code, control } from "./support/program.mjs";
-import { eventually } from "./support/wait.mjs";
 
-const journey = stageFor({ before, after });
-
-journey("the lesson's code fails its test, and the solution passes it", async (page) => {
-  // Each run starts Python.
-  const says = (text) => page.getByTestId("test-result").getByText(text).waitFor({ timeout: 180_000 });
+test("the lesson's code fails its test, and the solution passes it", async ({ page }) => {
+  await open(page, "lesson-24-repair-a-counter.html");
+  const says = (text) => expect(page.getByTestId("test-result").getByText(text)).toBeVisible();
   await page.getByRole("button", { name: /^Step 3:/ }).click();
-  await eventually(async () => assert.match(await code(page), /kv\.put/));
+  await expect.poll(() => code(page)).toMatch(/kv\.put/);
   await control(page, "Run").click();
   await says("Not yet.");
-  assert.match(await page.getByTestId("test-result").innerText(), /the counter says\s+1\d/);
+  await expect(page.getByTestId("test-result")).toHaveText(/the counter says\s+1\d/, AS_SHOWN);
   await button(page, "Show a solution").click();
-  await eventually(async () => assert.match(await code(page), /kv\.update/));
+  await expect.poll(() => code(page)).toMatch(/kv\.update/);
   await control(page, "Run").click();
   await says("Passed.");
   await page.locator('.way__next[aria-disabled="false"]').click();
-  await page.locator(".ending").waitFor();
-}, { query: "?lesson=24-repair-a-counter", reducedMotion: "reduce" });
+  await expect(page.locator(".ending")).toBeVisible();
+});

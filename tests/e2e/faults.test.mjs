@@ -1,16 +1,31 @@
 // Breaking things: servers that die or freeze, links that are cut; elections, lost acknowledgements,
 // catching up, and why.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { accessibilityFindings } from "./support/browser.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
-  button, caption, cells, fault, hopForward, inspector, openMenu, openTab, output,
-  publishAndFollow, publishAndRest, rest, run, select, stageFor, stepUntil, tab, toEnd, type, undo,
+  button,
+  caption,
+  cells,
+  fault,
+  hopForward,
+  inspector,
+  open,
+  openMenu,
+  openTab,
+  output,
+  publishAndFollow,
+  publishAndRest,
+  rest,
+  run,
+  select,
+  stepUntil,
+  tab,
+  toEnd,
+  type,
+  undo,
 } from "./support/page.mjs";
-
-const journey = stageFor({ before, after });
-const still = { reducedMotion: "reduce" };
+import { drawn } from "./support/wait.mjs";
 
 /** Returns the chain of causes of the event that the latest mark in the sequence diagram stands for. */
 async function why(page) {
@@ -20,234 +35,257 @@ async function why(page) {
   return page.getByTestId("why").locator("li").allInnerTexts();
 }
 
-journey("the leader dies: an election, told step by step, and why it came to that", async (page) => {
+test("the leader dies: an election, told step by step, and why it came to that", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await fault(page, "Kill leader n2");
-  await page.locator(".server.down").waitFor();
+  await expect(page.locator(".server.down")).toBeVisible();
   await rest(page);
   await undo(page);
   const said = await stepUntil(page, /leads ORDERS in term 2/);
-  assert.match(said.join("\n"), /has not heard from the leader of ORDERS/);
-  assert.match(said.join("\n"), /votes for n[13]/);
-  assert.equal(await page.locator(".server__crown[d^=M]").count(), 1);
+  expect(said.join("\n")).toMatch(/has not heard from the leader of ORDERS/);
+  expect(said.join("\n")).toMatch(/votes for n[13]/);
+  await expect(page.locator(".server__crown[d^=M]")).toHaveCount(1);
   const chain = await why(page);
-  assert.match(chain.at(-1), /has not heard from the leader|timer|too long/);
-}, still);
+  expect(chain.at(-1)).toMatch(/has not heard from the leader|timer|too long/);
+});
 
-journey("a server that comes back catches up", async (page) => {
+test("a server that comes back catches up", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await select(page, '.server:has-text("n3") [data-stop]', "n3");
   await button(page, "Kill n3").click();
-  await page.locator(".server.down").waitFor();
+  await expect(page.locator(".server.down")).toBeVisible();
   await rest(page);
   await button(inspector(page), "Close").click();
   await publishAndRest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
-  assert.match(await tab(page, "Messages"), /n3\s+down\s+1\s+1 behind/);
+  await expect(await tab(page, "Messages")).toHaveText(/n3\s+down\s+1\s+1 behind/, AS_SHOWN);
   await select(page, '.server:has-text("n3") [data-stop]', "n3");
   await button(page, "Restart n3").click();
   await rest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
-  assert.match(await tab(page, "Messages"), /n3\s+follower\s+2\s+up to date/);
-}, still);
+  await expect(await tab(page, "Messages")).toHaveText(/n3\s+follower\s+2\s+up to date/, AS_SHOWN);
+});
 
-journey("an acknowledgement is lost with the server that would have passed it on", async (page) => {
+test("an acknowledgement is lost with the server that would have passed it on", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndFollow(page);
   await stepUntil(page, /the leader of ORDERS, adds/);
   await select(page, '.server:has-text("n1") [data-stop]', "n1");
   await button(page, "Kill n1").click();
   await run(page);
-  assert.equal(await cells(page), 1, "it is stored all the same");
+  await expect(cells(page), "it is stored all the same").toHaveCount(1);
   await select(page, '.app:has-text("checkout") [data-stop]', "checkout");
-  assert.match(await tab(page, "Operations"), /connection lost|timed out|retry/);
-}, still);
+  await expect(await tab(page, "Operations")).toHaveText(/connection lost|timed out|retry/, AS_SHOWN);
+});
 
-journey("a cut link is seen, and what is sent over another way still arrives", async (page) => {
+test("a cut link is seen, and what is sent over another way still arrives", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await hopForward(page);
   await fault(page, "Cut n1–n2");
   await rest(page);
-  await page.locator(".link.cut").waitFor();
-  assert.match(await caption(page), /cut/);
-  await page.locator(".link__pill", { hasText: /^cut$/ }).waitFor();
-  assert.match((await why(page)).at(-1), /cut/);
+  await expect(page.locator(".link.cut")).toBeVisible();
+  await expect(caption(page)).toHaveText(/cut/, AS_SHOWN);
+  await expect(page.locator(".link__pill", { hasText: /^cut$/ })).toBeVisible();
+  expect((await why(page)).at(-1)).toMatch(/cut/);
   // Play ends going from hop to hop: from now on, an action runs until its effects are complete.
   await page.getByTestId("play").click();
   await rest(page);
   await fault(page, /^Heal: .*n1.*n2/);
   await rest(page);
-  assert.equal(await page.locator(".link.cut, .link.route.loose").count(), 0);
+  await expect(page.locator(".link.cut, .link.route.loose")).toHaveCount(0);
   await publishAndRest(page);
-  assert.equal(await cells(page), 1);
-}, still);
+  await expect(cells(page)).toHaveCount(1);
+});
 
-journey("a frozen leader is replaced, and goes on as a follower", async (page) => {
+test("a frozen leader is replaced, and goes on as a follower", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await fault(page, "Pause leader n2");
-  await page.locator(".server.paused").waitFor();
+  await expect(page.locator(".server.paused")).toBeVisible();
   await rest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
-  assert.match(await tab(page, "Raft"), /n[13]\s+leader\s+2/);
+  await expect(await tab(page, "Raft")).toHaveText(/n[13]\s+leader\s+2/, AS_SHOWN);
   await select(page, '.server:has-text("n2") [data-stop]', "n2");
   await button(page, "Resume n2").click();
-  await page.locator(".server.paused").waitFor({ state: "detached" });
+  await expect(page.locator(".server.paused")).toHaveCount(0);
   await rest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
-  assert.match(await tab(page, "Raft"), /n2\s+follower\s+2/);
+  await expect(await tab(page, "Raft")).toHaveText(/n2\s+follower\s+2/, AS_SHOWN);
   await button(inspector(page), "Close").click();
   await publishAndRest(page);
-  assert.equal(await cells(page), 2);
-}, still);
+  await expect(cells(page)).toHaveCount(2);
+});
 
-journey("everything is healed by one press, offered only while something is broken", async (page) => {
+test("everything is healed by one press, offered only while something is broken", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   const heal = button(await openMenu(page, "Faults"), "Heal all");
-  await button(page, "Cut n1–n2").waitFor();
-  assert.equal(await heal.count(), 0);
+  await expect(button(page, "Cut n1–n2")).toBeVisible();
+  await expect(heal).toHaveCount(0);
   await fault(page, "Cut n1–n2");
   await fault(page, "Cut n1–n3");
-  await page.locator(".link.cut").nth(1).waitFor();
+  await expect(page.locator(".link.cut").nth(1)).toBeVisible();
   // Together, the two cuts are one partition.
-  await page.locator("summary", { hasText: /Faults\s*1 active/ }).waitFor();
+  await expect(page.locator("summary", { hasText: /Faults\s*1 active/ })).toBeVisible();
   await fault(page, "Heal all");
-  await page.locator(".link.cut").first().waitFor({ state: "detached" });
+  await expect(page.locator(".link.cut")).toHaveCount(0);
   await openMenu(page, "Faults");
-  await button(page, "Cut n1–n2").waitFor();
-  assert.equal(await heal.count(), 0);
-}, still);
+  await expect(button(page, "Cut n1–n2")).toBeVisible();
+  await expect(heal).toHaveCount(0);
+});
 
 /** What the list of faults says is broken. */
 const broken = (page) => page.getByTestId("broken").locator("li");
 
-journey("a server's disk, clock and power, from the menu, by keyboard and by typing", async (page) => {
+test("a server's disk, clock and power, from the menu, by keyboard and by typing", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   // By pointer: the menu of a server.
   await page.locator('.server:has-text("n2") .server__hex').click({ button: "right" });
   const menu = page.getByRole("menu", { name: "Actions for n2" });
   await menu.getByRole("menuitemradio", { name: "Disk write takes 50 ms" }).click();
-  await page.locator('.server:has-text("n2") .wrong', { hasText: "disk 50 ms" }).waitFor();
-  await menu.waitFor({ state: "detached" });
+  await expect(page.locator('.server:has-text("n2") .wrong', { hasText: "disk 50 ms" })).toBeVisible();
+  await expect(menu).toHaveCount(0);
   const n2 = page.locator('.server:has-text("n2") [data-stop]');
-  assert.match(await n2.getAttribute("aria-label"), /disk 50 ms/);
+  await expect(n2).toHaveAttribute("aria-label", /disk 50 ms/);
   // By keyboard: the inspector's buttons, which M reaches.
   await select(page, '.server:has-text("n3") [data-stop]', "n3");
   await inspector(page).getByText("More faults").press("Enter");
   await button(page, "Clock is +1 h").press("Enter");
-  await page.locator('.server:has-text("n3") .wrong', { hasText: "clock +1 h" }).waitFor();
+  await expect(page.locator('.server:has-text("n3") .wrong', { hasText: "clock +1 h" })).toBeVisible();
   // At the console.
   await type(page, "fault power-cut us-east/n1");
-  await page.locator('.server.down .wrong', { hasText: "down" }).waitFor();
+  await expect(page.locator(".server.down .wrong", { hasText: "down" })).toBeVisible();
   await rest(page);
   await undo(page);
   await stepUntil(page, /the power fails/, 3);
   await toEnd(page);
   await type(page, "fault ls");
-  await output(page).getByText("each disk write on us-east/n2 takes 50 ms").waitFor();
+  await expect(output(page).getByText("each disk write on us-east/n2 takes 50 ms")).toBeVisible();
   await page.locator("#console-input").press("Escape");
   await page.locator("#console-input").blur();
   // F lists it all, and all of it is mended there.
   await page.keyboard.press("f");
-  await page.getByTestId("broken").waitFor();
-  assert.deepEqual((await broken(page).locator(".entity").allInnerTexts()).sort(), [
+  await expect(page.getByTestId("broken")).toBeVisible();
+  expect((await broken(page).locator(".entity").allInnerTexts()).sort()).toEqual([
     "each disk write on us-east/n2 takes 50 ms",
     "the clock of us-east/n3 is 1h0m0s ahead",
     "us-east/n1 is down",
   ]);
-  assert.deepEqual(await accessibilityFindings(page), []);
+  expect(await accessibilityFindings(page)).toEqual([]);
   await page.getByRole("button", { name: "Heal: us-east/n1 is down" }).click();
-  await page.locator(".server.down").waitFor({ state: "detached" });
-  assert.equal(await broken(page).count(), 2);
+  await expect(page.locator(".server.down")).toHaveCount(0);
+  await expect(broken(page)).toHaveCount(2);
   await page.getByTestId("broken").getByRole("button", { name: "Heal all" }).click();
-  await page.getByTestId("broken").waitFor({ state: "hidden" });
+  await expect(page.getByTestId("broken")).toBeHidden();
   await openMenu(page, "Faults");
-  await page.getByTestId("broken").waitFor({ state: "attached" });
-  assert.equal(await page.getByTestId("broken").locator("li").count(), 0);
-  assert.equal(await page.locator(".wrong").count(), 0);
-}, still);
+  await expect(page.getByTestId("broken")).toBeAttached();
+  await expect(page.getByTestId("broken").locator("li")).toHaveCount(0);
+  await expect(page.locator(".wrong")).toHaveCount(0);
+});
 
-journey("how slow a disk is and how wrong a clock, chosen by keyboard alone", async (page) => {
+test("how slow a disk is and how wrong a clock, chosen by keyboard alone", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   const wrong = page.locator('.server:has-text("n2") .wrong');
   const dial = (name) => inspector(page).getByRole("group", { name, exact: true }).getByRole("button");
-  const pressed = (name) => dial(name).and(page.locator('[aria-pressed="true"]')).innerText();
+  const pressed = (name) => dial(name).and(page.locator('[aria-pressed="true"]'));
   const server = page.locator('.server:has-text("n2") [data-stop]');
   await select(page, '.server:has-text("n2") [data-stop]', "n2");
   // In the menu: the arrows lead to the values, and the one in force is said.
   await server.click({ button: "right" });
   const menu = page.getByRole("menu", { name: "Actions for n2" });
   const fast = menu.getByRole("menuitemradio", { name: "Disk write takes no time" });
-  assert.equal(await fast.getAttribute("aria-checked"), "true");
+  await expect(fast).toHaveAttribute("aria-checked", "true");
   const slow = menu.getByRole("menuitemradio", { name: "Disk write takes 500 ms" });
+  await drawn(page);
   for (let n = 0; n < 30 && !(await slow.evaluate((item) => item === document.activeElement)); n += 1) {
     await page.keyboard.press("ArrowDown");
   }
-  assert.deepEqual(await accessibilityFindings(page), []);
+  expect(await accessibilityFindings(page)).toEqual([]);
   await page.keyboard.press("Enter");
-  await wrong.getByText("disk 500 ms", { exact: true }).waitFor();
+  await expect(wrong.getByText("disk 500 ms", { exact: true })).toBeVisible();
   await rest(page);
-  assert.match(await caption(page), /500 ms/);
+  await expect(caption(page)).toHaveText(/500 ms/, AS_SHOWN);
   // In the inspector: the focus stays where another value was chosen, and the list stays open.
   await inspector(page).getByText("More faults").press("Enter");
   const clocks = ["−1 h", "−1 min", "correct", "+1 min", "+1 h"];
-  assert.deepEqual(await dial("Clock is").allInnerTexts(), clocks);
-  assert.equal(await pressed("Disk write takes"), "500 ms");
+  await expect(dial("Clock is")).toHaveText(clocks, AS_SHOWN);
+  await expect(pressed("Disk write takes")).toHaveText("500 ms", AS_SHOWN);
   const ahead = button(page, "Clock is +1 min");
   await ahead.press("Enter");
-  await wrong.getByText("disk 500 ms · clock +1 min", { exact: true }).waitFor();
-  assert.ok(await ahead.evaluate((item) => item === document.activeElement));
-  assert.equal(await pressed("Clock is"), "+1 min");
-  assert.match(await server.getAttribute("aria-label"), /disk 500 ms, clock \+1 min/);
+  await expect(wrong.getByText("disk 500 ms · clock +1 min", { exact: true })).toBeVisible();
+  await drawn(page);
+  await expect(ahead).toBeFocused();
+  await expect(pressed("Clock is")).toHaveText("+1 min", AS_SHOWN);
+  await expect(server).toHaveAttribute("aria-label", /disk 500 ms, clock \+1 min/);
   const badges = await inspector(page).locator(".badge").allInnerTexts();
-  assert.deepEqual(badges, ["up", "disk 500 ms", "clock +1 min"]);
-  const told = await inspector(page).getByRole("tabpanel").innerText();
-  assert.match(told, /disk write takes\s+500 ms[^]*clock\s+1 min ahead/);
+  expect(badges).toEqual(["up", "disk 500 ms", "clock +1 min"]);
+  const told = inspector(page).getByRole("tabpanel");
+  await expect(told).toHaveText(/disk write takes\s+500 ms[\s\S]*clock\s+1 min ahead/, AS_SHOWN);
   // No clock can show a time before the scene began: that is said, and nothing changes.
   const behind = button(page, "Clock is −1 min");
-  assert.equal(await behind.getAttribute("aria-disabled"), "true");
-  assert.match(await behind.getAttribute("title"), /at most .*: that is when the simulation began/);
+  await expect(behind).toHaveAttribute("aria-disabled", "true");
+  await expect(behind).toHaveAttribute("title", /at most .*: that is when the simulation began/);
   await behind.press("Enter");
-  await page.getByText(/can go back by at most .*: that is when the simulation began/).first().waitFor();
-  assert.equal(await pressed("Clock is"), "+1 min");
+  await expect(
+    page.getByText(/can go back by at most .*: that is when the simulation began/).first(),
+  ).toBeVisible();
+  await expect(pressed("Clock is")).toHaveText("+1 min", AS_SHOWN);
   // What the console set is among the values.
   await type(page, "fault slow-disk us-east/n2 20ms");
   await page.locator("#console-input").press("Escape");
-  await page.locator(".insp__more .dial__value").getByText("20 ms", { exact: true }).waitFor();
-  assert.equal(await pressed("Disk write takes"), "20 ms");
+  await expect(page.locator(".insp__more .dial__value").getByText("20 ms", { exact: true })).toBeVisible();
+  await expect(pressed("Disk write takes")).toHaveText("20 ms", AS_SHOWN);
   await button(page, "Disk write takes no time").press("Enter");
   await button(page, "Clock is correct").press("Enter");
-  await wrong.waitFor({ state: "detached" });
-}, still);
+  await expect(wrong).toHaveCount(0);
+});
 
-journey("the values of a disk and a clock fit a phone, in menu and inspector", async (page) => {
-  const inside = (part) => part.evaluateAll((all) => all.every((one) => {
-    const { left, right, height } = one.getBoundingClientRect();
-    return left >= 0 && right <= innerWidth && height >= 24 && one.scrollWidth <= one.clientWidth;
-  }));
+test("the values of a disk and a clock fit a phone, in menu and inspector", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page, "scene-one-order.html");
+  const inside = (part) =>
+    part.evaluateAll((all) =>
+      all.every((one) => {
+        const { left, right, height } = one.getBoundingClientRect();
+        return left >= 0 && right <= innerWidth && height >= 24 && one.scrollWidth <= one.clientWidth;
+      }),
+    );
   await page.locator('.server:has-text("n2") .server__hex').click({ button: "right" });
   const items = page.getByRole("menuitemradio");
-  assert.equal(await items.count(), 9);
-  assert.ok(await inside(items));
+  await expect(items).toHaveCount(9);
+  await drawn(page);
+  expect(await inside(items)).toBeTruthy();
   await items.last().click();
-  await page.locator('.server:has-text("n2") .wrong', { hasText: "clock +1 h" }).waitFor();
-}, { ...still, viewport: { width: 390, height: 844 } });
+  await expect(page.locator('.server:has-text("n2") .wrong', { hasText: "clock +1 h" })).toBeVisible();
+});
 
-journey("a partition, chosen from the list by keyboard and drawn over the links", async (page) => {
+test("a partition, chosen from the list by keyboard and drawn over the links", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await page.keyboard.press("f");
   const sides = page.getByTestId("partition");
+  await drawn(page);
   await sides.getByLabel("us-east/n1", { exact: true }).focus();
   await page.keyboard.press("Space");
   await sides.getByLabel(/Drop silently/).check();
+  await drawn(page);
   await sides.getByRole("button", { name: "Isolate selected" }).press("Enter");
-  await page.locator(".link.blocked").first().waitFor();
-  await sides.waitFor({ state: "hidden" });
+  await expect(page.locator(".link.blocked").first()).toBeVisible();
+  await expect(sides).toBeHidden();
   await page.keyboard.press("f");
-  await broken(page).first().waitFor();
-  assert.equal(await broken(page).count(), 1, "a partition is one fault");
+  await expect(broken(page).first()).toBeVisible();
+  await expect(broken(page), "a partition is one fault").toHaveCount(1);
   await page.getByTestId("broken").getByRole("button", { name: "Heal all" }).click();
-  await page.locator(".link.blocked").first().waitFor({ state: "detached" });
+  await expect(page.locator(".link.blocked")).toHaveCount(0);
+  await drawn(page);
   await page.keyboard.press("f");
   await sides.getByLabel(/Drop silently/).uncheck();
 
   await sides.getByRole("button", { name: "Draw a line to cut" }).click();
   const note = page.locator(".cut-note");
-  await note.waitFor();
+  await expect(note).toBeVisible();
+  await drawn(page);
   const box = async (name) => page.locator(`.server:has-text("${name}") .server__hex`).boundingBox();
   const [n1, n2, n3] = [await box("n1"), await box("n2"), await box("n3")];
   const middle = ({ x, y, width, height }) => ({ x: x + width / 2, y: y + height / 2 });
@@ -257,7 +295,8 @@ journey("a partition, chosen from the list by keyboard and drawn over the links"
   await page.mouse.down();
   await page.mouse.move(a.x + 2, a.y - 58);
   await page.mouse.up();
-  assert.ok(await note.isVisible());
+  await drawn(page);
+  await expect(note).toBeVisible();
   // Across the ways from n1 to both others.
   const far = { x: (b.x + c.x) / 2, y: (b.y + c.y) / 2 };
   const at = { x: a.x + (far.x - a.x) * 0.45, y: a.y + (far.y - a.y) * 0.45 };
@@ -265,51 +304,59 @@ journey("a partition, chosen from the list by keyboard and drawn over the links"
   await page.mouse.move(at.x + dx * 0.4, at.y + dy * 0.4);
   await page.mouse.down();
   await page.mouse.move(at.x, at.y, { steps: 4 });
-  await page.locator(".stage__cut").waitFor();
+  await expect(page.locator(".stage__cut")).toBeVisible();
   await page.mouse.move(at.x - dx * 0.4, at.y - dy * 0.4, { steps: 4 });
   await page.mouse.up();
-  await page.locator(".link.route.cut").nth(1).waitFor();
-  await note.waitFor({ state: "detached" });
-  assert.equal(await page.locator(".link.route.cut").count(), 2);
+  await expect(page.locator(".link.route.cut").nth(1)).toBeVisible();
+  await expect(note).toHaveCount(0);
+  await expect(page.locator(".link.route.cut")).toHaveCount(2);
   await openTab(page, "Console");
-  await output(page).getByText(/fault partition/).first().waitFor({ state: "attached" });
-}, still);
+  await expect(
+    output(page)
+      .getByText(/fault partition/)
+      .first(),
+  ).toBeAttached();
+});
 
-journey("an election is settled beforehand, and an acknowledgement gets lost", async (page) => {
+test("an election is settled beforehand, and an acknowledgement gets lost", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await select(page, '.server:has-text("n3") [data-stop]', "n3");
   await inspector(page).getByText("More faults").click();
   await button(page, "Make it win the next election").click();
-  await page.locator('.server:has-text("n3") .wrong', { hasText: "will win" }).waitFor();
+  await expect(page.locator('.server:has-text("n3") .wrong', { hasText: "will win" })).toBeVisible();
   await fault(page, "Kill leader n2");
   await rest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
-  assert.match(await tab(page, "Raft"), /n3\s+leader\s+2/);
+  await expect(await tab(page, "Raft")).toHaveText(/n3\s+leader\s+2/, AS_SHOWN);
   await button(inspector(page), "Close").click();
 
   await page.locator('.app:has-text("checkout") .app__pill').click({ button: "right" });
+  await drawn(page);
   await page.getByRole("menuitem", { name: "Lose its next ack" }).press("Enter");
-  await page.locator('.app:has-text("checkout") .wrong', { hasText: "loses an ack" }).waitFor();
+  await expect(page.locator('.app:has-text("checkout") .wrong', { hasText: "loses an ack" })).toBeVisible();
   await publishAndRest(page);
-  assert.equal(await page.locator(".app .wrong").count(), 0);
+  await expect(page.locator(".app .wrong")).toHaveCount(0);
   await select(page, '.app:has-text("checkout") [data-stop]', "checkout");
-  assert.match(await tab(page, "Operations"), /timed out|retry|no answer/i);
-}, still);
+  await expect(await tab(page, "Operations")).toHaveText(/timed out|retry|no answer/i, AS_SHOWN);
+});
 
-journey("a whole region goes dark and comes back, from its name on the stage", async (page) => {
+test("a whole region goes dark and comes back, from its name on the stage", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   // By keyboard.
   await select(page, '.cluster:has-text("us-east") [data-stop]', "us-east");
   await inspector(page).getByText("More faults").press("Enter");
   await button(page, "Kill all servers").press("Enter");
-  await page.locator(".server.down").nth(2).waitFor();
+  await expect(page.locator(".server.down").nth(2)).toBeVisible();
   await rest(page);
   // By pointer: a click beside its parts selects nothing, one on its name selects it.
   await page.locator(".cluster__panel").click({ position: { x: 12, y: 60 } });
-  assert.equal(await page.locator(".cluster.selected").count(), 0);
+  await expect(page.locator(".cluster.selected")).toHaveCount(0);
   await page.locator(".cluster__name").click();
-  await page.locator(".cluster.selected").waitFor();
+  await expect(page.locator(".cluster.selected")).toBeVisible();
   await page.locator(".cluster__name").click({ button: "right" });
   const menu = page.getByRole("menu", { name: "Actions for us-east" });
+  await drawn(page);
   await menu.getByRole("menuitem", { name: "Restart all servers" }).press("Enter");
-  await page.locator(".server.down").first().waitFor({ state: "detached" });
-  assert.deepEqual(await accessibilityFindings(page), []);
-}, still);
+  await expect(page.locator(".server.down")).toHaveCount(0);
+  expect(await accessibilityFindings(page)).toEqual([]);
+});

@@ -1,16 +1,21 @@
 // Small frames: every step of every lesson can be read and completed at 700x520 and at 358x640.
 
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, before } from "node:test";
-import { accessibilityFindings } from "./support/browser.mjs";
-import { button, drawn, inspector, openMenu, openTab, rest, select, stageFor } from "./support/page.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { expect, fullUnless, test } from "./support/fixtures.mjs";
+import { button, inspector, open, openMenu, openTab, rest, select } from "./support/page.mjs";
+import { drawn } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
-const SIZES = [{ width: 700, height: 520 }, { width: 358, height: 640 }];
-const journey = stageFor({ before, after });
-const frame = { viewport: SIZES[0], reducedMotion: "reduce" };
-const embed = (what) => ({ query: `?embed=1&start=auto&${what}`, ...frame });
+const SIZES = [
+  { width: 700, height: 520 },
+  { width: 358, height: 640 },
+];
+const EMBED = "embed=1&start=auto";
+/** The lessons of the default run: with a stream, a bucket, two regions and a program. */
+const REPRESENTATIVES = /^(3|6|14|24)-/;
+
+test.use({ viewport: SIZES[0] });
 
 /** Runs in the page. Returns what does not fit, once the page has had some frames to follow its window. */
 async function misfits(selectors) {
@@ -68,12 +73,13 @@ async function misfits(selectors) {
 }
 
 /** Checks the page at both sizes, with these things in view. It is left at the other size than before. */
-async function assertFits(page, where, ...selectors) {
+async function expectFits(page, where, ...selectors) {
   const now = page.viewportSize();
   for (const size of [now, SIZES.find((size) => size.width !== now.width)]) {
     if (size !== now) await page.setViewportSize(size);
+    await drawn(page);
     const found = await page.evaluate(misfits, selectors);
-    assert.deepEqual(found, [], `${where}, at ${size.width}x${size.height}: ${found.join("; ")}`);
+    expect(found, `${where}, at ${size.width}x${size.height}`).toEqual([]);
   }
 }
 
@@ -102,86 +108,98 @@ async function press(page, selector) {
 
 for (const { file } of LESSONS) {
   const name = file.replace(/\.md$/, "");
-  journey(`every step of lesson ${name} fits both frames`, async (page) => {
-    const steps = new Set();
-    for (;;) {
-      const selector = await toPress(page);
-      const step = await page.locator(".read h2").textContent();
-      steps.add(step);
-      await assertFits(page, step, ".way .btn", ...(selector ? [".way__next"] : []));
-      if (!selector) break;
-      await press(page, selector);
-    }
-    assert.equal(steps.size, await page.locator(".step").count(), "every step was seen");
-  }, embed(`lesson=${name}`));
+  test(
+    `every step of lesson ${name} fits both frames`,
+    fullUnless(REPRESENTATIVES.test(name)),
+    async ({ page }) => {
+      await open(page, `lesson-${name}.html?${EMBED}`);
+      const steps = new Set();
+      for (;;) {
+        const selector = await toPress(page);
+        const step = await page.locator(".read h2").textContent();
+        steps.add(step);
+        await expectFits(page, step, ".way .btn", ...(selector ? [".way__next"] : []));
+        if (!selector) break;
+        await press(page, selector);
+      }
+      expect(steps.size, "every step was seen").toBe(await page.locator(".step").count());
+    },
+  );
 }
 
-journey("the task and Next stay in view with the console, the inspector and a form", async (page) => {
+test("the task and Next stay in view with the console, the inspector and a form", async ({ page }) => {
+  await open(page, `lesson-6-put-get-revision.html?${EMBED}`);
   await page.getByRole("button", { name: /^Step 4:/ }).click();
   await press(page, await toPress(page));
-  assert.match(await toPress(page), /goal/);
+  expect(await toPress(page)).toMatch(/goal/);
   await openTab(page, "Console");
-  await assertFits(page, "the console", ".way .btn", "#console-input");
-  assert.deepEqual(await accessibilityFindings(page), []);
+  await expectFits(page, "the console", ".way .btn", "#console-input");
+  expect(await accessibilityFindings(page)).toEqual([]);
   await select(page, '.stage__svg [aria-label^="stream KV_config,"]', "config");
-  await assertFits(page, "the inspector", ".way .btn", ".inspector__close", ".side__task");
+  await expectFits(page, "the inspector", ".way .btn", ".inspector__close", ".side__task");
   await button(inspector(page), "Put").click();
-  await assertFits(page, "a form", ".way .btn", ".form[open] .btn.pri", ".side__task");
-}, embed("lesson=6-put-get-revision"));
+  await expectFits(page, "a form", ".way .btn", ".form[open] .btn.pri", ".side__task");
+});
 
-journey("the text before a question can be read to its end, and the answer stays in view", async (page) => {
+test("the text before a question can be read to its end, and the answer stays in view", async ({ page }) => {
+  await open(page, `lesson-20-putting-it-all-together.html?${EMBED}`);
   await toPress(page);
   await page.setViewportSize(SIZES[1]);
-  await assertFits(page, "on arrival", ".read h2", ".ask.open .choice");
+  await expectFits(page, "on arrival", ".read h2", ".ask.open .choice");
   await page.setViewportSize(SIZES[1]);
   const more = page.getByRole("button", { name: "More ↓" });
-  await more.waitFor();
-  const gap = () => page.evaluate(() => {
-    const box = (selector) => document.querySelector(selector).getBoundingClientRect();
-    return box(".ask.open").top - box(".part > p").bottom;
-  });
+  await expect(more).toBeVisible();
+  const gap = () =>
+    page.evaluate(() => {
+      const box = (selector) => document.querySelector(selector).getBoundingClientRect();
+      return box(".ask.open").top - box(".part > p").bottom;
+    });
   for (let turns = 0; (await gap()) < -2; turns += 1) {
-    assert.ok(turns < 6, "a few presses are enough");
+    expect(turns, "a few presses are enough").toBeLessThan(6);
     await more.click();
     await drawn(page);
   }
   await press(page, ".ask.open .choice");
   await toPress(page);
-  assert.deepEqual(await page.evaluate(misfits, [".verdict", ".caption__text"]), []);
-}, embed("lesson=20-putting-it-all-together"));
+  expect(await page.evaluate(misfits, [".verdict", ".caption__text"])).toEqual([]);
+});
 
-journey("in a frame that is too low for a question, a button leads to its choices", async (page) => {
+test("in a frame that is too low for a question, a button leads to its choices", async ({ page }) => {
+  await open(page, `lesson-20-putting-it-all-together.html?${EMBED}`);
   await toPress(page);
   await page.setViewportSize({ width: 358, height: 440 });
   const below = page.getByRole("button", { name: "Your turn" });
-  await below.filter({ hasText: await page.locator(".ask.open h3").innerText() }).waitFor();
+  await expect(below.filter({ hasText: await page.locator(".ask.open h3").innerText() })).toBeVisible();
   const isHidden = async () =>
     (await page.evaluate(misfits, [".ask.open .choice:has(+ .btn)"])).some((it) => it.startsWith(".ask"));
   for (let turns = 0; await isHidden(); turns += 1) {
-    assert.ok(turns < 6, "a few presses are enough");
+    expect(turns, "a few presses are enough").toBeLessThan(6);
     await below.click();
+    await drawn(page);
   }
-}, embed("lesson=20-putting-it-all-together"));
+});
 
-journey("a demonstration fits both frames, and its button Next covers nothing", async (page) => {
+test("a demonstration fits both frames, and its button Next covers nothing", async ({ page }) => {
+  await open(page, `demo-split-brain.html?present=1&${EMBED}`);
   for (let step = 1; step <= 3; step += 1) {
     await rest(page);
-    await assertFits(page, `after ${step} presses`, ".way__next", ".playback .round", ".drawer__tabs button");
+    await expectFits(page, `after ${step} presses`, ".way__next", ".playback .round", ".drawer__tabs button");
     const stage = await page.locator("#stage").boundingBox();
-    assert.ok((await button(page, "Next").boundingBox()).y >= stage.y + stage.height);
+    expect((await button(page, "Next").boundingBox()).y).toBeGreaterThanOrEqual(stage.y + stage.height);
     await button(page, "Next").click();
   }
-}, embed("lesson=demos/split-brain&present=1"));
+});
 
-journey("a scene fits both frames, with its menus and the drawer", async (page) => {
-  await assertFits(page, "on arrival", ".first-step .btn", ".playback .round", ".drawer__tabs button");
+test("a scene fits both frames, with its menus and the drawer", async ({ page }) => {
+  await open(page, `scene-one-order.html?${EMBED}`);
+  await expectFits(page, "on arrival", ".first-step .btn", ".playback .round", ".drawer__tabs button");
   for (const tab of ["Results", "Sequence", "Wire", "Legend", "Program", "Console"]) {
     await openTab(page, tab);
-    await assertFits(page, tab, ".drawer__panel", ".drawer__tabs button", ".playback .round");
+    await expectFits(page, tab, ".drawer__panel", ".drawer__tabs button", ".playback .round");
   }
   for (const menu of ["Add", "Faults", "Playback"]) {
     await openMenu(page, menu);
-    await assertFits(page, menu, ".popover[open] > .popover__panel");
+    await expectFits(page, menu, ".popover[open] > .popover__panel");
     await page.keyboard.press("Escape");
   }
-}, embed("scene=one-order"));
+});

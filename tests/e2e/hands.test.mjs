@@ -1,12 +1,11 @@
 // The examples that articles on JetStream show, done by pointing alone and by typing alone, on a large screen
 // and on a phone.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { accessibilityFindings } from "./support/browser.mjs";
-import { add, inspector, openTab, rest, stageFor, type } from "./support/page.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { expect, fullUnless, test } from "./support/fixtures.mjs";
+import { add, inspector, open, openTab, rest, type } from "./support/page.mjs";
+import { drawn } from "./support/wait.mjs";
 
-const journey = stageFor({ before, after });
 const SIZES = { "a large screen": { width: 1440, height: 900 }, "a phone": { width: 390, height: 844 } };
 
 const form = (page) => page.getByTestId("form");
@@ -22,6 +21,7 @@ async function uncover(page) {
 async function pick(page, name) {
   await uncover(page);
   await onStage(page, name).click();
+  await drawn(page);
 }
 
 /** Presses an action of the selected thing, or of a part of the page. */
@@ -30,12 +30,13 @@ async function press(page, name, place = inspector(page)) {
   const more = place.locator(".offers__more:not([open]) > summary").first();
   if (!(await button.isVisible()) && (await more.isVisible())) await more.click();
   await button.click();
+  await drawn(page);
 }
 
 /** Sends the open form, which closes when the server has done it. */
 async function send(page) {
   await form(page).getByRole("button", { name: "Run" }).click();
-  await form(page).waitFor({ state: "hidden" });
+  await expect(form(page)).toBeHidden();
   await rest(page);
 }
 
@@ -85,137 +86,172 @@ async function said(page) {
 }
 
 for (const [size, viewport] of Object.entries(SIZES)) {
-  const options = { viewport, reducedMotion: "reduce", hasTouch: size === "a phone" };
-  const regions = { ...options, query: "?scene=two-regions" };
+  test.describe(() => {
+    const isPhone = size === "a phone";
+    test.use({ viewport, hasTouch: isPhone });
 
-  journey(`pointing on ${size}: a bucket with a history, and an update that comes too late`, async (page) => {
-    await add(page, "Key-value bucket");
-    await form(page).getByRole("button", { name: "More: TTL" }).click();
-    assert.deepEqual(await accessibilityFindings(page), []);
-    await send(page);
-    await pick(page, /^stream KV_settings,/);
-    await press(page, "Put");
-    await send(page);
-    const key = inspector(page).getByTestId("holdings").locator("li").first();
-    await press(page, "Update", key);
-    await send(page);
-    await inspector(page).getByRole("button", { name: /revision 1/ }).click();
-    await press(page, "Update");
-    await form(page).getByRole("button", { name: "Run" }).click();
-    await form(page).getByTestId("form-error").getByText(/API error.*wrong last sequence: 2/).waitFor();
-    assert.deepEqual(await accessibilityFindings(page), []);
-    await form(page).getByRole("button", { name: "Close" }).click();
-    for (const name of ["History", "Delete", "Purge"]) await act(page, name);
-    const lines = await said(page);
-    for (const line of ["update settings db.host db-2 1", "history settings db.host", "purge settings"]) {
-      assert.ok(lines.includes(`nats kv ${line}`), line);
-    }
-  }, options);
+    test(
+      `pointing on ${size}: a bucket with a history, and an update that comes too late`,
+      fullUnless(isPhone),
+      async ({ page }) => {
+        await open(page, "scene-one-order.html");
+        await add(page, "Key-value bucket");
+        await form(page).getByRole("button", { name: "More: TTL" }).click();
+        expect(await accessibilityFindings(page)).toEqual([]);
+        await send(page);
+        await pick(page, /^stream KV_settings,/);
+        await press(page, "Put");
+        await send(page);
+        const key = inspector(page).getByTestId("holdings").locator("li").first();
+        await press(page, "Update", key);
+        await send(page);
+        await inspector(page)
+          .getByRole("button", { name: /revision 1/ })
+          .click();
+        await press(page, "Update");
+        await form(page).getByRole("button", { name: "Run" }).click();
+        await expect(
+          form(page)
+            .getByTestId("form-error")
+            .getByText(/API error.*wrong last sequence: 2/),
+        ).toBeVisible();
+        expect(await accessibilityFindings(page)).toEqual([]);
+        await form(page).getByRole("button", { name: "Close" }).click();
+        for (const name of ["History", "Delete", "Purge"]) await act(page, name);
+        const lines = await said(page);
+        for (const line of ["update settings db.host db-2 1", "history settings db.host", "purge settings"]) {
+          expect(lines, line).toContain(`nats kv ${line}`);
+        }
+      },
+    );
 
-  journey(`pointing on ${size}: an object store with a file`, async (page) => {
-    await add(page, "Object store");
-    await send(page);
-    await pick(page, /^stream OBJ_files,/);
-    await press(page, "Put object");
-    await send(page);
-    const object = inspector(page).getByTestId("holdings").locator("li").first();
-    await press(page, "Describe", object);
-    await send(page);
-    for (const name of ["Show details", "Get"]) await act(page, name, object);
-    await act(page, "List objects");
-    assert.match(await said(page), /model\.bin[\s\S]*512 KiB/);
-  }, options);
-
-  journey(`pointing on ${size}: a work queue, answered by hand, and a worker that dies`, async (page) => {
-    await add(page, "Stream");
-    await form(page).getByLabel("Retention", { exact: true }).selectOption("workq");
-    await send(page);
-    await pick(page, /stream EVENTS/);
-    for (const name of ["Publish", "Create consumer"]) {
-      await press(page, name);
+    test(`pointing on ${size}: an object store with a file`, fullUnless(!isPhone), async ({ page }) => {
+      await open(page, "scene-one-order.html");
+      await add(page, "Object store");
       await send(page);
-    }
-    await pick(page, /consumer workers/);
-    await act(page, "Receive a message");
-    await press(page, "NAK message 1");
-    await form(page).getByRole("button", { name: "Less: Delay" }).click();
-    await send(page);
-    await act(page, "Receive a message");
-    await act(page, "Ack message 1");
-    assert.match(await said(page), /tries: 2[\s\S]*\+ACK/);
-    await act(page, "Add worker");
-    await act(page, "Add worker");
-    await pick(page, /^app worker-1/);
-    await press(page, "Kill worker-1");
-    await inspector(page).getByRole("button", { name: "Restart worker-1" }).waitFor();
-  }, options);
-
-  journey(`pointing on ${size}: a mirror in another region, and a source with a transform`, async (page) => {
-    await drag(page, await middle(page, /^stream ORDERS,/), await middle(page, /cluster eu-west/));
-    await suggested(page, "Mirror filter", "orders.new");
-    await send(page);
-    await pick(page, /^stream ORDERS-COPY/);
-    await add(page, "Stream");
-    await send(page);
-    await pick(page, /^stream EVENTS/);
-    await press(page, "Add source");
-    await suggested(page, "Source transform", "us-east.>");
-    await send(page);
-    assert.match(await said(page), /stream edit EVENTS --source/);
-  }, regions);
-
-  journey(`pulling a link on ${size}: it stays selected, and its latency changes`, async (page) => {
-    const from = await page.locator(".link .link__hit").first().evaluate((path) => {
-      const { x, y } = path.getPointAtLength(path.getTotalLength() / 2).matrixTransform(path.getScreenCTM());
-      return { x, y };
+      await pick(page, /^stream OBJ_files,/);
+      await press(page, "Put object");
+      await send(page);
+      const object = inspector(page).getByTestId("holdings").locator("li").first();
+      await press(page, "Describe", object);
+      await send(page);
+      for (const name of ["Show details", "Get"]) await act(page, name, object);
+      await act(page, "List objects");
+      expect(await said(page)).toMatch(/model\.bin[\s\S]*512 KiB/);
     });
-    await drag(page, from, { x: from.x + 60, y: from.y });
-    // A level line has no height, which Playwright takes for hidden.
-    await page.locator(".link.selected").waitFor({ state: "attached" });
-    assert.match(await said(page), /link .* --latency/);
-  }, regions);
 
-  journey(`typing on ${size}: the same`, async (page) => {
-    for (const [line, answer] of [
-      ["kv add settings --history 5 --ttl 1h", "Key-Value Store Bucket settings"],
-      ["kv put settings db.host db-1", "db-1"],
-      ["kv get settings db.host", "settings > db.host"],
-      ["kv update settings db.host db-2 1", "db-2"],
-      ["kv update settings db.host db-3 1", "wrong last sequence: 2"],
-      ["kv history settings db.host", "db-1"],
-      ["kv del settings db.host -f", "marked as deleted"],
-      ["kv purge settings db.host -f", "was removed"],
-      ["object add models", "models"],
-      ["object put models --name faces.bin --size 500KB -H Version:2", "faces.bin"],
-      ["object ls models", "faces.bin"],
-      ["object get models faces.bin", "faces.bin"],
-      ["stream add TASKS --subjects 'tasks.>' --retention workq --defaults", "Stream TASKS was created"],
-      ["consumer add TASKS workers --wait 2s --defaults", "workers"],
-      ["pub tasks.resize picture -J", "Stored in Stream: TASKS"],
-      ["consumer next TASKS workers --no-ack", "picture"],
-      ["answer nak --delay 1s", "-NAK"],
-      ["consumer next TASKS workers --no-ack", "tries: 2"],
-      ["answer ack", "+ACK"],
-      ["app add worker anna --stream TASKS", ""],
-      ["app set anna processing 5s", ""],
-      ["fault crash anna", ""],
-      ["fault ls", "anna"],
-      [
-        `nats --domain eu-west stream add COPY --mirror '{"name":"TASKS","domain":"us-east"}'`,
-        "COPY was created",
-      ],
-    ]) {
-      await type(page, line);
-      await page.waitForFunction(([line, answer]) => {
-        const entries = [...document.querySelectorAll(".console__entry")];
-        const last = entries.at(-1)?.innerText ?? "";
-        return last.includes(line) && last.includes(answer) && !last.endsWith("…");
-      }, [line, answer]);
-    }
-  }, regions);
+    test(
+      `pointing on ${size}: a work queue, answered by hand, and a worker that dies`,
+      fullUnless(!isPhone),
+      async ({ page }) => {
+        await open(page, "scene-one-order.html");
+        await add(page, "Stream");
+        await form(page).getByLabel("Retention", { exact: true }).selectOption("workq");
+        await send(page);
+        await pick(page, /stream EVENTS/);
+        for (const name of ["Publish", "Create consumer"]) {
+          await press(page, name);
+          await send(page);
+        }
+        await pick(page, /consumer workers/);
+        await act(page, "Receive a message");
+        await press(page, "NAK message 1");
+        await form(page).getByRole("button", { name: "Less: Delay" }).click();
+        await send(page);
+        await act(page, "Receive a message");
+        await act(page, "Ack message 1");
+        expect(await said(page)).toMatch(/tries: 2[\s\S]*\+ACK/);
+        await act(page, "Add worker");
+        await act(page, "Add worker");
+        await pick(page, /^app worker-1/);
+        await press(page, "Kill worker-1");
+        await expect(inspector(page).getByRole("button", { name: "Restart worker-1" })).toBeVisible();
+      },
+    );
+
+    test(
+      `pointing on ${size}: a mirror in another region, and a source with a transform`,
+      fullUnless(isPhone),
+      async ({ page }) => {
+        await open(page, "scene-two-regions.html");
+        await drag(page, await middle(page, /^stream ORDERS,/), await middle(page, /cluster eu-west/));
+        await suggested(page, "Mirror filter", "orders.new");
+        await send(page);
+        await pick(page, /^stream ORDERS-COPY/);
+        await add(page, "Stream");
+        await send(page);
+        await pick(page, /^stream EVENTS/);
+        await press(page, "Add source");
+        await suggested(page, "Source transform", "us-east.>");
+        await send(page);
+        expect(await said(page)).toMatch(/stream edit EVENTS --source/);
+      },
+    );
+
+    test(`pulling a link on ${size}: it stays selected, and its latency changes`, async ({ page }) => {
+      await open(page, "scene-two-regions.html");
+      const from = await page
+        .locator(".link .link__hit")
+        .first()
+        .evaluate((path) => {
+          const { x, y } = path
+            .getPointAtLength(path.getTotalLength() / 2)
+            .matrixTransform(path.getScreenCTM());
+          return { x, y };
+        });
+      await drag(page, from, { x: from.x + 60, y: from.y });
+      // A level line has no height, which Playwright takes for hidden.
+      await expect(page.locator(".link.selected")).toBeAttached();
+      expect(await said(page)).toMatch(/link .* --latency/);
+    });
+
+    test(`typing on ${size}: the same`, fullUnless(!isPhone), async ({ page }) => {
+      await open(page, "scene-two-regions.html");
+      for (const [line, answer] of [
+        ["kv add settings --history 5 --ttl 1h", "Key-Value Store Bucket settings"],
+        ["kv put settings db.host db-1", "db-1"],
+        ["kv get settings db.host", "settings > db.host"],
+        ["kv update settings db.host db-2 1", "db-2"],
+        ["kv update settings db.host db-3 1", "wrong last sequence: 2"],
+        ["kv history settings db.host", "db-1"],
+        ["kv del settings db.host -f", "marked as deleted"],
+        ["kv purge settings db.host -f", "was removed"],
+        ["object add models", "models"],
+        ["object put models --name faces.bin --size 500KB -H Version:2", "faces.bin"],
+        ["object ls models", "faces.bin"],
+        ["object get models faces.bin", "faces.bin"],
+        ["stream add TASKS --subjects 'tasks.>' --retention workq --defaults", "Stream TASKS was created"],
+        ["consumer add TASKS workers --wait 2s --defaults", "workers"],
+        ["pub tasks.resize picture -J", "Stored in Stream: TASKS"],
+        ["consumer next TASKS workers --no-ack", "picture"],
+        ["answer nak --delay 1s", "-NAK"],
+        ["consumer next TASKS workers --no-ack", "tries: 2"],
+        ["answer ack", "+ACK"],
+        ["app add worker anna --stream TASKS", ""],
+        ["app set anna processing 5s", ""],
+        ["fault crash anna", ""],
+        ["fault ls", "anna"],
+        [
+          `nats --domain eu-west stream add COPY --mirror '{"name":"TASKS","domain":"us-east"}'`,
+          "COPY was created",
+        ],
+      ]) {
+        await type(page, line);
+        await page.waitForFunction(
+          ([line, answer]) => {
+            const entries = [...document.querySelectorAll(".console__entry")];
+            const last = entries.at(-1)?.textContent ?? "";
+            return last.includes(line) && last.includes(answer) && !last.endsWith("…");
+          },
+          [line, answer],
+        );
+      }
+    });
+  });
 }
 
-journey("a number is dragged back to where it was, and the button released outside", async (page) => {
+test("a number is dragged back to where it was, and the button released outside", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await add(page, "Key-value bucket");
   const field = form(page).getByLabel("History", { exact: true });
   const { x, y, width, height } = await field.boundingBox();
@@ -223,23 +259,27 @@ journey("a number is dragged back to where it was, and the button released outsi
   await to(0);
   await page.mouse.down();
   await to(40);
-  assert.equal(await field.inputValue(), "8");
+  await expect(field).toHaveValue("8");
   await to(0);
   await page.mouse.up();
-  assert.equal(await field.inputValue(), "5");
+  await expect(field).toHaveValue("5");
   await to(60);
-  assert.equal(await field.inputValue(), "5");
-  await form(page).getByLabel("Max value size", { exact: true }).evaluate((input) => {
-    input.value = "much";
-    input.dispatchEvent(new Event("input", { bubbles: true }));
-  });
+  await expect(field).toHaveValue("5");
+  await form(page)
+    .getByLabel("Max value size", { exact: true })
+    .evaluate((input) => {
+      input.value = "much";
+      input.dispatchEvent(new Event("input", { bubbles: true }));
+    });
   await form(page).getByRole("button", { name: "Run" }).click();
   const wrong = form(page).getByLabel("Max value size", { exact: true });
-  assert.ok(await wrong.evaluate((input) => input === document.activeElement), "the wrong field is shown");
-  assert.equal(await wrong.getAttribute("aria-invalid"), "true");
-}, { reducedMotion: "reduce" });
+  await drawn(page);
+  await expect(wrong, "the wrong field is shown").toBeFocused();
+  await expect(wrong).toHaveAttribute("aria-invalid", "true");
+});
 
-journey("a button says what it does now, and the stage has the focus after a menu", async (page) => {
+test("a button says what it does now, and the stage has the focus after a menu", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   const lines = ["pub orders.new a -J", "pub orders.new b -J", "consumer add ORDERS workers --defaults"];
   for (const line of lines) {
     await type(page, line);
@@ -247,15 +287,16 @@ journey("a button says what it does now, and the stage has the focus after a men
   }
   await pick(page, /consumer workers/);
   await act(page, "Receive a message");
-  await inspector(page).getByRole("button", { name: "Ack message 1" }).waitFor();
+  await expect(inspector(page).getByRole("button", { name: "Ack message 1" })).toBeVisible();
   await act(page, "Receive a message");
   await act(page, "Ack message 2");
-  await inspector(page).getByRole("button", { name: "Ack message 1" }).waitFor();
+  await expect(inspector(page).getByRole("button", { name: "Ack message 1" })).toBeVisible();
   await press(page, "Pause");
   await send(page);
   await act(page, "Resume");
   await uncover(page);
   await onStage(page, /consumer workers/).click({ button: "right" });
   await page.getByRole("menuitem", { name: "Receive a message" }).click();
-  assert.ok(await page.evaluate(() => document.activeElement.closest(".stage__svg") !== null));
-}, { reducedMotion: "reduce" });
+  await drawn(page);
+  await expect(page.locator(".stage__svg:focus-within")).toBeAttached();
+});

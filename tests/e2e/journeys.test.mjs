@@ -1,254 +1,320 @@
 // What a person does with the page: publish, watch, step back, inspect, break, type;
 // by mouse and by keyboard.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { accessibilityFindings, started } from "./support/browser.mjs";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, fullUnless, PREFIX, test } from "./support/fixtures.mjs";
+import { DIST } from "./support/host.mjs";
 import {
-  button, caption, cells, clock, closeMenu, details, enter, fault, hopBack, hopForward, inspector,
-  more, openMenu, openTab, output, publish, publishAndFollow, publishAndRest, rest, select, stageFor, status,
-  timeline, toBeginning, toEnd, type,
+  button,
+  caption,
+  cells,
+  clock,
+  closeMenu,
+  details,
+  enter,
+  fault,
+  hopBack,
+  hopForward,
+  inspector,
+  more,
+  open,
+  openMenu,
+  openTab,
+  output,
+  publish,
+  publishAndFollow,
+  publishAndRest,
+  rest,
+  select,
+  status,
+  timeline,
+  toBeginning,
+  toEnd,
+  type,
+  visit,
 } from "./support/page.mjs";
-import { appears, eventually } from "./support/wait.mjs";
-
-const journey = stageFor({ before, after });
-const still = { reducedMotion: "reduce" };
+import { appears, drawn, started } from "./support/wait.mjs";
 
 /** Waits until the console has printed something. */
-const printed = (page, pattern) => output(page).filter({ hasText: pattern }).waitFor({ state: "attached" });
+const printed = (page, pattern) => expect(output(page).filter({ hasText: pattern })).toBeAttached();
 
-journey("shows a cluster of three, a stream with three copies and its applications", async (page) => {
-  assert.equal(await page.locator(".server").count(), 3);
+test("shows a cluster of three, a stream with three copies and its applications", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
+  await expect(page.locator(".server")).toHaveCount(3);
   for (const name of ["n1", "n2", "n3"]) {
-    assert.equal(await page.locator(`.server:has-text("${name}")`).count(), 1);
+    await expect(page.locator(`.server:has-text("${name}")`)).toHaveCount(1);
   }
-  assert.match(await page.locator(".tape").textContent(), /ORDERS/);
-  assert.match(await page.locator(".tape").textContent(), /R3/);
+  await expect(page.locator(".tape")).toHaveText(/ORDERS/);
+  await expect(page.locator(".tape")).toHaveText(/R3/);
   for (const app of ["checkout", "audit"]) {
-    assert.equal(await page.locator(`.app:has-text("${app}")`).count(), 1);
+    await expect(page.locator(`.app:has-text("${app}")`)).toHaveCount(1);
   }
-  assert.equal(await page.locator(".server__crown[d^=M]").count(), 1, "one leader wears the crown");
+  await expect(page.locator(".server__crown[d^=M]"), "one leader wears the crown").toHaveCount(1);
   await rest(page);
 });
 
-journey("an order is seen on its whole way", async (page) => {
+test("an order is seen on its whole way", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   await appears(page, ".packet", () => publish(page));
-  await page.locator(".cell.live").first().waitFor();
+  await expect(page.locator(".cell.live").first()).toBeVisible();
   await rest(page);
-  assert.match(await caption(page), /checkout gets/);
-  const wire = await (await openTab(page, "Wire")).innerText();
-  assert.match(wire, /PUB\s+orders\.new/);
-  assert.match(wire, /"id":101/);
-  assert.match(wire, /"stream":"ORDERS","seq":1/);
+  await expect(caption(page)).toHaveText(/checkout gets/, AS_SHOWN);
+  const wire = await openTab(page, "Wire");
+  await expect(wire).toHaveText(/PUB\s+orders\.new/, AS_SHOWN);
+  await expect(wire).toHaveText(/"id":101/, AS_SHOWN);
+  await expect(wire).toHaveText(/"stream":"ORDERS","seq":1/, AS_SHOWN);
   await openTab(page, "Sequence");
-  assert.ok((await page.locator(".diagram__arrow").count()) >= 6);
+  await expect.poll(() => page.locator(".diagram__arrow").count()).toBeGreaterThanOrEqual(6);
 });
 
-journey("the same by typing, with the real CLI's words", async (page) => {
+test("the same by typing, with the real CLI's words", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await type(page, `nats pub -J orders.new '{"id":101}'`);
   await printed(page, /Sequence: 1/);
-  const text = await output(page).innerText();
-  assert.match(text, /Published 10 bytes to "orders\.new"/);
-  assert.match(text, /Stored in Stream: ORDERS/);
-}, still);
+  const text = output(page);
+  await expect(text).toHaveText(/Published 10 bytes to "orders\.new"/, AS_SHOWN);
+  await expect(text).toHaveText(/Stored in Stream: ORDERS/, AS_SHOWN);
+});
 
-journey("steps back and forth land on the same moments", async (page) => {
+test("steps back and forth land on the same moments", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await hopBack(page);
-  const moment = async () => [await clock(page), await details(page), await timeline(page).inputValue()];
+  const moment = async () => [
+    await clock(page).innerText(),
+    await details(page),
+    await timeline(page).inputValue(),
+  ];
   const seen = [];
   for (let n = 0; n < 6; n += 1) {
     seen.push(await moment());
     await hopBack(page);
   }
-  assert.equal(new Set(seen.map(String)).size, seen.length, seen.join("\n"));
+  expect(new Set(seen.map(String)).size, seen.join("\n")).toBe(seen.length);
   for (const expected of seen.reverse()) {
     await hopForward(page);
-    assert.deepEqual(await moment(), expected);
+    expect(await moment()).toEqual(expected);
   }
 });
 
-journey("scrubs to the beginning and the end", async (page) => {
+test("scrubs to the beginning and the end", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
-  const [end, result] = [await clock(page), await caption(page)];
+  const [end, result] = [await clock(page).innerText(), await caption(page).innerText()];
   await timeline(page).fill("0");
-  assert.equal(await cells(page), 0);
-  assert.notEqual(await clock(page), end);
+  await expect(cells(page)).toHaveCount(0);
+  await expect(clock(page)).not.toHaveText(end, AS_SHOWN);
   await timeline(page).fill("1000");
-  assert.equal(await cells(page), 1);
-  assert.equal(await timeline(page).getAttribute("aria-valuetext"), result);
-}, still);
+  await expect(cells(page)).toHaveCount(1);
+  await expect(timeline(page)).toHaveAttribute("aria-valuetext", result);
+});
 
-journey("acting in the past keeps both futures", async (page) => {
+test("acting in the past keeps both futures", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await publishAndRest(page);
-  assert.equal(await cells(page), 2);
+  await expect(cells(page)).toHaveCount(2);
   await toBeginning(page);
-  assert.equal(await cells(page), 0);
+  await expect(cells(page)).toHaveCount(0);
   await publishAndRest(page);
-  assert.equal(await cells(page), 1);
+  await expect(cells(page)).toHaveCount(1);
   const current = async () => (await openMenu(page, "Playback")).locator("[aria-current]").innerText();
-  assert.match(await current(), /^Instead, at .*: checkout publishes orders\.new/);
+  await expect.poll(current).toMatch(/^Instead, at .*: checkout publishes orders\.new/);
   await button(page, "The first run").click();
-  assert.equal(await current(), "The first run");
+  await expect.poll(current).toBe("The first run");
   await toEnd(page);
-  assert.equal(await cells(page), 2);
-}, still);
+  await expect(cells(page)).toHaveCount(2);
+});
 
-journey("the inspector shows a stream as it is", async (page) => {
+test("the inspector shows a stream as it is", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await page.locator(".tape__row").first().click();
   const panel = inspector(page);
-  await panel.getByTestId("inspector").waitFor();
-  assert.match(await panel.innerText(), /ORDERS/);
-  assert.match(await panel.innerText(), /orders\.new/);
+  await expect(panel.getByTestId("inspector")).toBeVisible();
+  await expect(panel).toHaveText(/ORDERS/, AS_SHOWN);
+  await expect(panel).toHaveText(/orders\.new/, AS_SHOWN);
   await panel.getByRole("tab", { name: "Raft" }).click();
-  assert.match(await panel.innerText(), /term/i);
-  assert.match(await panel.innerText(), /n1[\s\S]*n2[\s\S]*n3/);
+  await expect(panel).toHaveText(/term/i, AS_SHOWN);
+  await expect(panel).toHaveText(/n1[\s\S]*n2[\s\S]*n3/, AS_SHOWN);
   await panel.getByRole("tab", { name: "API" }).click();
-  const json = await panel.locator("[role=tabpanel] pre").first().innerText();
-  assert.match(json, /io\.nats\.jetstream\.api\.v1\.stream_info_response/);
-  assert.match(json, /"num_replicas":\s*3/);
-}, still);
+  const json = panel.locator("[role=tabpanel] pre").first();
+  await expect(json).toHaveText(/io\.nats\.jetstream\.api\.v1\.stream_info_response/, AS_SHOWN);
+  await expect(json).toHaveText(/"num_replicas":\s*3/, AS_SHOWN);
+});
 
-journey("everything on the stage can be inspected", async (page) => {
+test("everything on the stage can be inspected", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   for (const selector of [".server", ".app", ".tape", ".link"]) {
     await select(page, `${selector} [data-stop]`);
-    await page.getByTestId("inspector").waitFor();
-    assert.ok((await inspector(page).getByRole("tab").count()) >= 1, selector);
+    await expect(page.getByTestId("inspector")).toBeVisible();
+    await expect.poll(() => inspector(page).getByRole("tab").count(), selector).toBeGreaterThanOrEqual(1);
     await page.keyboard.press("Escape");
-    await inspector(page).waitFor({ state: "detached" });
+    await expect(inspector(page)).toHaveCount(0);
   }
 });
 
-journey("a killed leader is replaced, and why is told", async (page) => {
+test("a killed leader is replaced, and why is told", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await fault(page, /^Kill leader/);
   await rest(page);
-  assert.equal(await page.locator(".server.down").count(), 1);
-  assert.equal(await page.locator(".server:not(.down) .server__crown[d^=M]").count(), 1);
+  await expect(page.locator(".server.down")).toHaveCount(1);
+  await expect(page.locator(".server:not(.down) .server__crown[d^=M]")).toHaveCount(1);
   await enter(page, `pub -J orders.new '{"id":102}'`);
-  assert.equal(await cells(page), 2);
+  await expect(cells(page)).toHaveCount(2);
   await select(page, ".server.down [data-stop]");
   await button(inspector(page), /^Restart/).click();
-  await page.locator(".server.down").waitFor({ state: "detached" });
+  await expect(page.locator(".server.down")).toHaveCount(0);
   await openTab(page, "Sequence");
   await page.locator(".diagram__touch").last().click();
   await inspector(page).getByRole("tab", { name: /why/i }).click();
-  assert.ok((await page.getByTestId("why").locator("li").count()) >= 1);
-}, still);
+  await expect.poll(() => page.getByTestId("why").locator("li").count()).toBeGreaterThanOrEqual(1);
+});
 
-journey("a link is cut and healed", async (page) => {
+test("a link is cut and healed", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await fault(page, "Cut n1–n2");
-  await page.locator(".link.cut").waitFor();
+  await expect(page.locator(".link.cut")).toBeVisible();
   await fault(page, /^Heal: .*n1.*n2/);
-  await page.locator(".link.cut").waitFor({ state: "detached" });
+  await expect(page.locator(".link.cut")).toHaveCount(0);
   await fault(page, /^Pause leader/);
-  await page.locator(".server.paused").waitFor();
+  await expect(page.locator(".server.paused")).toBeVisible();
   await fault(page, /^Heal: .*paused/);
-  await page.locator(".server.paused").waitFor({ state: "detached" });
-}, still);
+  await expect(page.locator(".server.paused")).toHaveCount(0);
+});
 
-journey("a pasted block runs in order, and waits for typed and clicked answers", async (page) => {
+test("a pasted block runs in order, and waits for typed and clicked answers", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await type(page, "$ nats stream add \\\n  NOTES\nStream created\n$ echo hi | nats pub -J notes.a # one");
   const question = page.getByTestId("console-question");
-  await question.getByText("Subjects").waitFor();
+  await expect(question.getByText("Subjects")).toBeVisible();
   await type(page, "notes.*");
   await question.getByRole("button", { name: "Yes" }).click();
   await printed(page, /Stored in Stream: NOTES Sequence: 1/);
   await type(page, "nats stream rm NOTES");
-  await question.getByText("Really delete Stream NOTES").waitFor();
+  await expect(question.getByText("Really delete Stream NOTES")).toBeVisible();
+  await drawn(page);
   await page.locator("#console-input").press("Escape");
   await printed(page, /Cancelled/);
-}, still);
+});
 
-journey("the console completes, remembers and corrects", async (page) => {
+test("the console completes, remembers and corrects", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await openTab(page, "Console");
   const input = page.locator("#console-input");
   await input.fill("stre");
   await input.press("Tab");
-  assert.equal(await input.inputValue(), "stream ");
+  await expect(input).toHaveValue("stream ");
   await type(page, "stream lss");
   await printed(page, /error/);
-  assert.match(await output(page).innerText(), /ls/);
+  await expect(output(page)).toHaveText(/ls/, AS_SHOWN);
   await input.press("ArrowUp");
-  assert.equal(await input.inputValue(), "stream lss");
+  await expect(input).toHaveValue("stream lss");
   await type(page, "help");
   await printed(page, /stream/);
   await type(page, "stream ls");
   await printed(page, /ORDERS/);
   await input.press("Escape");
-  assert.notEqual(await page.evaluate(() => document.activeElement.id), "console-input");
-}, still);
+  await drawn(page);
+  await expect(page.locator("#console-input")).not.toBeFocused();
+});
 
-journey("the keyboard alone is enough", async (page) => {
+test("the keyboard alone is enough", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   await page.locator(".server [data-stop]").first().focus();
   const first = await page.evaluate(() => document.activeElement.getAttribute("aria-label"));
   await page.keyboard.press("ArrowRight");
+  await drawn(page);
   const second = await page.evaluate(() => document.activeElement.getAttribute("aria-label"));
-  assert.ok(first && second && first !== second);
+  expect(first).toBeTruthy();
+  expect(second).toBeTruthy();
+  expect(first).not.toBe(second);
   await page.keyboard.press("Enter");
-  await page.getByTestId("inspector").waitFor();
+  await expect(page.getByTestId("inspector")).toBeVisible();
   await page.keyboard.press("m");
-  assert.ok(await page.evaluate(() => !!document.activeElement.closest(".insp__actions")));
+  await drawn(page);
+  await expect(page.locator(".insp__actions:focus-within")).toBeAttached();
   await page.locator(".press__plate").first().focus();
   await appears(page, ".packet", () => page.keyboard.press("Enter"));
+  await drawn(page);
   await page.evaluate(() => document.activeElement.blur());
   await page.keyboard.press("End");
   await rest(page);
-  assert.equal(await cells(page), 1);
-  const end = await caption(page);
+  await expect(cells(page)).toHaveCount(1);
+  const end = await caption(page).innerText();
   await page.keyboard.press("ArrowLeft");
-  assert.notEqual(await caption(page), end);
+  await expect(caption(page)).not.toHaveText(end, AS_SHOWN);
   await page.keyboard.press("ArrowRight");
-  assert.equal(await caption(page), end);
+  await expect(caption(page)).toHaveText(end, AS_SHOWN);
   // By the clock, it plays until it is paused.
   await page.getByLabel("Speed").selectOption("clock-0.01");
+  await drawn(page);
   await page.keyboard.press("Space");
-  await button(page, "Pause").waitFor();
+  await expect(button(page, "Pause")).toBeVisible();
   await page.keyboard.press("Space");
   await rest(page);
   await page.keyboard.press("?");
-  await page.locator("dialog[open]").waitFor();
+  await expect(page.locator("dialog[open]")).toBeVisible();
   await page.keyboard.press("Escape");
-  await page.locator("dialog[open]").waitFor({ state: "detached" });
+  await expect(page.locator("dialog[open]")).toHaveCount(0);
 });
 
 for (const colorScheme of ["light", "dark"]) {
-  journey(`axe finds nothing to object to in any state (${colorScheme})`, async (page) => {
-    const check = async (state) => assert.deepEqual(await accessibilityFindings(page), [], state);
-    await check("at rest");
-    await publishAndRest(page);
-    await page.locator(".tape__row").first().click();
-    await check("a stream is selected");
-    await type(page, "stream ls");
-    await check("the console is open");
-    await page.locator("#console-input").press("Escape");
-    await openTab(page, "Legend");
-    await check("the legend is open");
-    await more(page, "Keys");
-    await page.locator("dialog[open]").waitFor();
-    await check("the help is open");
-  }, { colorScheme, ...still });
+  test(
+    `axe finds nothing to object to in any state (${colorScheme})`,
+    fullUnless(colorScheme === "dark"),
+    async ({ page }) => {
+      await page.emulateMedia({ colorScheme });
+      await open(page, "scene-one-order.html");
+      const check = async (state) => expect(await accessibilityFindings(page), state).toEqual([]);
+      await check("at rest");
+      await publishAndRest(page);
+      await page.locator(".tape__row").first().click();
+      await check("a stream is selected");
+      await type(page, "stream ls");
+      await check("the console is open");
+      await page.locator("#console-input").press("Escape");
+      await openTab(page, "Legend");
+      await check("the legend is open");
+      await more(page, "Keys");
+      await expect(page.locator("dialog[open]")).toBeVisible();
+      await check("the help is open");
+    },
+  );
 }
 
-for (const [width, height] of [[820, 560], [390, 844], [320, 640]]) {
-  journey(`fits ${width} px without scrolling sideways`, async (page) => {
+for (const [width, height] of [
+  [820, 560],
+  [390, 844],
+  [320, 640],
+]) {
+  test(`fits ${width} px without scrolling sideways`, fullUnless(width === 320), async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await open(page, "scene-one-order.html");
     const wide = () => page.evaluate(() => document.documentElement.scrollWidth);
-    assert.ok((await wide()) <= width, `${await wide()} px wide`);
+    expect(await wide()).toBeLessThanOrEqual(width);
     const fits = async (state) => {
+      await drawn(page);
       const parts = "header button, summary, .popover__panel, .playback button, select, .caption, .inspector";
       const cut = await page.locator(parts).evaluateAll((all) => {
         const isCut = ({ left, right }) => left < -0.5 || right > innerWidth + 0.5;
         const found = all.filter((one) => one.checkVisibility() && isCut(one.getBoundingClientRect()));
         return found.map((one) => one.cloneNode().outerHTML);
       });
-      assert.deepEqual(cut, [], state);
-      assert.ok((await wide()) <= width, `${state}: ${await wide()} px wide`);
+      expect(cut, state).toEqual([]);
+      expect(await wide(), `${state}: ${await wide()} px wide`).toBeLessThanOrEqual(width);
     };
     await fits("on arrival");
     await page.getByLabel("About this scene").click();
-    await page.getByRole("heading", { name: "Things to try" }).waitFor();
+    await expect(page.getByRole("heading", { name: "Things to try" })).toBeVisible();
     await fits("about the scene");
     await page.keyboard.press("Escape");
     for (const name of ["Add", "Faults", "More", "Playback"]) {
@@ -260,83 +326,107 @@ for (const [width, height] of [[820, 560], [390, 844], [320, 640]]) {
     await fits("the inspector");
     await button(inspector(page), "Close").click();
     await openTab(page, "Sequence");
-    assert.ok(await page.locator(".diagram").isVisible());
+    await expect(page.locator(".diagram")).toBeVisible();
     await fits("the diagram");
-  }, { viewport: { width, height }, ...still });
+  });
 }
 
-journey("embedded, it shows the stage, the caption and the playback bar, and rests", async (page) => {
+test("embedded, it shows the stage, the caption and the playback bar, and rests", async ({ page }) => {
+  await page.setViewportSize({ width: 820, height: 560 });
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "?embed=1&start=auto");
   for (const selector of [".brand", ".popover.more", ".header__share", "#console-input"]) {
-    assert.equal(await page.locator(selector).count(), 0, selector);
+    await expect(page.locator(selector), selector).toHaveCount(0);
   }
-  assert.ok(await page.getByTestId("caption").isVisible());
-  assert.ok(await button(page, "Play").isVisible());
+  await expect(page.getByTestId("caption")).toBeVisible();
+  await expect(button(page, "Play")).toBeVisible();
   await appears(page, ".packet", () => page.locator(".press").first().click());
   // The way out leads to this very moment.
   await rest(page);
   const out = page.getByRole("link", { name: "Open in the sandbox" });
   await out.focus();
-  await out.and(page.locator('[href*="#s="]')).waitFor();
+  await expect(out.and(page.locator('[href*="#s="]'))).toBeVisible();
   const [opened] = await Promise.all([page.context().waitForEvent("page"), out.press("Enter")]);
   await started(opened);
-  await button(opened, "Share").waitFor();
+  await expect(button(opened, "Share")).toBeVisible();
   await rest(opened);
-  assert.deepEqual([await clock(opened), await status(opened)], [await clock(page), await status(page)]);
-}, { query: "?embed=1&start=auto", viewport: { width: 820, height: 560 } });
-
-journey("asks for no animation frame while it rests", async (page) => {
-  await rest(page);
-  const asked = () => page.evaluate(async () => {
-    let count = 0;
-    const original = window.requestAnimationFrame;
-    window.requestAnimationFrame = (callback) => {
-      count += 1;
-      return original.call(window, callback);
-    };
-    await new Promise((resolve) => setTimeout(resolve, 600));
-    window.requestAnimationFrame = original;
-    return count;
-  });
-  // The caption is still to be announced, which takes some frames.
-  await eventually(async () => assert.equal(await asked(), 0));
+  expect([await clock(opened).innerText(), await status(opened)]).toEqual([
+    await clock(page).innerText(),
+    await status(page),
+  ]);
 });
 
-journey("with less motion wanted, an order is stored at once, or followed hop by hop", async (page) => {
+test("asks for no animation frame while it rests", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
+  await rest(page);
+  const asked = () =>
+    page.evaluate(async () => {
+      let count = 0;
+      const original = window.requestAnimationFrame;
+      window.requestAnimationFrame = (callback) => {
+        count += 1;
+        return original.call(window, callback);
+      };
+      await new Promise((resolve) => setTimeout(resolve, 600));
+      window.requestAnimationFrame = original;
+      return count;
+    });
+  // The caption is still to be announced, which takes some frames.
+  await expect.poll(asked).toBe(0);
+});
+
+test("with less motion wanted, an order is stored at once, or followed hop by hop", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publish(page);
   await rest(page);
-  assert.equal(await cells(page), 1);
+  await expect(cells(page)).toHaveCount(1);
   await publishAndFollow(page);
   let hops = 0;
-  for (; hops < 40 && (await cells(page)) < 2; hops += 1) await hopForward(page);
-  assert.equal(await cells(page), 2);
-  assert.ok(hops >= 4, `${hops} hops`);
-}, still);
+  for (; hops < 40 && (await cells(page).count()) < 2; hops += 1) await hopForward(page);
+  await expect(cells(page)).toHaveCount(2);
+  expect(hops).toBeGreaterThanOrEqual(4);
+});
 
-journey("a link brings back the very moment", async (page) => {
+test("a link brings back the very moment", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await hopBack(page);
-  const moment = async () => [await clock(page), await caption(page), await cells(page), await status(page)];
+  const moment = async () => [
+    await clock(page).innerText(),
+    await caption(page).innerText(),
+    await cells(page).count(),
+    await status(page),
+  ];
   const seen = await moment();
   await page.getByRole("button", { name: "Share" }).click();
   const link = await page.getByTestId("share-link").inputValue();
-  assert.ok(link.length < 2000, `${link.length} characters`);
+  expect(link.length).toBeLessThan(2000);
   await page.goto("about:blank");
-  await page.goto(link);
-  await started(page);
-  await page.locator(".server").first().waitFor();
+  await visit(page, link);
+  await expect(page.locator(".server").first()).toBeVisible();
   await rest(page);
-  assert.deepEqual(await moment(), seen);
-  assert.equal(await page.locator(".notice").count(), 0);
+  expect(await moment()).toEqual(seen);
+  await expect(page.locator(".notice")).toHaveCount(0);
 });
 
-journey("a link of another version says so, and the page works", async (page) => {
-  assert.match(await page.getByTestId("notice").innerText(), /made by a newer version/);
+test("a link of another version says so, and the page works", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "#s=99.AAAA");
+  await expect(page.getByTestId("notice")).toHaveText(/made by a newer version/, AS_SHOWN);
   await page.getByRole("button", { name: "Dismiss" }).click();
-  assert.equal(await page.locator(".notice").count(), 0);
+  await expect(page.locator(".notice")).toHaveCount(0);
   await publishAndRest(page);
-  assert.equal(await cells(page), 1);
-}, { query: "#s=99.AAAA" });
+  await expect(cells(page)).toHaveCount(1);
+});
 
-journey("a scene that is not there is named", async (page) => {
-  assert.match(await page.getByTestId("notice").innerText(), /no scene called "moon"/);
-}, { query: "?scene=moon" });
+test("a scene that is not there is named", async ({ page, serve }) => {
+  const html = readFileSync(join(DIST, "scene-one-order.html"), "utf8").replace(
+    "scene=one-order",
+    "scene=moon",
+  );
+  const host = await serve({ pages: { [`${PREFIX}scene-moon.html`]: html } });
+  await open(page, `${host.url}scene-moon.html`);
+  await expect(page.getByTestId("notice")).toHaveText(/no scene called "moon"/, AS_SHOWN);
+});

@@ -1,15 +1,28 @@
 // The one layout: a calm arrival, panels that cover neither caption nor playback bar, the drawer, and a
 // newcomer's way through the sandbox without the console.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { accessibilityFindings, started } from "./support/browser.mjs";
-import { add, button, caption, drawn, fault, inspector } from "./support/page.mjs";
-import { openTab, pause, rest, select, stageFor } from "./support/page.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
+import {
+  add,
+  button,
+  caption,
+  fault,
+  inspector,
+  open,
+  openTab,
+  pause,
+  rest,
+  select,
+} from "./support/page.mjs";
+import { drawn, started } from "./support/wait.mjs";
 
-const journey = stageFor({ before, after });
-const SIZES = [[1440, 900], [1280, 720], [700, 520], [390, 844]];
-const at = (width, height) => ({ viewport: { width, height }, reducedMotion: "reduce" });
+const SIZES = [
+  [1440, 900],
+  [1280, 720],
+  [700, 520],
+  [390, 844],
+];
 const form = (page) => page.getByTestId("form");
 const stream = (name) => `.stage__svg [aria-label^="stream ${name},"]`;
 
@@ -18,138 +31,179 @@ const overlap = (a, b) =>
   Math.min(a.y + a.height, b.y + b.height) - Math.max(a.y, b.y) > 1;
 
 /** Checks that a panel, the caption and the playback bar are all in the window, and apart. */
-async function assertApart(page, panel, name) {
+async function expectApart(page, panel, name) {
   await drawn(page);
   const { width, height } = page.viewportSize();
   const [box, ...others] = await Promise.all(
     [panel, page.getByTestId("caption"), page.getByTestId("playback")].map((part) => part.boundingBox()),
   );
   for (const { x, y, width: w, height: h } of [box, ...others]) {
-    assert.ok(x > -1 && y > -1 && x + w < width + 1 && y + h < height + 1, `${name}: all is in the window`);
+    expect(x, `${name}: all is in the window`).toBeGreaterThan(-1);
+    expect(y, `${name}: all is in the window`).toBeGreaterThan(-1);
+    expect(x + w, `${name}: all is in the window`).toBeLessThan(width + 1);
+    expect(y + h, `${name}: all is in the window`).toBeLessThan(height + 1);
   }
-  assert.ok(!others.some((other) => overlap(box, other)), `${name} covers the caption or the playback bar`);
+  expect(
+    others.some((other) => overlap(box, other)),
+    `${name} covers the caption or the playback bar`,
+  ).toBe(false);
 }
 
 for (const [width, height] of SIZES.slice(0, 2)) {
-  journey(`on arrival at ${width}x${height}, the stage has the room and one thing to try`, async (page) => {
+  test(`on arrival at ${width}x${height}, the stage has the room and one thing to try`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await open(page, "scene-one-order.html");
     const stage = await page.locator("#stage").boundingBox();
     const share = (stage.width * stage.height) / (width * height);
-    assert.ok(share > 0.64, `the stage has ${share} of the window`);
+    expect(share).toBeGreaterThan(0.64);
     const controls = await page.locator("a, button, input, select, summary").evaluateAll((all) => {
       const isShown = (one) => one.checkVisibility() && one.getBoundingClientRect().top >= 0;
       return all.filter((one) => isShown(one) && !one.closest(".caption__text")).length;
     });
-    assert.ok(controls >= 15 && controls <= 24, `${controls} controls`);
-    assert.ok(!overlap(await page.locator(".first-step").boundingBox(), stage), "the hint hides nothing");
-    assert.deepEqual(await accessibilityFindings(page), []);
+    expect(controls).toBeGreaterThanOrEqual(15);
+    expect(controls).toBeLessThanOrEqual(24);
+    expect(overlap(await page.locator(".first-step").boundingBox(), stage), "the hint hides nothing").toBe(
+      false,
+    );
+    expect(await accessibilityFindings(page)).toEqual([]);
     await button(page, "Publish an order").click();
-    await page.locator(".cell.live").waitFor();
-    assert.deepEqual(await page.locator("#stage").boundingBox(), stage, "the stage stays as it is");
-  }, at(width, height));
+    await expect(page.locator(".cell.live")).toBeVisible();
+    await drawn(page);
+    expect(await page.locator("#stage").boundingBox(), "the stage stays as it is").toEqual(stage);
+  });
 }
 
 for (const [width, height] of SIZES) {
-  journey(`at ${width}x${height}, nothing covers the caption or the playback bar`, async (page) => {
-    for (const tab of [undefined, "Console"]) {
-      if (tab) await assertApart(page, await openTab(page, tab), tab);
-      for (const menu of [".about", ".add", ".fault-list", ".what-if", ".more", ".playback__menu"]) {
-        const summary = page.locator(`.popover${menu} > summary`);
-        await summary.click();
-        await assertApart(page, page.locator(`.popover${menu} > .popover__panel`), menu);
-        await summary.press("Escape");
+  test(
+    `at ${width}x${height}, nothing covers the caption or the playback bar`,
+    fullUnless(width === 1280 || width === 390),
+    async ({ page }) => {
+      await page.setViewportSize({ width, height });
+      await open(page, "scene-one-order.html");
+      for (const tab of [undefined, "Console"]) {
+        if (tab) await expectApart(page, await openTab(page, tab), tab);
+        for (const menu of [".about", ".add", ".fault-list", ".what-if", ".more", ".playback__menu"]) {
+          const summary = page.locator(`.popover${menu} > summary`);
+          await summary.click();
+          await expectApart(page, page.locator(`.popover${menu} > .popover__panel`), menu);
+          await summary.press("Escape");
+        }
+        await add(page, "Stream");
+        await form(page).getByText("More settings").click();
+        await expectApart(page, form(page), "the form");
+        await button(form(page), "Close").click();
+        await select(page, stream("ORDERS"), "ORDERS");
+        await expectApart(page, inspector(page), "the inspector");
+        await button(inspector(page), "Close").click();
       }
-      await add(page, "Stream");
-      await form(page).getByText("More settings").click();
-      await assertApart(page, form(page), "the form");
-      await button(form(page), "Close").click();
-      await select(page, stream("ORDERS"), "ORDERS");
-      await assertApart(page, inspector(page), "the inspector");
-      await button(inspector(page), "Close").click();
-    }
-  }, at(width, height));
+    },
+  );
 }
 
-journey("with the drawer open, the inspector shows data without scrolling, and code last", async (page) => {
+test("with the drawer open, the inspector shows data without scrolling, and code last", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "scene-config-bucket.html");
   await openTab(page, "Wire");
   await select(page, stream("KV_config"), "config");
   const panel = await inspector(page).boundingBox();
   const value = await inspector(page).getByText("db-1.internal", { exact: true }).first().boundingBox();
-  assert.ok(value.y + value.height < panel.y + panel.height, "the first value is in sight");
-  assert.ok((await inspector(page).getByRole("region", { name: "Code" }).boundingBox()).y > value.y);
-  assert.deepEqual(await accessibilityFindings(page), []);
-}, { query: "?scene=config-bucket", ...at(1280, 720) });
+  expect(value.y + value.height, "the first value is in sight").toBeLessThan(panel.y + panel.height);
+  expect((await inspector(page).getByRole("region", { name: "Code" }).boundingBox()).y).toBeGreaterThan(
+    value.y,
+  );
+  expect(await accessibilityFindings(page)).toEqual([]);
+});
 
-journey("on a phone, the inspector leaves the selection in sight", async (page) => {
+test("on a phone, the inspector leaves the selection in sight", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page, "scene-config-bucket.html");
   for (const thing of [stream("KV_config"), '[aria-label^="server n1,"]', '[aria-label^="app api,"]']) {
     await select(page, thing);
     const boxes = [await inspector(page).boundingBox(), await page.locator(thing).boundingBox()];
-    assert.ok(!overlap(...boxes), thing);
+    expect(overlap(...boxes), thing).toBe(false);
   }
-}, { query: "?scene=config-bucket", ...at(390, 844) });
+});
 
 for (const [width, height] of SIZES.slice(1, 3)) {
-  journey(`at ${width}x${height}, the inspector leaves the selection and Publish in reach`, async (page) => {
+  test(`at ${width}x${height}, the inspector leaves the selection and Publish in reach`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await open(page, "scene-config-bucket.html");
     for (const name of ["server n1", "server n2", "server n3", "app api", "stream KV_config"]) {
       const thing = `.stage__svg [aria-label^="${name},"]`;
       await select(page, thing);
       const panel = await inspector(page).boundingBox();
       for (const part of [name.startsWith("stream") ? ".switch" : thing, ".press"]) {
-        assert.ok(!overlap(panel, await page.locator(part).first().boundingBox()), `${name}: ${part}`);
+        expect(overlap(panel, await page.locator(part).first().boundingBox()), `${name}: ${part}`).toBe(
+          false,
+        );
       }
     }
-  }, { query: "?scene=config-bucket", ...at(width, height) });
+  });
 }
 
-journey("the stage makes room for the inspector with the first action, not before", async (page) => {
+test("the stage makes room for the inspector with the first action, not before", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "scene-one-order.html");
   const stage = page.locator("#stage");
   const whole = await stage.boundingBox();
   await select(page, '[aria-label^="server n1,"]');
-  assert.deepEqual(await stage.boundingBox(), whole);
+  expect(await stage.boundingBox()).toEqual(whole);
   await button(inspector(page), "Kill n1").click();
   await rest(page);
-  assert.ok(!overlap(await stage.boundingBox(), await inspector(page).boundingBox()));
+  expect(overlap(await stage.boundingBox(), await inspector(page).boundingBox())).toBe(false);
   await button(inspector(page), "Close").click();
-  assert.deepEqual(await stage.boundingBox(), whole);
-}, at(1280, 720));
+  await drawn(page);
+  expect(await stage.boundingBox()).toEqual(whole);
+});
 
-journey("the menu Faults restarts a server that it has killed", async (page) => {
+test("the menu Faults restarts a server that it has killed", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "scene-one-order.html");
   for (const action of ["Kill n1", "Restart n1"]) {
     await fault(page, action, "us-east/n1");
     await rest(page);
   }
-  assert.equal(await page.locator(".fault-list__count").count(), 0);
-}, at(1280, 720));
+  await expect(page.locator(".fault-list__count")).toHaveCount(0);
+});
 
-journey("the drawer is resized by mouse, finger and keyboard", async (page) => {
-  const panel = await openTab(page, "Wire");
-  const edge = page.getByRole("separator", { name: "Height of the drawer" });
-  /** Returns by how many pixels the drawer grows through something that is done at its edge. */
-  async function growth(act) {
-    const [before, { x, y, width }] = [await panel.boundingBox(), await edge.boundingBox()];
-    await act(x + width / 2, y + 4);
-    await assertApart(page, panel, "the drawer");
-    return (await panel.boundingBox()).height - before.height;
-  }
-  const byMouse = await growth(async (x, y) => {
-    await page.mouse.move(x, y);
-    await page.mouse.down();
-    await page.mouse.move(x, y - 100, { steps: 3 });
-    await page.mouse.up();
+test.describe(() => {
+  test.use({ hasTouch: true });
+
+  test("the drawer is resized by mouse, finger and keyboard", async ({ page }) => {
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await open(page, "scene-one-order.html");
+    const panel = await openTab(page, "Wire");
+    const edge = page.getByRole("separator", { name: "Height of the drawer" });
+    /** Returns by how many pixels the drawer grows through something that is done at its edge. */
+    async function growth(act) {
+      const [before, { x, y, width }] = [await panel.boundingBox(), await edge.boundingBox()];
+      await act(x + width / 2, y + 4);
+      await expectApart(page, panel, "the drawer");
+      return (await panel.boundingBox()).height - before.height;
+    }
+    const byMouse = await growth(async (x, y) => {
+      await page.mouse.move(x, y);
+      await page.mouse.down();
+      await page.mouse.move(x, y - 100, { steps: 3 });
+      await page.mouse.up();
+    });
+    expect(Math.abs(byMouse - 100), `the edge follows the mouse: ${byMouse}`).toBeLessThan(8);
+    const browser = await page.context().newCDPSession(page);
+    const touch = (type, ...touchPoints) => browser.send("Input.dispatchTouchEvent", { type, touchPoints });
+    const byFinger = await growth(async (x, y) => {
+      await touch("touchStart", { x, y });
+      for (const by of [40, 80]) await touch("touchMove", { x, y: y + by });
+      await touch("touchEnd");
+    });
+    expect(Math.abs(byFinger + 80), `the edge follows the finger: ${byFinger}`).toBeLessThan(8);
+    expect(await growth(() => edge.press("ArrowUp"))).toBeGreaterThan(0);
+    expect(await growth(() => edge.press("End"))).toBeGreaterThan(0);
+    expect(await growth(() => edge.press("ArrowDown")), "the greatest height is one that fits").toBeLessThan(
+      0,
+    );
+    expect(await growth(() => edge.press("Home"))).toBeLessThan(0);
   });
-  assert.ok(Math.abs(byMouse - 100) < 8, `the edge follows the mouse: ${byMouse}`);
-  const browser = await page.context().newCDPSession(page);
-  const touch = (type, ...touchPoints) => browser.send("Input.dispatchTouchEvent", { type, touchPoints });
-  const byFinger = await growth(async (x, y) => {
-    await touch("touchStart", { x, y });
-    for (const by of [40, 80]) await touch("touchMove", { x, y: y + by });
-    await touch("touchEnd");
-  });
-  assert.ok(Math.abs(byFinger + 80) < 8, `the edge follows the finger: ${byFinger}`);
-  assert.ok((await growth(() => edge.press("ArrowUp"))) > 0);
-  assert.ok((await growth(() => edge.press("End"))) > 0);
-  assert.ok((await growth(() => edge.press("ArrowDown"))) < 0, "the greatest height is one that fits");
-  assert.ok((await growth(() => edge.press("Home"))) < 0);
-}, { hasTouch: true, ...at(1280, 720) });
+});
 
 /** Fills in the open form, runs it, and rests. */
 async function submit(page, fields = {}) {
@@ -160,13 +214,16 @@ async function submit(page, fields = {}) {
   await rest(page);
 }
 
-async function assertTold(page, pattern) {
-  await drawn(page);
+async function expectTold(page, pattern) {
   await rest(page);
-  assert.match(await caption(page), pattern);
+  await expect(caption(page)).toHaveText(pattern, AS_SHOWN);
 }
 
-journey("a newcomer watches a bucket, loses an update, stores an object and kills a worker", async (page) => {
+test("a newcomer watches a bucket, loses an update, stores an object and kills a worker", async ({
+  page,
+}) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "scene-one-order.html");
   await page.getByRole("link", { name: "Windtunnel" }).click();
   await page.getByRole("link", { name: "Open the sandbox" }).click();
   await page.waitForURL(/scene-one-order\.html/);
@@ -175,16 +232,16 @@ journey("a newcomer watches a bucket, loses an update, stores an object and kill
 
   await add(page, "Key-value bucket");
   await submit(page, { TTL: "1h" });
-  await assertTold(page, /expires after 1 h/);
+  await expectTold(page, /expires after 1 h/);
   await press("Watch");
   await rest(page);
   await press("Put");
   await submit(page);
-  await assertTold(page, /db\.host is db-1/);
+  await expectTold(page, /db\.host is db-1/);
 
-  assert.match(await page.getByTestId("outlook").innerText(), /db\.host expires in/);
+  await expect(page.getByTestId("outlook")).toHaveText(/db\.host expires in/, AS_SHOWN);
   await button(page, "Play").click();
-  await assertTold(page, /for 1 h, so it expires/);
+  await expectTold(page, /for 1 h, so it expires/);
 
   // The second update still expects the revision that the first one has replaced.
   await press("Put");
@@ -193,16 +250,16 @@ journey("a newcomer watches a bucket, loses an update, stores an object and kill
   await submit(page);
   await press("Update");
   await submit(page, { Value: "db-9", Revision: "2" });
-  await assertTold(page, /at revision 3 now\. So the update of revision 2 is rejected/);
+  await expectTold(page, /at revision 3 now\. So the update of revision 2 is rejected/);
   await button(form(page), "Close").click();
-  await inspector(page).getByText("Rejected updates").waitFor();
+  await expect(inspector(page).getByText("Rejected updates")).toBeVisible();
 
   await add(page, "Object store");
   await submit(page);
   await press("Put object");
   await submit(page, { Metadata: "owner=ann" });
-  await assertTold(page, /model\.bin is safe, with its metadata: .*owner/);
-  await inspector(page).getByText("ann", { exact: true }).waitFor();
+  await expectTold(page, /model\.bin is safe, with its metadata: .*owner/);
+  await expect(inspector(page).getByText("ann", { exact: true })).toBeVisible();
 
   await add(page, "Work queue");
   await submit(page);
@@ -212,27 +269,33 @@ journey("a newcomer watches a bucket, loses an update, stores an object and kill
   }
   await press("Publish a task");
   await submit(page);
-  await assertTold(page, /worker-\d gets task 1/);
+  await expectTold(page, /worker-\d gets task 1/);
   await button(page.getByTestId("caption"), /^worker-\d/).click();
   await press(/^Kill/);
-  await assertTold(page, /second delivery/);
-  assert.deepEqual(await accessibilityFindings(page), []);
-}, at(1280, 720));
+  await expectTold(page, /second delivery/);
+  expect(await accessibilityFindings(page)).toEqual([]);
+});
 
-journey("a refused setting is explained below its field, and Faults can lose an ack", async (page) => {
+test("a refused setting is explained below its field, and Faults can lose an ack", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "scene-one-order.html");
   await add(page, "Publisher");
   await pause(page);
   const field = inspector(page).locator(".knob", { hasText: "One every" }).getByRole("textbox");
   await field.fill("often");
   await field.press("Enter");
+  await drawn(page);
   const error = await inspector(page).getByRole("alert").boundingBox();
   const { y, height } = await field.boundingBox();
-  assert.ok(error.y >= y + height - 1 && error.y < y + height + 30);
+  expect(error.y).toBeGreaterThanOrEqual(y + height - 1);
+  expect(error.y).toBeLessThan(y + height + 30);
   await fault(page, "Lose its next ack", "checkout");
-  await page.locator(".fault-list > summary", { hasText: "1 active" }).waitFor();
-}, at(1280, 720));
+  await expect(page.locator(".fault-list > summary", { hasText: "1 active" })).toBeVisible();
+});
 
-journey("an answer given with Enter leaves the focus in the lesson's text", async (page) => {
+test("an answer given with Enter leaves the focus in the lesson's text", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "lesson-1-everything-is-a-stream.html");
   const choice = page.locator(".ask.open .choice").first();
   await rest(page);
   for (let n = 0; n < 10 && (await choice.count()) === 0; n += 1) {
@@ -241,17 +304,19 @@ journey("an answer given with Enter leaves the focus in the lesson's text", asyn
   }
   await choice.press("Enter");
   await rest(page);
-  assert.ok(await page.evaluate(() => document.activeElement.closest(".column") !== null));
-}, { query: "?lesson=1-everything-is-a-stream", ...at(1280, 720) });
+  await expect(page.locator(".column:focus-within")).toBeAttached();
+});
 
-journey("the screen stays filled from one demonstration to the next", async (page) => {
+test("the screen stays filled from one demonstration to the next", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "demo-full-stream.html?present=1");
   const title = () => page.locator("h1").textContent();
-  await page.locator(".column .part").first().waitFor({ state: "attached" });
+  await expect(page.locator(".column .part").first()).toBeAttached();
   const first = await title();
   for (let n = 0; n < 40 && [first, "Lesson"].includes(await title()); n += 1) {
     await page.keyboard.press("PageDown");
     await rest(page);
   }
-  assert.notEqual(await title(), first);
+  expect(await title()).not.toBe(first);
   await page.waitForFunction(() => document.fullscreenElement);
-}, { query: "?lesson=demos/full-stream&present=1", ...at(1280, 720) });
+});

@@ -1,12 +1,11 @@
 // Lessons as a learner takes them: by keyboard from beginning to end, trying something out and coming
 // back, and what the page says when a lesson cannot be had.
 
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, before, test } from "node:test";
-import { startHost } from "./support/host.mjs";
-import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
-import { button, caption, drawn, more, openMenu, rest, status } from "./support/page.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
+import { button, caption, more, open, openMenu, rest, status, visit } from "./support/page.mjs";
+import { drawn, started } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
 const BROKEN = `---
@@ -25,26 +24,6 @@ stream us-east/ORDERS massages == 1
 \`\`\`
 `;
 
-let host;
-let browser;
-
-before(async () => {
-  host = await startHost({ pages: { "/lessons/broken.md": BROKEN } });
-  browser = await launch();
-});
-
-after(async () => {
-  await browser?.close();
-  await host?.stop();
-});
-
-async function open(query, options = {}) {
-  const opened = await newPage(browser, host.origin, options);
-  await opened.page.goto(host.url + query);
-  await started(opened.page);
-  return opened;
-}
-
 const next = (page) => page.getByTestId("lesson-next");
 const end = (page) => page.getByTestId("next-lesson");
 const heading = (page) => page.getByTestId("beat").locator("h2").innerText();
@@ -55,7 +34,7 @@ async function tabTo(page, matches, what) {
     if (await page.evaluate(matches)) return;
     await page.keyboard.press("Tab");
   }
-  assert.fail(`Tab does not get to ${what}`);
+  throw new Error(`Tab does not get to ${what}`);
 }
 
 /** What the page asks of the reader now: an answer, a deed, to go on, or nothing more. */
@@ -90,6 +69,7 @@ async function readStep(page) {
 async function link(page) {
   await page.getByRole("button", { name: "Share", exact: true }).click();
   const text = await page.getByTestId("share-link").inputValue();
+  await drawn(page);
   await page.keyboard.press("Escape");
   return text;
 }
@@ -103,13 +83,14 @@ async function readsOn(page, before) {
     (before) => document.querySelector('[data-testid="beat"]').innerHTML !== before,
     before,
   );
+  await drawn(page);
 }
 
-test("a lesson is taken from beginning to end with the keyboard alone", async () => {
-  const query = "?lesson=1-everything-is-a-stream";
-  const { page, problems, close } = await open(query, { reducedMotion: "reduce" });
-  await next(page).waitFor();
-  assert.deepEqual(await accessibilityFindings(page), []);
+test("a lesson is taken from beginning to end with the keyboard alone", async ({ page }) => {
+  const query = "lesson-1-everything-is-a-stream.html";
+  await open(page, query);
+  await expect(next(page)).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
   const headings = new Set();
   let answered = 0;
   for (let n = 0; n < 60; n += 1) {
@@ -129,59 +110,53 @@ test("a lesson is taken from beginning to end with the keyboard alone", async ()
     await readsOn(page, before);
   }
   const count = await page.locator(".step").count();
-  assert.equal(headings.size, count, "every step was read");
-  assert.ok(answered >= 3, "every question was answered");
-  assert.equal(await page.locator(".step.over").count(), count);
-  assert.match(await end(page).innerText(), /^Next: 2\. /);
-  assert.ok(await page.locator(".ending").isVisible(), "what was learnt is in view");
-  assert.match(await page.getByTestId("code").innerText(), /await js\.stream_info\("ORDERS"\)/);
-  assert.deepEqual(await accessibilityFindings(page), []);
+  expect(headings.size, "every step was read").toBe(count);
+  expect(answered, "every question was answered").toBeGreaterThanOrEqual(3);
+  await expect(page.locator(".step.over")).toHaveCount(count);
+  await expect(end(page)).toHaveText(/^Next: 2\. /, AS_SHOWN);
+  await expect(page.locator(".ending"), "what was learnt is in view").toBeVisible();
+  await expect(page.getByTestId("code")).toHaveText(/await js\.stream_info\("ORDERS"\)/, AS_SHOWN);
+  expect(await accessibilityFindings(page)).toEqual([]);
   await end(page).press("Enter");
   await page.waitForURL(/lesson-2-work-queue/);
   await started(page);
   await page.locator("a.brand").click();
-  await page.locator(".card.done", { hasText: "done" }).waitFor();
+  await expect(page.locator(".card.done", { hasText: "done" })).toBeVisible();
   await started(page);
-  assert.equal(await page.locator(".card.done").count(), 1);
+  await expect(page.locator(".card.done")).toHaveCount(1);
   await page.getByRole("button", { name: "Clear my progress" }).click();
-  await page.locator(".card.done").waitFor({ state: "detached" });
-  assertClean(problems);
-  await close();
+  await expect(page.locator(".card.done")).toHaveCount(0);
 });
 
-test("the moments of a step can be seen again, and the text stays", async () => {
-  const { page, problems, close } = await open("?lesson=2-work-queue", { reducedMotion: "reduce" });
+test("the moments of a step can be seen again, and the text stays", async ({ page }) => {
+  await open(page, "lesson-2-work-queue.html");
   await readStep(page);
-  const told = await caption(page);
+  const told = await caption(page).innerText();
   const parts = await page.locator(".part").count();
   const labels = page.locator(".timeline__label");
   await labels.first().click();
-  await page.locator(".timeline__mark:not(.past, .now)").first().waitFor();
-  assert.notEqual(await caption(page), told);
-  assert.equal(await page.locator(".part").count(), parts, "what was read stays");
-  assert.equal(await page.locator(".part.here").count(), 1, "the part of this moment is marked");
+  await expect(page.locator(".timeline__mark:not(.past, .now)").first()).toBeVisible();
+  await expect(caption(page)).not.toHaveText(told, AS_SHOWN);
+  await expect(page.locator(".part"), "what was read stays").toHaveCount(parts);
+  await expect(page.locator(".part.here"), "the part of this moment is marked").toHaveCount(1);
   await labels.last().click();
-  await page.locator(".timeline__mark:not(.past, .now)").first().waitFor({ state: "detached" });
-  assert.equal(await caption(page), told);
+  await expect(page.locator(".timeline__mark:not(.past, .now)")).toHaveCount(0);
+  await expect(caption(page)).toHaveText(told, AS_SHOWN);
   await openMenu(page, "Playback");
   await page.getByLabel(/^Details/).check();
   const exact = await page.getByTestId("details").innerText();
   await button(page, "One hop back").click();
-  await page.getByTestId("details").filter({ hasNotText: exact }).waitFor();
-  assert.equal(await page.locator(".part").count(), parts, "a hop back takes no text away");
-  assertClean(problems);
-  await close();
+  await expect(page.getByTestId("details").filter({ hasNotText: exact })).toBeVisible();
+  await expect(page.locator(".part"), "a hop back takes no text away").toHaveCount(parts);
 });
 
-test("a learner tries something out, and comes back to the same world", async () => {
-  const { page, problems, close } = await open("?lesson=3-a-worker-dies", { reducedMotion: "reduce" });
-  await next(page).waitFor();
+test("a learner tries something out, and comes back to the same world", async ({ page }) => {
+  await open(page, "lesson-3-a-worker-dies.html");
+  await expect(next(page)).toBeVisible();
   const before = await leave(page);
   await page.getByRole("button", { name: "Back to the lesson" }).click();
-  await page.getByText("You are trying something out").waitFor({ state: "detached" });
-  assert.deepEqual(await status(page), before);
-  assertClean(problems);
-  await close();
+  await expect(page.getByText("You are trying something out")).toHaveCount(0);
+  expect(await status(page)).toEqual(before);
 });
 
 /** Goes to where the lesson waits for its reader, and types something there; the state before that. */
@@ -191,45 +166,48 @@ async function leave(page) {
   await page.locator("body").press("/");
   await page.locator("#console-input").fill("nats pub -J tasks.mail hello");
   await page.locator("#console-input").press("Enter");
-  await page.getByText("You are trying something out").waitFor();
+  await expect(page.getByText("You are trying something out")).toBeVisible();
   await rest(page);
-  assert.notDeepEqual(await status(page), before);
+  expect(await status(page)).not.toEqual(before);
   return before;
 }
 
-test("a link that is made in a lesson leads back into it, or beside it with the way back", async () => {
-  const { page, problems, close } = await open("?lesson=2-work-queue", { reducedMotion: "reduce" });
-  await next(page).waitFor();
+test("a link that is made in a lesson leads back into it, or beside it with the way back", async ({
+  page,
+  newVisitor,
+}) => {
+  await open(page, "lesson-2-work-queue.html");
+  await expect(next(page)).toBeVisible();
   await leave(page);
   await page.getByRole("button", { name: "Back to the lesson" }).click();
-  await next(page).waitFor();
+  await expect(next(page)).toBeVisible();
   const title = await heading(page);
   const within = await link(page);
   const there = await leave(page);
   const beside = await link(page);
   const elsewhere = await status(page);
-  await close();
 
-  for (const [address, free, state] of [[within, 0, there], [beside, 1, elsewhere]]) {
-    assert.ok(address.length <= 2000, `${address.length} characters`);
-    const again = await open(address.slice(address.indexOf("#")), { reducedMotion: "reduce" });
-    const back = again.page.getByRole("button", { name: "Back to the lesson" });
-    await (free ? back : next(again.page)).waitFor();
-    assert.equal(await heading(again.page), title);
-    assert.deepEqual(await status(again.page), state);
+  for (const [address, free, state] of [
+    [within, 0, there],
+    [beside, 1, elsewhere],
+  ]) {
+    expect(address.length).toBeLessThanOrEqual(2000);
+    const again = await newVisitor();
+    await open(again, address.slice(address.indexOf("#")));
+    const back = again.getByRole("button", { name: "Back to the lesson" });
+    await expect(free ? back : next(again)).toBeVisible();
+    expect(await heading(again)).toBe(title);
+    expect(await status(again)).toEqual(state);
     if (free) {
       await back.click();
-      await next(again.page).waitFor();
-      assert.equal(await heading(again.page), title);
+      await expect(next(again)).toBeVisible();
+      expect(await heading(again)).toBe(title);
     }
-    assertClean(again.problems);
-    await again.close();
   }
-  assertClean(problems);
 });
 
-test("each link opens its own moment, also in a tab with another one", async () => {
-  const { page, problems, close } = await open("?lesson=2-work-queue", { reducedMotion: "reduce" });
+test("each link opens its own moment, also in a tab with another one", async ({ page }) => {
+  await open(page, "lesson-2-work-queue.html");
   const shared = new Map();
   for (let n = 0; n < 20 && shared.size < 3; n += 1) {
     const what = await asked(page);
@@ -237,20 +215,19 @@ test("each link opens its own moment, also in a tab with another one", async () 
     if (!shared.has(title)) shared.set(title, await link(page));
     await goOn(page, what);
   }
-  await page.goto(host.url);
-  await started(page);
+  await visit(page, "./");
   for (const [title, address] of [...shared, ...shared]) {
     await page.goto(address);
-    await page.getByTestId("beat").getByRole("heading", { name: title, level: 2, exact: true }).waitFor();
+    await expect(
+      page.getByTestId("beat").getByRole("heading", { name: title, level: 2, exact: true }),
+    ).toBeVisible();
     await started(page);
   }
-  assertClean(problems);
-  await close();
 });
 
-test("a lesson is the same after a reload", async () => {
-  const { page, problems, close } = await open("?lesson=2-work-queue", { reducedMotion: "reduce" });
-  await next(page).waitFor();
+test("a lesson is the same after a reload", async ({ page }) => {
+  await open(page, "lesson-2-work-queue.html");
+  await expect(next(page)).toBeVisible();
   /** What the learner sees: the step, its text with all answers and tasks, and the world. */
   const seen = async () => [
     await heading(page),
@@ -262,12 +239,12 @@ test("a lesson is the same after a reload", async () => {
     const before = await seen();
     await page.reload();
     await started(page);
-    assert.equal(await asked(page), what);
-    assert.deepEqual(await seen(), before, `after ${n} steps, at the ${what}`);
+    expect(await asked(page)).toBe(what);
+    expect(await seen(), `after ${n} steps, at the ${what}`).toEqual(before);
     if (what === "end") break;
     await goOn(page, what);
   }
-  assert.ok(await end(page).isVisible());
+  await expect(end(page)).toBeVisible();
   // The browser's way back from the next lesson leads to the end of this one.
   const last = await seen();
   await end(page).click();
@@ -275,54 +252,53 @@ test("a lesson is the same after a reload", async () => {
   await started(page);
   await page.goBack();
   await started(page);
-  await end(page).waitFor();
-  assert.deepEqual(await seen(), last);
+  await expect(end(page)).toBeVisible();
+  expect(await seen()).toEqual(last);
   // A link to a finished lesson leads to its beginning.
-  await page.goto(`${host.url}?lesson=2-work-queue`);
-  await started(page);
-  await page.locator(".step.here[aria-label^='Step 1:']").waitFor();
-  assertClean(problems);
-  await close();
+  await visit(page, `lesson-2-work-queue.html`);
+  await expect(page.locator(".step.here[aria-label^='Step 1:']")).toBeVisible();
 });
 
-test("words light up what they stand for, and keep the focus while the text grows", async () => {
-  const { page, problems, close } = await open("?lesson=3-a-worker-dies");
+test("words light up what they stand for, and keep the focus while the text grows", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "lesson-3-a-worker-dies.html");
   await page.locator(".word", { hasText: "TASKS" }).first().focus();
-  await page.locator(".tape.hot").first().waitFor();
-  await page.locator(".goal.open", { hasText: "Publish a task." }).waitFor();
+  await expect(page.locator(".tape.hot").first()).toBeVisible();
+  await expect(page.locator(".goal.open", { hasText: "Publish a task." })).toBeVisible();
   // Not a real click, which would move the focus.
   await page.locator("[data-press]").first().dispatchEvent("click");
-  await page.locator(".part", { hasText: "That limit is called" }).waitFor();
-  assert.equal(await page.locator(".word:focus").innerText(), "TASKS");
-  assertClean(problems);
-  await close();
+  await expect(page.locator(".part", { hasText: "That limit is called" })).toBeVisible();
+  await expect(page.locator(".word:focus")).toHaveText("TASKS", AS_SHOWN);
 });
 
-test("the list of lessons opens one", async () => {
-  const { page, problems, close } = await open("?scene=one-order");
+test("the list of lessons opens one", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   await more(page, "Lessons");
   const cards = page.locator(".card");
-  await cards.first().waitFor();
-  assert.equal(await cards.count(), LESSONS.length);
-  assert.deepEqual(await accessibilityFindings(page), []);
+  await expect(cards.first()).toBeVisible();
+  await expect(cards).toHaveCount(LESSONS.length);
+  expect(await accessibilityFindings(page)).toEqual([]);
   await cards.nth(1).press("Enter");
   await page.waitForURL(/\/lesson-2-work-queue\.html$/);
   await started(page);
-  await page.getByRole("heading", { name: LESSONS[1].title, exact: true }).waitFor();
-  assertClean(problems);
-  await close();
+  await expect(page.getByRole("heading", { name: LESSONS[1].title, exact: true })).toBeVisible();
 });
 
-test("a lesson that is missing or wrong says so, and the page goes on", async () => {
-  const missing = await open("?lesson=no-such-lesson");
-  const alert = missing.page.getByTestId("notice");
-  await alert.getByText("lessons/no-such-lesson.md cannot be loaded: the host answers 404").waitFor();
-  assert.equal(await missing.page.locator(".server").count(), 3, "the sandbox is there");
-  await missing.close();
-  const broken = await open("?lesson=broken");
-  await broken.page.getByTestId("notice").getByText(/broken\.md:13: .*massages/).waitFor();
-  assertClean(broken.problems);
-  await broken.close();
+test("a lesson that is missing says so, and the page goes on", async ({ page, problems }) => {
+  problems.allow(/404/);
+  await page.route("**/lessons/2-work-queue.md", (route) => route.fulfill({ status: 404 }));
+  await visit(page, "lesson-2-work-queue.html");
+  await expect(
+    page.getByTestId("notice").getByText("lessons/2-work-queue.md cannot be loaded: the host answers 404"),
+  ).toBeVisible();
+  await expect(page.locator(".server"), "the sandbox is there").toHaveCount(3);
+});
+
+test("a lesson that is wrong names the line", async ({ page }) => {
+  await page.route("**/lessons/2-work-queue.md", (route) => route.fulfill({ body: BROKEN }));
+  await visit(page, "lesson-2-work-queue.html");
+  await expect(page.getByTestId("notice").getByText(/2-work-queue\.md:13: .*massages/)).toBeVisible();
 });
 
 /** Whether all of a part of the lesson's text is to be seen in its column. */
@@ -331,46 +307,53 @@ async function isInView(page, part) {
   return inner.y >= column.y && inner.y + inner.height <= column.y + column.height;
 }
 
-test("what is to be done is in view, on every screen", async () => {
-  for (const [query, viewport] of [
-    ["?lesson=2-work-queue", { width: 1440, height: 900 }],
-    ["?lesson=2-work-queue", { width: 1280, height: 720 }],
-    ["?lesson=2-work-queue", { width: 390, height: 844 }],
-    ["?lesson=2-work-queue&embed=1&start=auto", { width: 820, height: 560 }],
-  ]) {
-    const at = `${query} at ${viewport.width}`;
-    const { page, problems, close } = await open(query, { viewport, reducedMotion: "reduce" });
-    await next(page).waitFor();
-    for (let n = 0; n < 40; n += 1) {
-      const what = await asked(page);
-      if (what === "end") break;
-      const where = `${at}, after ${n} steps`;
-      await drawn(page);
-      const [wider, top] = await page.evaluate(() => [
-        document.documentElement.scrollWidth - innerWidth,
-        document.querySelector(".page").getBoundingClientRect().top,
-      ]);
-      assert.ok(wider <= 0 && top >= 0, `${where}: ${wider} px too wide, scrolled by ${-top} px`);
-      const target = {
-        answer: page.locator(".ask.open .choice").first(),
-        deed: page.getByRole("button", { name: "Do it for me" }),
-        next: next(page),
-      }[what];
-      // A small window shows a step from its beginning, and a button that leads to what is to be done.
-      const isSmall = viewport.width < 1000;
-      for (let turns = 0; what !== "next" && !(await isInView(page, target)); turns += 1) {
-        assert.ok(isSmall && turns < 8, `${where}: the ${what} is out of view`);
-        await page.getByRole("button", { name: "Your turn" }).click();
+for (const [query, viewport] of [
+  ["lesson-2-work-queue.html", { width: 1440, height: 900 }],
+  ["lesson-2-work-queue.html", { width: 1280, height: 720 }],
+  ["lesson-2-work-queue.html", { width: 390, height: 844 }],
+  ["lesson-2-work-queue.html?embed=1&start=auto", { width: 820, height: 560 }],
+]) {
+  test(
+    `what is to be done is in view at ${viewport.width} px`,
+    fullUnless([1280, 390].includes(viewport.width)),
+    async ({ page }) => {
+      const at = `${query} at ${viewport.width}`;
+      await page.setViewportSize(viewport);
+      await open(page, query);
+      await expect(next(page)).toBeVisible();
+      for (let n = 0; n < 40; n += 1) {
+        const what = await asked(page);
+        if (what === "end") break;
+        const where = `${at}, after ${n} steps`;
+        await drawn(page);
+        const [wider, top] = await page.evaluate(() => [
+          document.documentElement.scrollWidth - innerWidth,
+          document.querySelector(".page").getBoundingClientRect().top,
+        ]);
+        expect(wider, `${where}: ${wider} px too wide, scrolled by ${-top} px`).toBeLessThanOrEqual(0);
+        expect(top, `${where}: ${wider} px too wide, scrolled by ${-top} px`).toBeGreaterThanOrEqual(0);
+        const target = {
+          answer: page.locator(".ask.open .choice").first(),
+          deed: page.getByRole("button", { name: "Do it for me" }),
+          next: next(page),
+        }[what];
+        // A small window shows a step from its beginning, and a button that leads to what is to be done.
+        const isSmall = viewport.width < 1000;
+        for (let turns = 0; what !== "next" && !(await isInView(page, target)); turns += 1) {
+          expect(isSmall, `${where}: the ${what} is out of view`).toBeTruthy();
+          expect(turns, `${where}: the ${what} is out of view`).toBeLessThan(8);
+          await page.getByRole("button", { name: "Your turn" }).click();
+          await drawn(page);
+        }
+        const before = await read(page);
+        await target.click();
+        await readsOn(page, before);
       }
-      const before = await read(page);
-      await target.click();
-      await readsOn(page, before);
-    }
-    const last = query.includes("embed") ? page.locator(".ending") : end(page);
-    assert.ok(await last.isVisible(), `${at}: the end`);
-    const { width, height } = await page.locator("#stage").boundingBox();
-    assert.ok(height >= 200 && width >= 350, `${at}: the stage has ${width}x${height}`);
-    assertClean(problems);
-    await close();
-  }
-});
+      const last = query.includes("embed") ? page.locator(".ending") : end(page);
+      await expect(last, `${at}: the end`).toBeVisible();
+      const { width, height } = await page.locator("#stage").boundingBox();
+      expect(height, `${at}: the stage has ${width}x${height}`).toBeGreaterThanOrEqual(200);
+      expect(width, `${at}: the stage has ${width}x${height}`).toBeGreaterThanOrEqual(350);
+    },
+  );
+}

@@ -1,55 +1,63 @@
 // After one visit the published site works without a network, and an update never mixes two builds.
 
-import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { after, before, test } from "node:test";
+import { folderWith } from "./support/course.mjs";
+import { expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
-import { assertClean, started } from "./support/browser.mjs";
-import { ownSites } from "./support/site.mjs";
-import { eventually } from "./support/wait.mjs";
+import { visit } from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
 
 const PICTURE = "stills/scene-one-order.png";
 const UNUSED = "stills/index.png";
 const LESSON = "lessons/3-a-worker-dies.md";
 
-const ownSite = ownSites({ before, after });
+test.use({ hasServiceWorker: true });
 
 /** Visits the start page once, and waits until the site is kept. */
-async function firstVisit(t, read) {
-  const options = { serviceWorkers: "allow", reducedMotion: "reduce" };
-  const { host, page, problems } = await ownSite(t, { read }, options);
+async function firstVisit(page, host) {
   await page.goto(host.url);
   await page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
-  return { host, page, problems };
 }
 
 /** Returns the text of a file as the page gets it; null if it gets none. */
-const get = (page, url) => page.evaluate((url) => fetch(url).then((got) => got.text(), () => null), url);
+const get = (page, url) =>
+  page.evaluate(
+    (url) =>
+      fetch(url).then(
+        (got) => got.text(),
+        () => null,
+      ),
+    url,
+  );
 
-test("lessons, scenes and demonstrations work after one visit, and pictures once used", async (t) => {
-  const { host, page, problems } = await firstVisit(t);
-  assert.deepEqual(host.served.filter(({ file }) => file.startsWith("stills/")), []);
-  assert.match(await get(page, PICTURE), /PNG/);
+test("lessons, scenes and demonstrations work after one visit, and pictures once used", async ({
+  page,
+  serve,
+  problems,
+}) => {
+  const host = await serve();
+  await firstVisit(page, host);
+  expect(host.served.filter(({ file }) => file.startsWith("stills/"))).toEqual([]);
+  expect(await get(page, PICTURE)).toMatch(/PNG/);
   await host.stop();
 
   const [demo] = JSON.parse(readFileSync(join(DIST, "demos/index.json"), "utf8"));
   for (const [address, name] of [
     ["lesson-3-a-worker-dies.html", "A worker dies before its ack"],
-    [`?lesson=${demo.file}&present=1`, demo.title],
+    [`demo-${basename(demo.file, ".md")}.html?present=1`, demo.title],
     ["scene-one-order.html?theme=dark", "One order, made visible"],
   ]) {
-    await page.goto(host.url + address);
-    await started(page);
-    await page.getByRole("heading", { name, level: 1 }).waitFor({ state: "attached" });
-    await page.locator(".server").first().waitFor();
+    await visit(page, host.url + address);
+    await expect(page.getByRole("heading", { name, level: 1 })).toBeAttached();
+    await expect(page.locator(".server").first()).toBeVisible();
   }
-  assert.match(await get(page, PICTURE), /PNG/);
-  assertClean(problems);
-  assert.equal(await get(page, UNUSED), null);
+  expect(await get(page, PICTURE)).toMatch(/PNG/);
+  expect(problems.lines).toEqual([]);
+  problems.allow(/ERR_FAILED/);
+  expect(await get(page, UNUSED)).toBe(null);
 });
 
 /** Runs in the page: loads the editor, starts a worker, and returns what a program prints in it. */
@@ -63,32 +71,34 @@ async function runProgram(language) {
   return JSON.parse(reply).acts[0].text;
 }
 
-test("the runtime of a language is fetched only when it is used, and then works offline", async (t) => {
-  const { host, page, problems } = await firstVisit(t);
+test("the runtime of a language is fetched only when it is used, and then works offline", async ({
+  page,
+  serve,
+}) => {
+  const host = await serve();
+  await firstVisit(page, host);
   const servedBelow = (folder) => host.served.filter(({ file }) => file.startsWith(folder));
   await started(page);
-  assert.deepEqual(servedBelow("programs/"), []);
-  assert.equal(await page.evaluate(runProgram, "javascript"), "42\n");
-  assert.deepEqual(servedBelow("programs/python/"), []);
-  assert.equal(await page.evaluate(runProgram, "python"), "42\n");
+  expect(servedBelow("programs/")).toEqual([]);
+  expect(await page.evaluate(runProgram, "javascript")).toBe("42\n");
+  expect(servedBelow("programs/python/")).toEqual([]);
+  expect(await page.evaluate(runProgram, "python")).toBe("42\n");
   // The service worker keeps a file after it has answered with it.
   const isKept = ({ file }) =>
     page.evaluate((url) => caches.match(url, { ignoreSearch: true }).then(Boolean), file);
-  for (const file of servedBelow("programs/")) await eventually(async () => assert.ok(await isKept(file)));
+  for (const file of servedBelow("programs/")) await expect.poll(() => isKept(file)).toBeTruthy();
   await host.stop();
 
   await page.reload();
   await started(page);
   for (const language of ["javascript", "python"]) {
-    assert.equal(await page.evaluate(runProgram, language), "42\n");
+    expect(await page.evaluate(runProgram, language)).toBe("42\n");
   }
-  assertClean(problems);
 });
 
 /** Returns a later build, in which a lesson and a picture have changed, and which has another page. */
-function laterBuild(t) {
-  const folder = mkdtempSync(join(tmpdir(), "windtunnel-"));
-  t.after(() => rmSync(folder, { recursive: true }));
+function laterBuild() {
+  const folder = folderWith({});
   cpSync(DIST, folder, { recursive: true });
   for (const file of [LESSON, UNUSED, "new.html"]) writeFileSync(join(folder, file), "later");
   const script = fileURLToPath(new URL("../../xtask/offline.mjs", import.meta.url));
@@ -104,23 +114,29 @@ function update(page) {
   });
 }
 
-test("an update is taken whole or not at all, and an open page keeps its build", async (t) => {
-  const later = laterBuild(t);
+test("an update is taken whole or not at all, and an open page keeps its build", async ({
+  page,
+  serve,
+  problems,
+}) => {
+  const later = laterBuild();
   let folderOf = () => DIST;
-  const { host, page } = await firstVisit(t, (file) => readFileSync(join(folderOf(file), file)));
+  problems.allow(/404|ERR_FAILED/);
+  const host = await serve({ read: (file) => readFileSync(join(folderOf(file), file)) });
+  await firstVisit(page, host);
   const earlier = readFileSync(join(DIST, LESSON), "utf8");
 
   // The upload is not complete yet.
   folderOf = (file) => (file === LESSON ? DIST : later);
-  assert.equal(await update(page), "redundant");
+  expect(await update(page)).toBe("redundant");
   folderOf = () => later;
-  assert.equal(await update(page), "installed");
-  assert.equal(await get(page, LESSON), earlier);
-  assert.equal(await get(page, UNUSED), null, "no picture is better than one of another build");
+  expect(await update(page)).toBe("installed");
+  expect(await get(page, LESSON)).toBe(earlier);
+  expect(await get(page, UNUSED), "no picture is better than one of another build").toBe(null);
 
   const newer = await page.context().newPage();
   await newer.goto(`${host.url}new.html`);
-  assert.equal(await get(newer, LESSON), "later", "a page that only the later build has gets its files");
+  expect(await get(newer, LESSON), "a page that only the later build has gets its files").toBe("later");
   await newer.close();
 
   // A page of the host outside the site, from which to watch the change.
@@ -131,17 +147,18 @@ test("an update is taken whole or not at all, and an open page keeps its build",
   }, host.url);
   await host.stop();
   await page.goto(`${host.url}new.html`);
-  assert.equal(await get(page, LESSON), "later");
+  expect(await get(page, LESSON)).toBe("later");
 });
 
-test("the development server's page registers no service worker", async (t) => {
+test("the development server's page registers no service worker", async ({ page, serve, problems }) => {
   // What `trunk serve` does to a page, also to one that was built for release.
   const read = (file) => {
     const bytes = readFileSync(join(DIST, file));
     return file.endsWith(".html") ? Buffer.from(String(bytes).replace("{{__TRUNK_WS_BASE__}}", "/")) : bytes;
   };
-  const { host, page } = await ownSite(t, { read, prefix: "/" }, { serviceWorkers: "allow" });
-  await page.goto(host.url);
-  await started(page);
-  assert.deepEqual(await page.evaluate(() => navigator.serviceWorker.getRegistrations()), []);
+  // This host has no socket for reloads.
+  problems.allow(/WebSocket/);
+  const host = await serve({ read, prefix: "/" });
+  await visit(page, host.url);
+  expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
 });

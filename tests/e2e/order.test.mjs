@@ -1,40 +1,51 @@
 // One order on its way: every hop is a packet, an arrow, a sentence and a line of the protocol, and
 // all of them follow one cursor.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
-  button, cells, details, drawn, hopForward, inspector, openTab, publish, publishAndFollow, publishAndRest,
-  rest, stageFor, stepUntil, toBeginning,
+  button,
+  cells,
+  details,
+  hopForward,
+  inspector,
+  open,
+  openTab,
+  publish,
+  publishAndFollow,
+  publishAndRest,
+  rest,
+  stepUntil,
+  toBeginning,
 } from "./support/page.mjs";
-import { appears } from "./support/wait.mjs";
-
-const journey = stageFor({ before, after });
-const still = { reducedMotion: "reduce" };
+import { appears, drawn } from "./support/wait.mjs";
 
 /** The events that a part of the page shows, by their ids. */
 const events = (page, selector) =>
   page.locator(selector).evaluateAll((found) => found.map((one) => one.dataset.entity));
 
-journey("each hop of an order is seen, drawn, told and written down", async (page) => {
+test("each hop of an order is seen, drawn, told and written down", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndFollow(page);
   const said = [await details(page)];
   let packets = 0;
   while (said.length < 40 && !/gets the ack/.test(said.at(-1))) {
     await hopForward(page);
     said.push(await details(page));
-    assert.notEqual(said.at(-1), said.at(-2));
+    expect(said.at(-1)).not.toBe(said.at(-2));
     // What moves on the stage is an arrow of the diagram and a line of the wire view: the same event.
     const moving = await events(page, ".packet");
-    for (const [key, selector] of [["3", ".diagram__arrow"], ["5", ".wire__line"]]) {
+    for (const [key, selector] of [
+      ["3", ".diagram__arrow"],
+      ["5", ".wire__line"],
+    ]) {
       await page.locator("#stage").press(key);
-      await page.locator(selector).first().waitFor({ state: "attached" });
+      await expect(page.locator(selector).first()).toBeAttached();
       const shown = await events(page, selector);
-      for (const event of moving) assert.ok(shown.includes(event), `${event} is a ${selector}`);
+      for (const event of moving) expect(shown, `${event} is a ${selector}`).toContain(event);
     }
     packets += moving.length;
   }
-  assert.ok(packets >= 8, `${packets} packets were seen`);
+  expect(packets).toBeGreaterThanOrEqual(8);
   const story = said.join("\n");
   for (const part of [
     /checkout publishes orders\.new/,
@@ -46,69 +57,76 @@ journey("each hop of an order is seen, drawn, told and written down", async (pag
     /audit receives orders\.new/,
     /checkout gets the ack: ORDERS has the message as sequence 1/,
   ]) {
-    assert.match(story, part);
+    expect(story).toMatch(part);
   }
-  assert.equal(await cells(page), 1);
-}, still);
+  await expect(cells(page)).toHaveCount(1);
+});
 
-journey("the wire view writes the exact lines, and marks those of this moment", async (page) => {
+test("the wire view writes the exact lines, and marks those of this moment", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await openTab(page, "Wire");
   await publishAndFollow(page);
   const first = page.locator(".wire__line.now");
-  assert.match(await first.innerText(), /PUB orders\.new _INBOX\.\S+ 10\s+\{"id":101\}/);
+  await expect(first).toHaveText(/PUB orders\.new _INBOX\.\S+ 10\s+\{"id":101\}/, AS_SHOWN);
   await stepUntil(page, /gets the ack/);
-  const wire = await page.getByTestId("wire").innerText();
+  const wire = page.getByTestId("wire");
   for (const line of [
     /RMSG \$G orders\.new/,
     /RMSG \$SYS \$NRG\.AE\./,
     /MSG orders\.new 1 _INBOX\.\S+ 10/,
     /\{"stream":"ORDERS","seq":1\}/,
   ]) {
-    assert.match(wire, line);
+    await expect(wire).toHaveText(line, AS_SHOWN);
   }
   await toBeginning(page);
-  assert.match(await page.getByTestId("wire").innerText(), /Nothing was sent yet/);
-}, still);
+  await expect(page.getByTestId("wire")).toHaveText(/Nothing was sent yet/, AS_SHOWN);
+});
 
-journey("pointing at a line lights up its packet, and a click tells all about it", async (page) => {
+test("pointing at a line lights up its packet, and a click tells all about it", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await openTab(page, "Wire");
   await publishAndFollow(page);
   await stepUntil(page, /n3 delivers orders\.new to audit/);
   const line = page.locator(".wire__line").filter({ hasText: /→ audit\s*MSG orders\.new/ });
   const event = await line.getAttribute("data-entity");
   await line.hover();
-  await page.locator(`.packet.hot[data-entity="${event}"]`).waitFor();
+  await expect(page.locator(`.packet.hot[data-entity="${event}"]`)).toBeVisible();
   await line.click();
-  await inspector(page).locator("h2", { hasText: "orders.new" }).waitFor();
-  assert.match(await inspector(page).innerText(), /n3 delivers orders\.new to audit/);
+  await expect(inspector(page).locator("h2", { hasText: "orders.new" })).toBeVisible();
+  await expect(inspector(page)).toHaveText(/n3 delivers orders\.new to audit/, AS_SHOWN);
   await openTab(page, "Sequence");
-  await page.locator(`.diagram__arrow.hot[data-entity="${event}"]`).waitFor({ state: "attached" });
-}, still);
+  await expect(page.locator(`.diagram__arrow.hot[data-entity="${event}"]`)).toBeAttached();
+});
 
-journey("a line that is pointed at stays where it is", async (page) => {
+test("a line that is pointed at stays where it is", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await openTab(page, "Wire");
   const list = page.getByTestId("wire");
   const top = () => list.evaluate((element) => element.scrollTop);
   await page.waitForFunction(() => document.querySelector('[data-testid="wire"]').scrollTop > 0);
-  await list.evaluate((element) => { element.scrollTop = 0; });
+  await list.evaluate((element) => {
+    element.scrollTop = 0;
+  });
   await page.locator(".wire__line").first().hover();
-  await page.locator(".wire__line.hot").first().waitFor();
+  await expect(page.locator(".wire__line.hot").first()).toBeVisible();
   // What a change of the lines would do, it does with the next picture.
   await drawn(page);
-  assert.equal(await top(), 0);
-}, still);
+  expect(await top()).toBe(0);
+});
 
-journey("moves while it plays, and stands still when it is paused", async (page) => {
+test("moves while it plays, and stands still when it is paused", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   // Pauses in the very picture that has a packet, however slow the machine is.
   await appears(page, 'body:has(.packet) [aria-label="Pause"]', () => publish(page), { click: true });
   await rest(page);
   const places = () =>
     page.locator(".packet__shape").evaluateAll((all) => all.map((one) => one.getAttribute("transform")));
   const before = await places();
-  assert.ok(before.length > 0);
+  expect(before.length).toBeGreaterThan(0);
   for (let n = 0; n < 25; n += 1) await drawn(page);
-  assert.deepEqual(await places(), before);
+  expect(await places()).toEqual(before);
   await button(page, "Play").click();
-  await page.locator(".cell.live").waitFor();
+  await expect(page.locator(".cell.live")).toBeVisible();
 });

@@ -1,37 +1,41 @@
 // The caption and the playback bar: the result of an action stays, and every moment can be visited.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { accessibilityFindings } from "./support/browser.mjs";
-import { button, caption, rest, stageFor } from "./support/page.mjs";
-
-const journey = stageFor({ before, after });
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import { button, caption, open, rest } from "./support/page.mjs";
 
 async function publish(page) {
   await page.locator("[data-press]").first().click();
-  await page.getByTestId("film").getByText("ack", { exact: true }).waitFor();
+  await expect(page.getByTestId("film").getByText("ack", { exact: true })).toBeVisible();
   await rest(page);
 }
 
-journey("the timeline's keys go from moment to moment, and hops are in the menu", async (page) => {
+test("the timeline's keys go from moment to moment, and hops are in the menu", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   await publish(page);
   const timeline = page.getByRole("slider", { name: "Timeline" });
   await timeline.press("Home");
   await timeline.press("ArrowRight");
-  assert.equal(await caption(page), "checkout publishes an order.");
+  await expect(caption(page)).toHaveText("checkout publishes an order.", AS_SHOWN);
   await timeline.press("ArrowRight");
-  assert.match(await timeline.getAttribute("aria-valuetext"), /audit gets the order/);
+  await expect(timeline).toHaveAttribute("aria-valuetext", /audit gets the order/);
   await page.getByLabel("More playback controls").click();
   await button(page, "One hop back").click();
-  assert.match(await page.getByTestId("details").innerText(), /orders\.new/);
-  assert.deepEqual(await accessibilityFindings(page), []);
+  await expect(page.getByTestId("details")).toHaveText(/orders\.new/, AS_SHOWN);
+  expect(await accessibilityFindings(page)).toEqual([]);
 });
 
-journey("an action in the past makes a second run, named after it", async (page) => {
+test("an action in the past makes a second run, named after it", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   await publish(page);
   await button(page, "One moment back").click();
   await publish(page);
   await page.getByLabel("More playback controls").click();
-  const runs = await page.getByRole("group", { name: "Runs" }).innerText();
-  assert.match(runs, /The first run\s+Instead, at [\d.]+ s: checkout publishes orders.new/);
+  const runs = page.getByRole("group", { name: "Runs" });
+  await expect(runs).toHaveText(
+    /The first run\s+Instead, at [\d.]+ s: checkout publishes orders.new/,
+    AS_SHOWN,
+  );
 });

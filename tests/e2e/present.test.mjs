@@ -1,11 +1,12 @@
 // Talks: everything can be read from the last row, one key leads through a demonstration, and no panel
 // covers the caption or the playback bar.
 
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, before, test } from "node:test";
-import { accessibilityFindings, assertClean, started } from "./support/browser.mjs";
-import { button, drawn, opener, publish, rest } from "./support/page.mjs";
+import { basename } from "node:path";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
+import { button, open, publish, rest } from "./support/page.mjs";
+import { drawn, started } from "./support/wait.mjs";
 
 const DEMOS = JSON.parse(readFileSync(new URL("../../demos/index.json", import.meta.url), "utf8"));
 /** The screens, with the least height of a label on the stage and of the caption, in pixels. */
@@ -14,9 +15,7 @@ const SCREENS = [
   { width: 1280, height: 720, label: 12, caption: 18.6 },
 ];
 
-const open = opener({ before, after });
-
-const ended = (page) => page.locator(".step.over.here, .step.over:last-of-type").count();
+const ended = (page) => page.locator(".step.over.here, .step.over:last-of-type");
 
 /** The sizes of the texts on the stage as they are on the screen, and that of the caption. */
 const sizes = (page) =>
@@ -54,48 +53,48 @@ const misplaced = (page) =>
   });
 
 for (const { width, height, label, caption } of SCREENS) {
-  test(`every demonstration can be read at ${width}x${height}, and needs one key`, async () => {
-    const first = `?lesson=${DEMOS[0].file.replace(".md", "")}&present=1`;
-    const viewport = { width, height };
-    const { page, problems, close } = await open(first, { viewport, reducedMotion: "reduce" });
-    for (const demo of DEMOS) {
-      const stem = demo.file.replace(".md", "");
-      if (demo !== DEMOS[0]) {
-        await page.getByTestId("next-lesson").waitFor();
-        await page.keyboard.press("PageDown");
+  test(
+    `every demonstration can be read at ${width}x${height}`,
+    fullUnless(width === 1920),
+    async ({ page }) => {
+      const first = `demo-${basename(DEMOS[0].file, ".md")}.html?present=1`;
+      await page.setViewportSize({ width, height });
+      await open(page, first);
+      for (const demo of DEMOS) {
+        const stem = demo.file.replace(".md", "");
+        if (demo !== DEMOS[0]) {
+          await expect(page.getByTestId("next-lesson")).toBeVisible();
+          await page.keyboard.press("PageDown");
+        }
+        await expect(page.locator("h1", { hasText: demo.title })).toBeAttached();
+        await expect(page.locator(".step").first()).toBeAttached();
+        const steps = await page.locator(".step").count();
+        expect(steps, `the steps of ${stem}`).toBeLessThanOrEqual(12);
+        for (let press = 0; press < steps; press += 1) {
+          await rest(page);
+          const found = await sizes(page);
+          const where = `${stem}, step ${press + 1}`;
+          expect(found.label, `${where}: the smallest label`).toBeGreaterThanOrEqual(label);
+          expect(found.caption, `${where}: the caption`).toBeGreaterThanOrEqual(caption);
+          expect(found.words.length, `${where}: ${found.words}`).toBeGreaterThan(10);
+          expect(await misplaced(page), where).toEqual([]);
+          if (press < steps - 1) await page.keyboard.press("PageDown");
+        }
+        await expect(ended(page), `${stem} is over`).not.toHaveCount(0);
       }
-      await page.locator("h1", { hasText: demo.title }).waitFor({ state: "attached" });
-      await page.locator(".step").first().waitFor({ state: "attached" });
-      const steps = await page.locator(".step").count();
-      assert.ok(steps <= 12, `${stem}: ${steps} steps`);
-      for (let press = 0; press < steps; press += 1) {
-        await rest(page);
-        const found = await sizes(page);
-        const where = `${stem}, step ${press + 1}`;
-        assert.ok(found.label >= label, `${where}: a label has ${found.label} px`);
-        assert.ok(found.caption >= caption, `${where}: the caption has ${found.caption} px`);
-        assert.ok(found.words.length > 10, `${where}: ${found.words}`);
-        assert.deepEqual(await misplaced(page), [], where);
-        if (press < steps - 1) await page.keyboard.press("PageDown");
-      }
-      assert.ok(await ended(page), `${stem} is over`);
-    }
-    assertClean(problems);
-    await close();
-  });
+    },
+  );
 }
 
-test("after the last moment of a demonstration, the same key leads to the next one", async () => {
-  const { page, problems, close } = await open("?lesson=demos/leader-dies-before-the-ack&present=1", {
-    viewport: { width: 1280, height: 720 },
-    reducedMotion: "reduce",
-  });
-  await page.locator(".step").first().waitFor({ state: "attached" });
+test("after the last moment of a demonstration, the same key leads to the next one", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "demo-leader-dies-before-the-ack.html?present=1");
+  await expect(page.locator(".step").first()).toBeAttached();
   for (let step = await page.locator(".step").count(); step > 1; step -= 1) {
     await rest(page);
     await page.keyboard.press("PageDown");
   }
-  await page.getByTestId("next-lesson").waitFor();
+  await expect(page.getByTestId("next-lesson")).toBeVisible();
   await rest(page);
   // Shown once more, the last moment or the last step is followed by nothing else.
   for (const [back, is] of [
@@ -103,54 +102,54 @@ test("after the last moment of a demonstration, the same key leads to the next o
     ["PageUp", ".step.here:nth-last-of-type(2)"],
   ]) {
     await page.keyboard.press(back);
-    await page.locator(is).first().waitFor({ state: "attached" });
+    await expect(page.locator(is).first()).toBeAttached();
     await page.keyboard.press("PageDown");
-    await page.waitForFunction((is) => !document.querySelector(is), is);
+    await expect(page.locator(is)).toHaveCount(0);
     await rest(page);
-    assert.match(page.url(), /leader-dies/);
+    await expect(page).toHaveURL(/leader-dies/);
   }
   await page.keyboard.press("PageDown");
   await page.waitForURL(/quorum-lost/);
-  assert.equal(await page.locator(".page.present").count(), 1);
+  await expect(page.locator(".page.present")).toHaveCount(1);
   // One press too many is taken back with the other key.
   await started(page);
-  await page.locator(".step").first().waitFor({ state: "attached" });
+  await expect(page.locator(".step").first()).toBeAttached();
   await page.keyboard.press("PageUp");
   await page.waitForURL(/leader-dies/);
   await started(page);
-  await page.getByTestId("next-lesson").waitFor();
-  assertClean(problems);
-  await close();
+  await expect(page.getByTestId("next-lesson")).toBeVisible();
 });
 
-test("in a talk, one key opens the list of faults, and it closes after use", async () => {
-  for (const query of ["?lesson=demos/worker-dies&present=1", "?scene=one-order&present=1"]) {
-    const { page, problems, close } = await open(query, { viewport: { width: 1280, height: 720 } });
+for (const query of ["demo-worker-dies.html?present=1", "scene-one-order.html?present=1"]) {
+  test(`one key opens the list of faults, and it closes after use: ${query}`, async ({ page }) => {
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await page.emulateMedia({ reducedMotion: "no-preference" });
+    await open(page, query);
     const panel = page.locator(".fault-list .popover__panel");
     await page.keyboard.press("f");
     await panel.getByRole("button", { name: /^Kill leader/ }).click();
-    await page.locator(".server.down").waitFor();
-    assert.equal(await panel.isVisible(), false, "it closes after use");
+    await expect(page.locator(".server.down")).toBeVisible();
+    await expect(panel, "it closes after use").toBeHidden();
     // A click on a thing shows what can be done with it.
     await page.locator(".server:not(.down)").first().click();
     const menu = page.getByRole("menu");
-    await menu.getByRole("menuitem", { name: /^Kill n/ }).waitFor();
+    await expect(menu.getByRole("menuitem", { name: /^Kill n/ })).toBeVisible();
+    await drawn(page);
     const { top, bottom } = await menu.evaluate((part) => part.getBoundingClientRect().toJSON());
     const all = await menu.evaluate((part) => part.scrollHeight <= part.clientHeight);
-    assert.ok(top >= 0 && bottom <= 720 && all, `${top} to ${bottom}`);
-    assertClean(problems);
-    await close();
-  }
-});
-
-test("a key for each panel shows it, covering neither caption nor bar, and hides it", async () => {
-  const { page, problems, close } = await open("?lesson=demos/worker-dies&present=1", {
-    viewport: { width: 1280, height: 720 },
-    reducedMotion: "reduce",
+    expect(top).toBeGreaterThanOrEqual(0);
+    expect(bottom).toBeLessThanOrEqual(720);
+    expect(all, "the menu needs no scrolling").toBeTruthy();
   });
-  await page.locator(".step").first().waitFor({ state: "attached" });
+}
+
+test("a key for each panel shows it, covering neither caption nor bar, and hides it", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "demo-worker-dies.html?present=1");
+  await expect(page.locator(".step").first()).toBeAttached();
   await rest(page);
   await page.locator(".server").first().click();
+  await drawn(page);
   await page.keyboard.press("Escape");
   const tab = (name) => page.getByRole("tabpanel", { name });
   const panels = {
@@ -162,19 +161,19 @@ test("a key for each panel shows it, covering neither caption nor bar, and hides
     r: tab("Results"),
   };
   for (const [key, panel] of Object.entries(panels)) {
-    assert.equal(await panel.isVisible(), false, `${panel} is hidden at first`);
+    await expect(panel, `${panel} is hidden at first`).toBeHidden();
     await page.keyboard.press(key);
-    await panel.waitFor();
-    assert.deepEqual(await misplaced(page), [], `with ${panel}`);
+    await expect(panel).toBeVisible();
+    await drawn(page);
+    expect(await misplaced(page), `with ${panel}`).toEqual([]);
     await page.keyboard.press(key);
-    await panel.waitFor({ state: "hidden" });
+    await expect(panel).toBeHidden();
   }
-  assertClean(problems);
-  await close();
 });
 
-test("one key or one button begins a talk anywhere, and ends it", async () => {
-  const { page, problems, close } = await open("?scene=one-order");
+test("one key or one button begins a talk anywhere, and ends it", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   const presents = () => page.locator(".page.present").count();
   /** Does something that fills the screen or leaves it, and waits until the browser has told the page. */
   async function change(act, isFull) {
@@ -184,65 +183,63 @@ test("one key or one button begins a talk anywhere, and ends it", async () => {
     return presents();
   }
   const key = () => page.keyboard.press("p");
-  assert.equal(await change(key, true), 1);
+  expect(await change(key, true)).toBe(1);
   await page.reload();
   await started(page);
-  assert.equal(await presents(), 1, "a reload does not end it");
-  assert.equal(await change(key, true), 1, "the first key only fills the screen again");
-  assert.equal(await change(key, false), 0);
-  assert.equal(await change(() => button(page, "Present").click(), true), 1);
-  assert.equal(await change(() => button(page, /Stop presenting/).click(), false), 0);
-  assertClean(problems);
-  await close();
+  expect(await presents(), "a reload does not end it").toBe(1);
+  expect(await change(key, true), "the first key only fills the screen again").toBe(1);
+  expect(await change(key, false)).toBe(0);
+  expect(await change(() => button(page, "Present").click(), true)).toBe(1);
+  expect(await change(() => button(page, /Stop presenting/).click(), false)).toBe(0);
 });
 
-test("the faults stay in the window, begin with the leader, and close after use", async () => {
-  const viewport = { width: 1280, height: 720 };
-  const { page, problems, close } = await open("?scene=one-order", { viewport });
+test("the faults stay in the window, begin with the leader, and close after use", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   await page.keyboard.press("f");
   const panel = page.locator(".fault-list .popover__panel");
   const first = panel.getByRole("button").first();
-  await first.waitFor();
+  await expect(first).toBeVisible();
+  await drawn(page);
   const { top, bottom, right } = await panel.evaluate((part) => part.getBoundingClientRect().toJSON());
-  assert.ok(top >= 0 && bottom <= 720 && right <= 1280, `${top} to ${bottom}, ${right}`);
-  assert.match(await first.innerText(), /^Kill leader n\d$/);
+  expect(top).toBeGreaterThanOrEqual(0);
+  expect(bottom).toBeLessThanOrEqual(720);
+  expect(right).toBeLessThanOrEqual(1280);
+  await expect(first).toHaveText(/^Kill leader n\d$/, AS_SHOWN);
   await first.click();
-  assert.equal(await panel.isVisible(), false);
-  await page.locator(".server.down").waitFor();
-  assertClean(problems);
-  await close();
+  await expect(panel).toBeHidden();
+  await expect(page.locator(".server.down")).toBeVisible();
 });
 
-test("a link from the beginning plays everything that was done", async () => {
-  const { page, problems, close } = await open("?scene=one-order", { reducedMotion: "reduce" });
+test("a link from the beginning plays everything that was done", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publish(page);
-  await page.locator(".cell.live").first().waitFor();
+  await expect(page.locator(".cell.live").first()).toBeVisible();
   await rest(page);
   await page.getByRole("button", { name: "Share", exact: true }).click();
   const here = await page.getByTestId("share-link").inputValue();
   await page.getByLabel(/^From the beginning/).check();
   const link = await page.getByTestId("share-link").inputValue();
-  await page.goto(here);
+  await Promise.all([page.waitForEvent("load"), page.goto(here)]);
   await started(page);
-  await page.locator(".cell.live").first().waitFor();
+  await expect(page.locator(".cell.live").first()).toBeVisible();
   // A link that is pasted into the same tab replaces what was there.
   await Promise.all([page.waitForEvent("load"), page.goto(link)]);
   await started(page);
-  await page.locator(".server").first().waitFor();
-  assert.equal(await page.locator(".cell.live").count(), 0, "it opens at the beginning");
+  await expect(page.locator(".server").first()).toBeVisible();
+  await expect(page.locator(".cell.live"), "it opens at the beginning").toHaveCount(0);
   for (let press = 0; press < 4 && !(await page.locator(".cell.live").count()); press += 1) {
     await page.keyboard.press("PageDown");
     await rest(page);
   }
-  assert.equal(await page.locator(".cell.live").count(), 1, "a few presses later, the order is stored");
-  assertClean(problems);
-  await close();
+  await expect(page.locator(".cell.live"), "a few presses later, the order is stored").toHaveCount(1);
 });
 
-test("the mode for talks has no accessibility problems", async () => {
-  for (const query of ["?lesson=demos/power-cut&present=1", "?scene=one-order&present=1"]) {
-    const { page, close } = await open(query);
-    assert.deepEqual(await accessibilityFindings(page), [], query);
-    await close();
-  }
-});
+for (const query of ["demo-power-cut.html?present=1", "scene-one-order.html?present=1"]) {
+  test(`the mode for talks has no accessibility problems: ${query}`, async ({ page }) => {
+    await page.emulateMedia({ reducedMotion: "no-preference" });
+    await open(page, query);
+    expect(await accessibilityFindings(page), query).toEqual([]);
+  });
+}

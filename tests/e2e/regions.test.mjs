@@ -1,11 +1,9 @@
 // Regions as people run them: a newcomer grows a world, loses a region and reads the cost, by pointing alone.
 
-import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { accessibilityFindings } from "./support/browser.mjs";
-import { add, button, fault, inspector, openTab, publish, rest, select, stageFor } from "./support/page.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import { add, button, fault, inspector, open, openTab, publish, rest, select } from "./support/page.mjs";
 
-const journey = stageFor({ before, after });
 const REGION = "In which region?";
 const form = (page) => page.getByTestId("form");
 const stream = (name) => `.stage__svg [aria-label^="stream ${name},"]`;
@@ -30,12 +28,15 @@ async function order(page) {
   await rest(page);
 }
 
-journey("a newcomer builds three regions, loses one, keeps taking orders and reads the cost", async (page) => {
+test("a newcomer builds three regions, loses one, keeps taking orders and reads the cost", async ({
+  page,
+}) => {
+  await open(page, "scene-one-order.html");
   for (const regions of [2, 3]) {
     await add(page, "Region");
     await form(page).getByLabel("Servers", { exact: true }).fill("1");
     await submit(page);
-    await page.locator(".cluster").nth(regions - 1).waitFor();
+    await expect(page.locator(".cluster").nth(regions - 1)).toBeVisible();
   }
   await press(page, stream("ORDERS"), "Mirror");
   await submit(page, { [REGION]: "eu-west" });
@@ -43,7 +44,7 @@ journey("a newcomer builds three regions, loses one, keeps taking orders and rea
   await submit(page, { [REGION]: "ap-south" });
   await order(page);
   await select(page, stream("ALL"), "ALL");
-  await inspector(page).getByText("us-east.orders.new").first().waitFor();
+  await expect(inspector(page).getByText("us-east.orders.new").first()).toBeVisible();
 
   // The second order is acknowledged, but not copied.
   await fault(page, "Cut us-east–eu-west");
@@ -53,8 +54,8 @@ journey("a newcomer builds three regions, loses one, keeps taking orders and rea
   await rest(page);
 
   await press(page, stream("ORDERS-COPY"), "Promote");
-  await form(page).getByText("lacks 1 message").waitFor();
-  assert.deepEqual(await accessibilityFindings(page), []);
+  await expect(form(page).getByText("lacks 1 message")).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
   await submit(page);
   await press(page, '[aria-label^="app checkout,"]', "Move to another region");
   await submit(page, { Region: "eu-west" });
@@ -62,9 +63,9 @@ journey("a newcomer builds three regions, loses one, keeps taking orders and rea
 
   const results = await openTab(page, "Results");
   for (const count of ["Acknowledged: 3", "Left behind: 1", "Sequences that differ: 1"]) {
-    await button(results, count).waitFor();
+    await expect(button(results, count)).toBeVisible();
   }
-  assert.doesNotMatch(await results.innerText(), /still down/);
-  await page.locator(".stage__svg").getByText("1 sequence differs from us-east").waitFor();
-  assert.deepEqual(await accessibilityFindings(page), []);
-}, { viewport: { width: 1440, height: 900 }, reducedMotion: "reduce" });
+  await expect(results).not.toHaveText(/still down/, AS_SHOWN);
+  await expect(page.locator(".stage__svg").getByText("1 sequence differs from us-east")).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
+});

@@ -1,16 +1,24 @@
 // The package that docs/embedding.md makes, in scorm-again: a SCORM runtime that is not ours, and that
 // refuses values and calls which the standard does not allow.
 
-import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readFileSync, readdirSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
-import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { accessibilityFindings, launch } from "./support/browser.mjs";
-import { TEMPLATE, atStep, coursePage, example, folderWith, learn, start, visit } from "./support/course.mjs";
-import { DIST, startHost } from "./support/host.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import {
+  atStep,
+  COURSE_WINDOW,
+  coursePage,
+  example,
+  folderWith,
+  learn,
+  start,
+  TEMPLATE,
+} from "./support/course.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { DIST } from "./support/host.mjs";
 import { control, editor } from "./support/program.mjs";
 
 /** `cargo xtask test` names its own program, so that this test need not wait for a compiler. */
@@ -20,7 +28,18 @@ const PLATFORM = coursePage(`
   <script src="/runtime.js"></script>
   <iframe name="sco" title="The lesson" width="700" height="520"></iframe>`);
 
-let folder, platform, browser;
+// In one worker, so that the package is made only once.
+test.describe.configure({ mode: "default" });
+test.use({
+  viewport: COURSE_WINDOW,
+  hasServiceWorker: true,
+  baseURL: async ({ serve }, use) => {
+    const platform = await serve({ dist: folder, prefix: "/", cors: false });
+    await use(platform.url);
+  },
+});
+
+let folder;
 
 /** Runs xtask with these arguments, which make the package `name`.zip, and unpacks that. */
 function pack(name, words) {
@@ -29,7 +48,7 @@ function pack(name, words) {
   execFileSync(process.env.PYTHON ?? "python3", ["-m", "zipfile", "-e", `${name}.zip`, name], options);
 }
 
-before(async () => {
+test.beforeAll(() => {
   folder = folderWith({
     "my-lesson.md": TEMPLATE,
     "runtime.js": readFileSync(RUNTIME),
@@ -37,16 +56,16 @@ before(async () => {
     "favicon.ico": "",
   });
   const [cargo, xtask, ...words] = example("scorm").match(/"[^"]*"|\S+/g);
-  assert.deepEqual([cargo, xtask], ["cargo", "xtask"]);
-  pack("course", words.map((word) => word.replaceAll('"', "")));
-  platform = await startHost({ dist: folder, cors: false });
-  browser = await launch();
+  expect([cargo, xtask]).toEqual(["cargo", "xtask"]);
+  pack(
+    "course",
+    words.map((word) => word.replaceAll('"', "")),
+  );
 });
-after(() => Promise.all([browser?.close(), platform?.stop()]));
 
 /** Opens the platform, and returns what it reads in the manifest. */
 async function enrol(page) {
-  await page.goto(platform.url);
+  await page.goto("./");
   return page.evaluate(async () => {
     const text = await (await fetch("course/imsmanifest.xml")).text();
     const xml = new DOMParser().parseFromString(text, "text/xml");
@@ -62,19 +81,22 @@ async function enrol(page) {
 /** Begins a session with the learner's record so far. Returns the lesson's frame. */
 async function begin(page, { href, course = "course" }, cmi = {}) {
   const loaded = page.waitForEvent("framenavigated", (frame) => frame.url().includes("embed=1"));
-  await page.evaluate(([href, cmi]) => {
-    globalThis.API = new Scorm12API({ logLevel: 4 });
-    API.loadFromJSON({ cmi });
-    API.on("LMSCommit", () => (globalThis.committed = API.renderCMIToJSONObject().cmi));
-    globalThis.committed = undefined;
-    frames.sco.location.replace(href);
-  }, [`${course}/${href}`, cmi]);
+  await page.evaluate(
+    ([href, cmi]) => {
+      globalThis.API = new Scorm12API({ logLevel: 4 });
+      API.loadFromJSON({ cmi });
+      API.on("LMSCommit", () => (globalThis.committed = API.renderCMIToJSONObject().cmi));
+      globalThis.committed = undefined;
+      frames.sco.location.replace(href);
+    },
+    [`${course}/${href}`, cmi],
+  );
   return loaded;
 }
 
 /** Leaves the lesson. Returns the record as it was last committed. */
 async function leave(page) {
-  assert.equal(await page.frame("sco").locator("#notice").textContent(), "", "the runtime refused nothing");
+  await expect(page.frame("sco").locator("#notice"), "the runtime refused nothing").toHaveText("");
   await page.evaluate(() => frames.sco.location.replace("about:blank"));
   await page.waitForFunction(() => API.isTerminated());
   return page.evaluate(() => committed);
@@ -87,88 +109,85 @@ function kept({ suspend_data, core: { lesson_status, lesson_location } }) {
 
 const completed = (page) => page.waitForFunction(() => committed?.core.lesson_status === "completed");
 
-test("the manifest lists the lessons and every file, and none is there without need", () =>
-  visit(browser, [platform], async (page) => {
-    const { title, items, files } = await enrol(page);
-    assert.equal(title, "Queues and streams");
-    assert.deepEqual(items.map((item) => item.title), ["A worker dies before its ack", "My first lesson"]);
-    const packed = readdirSync(join(folder, "course"), { recursive: true })
-      .filter((path) => statSync(join(folder, "course", path)).isFile())
-      .map((path) => path.replaceAll("\\", "/"));
-    assert.deepEqual([...files, "imsmanifest.xml"].sort(), packed.sort());
-    const needless = /service-worker|stills|demo|scene|lesson-[^3]|programs/;
-    assert.deepEqual(packed.filter((path) => needless.test(path)), []);
-  }));
+test("the manifest lists the lessons and every file, and none is there without need", async ({ page }) => {
+  const { title, items, files } = await enrol(page);
+  expect(title).toBe("Queues and streams");
+  expect(items.map((item) => item.title)).toEqual(["A worker dies before its ack", "My first lesson"]);
+  const packed = readdirSync(join(folder, "course"), { recursive: true })
+    .filter((path) => statSync(join(folder, "course", path)).isFile())
+    .map((path) => path.replaceAll("\\", "/"));
+  expect([...files, "imsmanifest.xml"].sort()).toEqual(packed.sort());
+  const needless = /service-worker|stills|demo|scene|lesson-[^3]|programs/;
+  expect(packed.filter((path) => needless.test(path))).toEqual([]);
+});
 
-test("a learner leaves, comes back at the same step, and is scored for both sessions", () =>
-  visit(browser, [platform], async (page) => {
-    const [lesson] = (await enrol(page)).items;
-    let frame = await begin(page, lesson);
-    await start(frame);
-    await learn(frame, { until: "The worker dies" });
-    await frame.getByRole("button", { name: "Next", exact: true }).click();
-    await page.waitForFunction(() => committed.core.lesson_location === "3");
-    const first = await leave(page);
-    assert.deepEqual([first.core.lesson_status, first.core.exit], ["incomplete", "suspend"]);
-    assert.equal(first.core.score.raw, "");
-    assert.notEqual(first.core.session_time, "00:00:00");
-    assert.match(first.suspend_data, /^[!-~]{1,4096}$/);
+test("a learner leaves, comes back at the same step, and is scored for both sessions", async ({ page }) => {
+  const [lesson] = (await enrol(page)).items;
+  let frame = await begin(page, lesson);
+  await start(frame);
+  await learn(frame, { until: "The worker dies" });
+  await frame.getByRole("button", { name: "Next", exact: true }).click();
+  await page.waitForFunction(() => committed.core.lesson_location === "3");
+  const first = await leave(page);
+  expect([first.core.lesson_status, first.core.exit]).toEqual(["incomplete", "suspend"]);
+  expect(first.core.score.raw).toBe("");
+  expect(first.core.session_time).not.toBe("00:00:00");
+  expect(first.suspend_data).toMatch(/^[!-~]{1,4096}$/);
 
-    // Another learner at the same computer begins at the beginning.
-    frame = await begin(page, lesson);
-    await start(frame);
-    await atStep(frame, "A worker takes a task");
-    await leave(page);
+  // Another learner at the same computer begins at the beginning.
+  frame = await begin(page, lesson);
+  await start(frame);
+  await atStep(frame, "A worker takes a task");
+  await leave(page);
 
-    frame = await begin(page, lesson, kept(first));
-    await atStep(frame, "Ten seconds later");
-    await learn(frame);
-    await completed(page);
-    const { core } = await leave(page);
-    // The first choice is right in the first two of three questions.
-    assert.deepEqual([core.score.raw, core.score.min, core.score.max], ["67", "0", "100"]);
-    assert.deepEqual([core.lesson_location, core.exit], ["5", ""]);
-    assert.deepEqual(await page.evaluate(() => navigator.serviceWorker.getRegistrations()), []);
-  }, { serviceWorkers: "allow" }));
+  frame = await begin(page, lesson, kept(first));
+  await atStep(frame, "Ten seconds later");
+  await learn(frame);
+  await completed(page);
+  const { core } = await leave(page);
+  // The first choice is right in the first two of three questions.
+  expect([core.score.raw, core.score.min, core.score.max]).toEqual(["67", "0", "100"]);
+  expect([core.lesson_location, core.exit]).toEqual(["5", ""]);
+  expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
+});
 
-test("an author's lesson keeps its step when its state no longer fits, and stays completed", () =>
-  visit(browser, [platform], async (page) => {
-    const [, lesson] = (await enrol(page)).items;
-    const old = { suspend_data: "of-another-version", core: { lesson_location: "2" } };
-    let frame = await begin(page, lesson, old);
-    await atStep(frame, "A server dies");
-    await learn(frame, { choice: 2 });
-    await completed(page);
-    const done = await leave(page);
-    assert.equal(done.core.score.raw, "100");
+test("an author's lesson keeps its step when its state no longer fits, and stays completed", async ({
+  page,
+}) => {
+  const [, lesson] = (await enrol(page)).items;
+  const old = { suspend_data: "of-another-version", core: { lesson_location: "2" } };
+  let frame = await begin(page, lesson, old);
+  await atStep(frame, "A server dies");
+  await learn(frame, { choice: 2 });
+  await completed(page);
+  const done = await leave(page);
+  expect(done.core.score.raw).toBe("100");
 
-    frame = await begin(page, lesson, kept(done));
-    await frame.getByText("No order was lost").waitFor();
-    assert.equal((await leave(page)).core.lesson_status, "completed");
+  frame = await begin(page, lesson, kept(done));
+  await expect(frame.getByText("No order was lost")).toBeVisible();
+  expect((await leave(page)).core.lesson_status).toBe("completed");
 
-    frame = await begin(page, lesson, { core: { lesson_mode: "browse" } });
-    await frame.getByRole("heading", { name: "My first lesson" }).waitFor();
-    await frame.waitForLoadState();
-    assert.equal(await leave(page), undefined, "a preview records nothing");
-  }));
+  frame = await begin(page, lesson, { core: { lesson_mode: "browse" } });
+  await expect(frame.getByRole("heading", { name: "My first lesson" })).toBeVisible();
+  await frame.waitForLoadState();
+  expect(await leave(page), "a preview records nothing").toBe(undefined);
+});
 
-test("a lesson with a program brings Python, and runs it", () =>
-  visit(browser, [platform], async (page) => {
-    pack("repair", ["scorm", "24-repair-a-counter", "--output", "repair.zip"]);
-    await page.goto(platform.url);
-    const lesson = { course: "repair", href: "launch-1.html" };
-    const frame = await begin(page, lesson, { core: { lesson_location: "3" } });
-    await editor(frame).getByText("print the ticket").waitFor();
-    await control(frame, "Run").click();
-    await frame.getByTestId("test-result").getByText("The two sellers sell 20 tickets").waitFor();
-  }));
+test("a lesson with a program brings Python, and runs it", async ({ page }) => {
+  pack("repair", ["scorm", "24-repair-a-counter", "--output", "repair.zip"]);
+  await page.goto("./");
+  const lesson = { course: "repair", href: "launch-1.html" };
+  const frame = await begin(page, lesson, { core: { lesson_location: "3" } });
+  await expect(editor(frame).getByText("print the ticket")).toBeVisible();
+  await control(frame, "Run").click();
+  await expect(frame.getByTestId("test-result").getByText("The two sellers sell 20 tickets")).toBeVisible();
+});
 
-test("without a platform, the lesson plays and says that nothing is saved", () =>
-  visit(browser, [platform], async (page) => {
-    await page.goto(`${platform.url}course/launch-2.html`);
-    await page.getByRole("alert").getByText("your progress is not saved").waitFor();
-    assert.deepEqual(await accessibilityFindings(page), []);
-    const frame = page.frames()[1];
-    await start(frame);
-    await atStep(frame, "Store an order");
-  }));
+test("without a platform, the lesson plays and says that nothing is saved", async ({ page }) => {
+  await page.goto(`course/launch-2.html`);
+  await expect(page.getByRole("alert").getByText("your progress is not saved")).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
+  const frame = page.frames()[1];
+  await start(frame);
+  await atStep(frame, "Store an order");
+});

@@ -4,10 +4,11 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
-import { launch, newPage, started } from "./support/browser.mjs";
-import { button, caption, drawn, fault, hopBack, publishAndRest, rest } from "./support/page.mjs";
+import { button, caption, fault, hopBack, publishAndRest, rest } from "./support/page.mjs";
 import { control, ends, printed } from "./support/program.mjs";
+import { drawn, PATIENCE, started } from "./support/wait.mjs";
 
 const FOLDER = process.argv[2] ?? fileURLToPath(new URL("../../docs", import.meta.url));
 /** The README should load quickly. */
@@ -20,15 +21,17 @@ async function save(page, name) {
   await drawn(page);
   await page.screenshot({ path });
   const { size } = await stat(path);
-  console.log(`${path}: ${Math.round(size / 1000)} kB; ${await caption(page)}`);
+  console.log(`${path}: ${Math.round(size / 1000)} kB; ${await caption(page).innerText()}`);
   if (size > MOST_BYTES) throw new Error(`more than ${MOST_BYTES} bytes`);
 }
 
 const host = await startHost();
 const browser = await launch();
 try {
-  const { page } = await newPage(browser, host.origin);
-  await page.goto(`${host.url}?scene=one-order&motion=reduce&theme=dark`);
+  const page = await browser.newPage(SURROUNDINGS);
+  page.setDefaultTimeout(PATIENCE);
+  await page.addInitScript(hideServiceWorkers);
+  await page.goto(`${host.url}scene-one-order.html?motion=reduce&theme=dark`);
   await started(page);
   for (let n = 0; n < 3; n += 1) await publishAndRest(page);
   await fault(page, /^Kill leader/);

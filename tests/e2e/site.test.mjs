@@ -1,83 +1,64 @@
 // The static pages: what they show without the engine, what stays when it starts, paper, and slides.
 
-import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { after, before, test } from "node:test";
-import { startHost } from "./support/host.mjs";
-import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { visit } from "./support/page.mjs";
+import { drawn, started } from "./support/wait.mjs";
 
 const LESSON = "lesson-3-a-worker-dies.html";
 
-let host;
-let browser;
+test.describe(() => {
+  test.use({ javaScriptEnabled: false });
 
-before(async () => {
-  host = await startHost({ prefix: "/some/path/" });
-  browser = await launch();
+  test("without scripts, the start page leads to a lesson's text, picture and preview", async ({ page }) => {
+    await page.goto("./");
+    await page.getByRole("link", { name: /^3\. A worker dies/ }).click();
+    await expect(page.getByRole("heading", { name: "The worker dies" })).toBeVisible();
+    await expect(page.getByRole("img", { name: /TASKS/ })).toHaveCount(1);
+    const preview = await page.locator('[property="og:image"]').getAttribute("content");
+    const png = await (await page.request.get(preview.match(/stills\/.*/)[0])).body();
+    expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);
+  });
 });
 
-after(async () => {
-  await browser?.close();
-  await host?.stop();
-});
-
-const open = (options = {}) => newPage(browser, host.origin, { reducedMotion: "reduce", ...options });
-
-test("without scripts, the start page leads to a lesson's text, picture and preview", async () => {
-  const { page, close } = await open({ javaScriptEnabled: false });
-  await page.goto(host.url);
-  await page.getByRole("link", { name: /^3\. A worker dies/ }).click();
-  await page.getByRole("heading", { name: "The worker dies" }).waitFor();
-  assert.equal(await page.getByRole("img", { name: /TASKS/ }).count(), 1);
-  const preview = await page.locator('[property="og:image"]').getAttribute("content");
-  const png = await (await page.request.get(host.url + preview.match(/stills\/.*/))).body();
-  assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [1200, 630]);
-  await close();
-});
-
-test("the start page stays in its place, and gets the learner's progress", async () => {
-  const { page, problems, close } = await open();
+test("the start page stays in its place, and gets the learner's progress", async ({ page }) => {
   const progress = JSON.stringify({ lessons: { 1: "done" } });
   await page.addInitScript((text) => localStorage.setItem("windtunnel.progress", text), progress);
   let release;
   const released = new Promise((resolve) => (release = resolve));
   await page.route("**/*.wasm", (route) => released.then(() => route.continue()));
-  await page.goto(host.url, { waitUntil: "domcontentloaded" });
+  await page.goto("./", { waitUntil: "domcontentloaded" });
   await page.waitForFunction(() => document.styleSheets.length > 0);
   const places = () => {
     const parts = page.locator(".start__nav, #hero-title, #hero-scene, #hero-play, #lessons .card");
     return parts.evaluateAll((all) => all.map((part) => part.getBoundingClientRect().toJSON()));
   };
+  await drawn(page);
   const still = await places();
   await page.locator("#theme").focus();
   release();
   await started(page);
-  assert.deepEqual(await places(), still);
-  assert.equal(await page.evaluate(() => document.activeElement.id), "theme");
-  await page.getByRole("link", { name: /^1\. .*✓ done/ }).waitFor();
-  assert.deepEqual(await accessibilityFindings(page), []);
+  expect(await places()).toEqual(still);
+  await expect(page.locator("#theme")).toBeFocused();
+  await expect(page.getByRole("link", { name: /^1\. .*✓ done/ })).toBeVisible();
+  expect(await accessibilityFindings(page)).toEqual([]);
   const next = page.getByRole("link", { name: "Go on: 2. Work queue" });
-  assert.equal(await next.getAttribute("href"), "lesson-2-work-queue.html");
+  await expect(next).toHaveAttribute("href", "lesson-2-work-queue.html");
   await page.getByRole("button", { name: "Clear my progress" }).click();
-  await page.getByRole("link", { name: "Start: everything is a stream" }).waitFor();
-  assertClean(problems);
-  await close();
+  await expect(page.getByRole("link", { name: "Start: everything is a stream" })).toBeVisible();
 });
 
-test("a running lesson prints all its steps, and goes on afterwards", async () => {
-  const { page, problems, close } = await open();
-  await page.goto(host.url + LESSON);
-  await started(page);
+test("a running lesson prints all its steps, and goes on afterwards", async ({ page }) => {
+  await visit(page, LESSON);
   const [ending, play] = [page.getByText("What you have learnt"), page.getByTestId("play")];
-  assert.equal(await ending.count(), 0);
+  await expect(ending).toHaveCount(0);
   await page.emulateMedia({ media: "print" });
   await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
-  assert.deepEqual([await ending.isVisible(), await play.isVisible()], [true, false]);
+  expect([await ending.isVisible(), await play.isVisible()]).toEqual([true, false]);
   await page.evaluate(() => dispatchEvent(new Event("afterprint")));
   await page.emulateMedia({ media: "screen" });
-  assert.deepEqual([await ending.isVisible(), await play.isVisible()], [false, true]);
-  assertClean(problems);
-  await close();
+  expect([await ending.isVisible(), await play.isVisible()]).toEqual([false, true]);
 });
 
 /** Returns how each visible shape below an element is painted, by its kind and place. Runs in the page. */
@@ -107,26 +88,21 @@ function paints(root) {
   return all;
 }
 
-test("the saved stage looks like the live one, without the page's styles", async () => {
-  const { page, problems, close } = await open({ colorScheme: "dark" });
+test("the saved stage looks like the live one, without the page's styles", async ({ page, browser }) => {
+  await page.emulateMedia({ colorScheme: "dark" });
   for (const scene of ["whole-picture", "config-bucket"]) {
-    await page.goto(`${host.url}scene-${scene}.html`);
-    await started(page);
+    await visit(page, `scene-${scene}.html`);
     const live = await page.locator(".stage__svg").evaluate(paints);
-    assert.ok(Object.keys(live).length > 30);
+    expect(Object.keys(live).length).toBeGreaterThan(30);
     await page.getByLabel("More", { exact: true }).click();
     const download = page.waitForEvent("download");
     await page.getByRole("button", { name: "Save the stage as SVG" }).click();
     const body = await readFile(await (await download).path());
     const slide = await browser.newPage();
     await slide.route("**/*", (route) => route.fulfill({ body, contentType: "image/svg+xml" }));
-    await slide.goto(`${host.url}slide.svg`);
+    await slide.goto(`slide.svg`);
     const saved = await slide.evaluate(`(${paints})(document)`);
-    for (const shape in { ...live, ...saved }) {
-      assert.deepEqual(saved[shape], live[shape], `${scene}: ${shape}`);
-    }
+    expect(saved, scene).toEqual(live);
     await slide.close();
   }
-  assertClean(problems);
-  await close();
 });

@@ -1,74 +1,48 @@
 // The start page as somebody meets it who comes without a link: a scene that is alive, and the ways on.
 
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, before, test } from "node:test";
-import { startHost } from "./support/host.mjs";
-import { assertClean, launch, newPage, started } from "./support/browser.mjs";
-import { caption } from "./support/page.mjs";
-import { appears } from "./support/wait.mjs";
+import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
+import { caption, visit } from "./support/page.mjs";
+import { appears, drawn, started } from "./support/wait.mjs";
 
-const FRAMED = "/course.html";
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
 
-let host;
-let browser;
+test.use({ reducedMotion: "no-preference" });
 
-before(async () => {
-  const course = `<!doctype html><html lang="en"><title>A course</title><link rel="icon" href="data:,">
-    <iframe name="ours" title="Windtunnel" width="820" height="560" src="/"></iframe></html>`;
-  host = await startHost({ pages: { [FRAMED]: course } });
-  browser = await launch();
-});
-
-after(async () => {
-  await browser?.close();
-  await host?.stop();
-});
-
-async function open(query = "", options = {}) {
-  const opened = await newPage(browser, host.origin, options);
-  await opened.page.goto(host.url + query);
-  await started(opened.page);
-  return opened;
-}
-
-test("the header fits at every width, and leads to writing a lesson", async () => {
-  const { page, close } = await open();
+test("the header fits at every width, and leads to writing a lesson", async ({ page }) => {
+  await visit(page, "./");
   for (const width of [360, 700, 701, 960, 961]) {
     await page.setViewportSize({ width, height: 720 });
-    assert.equal(await page.locator(".header").evaluate((header) => header.scrollWidth), width);
+    await drawn(page);
+    expect(await page.locator(".header").evaluate((header) => header.scrollWidth)).toBe(width);
   }
   await page.getByRole("navigation").getByRole("link", { name: "Write a lesson" }).click();
-  await page.getByRole("heading", { name: "Write a lesson" }).waitFor();
-  await close();
+  await expect(page.getByRole("heading", { name: "Write a lesson" })).toBeVisible();
 });
 
-test("an order is published on the start page, and seen on its way", async () => {
-  const { page, problems, close } = await open();
-  await page.getByRole("heading", { name: "See JetStream flow." }).waitFor();
+test("an order is published on the start page, and seen on its way", async ({ page }) => {
+  await visit(page, "./");
+  await expect(page.getByRole("heading", { name: "See JetStream flow." })).toBeVisible();
   for (const name of ["us-east", "ORDERS", "checkout", "audit"]) {
-    assert.ok(await page.locator(".stage__svg text", { hasText: name }).first().isVisible(), name);
+    await expect(page.locator(".stage__svg text", { hasText: name }).first(), name).toBeVisible();
   }
-  assert.match(await caption(page), /at rest/);
+  await expect(caption(page)).toHaveText(/at rest/, AS_SHOWN);
   const publish = () => page.getByRole("button", { name: "Publish an order, and watch it" }).click();
   await appears(page, 'body:has(.packet) #hero-play[aria-label="Pause"]', publish);
-  await page.locator(".cell.live").waitFor();
-  await page.getByRole("button", { name: "Publish an order, and watch it" }).waitFor();
-  assert.equal(await page.locator(".cell.live").count(), 1);
-  assertClean(problems);
-  await close();
+  await expect(page.locator(".cell.live")).toBeVisible();
+  await expect(page.getByRole("button", { name: "Publish an order, and watch it" })).toBeVisible();
+  await expect(page.locator(".cell.live")).toHaveCount(1);
 });
 
-test("lessons and scenes are a key away, and the name leads back", async () => {
-  const { page, problems, close } = await open();
+test("lessons and scenes are a key away, and the name leads back", async ({ page }) => {
+  await visit(page, "./");
   // Leaving a page whose engine is under way would make it report an error.
   const arrive = (address) => page.waitForURL(address).then(() => started(page));
-  await page.locator(".card").nth(LESSONS.length).waitFor();
-  assert.equal(await page.locator("#lessons .card").count(), LESSONS.length);
-  assert.equal(await page.locator("#scenes .card").count(), 10);
+  await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
+  await expect(page.locator("#lessons .card")).toHaveCount(LESSONS.length);
+  await expect(page.locator("#scenes .card")).toHaveCount(10);
   const about = await page.locator("#lessons h3").allTextContents();
-  assert.deepEqual(about.slice(0, 3), ["Streams and work queues", "Key-value buckets", "Object stores"]);
+  expect(about.slice(0, 3)).toEqual(["Streams and work queues", "Key-value buckets", "Object stores"]);
   await page.getByRole("link", { name: "Lessons", exact: true }).focus();
   for (let n = 0; n < 60; n += 1) {
     if (await page.evaluate(() => document.activeElement.matches('.card[href*="2-work-queue"]'))) break;
@@ -76,46 +50,50 @@ test("lessons and scenes are a key away, and the name leads back", async () => {
   }
   await page.keyboard.press("Enter");
   await arrive(/lesson-2-work-queue/);
-  await page.getByRole("heading", { name: LESSONS[1].title, exact: true }).waitFor();
+  await expect(page.getByRole("heading", { name: LESSONS[1].title, exact: true })).toBeVisible();
   await page.locator("a.brand").click();
   await arrive(/\/(index\.html)?(#.*)?$/);
-  await page.locator(".card").nth(LESSONS.length).waitFor();
+  await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
   await page.getByRole("link", { name: /^A work queue/ }).click();
   await arrive(/scene-work-queue/);
-  await page.locator(".tape", { hasText: "TASKS" }).waitFor();
-  assert.match(page.url(), /\/scene-work-queue\.html$/);
+  await expect(page.locator(".tape", { hasText: "TASKS" })).toBeVisible();
+  await expect(page).toHaveURL(/\/scene-work-queue\.html$/);
   await page.goBack();
   await started(page);
-  await page.locator(".card").nth(LESSONS.length).waitFor();
+  await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
   await page.getByRole("link", { name: "Open the sandbox" }).click();
   await arrive(/scene-one-order/);
-  await page.getByTestId("first-step").waitFor();
-  assert.match(page.url(), /\/scene-one-order\.html$/);
-  assert.equal(await page.locator("h1").last().textContent(), "One order, made visible");
-  assertClean(problems);
-  await close();
+  await expect(page.getByTestId("first-step")).toBeVisible();
+  await expect(page).toHaveURL(/\/scene-one-order\.html$/);
+  await expect(page.locator("h1").last()).toHaveText("One order, made visible");
 });
 
-test("whoever comes with a link, or in a frame, comes to what it leads to", async () => {
-  const embed = "?embed=1&start=auto";
-  const queries = [embed, "?lesson=2-work-queue", "?scene=one-order", "#s=99.AAAA", "?s=99.AAAA"];
-  for (const query of queries) {
-    const { page, close } = await open(query);
-    await page.getByTestId("play").waitFor();
-    assert.equal(await page.locator(".start").count(), 0, query);
-    await close();
-  }
-  const { page, problems, close } = await newPage(browser, host.origin);
-  await page.goto(host.origin + FRAMED);
-  await page.frameLocator("iframe").getByTestId("play").waitFor();
-  assertClean(problems);
-  await close();
+for (const address of ["?embed=1&start=auto", "#s=99.AAAA", "?s=99.AAAA"]) {
+  test(`whoever comes with the link ${address} comes to a scene`, async ({ page }) => {
+    await visit(page, address);
+    await expect(page.getByTestId("play")).toBeVisible();
+    await expect(page.locator(".start")).toHaveCount(0);
+  });
+}
+
+test("whoever comes in a frame comes to a scene", async ({ page, serve }) => {
+  const course = `<!doctype html><html lang="en"><title>A course</title><link rel="icon" href="data:,">
+    <iframe name="ours" title="Windtunnel" width="820" height="560" src="/"></iframe></html>`;
+  const host = await serve({ prefix: "/", pages: { "/course.html": course } });
+  await page.goto(`${host.origin}/course.html`);
+  await expect(page.frameLocator("iframe").getByTestId("play")).toBeVisible();
 });
 
-test("the start page fits every screen", async () => {
-  for (const [width, height] of [[1440, 900], [820, 560], [390, 844], [320, 568]]) {
-    const { page, problems, close } = await open("", { viewport: { width, height } });
-    await page.locator(".card").nth(LESSONS.length).waitFor();
+for (const [width, height] of [
+  [1440, 900],
+  [820, 560],
+  [390, 844],
+  [320, 568],
+]) {
+  test(`the start page fits ${width}x${height}`, fullUnless(width === 320), async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await visit(page, "./");
+    await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
     const wider = await page.evaluate(() => {
       const start = document.querySelector(".start");
       return [...start.querySelectorAll("main *")]
@@ -123,8 +101,6 @@ test("the start page fits every screen", async () => {
         .filter((part) => part.getBoundingClientRect().right > start.clientWidth + 1)
         .map((part) => part.className || part.tagName);
     });
-    assert.deepEqual(wider, [], `${width} px`);
-    assertClean(problems);
-    await close();
-  }
-});
+    expect(wider, `${width} px`).toEqual([]);
+  });
+}

@@ -1,67 +1,88 @@
 // Going through time: steps, whole operations, branches, pace.
 
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, before } from "node:test";
 import { inflateRawSync } from "node:zlib";
+import { expect, test } from "./support/fixtures.mjs";
 import {
-  button, caption, cells, clock, details, enter, hopBack, hopForward, openMenu, openTab, playback,
-  publishAndFollow, publishAndRest, rest, seconds, stageFor, status, timeline, toBeginning, toEnd, undo,
+  button,
+  caption,
+  cells,
+  clock,
+  details,
+  enter,
+  hopBack,
+  hopForward,
+  open,
+  openMenu,
+  openTab,
+  playback,
+  publishAndFollow,
+  publishAndRest,
+  rest,
+  seconds,
+  status,
+  timeline,
+  toBeginning,
+  toEnd,
+  undo,
 } from "./support/page.mjs";
-
-const journey = stageFor({ before, after });
-const still = { reducedMotion: "reduce" };
 
 // `tests/determinism.rs` plays this run natively: a leader crashes, another is cut off, orders are published.
 const LINK = readFileSync(new URL("../determinism.link", import.meta.url), "utf8").trim();
 
-journey("a world in a browser is the same as natively, going straight or back and forth", async (page) => {
+test("a world in a browser is the same as natively, going straight or back and forth", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, `#s=${LINK}`);
   const { d: digest } = JSON.parse(inflateRawSync(Buffer.from(LINK.split(".")[1], "base64url")));
   const expected = digest.slice(0, 8);
   await rest(page);
-  assert.equal((await status(page)).checksum, expected);
+  expect((await status(page)).checksum).toBe(expected);
   await toBeginning(page);
-  assert.notEqual((await status(page)).checksum, expected);
+  expect((await status(page)).checksum).not.toBe(expected);
   await toEnd(page);
-  assert.equal((await status(page)).checksum, expected);
+  expect((await status(page)).checksum).toBe(expected);
   // The page itself compares the whole digest when it opens a link.
-  assert.equal(await page.getByText("made with another version").count(), 0);
-}, { query: `#s=${LINK}` });
+  await expect(page.getByText("made with another version")).toHaveCount(0);
+});
 
-journey("one step over an operation goes to its end, and steps back undo it one by one", async (page) => {
+test("one step over an operation goes to its end, and steps back undo it one by one", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndFollow(page);
   await playback(page, "the next request is answered");
-  assert.match(await details(page), /checkout gets the ack/);
+  expect(await details(page)).toMatch(/checkout gets the ack/);
   const end = await status(page);
   const said = [];
   while (said.length < 40 && (await timeline(page).inputValue()) !== "0") {
     said.push(await details(page));
     await hopBack(page);
   }
-  assert.ok(said.length >= 8 && said.length < 40, said.join("\n"));
-  assert.equal(await cells(page), 0);
-  assert.equal(await timeline(page).getAttribute("aria-valuetext"), "The beginning");
+  expect(said.length, said.join("\n")).toBeGreaterThanOrEqual(8);
+  expect(said.length, said.join("\n")).toBeLessThan(40);
+  await expect(cells(page)).toHaveCount(0);
+  await expect(timeline(page)).toHaveAttribute("aria-valuetext", "The beginning");
   for (const expected of said.reverse()) {
     await hopForward(page);
-    assert.equal(await details(page), expected);
+    expect(await details(page)).toBe(expected);
   }
-  assert.deepEqual(await status(page), end);
-  assert.equal(await cells(page), 1);
-}, still);
+  expect(await status(page)).toEqual(end);
+  await expect(cells(page)).toHaveCount(1);
+});
 
-journey("a click on the diagram goes to that moment", async (page) => {
+test("a click on the diagram goes to that moment", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   const end = await status(page);
   await openTab(page, "Sequence");
   await page.locator(".diagram__touch").first().click();
-  assert.ok((await status(page)).events < end.events);
+  expect((await status(page)).events).toBeLessThan(end.events);
   const later = await page.locator(".diagram__arrow.future").count();
-  assert.ok(later > 0, "what comes later is known, and faint");
+  expect(later, "what comes later is known, and faint").toBeGreaterThan(0);
   await toEnd(page);
-  assert.deepEqual(await status(page), end);
-}, still);
+  expect(await status(page)).toEqual(end);
+});
 
-journey("every future stays in the list of runs, and undo goes back", async (page) => {
+test("every future stays in the list of runs, and undo goes back", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await publishAndRest(page);
   for (const subject of ["orders.paid", "orders.shipped"]) {
@@ -70,46 +91,43 @@ journey("every future stays in the list of runs, and undo goes back", async (pag
   }
   const menu = await openMenu(page, "Playback");
   const runs = menu.getByRole("button", { name: /^(The first run|Instead)/ });
-  await runs.first().waitFor();
+  await expect(runs.first()).toBeVisible();
   const names = (await runs.allInnerTexts()).join("\n");
-  assert.match(names, /^The first run\nInstead.*orders\.paid.*\nInstead.*orders\.shipped.*$/);
-  assert.equal(await runs.last().getAttribute("aria-current"), "true");
+  expect(names).toMatch(/^The first run\nInstead.*orders\.paid.*\nInstead.*orders\.shipped.*$/);
+  await expect(runs.last()).toHaveAttribute("aria-current", "true");
   await runs.first().click();
   await toEnd(page);
-  assert.equal(await cells(page), 2);
+  await expect(cells(page)).toHaveCount(2);
   await openMenu(page, "Playback");
-  assert.equal(await runs.first().getAttribute("aria-current"), "true");
+  await expect(runs.first()).toHaveAttribute("aria-current", "true");
   await page.keyboard.press("Escape");
-  assert.ok(await menu.isHidden(), "Escape closes the list");
-  const moment = async () => [await clock(page), await status(page), await cells(page)];
+  await expect(menu, "Escape closes the list").toBeHidden();
+  const moment = async () => [await clock(page).innerText(), await status(page), await cells(page).count()];
   const here = await moment();
   await publishAndRest(page);
-  assert.notDeepEqual(await moment(), here);
+  expect(await moment()).not.toEqual(here);
   await undo(page);
-  assert.deepEqual(await moment(), here);
-}, still);
+  expect(await moment()).toEqual(here);
+});
 
-journey("the pace can be that of a clock", async (page) => {
+test("the pace can be that of a clock", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "scene-one-order.html");
   const before = await seconds(page);
   await page.getByTestId("pace").selectOption("clock-1");
   await page.getByTestId("play").click();
-  await page.waitForFunction(
-    (limit) => {
-      const text = document.querySelector('[data-testid="clock"]').textContent.match(/(\d+):(\d+)/);
-      return Number(text[1]) * 60 + Number(text[2]) > limit;
-    },
-    before + 1,
-  );
+  await expect.poll(async () => Math.floor(await seconds(page))).toBeGreaterThan(before + 1);
   await button(page, "Pause").click();
   await rest(page);
 });
 
-journey("scrubbing by keyboard says where one is", async (page) => {
+test("scrubbing by keyboard says where one is", async ({ page }) => {
+  await open(page, "scene-one-order.html");
   await publishAndRest(page);
-  const result = await caption(page);
+  const result = await caption(page).innerText();
   await toBeginning(page);
-  assert.equal(await timeline(page).getAttribute("aria-valuetext"), "The beginning");
+  await expect(timeline(page)).toHaveAttribute("aria-valuetext", "The beginning");
   await toEnd(page);
-  assert.equal(await timeline(page).getAttribute("aria-valuetext"), result);
-  assert.equal(await timeline(page).inputValue(), "1000");
-}, still);
+  await expect(timeline(page)).toHaveAttribute("aria-valuetext", result);
+  await expect(timeline(page)).toHaveValue("1000");
+});

@@ -1,72 +1,54 @@
 // What if…: from a demonstration to two runs side by side, the switch, the link, and other seeds.
 
-import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { accessibilityFindings, assertClean, launch, newPage, started } from "./support/browser.mjs";
-import { startHost } from "./support/host.mjs";
-
-let host;
-let browser;
-
-before(async () => {
-  host = await startHost();
-  browser = await launch();
-});
-
-after(async () => {
-  await browser?.close();
-  await host?.stop();
-});
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import { visit } from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
-const shown = (page, name) => page.getByRole("button", { name, pressed: true }).waitFor();
+const shown = (page, name) => expect(page.getByRole("button", { name, pressed: true })).toBeVisible();
 
-async function openMenu(demo) {
-  const opened = await newPage(browser, host.origin, { reducedMotion: "reduce" });
-  await opened.page.goto(`${host.url}?lesson=demos/${demo}`);
-  await started(opened.page);
-  await opened.page.locator(".workspace:not(.loading)").waitFor();
-  await opened.page.getByText("What if…", { exact: true }).click();
-  return opened;
+async function openWhatIf(page, demo) {
+  await visit(page, `demo-${demo}.html`);
+  await expect(page.locator(".workspace:not(.loading)")).toBeVisible();
+  await page.getByText("What if…", { exact: true }).click();
 }
 
-test("two clicks compare a demonstration with R1; a key switches, and a reload keeps the pair", async () => {
-  const { page, problems, close } = await openMenu("leader-dies-before-the-ack");
-  await button(page, "R1").waitFor();
-  assert.deepEqual(await accessibilityFindings(page), [], "the menu");
+test("two clicks compare a demonstration with R1; a key switches, and a reload keeps the pair", async ({
+  page,
+}) => {
+  await openWhatIf(page, "leader-dies-before-the-ack");
+  await expect(button(page, "R1")).toBeVisible();
+  expect(await accessibilityFindings(page), "the menu").toEqual([]);
   await button(page, "R1").click();
   await shown(page, "with R1");
-  assert.match(await page.getByTestId("difference").innerText(), /only on unreachable servers/);
-  await page.getByTestId("caption").getByText("only on unreachable servers").waitFor();
-  await button(page, "Longest outage, with R1: still down").waitFor();
-  assert.deepEqual(await accessibilityFindings(page), [], "the pair");
+  await expect(page.getByTestId("difference")).toHaveText(/only on unreachable servers/, AS_SHOWN);
+  await expect(page.getByTestId("caption").getByText("only on unreachable servers")).toBeVisible();
+  await expect(button(page, "Longest outage, with R1: still down")).toBeVisible();
+  expect(await accessibilityFindings(page), "the pair").toEqual([]);
   await page.keyboard.press("w");
   await shown(page, "original");
   await page.reload();
   await started(page);
   await shown(page, "original");
   await button(page, "End comparison").click();
-  await page.getByText("is about to publish an order").first().waitFor();
-  assertClean(problems);
-  await close();
+  await expect(page.getByText("is about to publish an order").first()).toBeVisible();
 });
 
-test("a wrong value says what would be right, and seeds can be stopped and opened", async () => {
-  const { page, problems, close } = await openMenu("power-cut");
+test("a wrong value says what would be right, and seeds can be stopped and opened", async ({ page }) => {
+  await openWhatIf(page, "power-cut");
   const field = page.getByRole("textbox", { name: "Latency: another value" });
   await field.fill("soon");
   await field.press("Enter");
-  await page.getByRole("alert").filter({ hasText: "such as 250 ms" }).waitFor();
+  await expect(page.getByRole("alert").filter({ hasText: "such as 250 ms" })).toBeVisible();
   // In one go, because the last run may end between a look and a click.
   const stopped = page.waitForFunction(() => {
-    if (!/An acknowledged message was lost in \d+ of \d+ runs/.test(document.body.innerText)) return false;
+    if (!/An acknowledged message was lost in \d+ of \d+ runs/.test(document.body.textContent)) return false;
     document.querySelector(".what-if-summary__work button").click();
     return true;
   });
   await Promise.all([stopped, button(page, "Try 100 seeds").click()]);
-  await button(page, "Stop").waitFor({ state: "detached" });
+  await expect(button(page, "Stop")).toHaveCount(0);
   await button(page, "Show one").first().click();
   await shown(page, "with seed 43");
-  assertClean(problems);
-  await close();
 });

@@ -3,10 +3,9 @@
 // tests/clients/python/snippets.py runs them on the real server. Here as there, fixtures.py makes what each
 // sample expects to find.
 
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { after, before, test } from "node:test";
+import { expect, test } from "@playwright/test";
 import { openSandbox } from "./support/chromium.mjs";
 import { Scene } from "./support/scene.mjs";
 
@@ -43,35 +42,35 @@ const programs = {};
 
 async function runToEnd(language, code) {
   const { done, error, stderr } = await scene.run(programs[language], code);
-  assert.ifError(error?.text);
+  expect(error?.text).toBeUndefined();
   // An error in a callback or a task is only printed.
-  assert.equal(stderr, "");
-  assert.ok(done, "it ends");
+  expect(stderr).toBe("");
+  expect(done, "it ends").toBeTruthy();
 }
 
 /** Runs a sample that waits for messages. A subscriber gets one. */
 async function runAndStop(language, code) {
   const program = programs[language];
-  assert.equal((await scene.run(program, code, 1000)).done, false);
+  expect((await scene.run(program, code, 1000)).done).toBe(false);
   const subject = code.match(/subscribe\(\s*"(.*?)"/)?.[1].replace(/[*>]/g, "x");
   if (subject) await runToEnd("python", `await nc.publish("${subject}", b"something new")`);
   const { stdout, stderr, fragments } = await scene.look(program);
-  assert.ifError(fragments.at(-1).error?.text);
-  assert.equal(stderr, "");
-  if (subject) assert.match(stdout, /something new/);
+  expect(fragments.at(-1).error?.text).toBeUndefined();
+  expect(stderr).toBe("");
+  if (subject) expect(stdout).toMatch(/something new/);
   // It may have wanted only one message.
   if (!fragments.at(-1).done) await scene.command({ do: "stop", program });
 }
 
-before(async () => {
-  sandbox = await openSandbox();
+test.beforeAll(async ({ browser }) => {
+  sandbox = await openSandbox(browser);
   scene = new Scene("empty", sandbox.startWorker);
   const text = readFileSync(new URL("../clients/python/fixtures.py", import.meta.url), "utf8");
   await scene.command({ do: "file", name: "fixtures.py", text });
   for (const language of Object.keys(LANGUAGES)) programs[language] = await scene.start(language);
   await runToEnd("python", "import fixtures\nawait nc.subscribe('svc.>', cb=fixtures.answer)");
 });
-after(() => Promise.resolve(scene?.close()).finally(sandbox?.close));
+test.afterAll(() => Promise.resolve(scene?.close()).finally(sandbox?.close));
 
 for (const [title, sample] of samples) {
   for (const [language, { codeOf, waiting }] of Object.entries(LANGUAGES)) {

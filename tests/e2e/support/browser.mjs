@@ -1,24 +1,25 @@
-// The browser under test, and a record of everything a page does that it should not.
+// Finds and starts the system's browsers, set up so that a page is the same on every machine.
 
-import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { createRequire } from "node:module";
-import { chromium } from "playwright-core";
-import { PATIENCE, drawn, waitAfterActions } from "./wait.mjs";
+import { chromium } from "@playwright/test";
+import { PATIENCE } from "./wait.mjs";
 
-const NAMES = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+/** The options of a browser context that would otherwise depend on the machine. */
+export const SURROUNDINGS = {
+  viewport: { width: 1440, height: 900 },
+  locale: "en-US",
+  timezoneId: "UTC",
+  colorScheme: "light",
+};
 
-/** The browser to use: $CHROMIUM (`cargo xtask test` sets it), or the first known name on the PATH. */
-export function findBrowser(env = process.env) {
-  if (env.CHROMIUM) return env.CHROMIUM;
-  for (const folder of (env.PATH ?? "").split(delimiter)) {
-    for (const name of NAMES) {
-      const path = join(folder, name);
-      if (existsSync(path)) return path;
-    }
-  }
-  throw new Error("no Chromium found: install it or set CHROMIUM to its path");
+/** Returns the path in an environment variable, or else that of the first of these names on the PATH. */
+function findProgram(variable, names) {
+  const folders = (process.env.PATH ?? "").split(delimiter);
+  const paths = folders.flatMap((folder) => names.map((name) => join(folder, name)));
+  const found = process.env[variable] || paths.find(existsSync);
+  if (!found) throw new Error(`no ${names[0]} found: install it, or set ${variable} to its path`);
+  return found;
 }
 
 /**
@@ -43,97 +44,41 @@ const DISABLED_FEATURES = [
   "ThirdPartyStoragePartitioning",
 ];
 
-export function launch() {
-  return chromium.launch({
-    executablePath: findBrowser(),
+export function chromiumOptions() {
+  const names = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+  return {
+    executablePath: findProgram("CHROMIUM", names),
+    // With its sandbox, Chromium does not start for root.
     chromiumSandbox: false,
-    args: [
-      `--disable-features=${DISABLED_FEATURES}`,
-      "--disable-gpu",
-      "--disable-quic",
-      "--disable-dev-shm-usage",
-      "--disable-background-networking",
-      "--disable-component-update",
-      "--disable-sync",
-      "--no-first-run",
-    ],
+    args: [`--disable-features=${DISABLED_FEATURES}`, "--disable-gpu", "--disable-quic"],
+  };
+}
+
+/** Starts Chromium for a script that is no test. */
+export const launch = () => chromium.launch(chromiumOptions());
+
+/**
+ * Starts Firefox. Puppeteer drives it over WebDriver BiDi, because Playwright needs its own build of Firefox,
+ * or commands that the extended support release lacks.
+ */
+export async function launchFirefox() {
+  const { default: puppeteer } = await import("puppeteer-core");
+  return puppeteer.launch({
+    browser: "firefox",
+    executablePath: findProgram("FIREFOX", ["firefox", "firefox-esr"]),
+    env: { ...process.env, TZ: SURROUNDINGS.timezoneId },
+    extraPrefsFirefox: {
+      "intl.accept_languages": SURROUNDINGS.locale,
+      "intl.locale.requested": SURROUNDINGS.locale,
+      "ui.prefersReducedMotion": 1,
+      "ui.systemUsesDarkTheme": 0,
+    },
+    defaultViewport: SURROUNDINGS.viewport,
+    timeout: PATIENCE,
   });
 }
 
 /** Runs in a page, and hides service workers from it. Playwright's own option makes the page warn. */
 export function hideServiceWorkers() {
   delete Navigator.prototype.serviceWorker;
-}
-
-/**
- * A new page in a context of its own: empty storage, the given viewport, colour scheme and so on
- * (Playwright's context options). `problems` lists every console error or warning, uncaught exception, failed
- * request, violation of the content security policy, and request to another origin than `origin`.
- *
- * Without `serviceWorkers: "allow"` there is no service worker, which would copy the whole site each time.
- * With `waits: false`, actions do not wait for the page to draw, which it cannot while its clock is stopped.
- */
-export async function newPage(browser, origin, { waits = true, ...options } = {}) {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
-  context.setDefaultTimeout(PATIENCE);
-  if (waits && options.javaScriptEnabled !== false) context.on("page", waitAfterActions);
-  if (options.serviceWorkers !== "allow") await context.addInitScript(hideServiceWorkers);
-  await context.addInitScript(() => {
-    addEventListener("securitypolicyviolation", (event) => {
-      const { violatedDirective, blockedURI, sourceFile } = event;
-      console.error(`CSP violation: ${violatedDirective} ${blockedURI} ${sourceFile ?? ""}`);
-    });
-  });
-  const page = await context.newPage();
-  const problems = [];
-  page.on("console", (message) => {
-    if (["error", "warning"].includes(message.type())) problems.push(`${message.type()}: ${message.text()}`);
-  });
-  page.on("pageerror", (error) => problems.push(`uncaught: ${error.message}`));
-  page.on("requestfailed", (request) => {
-    const why = request.failure()?.errorText;
-    // The browser cancels what is still under way when a test leaves the page or removes a frame.
-    if (why !== "net::ERR_ABORTED") problems.push(`failed: ${request.url()} ${why}`);
-  });
-  page.on("response", (response) => {
-    if (response.status() >= 400) problems.push(`${response.status()}: ${response.url()}`);
-  });
-  page.on("request", (request) => {
-    const url = request.url();
-    if (!url.startsWith(origin + "/") && !url.startsWith("data:") && !url.startsWith("blob:")) {
-      problems.push(`foreign request: ${url}`);
-    }
-  });
-  return { page, problems, close: () => context.close() };
-}
-
-/** Fails with the list when the page did anything it should not. */
-export function assertClean(problems) {
-  assert.deepEqual(problems, [], "the page caused no error, warning, violation or foreign request");
-}
-
-/** Waits until the engine has started in this page or frame; fails with the banner's text if it could not. */
-export async function started(frame) {
-  const outcome = await frame.waitForFunction(() => {
-    if (document.documentElement?.hasAttribute("data-started")) return {};
-    const banner = document.querySelector("#panic:not([hidden])")?.textContent;
-    // After that warning it goes on loading, and an overloaded machine can cause it.
-    return banner && !banner.includes("has stalled") && { banner };
-  });
-  const { banner } = await outcome.jsonValue();
-  assert.ok(!banner, `the page did not start: ${banner}`);
-  await drawn(frame);
-}
-
-const axeSource = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
-
-/** What axe-core objects to in this page, as lines of text; what it is not sure about is left out. */
-export async function accessibilityFindings(page) {
-  await drawn(page);
-  await page.evaluate(axeSource);
-  // In a sandboxed frame it would copy the style sheet into an inline one, which the policy forbids.
-  const { violations } = await page.evaluate(() => globalThis.axe.run({ preload: origin !== "null" }));
-  return violations.map(({ impact, id, help, nodes }) => {
-    return `${impact} ${id}: ${help} (${nodes.map((node) => node.target).join("; ")})`;
-  });
 }

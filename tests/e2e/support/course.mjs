@@ -1,11 +1,10 @@
 // What the tests of course pages share: the examples of docs/embedding.md, a course's files on a host of
 // their own, and a learner.
 
-import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { assertClean, newPage } from "./browser.mjs";
+import { expect } from "@playwright/test";
 import { drawn } from "./wait.mjs";
 
 const read = (file) => readFileSync(new URL(`../../../docs/${file}`, import.meta.url), "utf8");
@@ -15,14 +14,14 @@ export const TEMPLATE = read("lesson-template.md");
 
 /** The blocks of code in the guide, each with the name that follows its language. */
 export const EXAMPLES = Array.from(
-  read("embedding.md").matchAll(/^ *(`{3,})\w* ?(.*)\n([^]*?)^ *\1$/gm),
+  read("embedding.md").matchAll(/^ *(`{3,})\w* ?(.*)\n([\s\S]*?)^ *\1$/gm),
   ([, , name, code]) => ({ name, code }),
 );
 
 /** Returns an example of the guide, for the Windtunnel at this address. */
 export function example(name, site = "") {
   const found = EXAMPLES.filter((one) => one.name === name);
-  assert.equal(found.length, 1, `the guide has one example called ${name}`);
+  expect(found, `the guide has one example called ${name}`).toHaveLength(1);
   return found[0].code.replaceAll("https://HOST/PATH/", site);
 }
 
@@ -41,18 +40,8 @@ export function folderWith(files) {
   return folder;
 }
 
-/** Does something in a new page of a course, which may use the hosts given and must cause no error. */
-export async function visit(browser, [course, ...others], act, options = {}) {
-  const defaults = { viewport: { width: 716, height: 700 }, reducedMotion: "reduce" };
-  const { page, problems, close } = await newPage(browser, course.origin, { ...defaults, ...options });
-  try {
-    await act(page);
-    const isAllowed = (line) => others.some(({ url }) => line.startsWith(`foreign request: ${url}`));
-    assertClean(problems.filter((line) => !isAllowed(line)));
-  } finally {
-    await close();
-  }
-}
+/** A window in which an embed is 700 pixels wide. */
+export const COURSE_WINDOW = { width: 716, height: 700 };
 
 /** Returns the frame of the nth iframe of a page, also within an element. */
 export async function frameOf(page, nth = 0) {
@@ -98,10 +87,11 @@ export async function learn(frame, { choice = 1, until } = {}) {
     await frame.evaluate((html) => (globalThis.readBefore = html), before);
     await frame.waitForFunction(() => document.querySelector(".read").innerHTML !== readBefore);
   }
-  assert.fail("the lesson does not end");
+  throw new Error("the lesson does not end");
 }
 
 function buttonCalled(frame, name) {
-  const find = (name) => [...document.querySelectorAll("button")].find((it) => it.innerText.trim() === name);
+  const find = (name) =>
+    [...document.querySelectorAll("button")].find((it) => it.textContent.trim() === name);
   return frame.evaluateHandle(find, name);
 }

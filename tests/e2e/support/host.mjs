@@ -1,8 +1,8 @@
 // A static host as dull as GitHub Pages: files below a path, no headers of its own but the one Pages sends
 // (`Access-Control-Allow-Origin: *`), no rewriting, 404 for the rest.
 
+import { readdir, readFile, stat } from "node:fs/promises";
 import { createServer } from "node:http";
-import { readFile, readdir, stat } from "node:fs/promises";
 import { extname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
@@ -21,6 +21,7 @@ const TYPES = {
   ".txt": "text/plain; charset=utf-8",
   ".wasm": "application/wasm",
   ".webmanifest": "application/manifest+json",
+  ".woff2": "font/woff2",
 };
 
 /** The file below `dist` that a request path asks for, or null when it asks for something outside. */
@@ -48,9 +49,19 @@ async function packAll(folder) {
  * when half of a WebAssembly module has been sent; if it fails, the connection breaks. `headers` go with
  * every file. `read` returns the bytes of a file in place of the disk, or throws for a 404. `gzip` compresses
  * as GitHub Pages does. The result's `served` lists the files that were sent, with their bytes.
+ *
+ * Another port is another origin, but the same site. The `hostname` "localhost" makes it another site.
  */
 export async function startHost(options = {}) {
-  const { dist = DIST, prefix = "/", pages = {}, cors = true, halfway, gzip } = options;
+  const {
+    dist = DIST,
+    prefix = "/",
+    pages = {},
+    hostname = "127.0.0.1",
+    cors = true,
+    halfway,
+    gzip,
+  } = options;
   const { read = (file) => readFile(join(dist, file)) } = options;
   const served = [];
   // Compressed beforehand, so that it takes no time that a benchmark would count.
@@ -84,7 +95,7 @@ export async function startHost(options = {}) {
     }
   });
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const origin = `http://127.0.0.1:${server.address().port}`;
+  const origin = `http://${hostname}:${server.address().port}`;
   return {
     origin,
     url: origin + prefix,

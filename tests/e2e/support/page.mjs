@@ -1,53 +1,23 @@
-// What a person does with the page, in words that the journeys use.
+// What a person does with the page, in the words that the tests use.
 
-import { test } from "node:test";
-import { startHost } from "./host.mjs";
-import { assertClean, launch, newPage, started } from "./browser.mjs";
-import { drawn } from "./wait.mjs";
+import { drawn, started } from "./wait.mjs";
 
-export { drawn };
-
-/** Returns a function that opens pages, on one host and in one browser. Takes node's `before` and `after`. */
-export function opener({ before, after }) {
-  const shared = {};
-  before(async () => {
-    shared.host = await startHost();
-    shared.browser = await launch();
-  });
-  after(async () => {
-    await shared.browser?.close();
-    await shared.host?.stop();
-  });
-  return async function open(query, options = {}) {
-    const opened = await newPage(shared.browser, shared.host.origin, options);
-    await opened.page.goto(shared.host.url + query);
-    await started(opened.page);
-    await opened.page.locator(".server").first().waitFor();
-    return opened;
-  };
+/** Goes to an address, and waits until the engine has started. */
+export async function visit(page, address) {
+  await page.goto(address);
+  await started(page);
 }
 
-/** The same for a file of journeys. */
-export function stageFor(hooks) {
-  const open = opener(hooks);
-  /** Opens the page, does something, and checks that it caused no error. */
-  return function journey(name, act, { query = "?scene=one-order", ...options } = {}) {
-    test(name, async () => {
-      const { page, problems, close } = await open(query, options);
-      try {
-        await act(page);
-        assertClean(problems);
-      } finally {
-        await close();
-      }
-    });
-  };
+/** Visits a scene, a lesson or a demonstration, and waits for its stage. */
+export async function open(page, address) {
+  await visit(page, address);
+  await page.locator(".server").first().waitFor();
 }
 
-export const caption = (page) => page.getByTestId("caption").locator(".caption__text").innerText();
-export const clock = (page) => page.getByTestId("clock").innerText();
+export const caption = (page) => page.getByTestId("caption").locator(".caption__text");
+export const clock = (page) => page.getByTestId("clock");
 export const button = (page, name) => page.getByRole("button", { name, exact: true }).first();
-export const cells = (page) => page.locator(".cell.live").count();
+export const cells = (page) => page.locator(".cell.live");
 export const timeline = (page) => page.getByRole("slider", { name: "Timeline" });
 /** The console's output. It exists only while its tab is open. */
 export const output = (page) => page.getByTestId("console-output");
@@ -58,18 +28,18 @@ export const inspector = (page) => page.locator("aside.inspector");
 export async function details(page) {
   // The page leaves it out where it is the same as the caption.
   const exact = page.getByTestId("details");
-  return (await exact.count()) > 0 ? exact.innerText() : caption(page);
+  return ((await exact.count()) > 0 ? exact : caption(page)).innerText();
 }
 
 /** Returns the clock in seconds. */
 export async function seconds(page) {
-  const [minutes, rest] = (await clock(page)).match(/(\d+):([\d.]+)/).slice(1);
+  const [minutes, rest] = (await clock(page).innerText()).match(/(\d+):([\d.]+)/).slice(1);
   return Number(minutes) * 60 + Number(rest);
 }
 
 /** Waits until the page rests: nothing plays or runs. Running applications never rest: see `pause`. */
 export async function rest(page) {
-  await page.locator('[data-testid="playback"]:not([data-busy])').waitFor({ state: "attached" });
+  await page.waitForFunction(() => document.querySelector('[data-testid="playback"]:not([data-busy])'));
   await drawn(page);
 }
 
@@ -91,6 +61,7 @@ const MENUS = {
 export async function openMenu(page, name) {
   const menu = page.locator(MENUS[name]);
   if (!(await menu.evaluate((element) => element.open))) await menu.locator("> summary").click();
+  await drawn(page);
   return menu.locator("> .popover__panel");
 }
 
@@ -103,6 +74,7 @@ export async function closeMenu(page, name) {
 /** Presses a button of a menu, given by its whole name or a pattern, and leaves the menu closed. */
 async function choose(page, menu, name) {
   await button(await openMenu(page, menu), name).click();
+  await drawn(page);
   await closeMenu(page, menu);
 }
 
@@ -111,6 +83,7 @@ export async function add(page, title) {
   const menu = await openMenu(page, "Add");
   const name = page.getByText(title, { exact: true });
   await menu.getByRole("button").filter({ has: name }).first().click();
+  await drawn(page);
 }
 
 /** Chooses from the menu Faults. `target` is the name of the server or application to break. */
@@ -132,12 +105,16 @@ export async function playback(page, name) {
 export async function openTab(page, name) {
   const drawer = page.getByRole("region", { name: "Drawer" });
   const tab = drawer.getByRole("tab", { name, exact: true });
-  if ((await tab.getAttribute("aria-selected")) !== "true") await tab.click();
+  if ((await tab.getAttribute("aria-selected")) !== "true") {
+    await tab.click();
+    await drawn(page);
+  }
   return drawer.getByRole("tabpanel", { name, exact: true });
 }
 
 /** Presses a key on the timeline, and rests. */
 async function seek(page, key) {
+  await drawn(page);
   await timeline(page).press(key);
   await rest(page);
 }
@@ -157,7 +134,7 @@ export const publish = (page) => button(page.locator(".stage__svg"), /^\S+: publ
 
 /** Publishes one order from the application checkout and waits until it is stored. */
 export async function publishAndRest(page) {
-  const before = await cells(page);
+  const before = await cells(page).count();
   await publish(page);
   await run(page);
   await page.locator(".cell.live").nth(before).waitFor({ state: "attached" });
@@ -205,15 +182,16 @@ export async function stepUntil(page, pattern, most = 60) {
 /** Selects a part of the stage by keyboard, and waits for its inspection. */
 export async function select(page, selector, title) {
   const part = page.locator(selector).first();
-  await part.focus();
+  await drawn(page);
   await part.press("Enter");
   if (title) await inspector(page).locator("h2", { hasText: title }).first().waitFor();
+  await drawn(page);
 }
 
-/** Opens a tab of the inspector and returns what it shows. */
+/** Opens a tab of the inspector, and returns its panel. */
 export async function tab(page, name) {
   await inspector(page).getByRole("tab", { name, exact: true }).click();
-  return inspector(page).getByRole("tabpanel").innerText();
+  return inspector(page).getByRole("tabpanel");
 }
 
 /** Returns the number of events up to this moment and their checksum, from the menu of the playback bar. */

@@ -1,10 +1,11 @@
 // A tiny page that uses the sandbox of the built site without the engine, for tests and the benchmark.
 
+import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DIST } from "./host.mjs";
 
-const index = await readFile(new URL("../../../index.html", import.meta.url), "utf8");
+const index = readFileSync(new URL("../../../index.html", import.meta.url), "utf8");
 const [POLICY] = index.match(/<meta http-equiv="Content-Security-Policy"[^>]*>/);
 
 /** Runs in the page: `start(language)` resolves to a program when its worker is ready. */

@@ -1,17 +1,16 @@
 // Waiting for conditions, never for a time, so that a test does the same on an overloaded machine.
 //
-// The page shows the result of a command at once, so a test may read it at once. But it puts off measuring,
-// scrolling and moving the focus to later animation frames, so every action here waits for those. What is
-// left to a test: `rest` for playback, `appears` for what passes, and `eventually` for messages and timers.
-
-import { setTimeout as sleep } from "node:timers/promises";
+// Playwright's assertions wait by themselves. But the page puts off measuring, scrolling and moving the focus
+// to later animation frames. So after a click, a test waits until the page is `drawn` before it measures
+// something or uses the keyboard.
 
 /** The milliseconds after which a wait fails. Only a failing test takes that long. */
 export const PATIENCE = 120_000;
 
-/** Waits until the page has drawn, and has done what it put off until then. Puppeteer can use it too. */
+/** Waits until the page has its fonts, has drawn, and has done what it put off. Works with Puppeteer too. */
 export async function drawn(page) {
   await page.waitForFunction(async () => {
+    await document.fonts.ready;
     const request = requestAnimationFrame;
     let asksAgain = true;
     globalThis.requestAnimationFrame = (callback) => {
@@ -28,25 +27,17 @@ export async function drawn(page) {
   });
 }
 
-/** Makes each action on this page end only when it is `drawn`. Locators act through their frame. */
-export function waitAfterActions(page) {
-  const extend = (actor, frame, names) => {
-    for (const name of names) {
-      const act = actor[name].bind(actor);
-      actor[name] = async (...args) => {
-        const result = await act(...args);
-        await drawn(frame);
-        return result;
-      };
-    }
-  };
-  const extendFrame = (frame) =>
-    extend(frame, frame, ["click", "hover", "focus", "press", "fill", "check", "uncheck", "selectOption"]);
-  extendFrame(page.mainFrame());
-  page.on("frameattached", extendFrame);
-  extend(page.keyboard, page, ["press"]);
-  extend(page.mouse, page, ["click", "up", "wheel"]);
-  extend(page, page, ["setViewportSize"]);
+/** Waits until the engine has started in this page or frame; fails with the banner's text if it could not. */
+export async function started(frame) {
+  const outcome = await frame.waitForFunction(() => {
+    if (document.documentElement?.hasAttribute("data-started")) return {};
+    const banner = document.querySelector("#panic:not([hidden])")?.textContent;
+    // After that warning it goes on loading, and an overloaded machine can cause it.
+    return banner && !banner.includes("has stalled") && { banner };
+  });
+  const { banner } = await outcome.jsonValue();
+  if (banner) throw new Error(`the page did not start: ${banner}`);
+  await drawn(frame);
 }
 
 /**
@@ -61,16 +52,4 @@ export async function appears(page, selector, act, { text = "", click = false } 
     return Boolean(found);
   };
   await Promise.all([page.waitForFunction(isThere, [selector, text, click]), drawn(page).then(act)]);
-}
-
-/** Repeats an assertion until it holds. */
-export async function eventually(check) {
-  for (const end = Date.now() + PATIENCE; Date.now() < end; await sleep(100)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (error.code !== "ERR_ASSERTION") throw error;
-    }
-  }
-  return check();
 }

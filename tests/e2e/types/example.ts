@@ -25,4 +25,4 @@ addEventListener("message", ({ source, data }: MessageEvent<Report>) => {
 });
 
 // @ts-expect-error: the state is missing.
-const incomplete: Request = { windtunnel: 1, type: "setState" };
+const _incomplete: Request = { windtunnel: 1, type: "setState" };

@@ -2,7 +2,6 @@
 
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { launch } from "../../e2e/support/browser.mjs";
 import { folderWith } from "../../e2e/support/course.mjs";
 import { startHost } from "../../e2e/support/host.mjs";
 import { PAGE, readWithPage } from "../../e2e/support/sandbox.mjs";
@@ -11,10 +10,10 @@ import { PATIENCE } from "../../e2e/support/wait.mjs";
 const BUILD = fileURLToPath(new URL("../../../xtask/programs.mjs", import.meta.url));
 
 /** Opens a page. Resolves to its `startWorker(language)`, which is like that of worker.mjs, and `close()`. */
-export async function openSandbox() {
+export async function openSandbox(browser) {
   const site = folderWith({});
   execFileSync(process.execPath, [BUILD, site]);
-  const [browser, host] = [await launch(), await startHost({ read: (file) => readWithPage(file, site) })];
+  const host = await startHost({ read: (file) => readWithPage(file, site) });
   const page = await browser.newPage();
   await page.goto(host.url + PAGE, { timeout: PATIENCE });
 
@@ -26,5 +25,5 @@ export async function openSandbox() {
     };
   }
 
-  return { startWorker, close: () => Promise.all([browser.close(), host.stop()]) };
+  return { startWorker, close: () => Promise.all([page.close(), host.stop()]) };
 }
