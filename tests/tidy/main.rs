@@ -225,7 +225,7 @@ const RULES: &[Rule] = &[
 
 /// Returns the text files of the repository.
 fn repository() -> Vec<File> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = Path::new(env!("CARGO_WORKSPACE_DIR"));
     let mut paths = tracked_paths(root).unwrap_or_else(|| all_paths(root, ""));
     paths.sort();
     let read = |path: String| Some(File { text: fs::read_to_string(root.join(&path)).ok()?, path });
