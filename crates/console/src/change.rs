@@ -42,9 +42,9 @@ pub enum Change {
     MoveApp(MoveApp),
     /// A link changes.
     Link {
-        /// One end.
+        /// The name of the server, client or cluster at one end.
         a: String,
-        /// The other.
+        /// The name of the one at the other end.
         b: String,
         /// The new properties.
         change: LinkChange,

@@ -35,7 +35,7 @@ impl Completion {
 }
 
 /// Completes the end of a line.
-pub fn complete(line: &str, facts: &Facts) -> Completion {
+pub(crate) fn complete(line: &str, facts: &Facts) -> Completion {
     let (start, before) = split(line);
     let word = &line[start..];
     let (_, words) = prompt(&before);

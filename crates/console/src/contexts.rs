@@ -23,7 +23,7 @@ pub(super) struct Contexts {
     previous: Option<String>,
 }
 
-/// A context.
+/// Connection settings that `nats context add` has saved.
 #[derive(Debug, Clone, Default, Serialize)]
 struct Context {
     name: String,

@@ -80,9 +80,9 @@ pub(super) struct IssuedOp {
 /// The work of a command before its questions. It does not repeat that when it runs again with the answers.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Earlier {
-    /// Its operations.
+    /// The operations whose outcomes it can use again.
     pub(super) ops: Vec<IssuedOp>,
-    /// Its output.
+    /// The lines that already stand above its question.
     pub(super) lines: Vec<Line>,
     /// True if it has asked for confirmation, and got it.
     pub(super) is_confirmed: bool,
@@ -91,7 +91,7 @@ pub(super) struct Earlier {
 /// The output of a line so far.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Output {
-    /// The lines.
+    /// All that it has printed since it began, oldest first.
     pub lines: Vec<Line>,
     /// The progress of the line.
     pub state: State,

@@ -14,26 +14,24 @@ pub struct Facts {
     pub processes: Vec<String>,
     /// The clusters by name.
     pub clusters: Vec<String>,
-    /// The servers.
-    pub servers: Vec<ServerFacts>,
+    pub(crate) servers: Vec<ServerFacts>,
     /// The meta groups that have a leader, one for each JetStream.
-    pub metas: Vec<MetaFacts>,
-    /// The streams.
+    pub(crate) metas: Vec<MetaFacts>,
+    /// The streams of all regions, those of buckets included.
     pub streams: Vec<StreamFacts>,
     /// The objects in object stores: bucket and name.
     pub objects: Vec<(String, String)>,
     /// The files that were given to the console.
     pub files: Vec<String>,
-    /// The consumers.
-    pub consumers: Vec<ConsumerFacts>,
+    pub(crate) consumers: Vec<ConsumerFacts>,
     /// The subjects on which applications of this world publish.
     pub subjects: Vec<String>,
 }
 
-/// A stream.
+/// What completion and forms need to know of a stream.
 #[derive(Debug, Clone, Default)]
 pub struct StreamFacts {
-    /// Its name.
+    /// Its name in the API; that of a bucket begins with `KV_` or `OBJ_`.
     pub name: String,
     /// The subjects it captures.
     pub subjects: Vec<String>,
@@ -45,97 +43,94 @@ pub struct StreamFacts {
     pub origin: String,
 }
 
-/// A consumer.
+/// What completion and forms need to know of a consumer.
 #[derive(Debug, Clone, Default)]
-pub struct ConsumerFacts {
+pub(crate) struct ConsumerFacts {
     /// The stream it belongs to.
-    pub stream: String,
-    /// Its name.
-    pub name: String,
+    pub(crate) stream: String,
+    pub(crate) name: String,
 }
 
-/// A server.
+/// What the `nats server` commands print of a server.
 #[derive(Debug, Clone, Default)]
-pub struct ServerFacts {
+pub(crate) struct ServerFacts {
     /// Its name within its cluster.
-    pub name: String,
-    /// Its ID.
-    pub id: String,
+    pub(crate) name: String,
+    pub(crate) id: String,
     /// Its cluster; empty for a single server.
-    pub cluster: String,
+    pub(crate) cluster: String,
     /// The maximum size of a message, in bytes.
-    pub max_payload: u64,
+    pub(crate) max_payload: u64,
     /// True if JetStream is enabled.
-    pub jetstream: bool,
+    pub(crate) jetstream: bool,
     /// Its JetStream domain, if it has one.
-    pub domain: Option<String>,
+    pub(crate) domain: Option<String>,
     /// The reason why it cannot answer, if it cannot, in words that follow its name.
-    pub silent: Option<&'static str>,
+    pub(crate) silent: Option<&'static str>,
     /// The number of clients connected to it.
-    pub connections: u64,
+    pub(crate) connections: u64,
     /// The number of their subscriptions.
-    pub subscriptions: u64,
+    pub(crate) subscriptions: u64,
     /// The number of its routes, to other servers of its cluster.
-    pub routes: u64,
+    pub(crate) routes: u64,
     /// The number of gateway connections that it has dialled.
-    pub gateways_out: u64,
+    pub(crate) gateways_out: u64,
     /// The number of gateway connections that it has accepted.
-    pub gateways_in: u64,
+    pub(crate) gateways_in: u64,
     /// Its meta group, as the index of that group's first cluster.
-    pub meta_group: usize,
+    pub(crate) meta_group: usize,
     /// The time since it started.
-    pub uptime: Span,
+    pub(crate) uptime: Span,
     /// The streams of which it has a replica, with a star after those it leads.
-    pub streams: Vec<String>,
+    pub(crate) streams: Vec<String>,
     /// The number of consumers of which it has a replica.
-    pub consumers: u64,
+    pub(crate) consumers: u64,
     /// The number of messages it stores.
-    pub messages: u64,
+    pub(crate) messages: u64,
     /// The number of bytes it stores in memory.
-    pub memory: u64,
+    pub(crate) memory: u64,
     /// The number of bytes it stores in files.
-    pub file: u64,
+    pub(crate) file: u64,
     /// The clients connected to it.
-    pub clients: Vec<ConnectionFacts>,
+    pub(crate) clients: Vec<ConnectionFacts>,
 }
 
 /// A connection of a client to a server.
 #[derive(Debug, Clone, Default)]
-pub struct ConnectionFacts {
+pub(crate) struct ConnectionFacts {
     /// Its ID on the server.
-    pub id: u64,
+    pub(crate) id: u64,
     /// The name the client gave.
-    pub name: String,
+    pub(crate) name: String,
     /// The number of its subscriptions.
-    pub subscriptions: u64,
+    pub(crate) subscriptions: u64,
 }
 
 /// The servers of a cluster or super-cluster as the leader of their meta group sees them.
 #[derive(Debug, Clone, Default)]
-pub struct MetaFacts {
+pub(crate) struct MetaFacts {
     /// The group, as the index of its first cluster.
-    pub group: usize,
+    pub(crate) group: usize,
     /// The cluster of the leader.
-    pub cluster: String,
-    /// Its servers.
-    pub peers: Vec<MetaPeerFacts>,
+    pub(crate) cluster: String,
+    pub(crate) peers: Vec<MetaPeerFacts>,
 }
 
 /// A member of a meta group.
 #[derive(Debug, Clone, Default)]
-pub struct MetaPeerFacts {
+pub(crate) struct MetaPeerFacts {
     /// The server's name.
-    pub name: String,
+    pub(crate) name: String,
     /// Its ID in the group.
-    pub id: String,
+    pub(crate) id: String,
     /// True if it is the leader.
-    pub leads: bool,
+    pub(crate) leads: bool,
     /// True if it has everything the leader has.
-    pub current: bool,
+    pub(crate) current: bool,
     /// True if the leader heard from it recently.
-    pub online: bool,
+    pub(crate) online: bool,
     /// The time since the leader heard from it, if ever.
-    pub active: Option<Span>,
+    pub(crate) active: Option<Span>,
     /// The number of entries it is behind.
-    pub lag: u64,
+    pub(crate) lag: u64,
 }

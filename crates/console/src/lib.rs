@@ -7,6 +7,10 @@
 //! * `scripts`: one script per command; a script runs again for each printing.
 //! * `session`: the [`Session`] that a page or a lesson drives.
 //! * `terminal`: the [`Terminal`] in front of it, for a person: pasted blocks, questions, pipes and files.
+//! * [`samples`]: the same calls as code for the official clients.
+//!
+//! This crate knows only the engine: nothing of lessons, drawing or the browser. It reads a world and returns
+//! inputs, which its caller applies.
 //!
 //! Lines that begin with `fault`, `link`, `region` or `topology` are this console's own: they do what can
 //! also be clicked on the page ([`Change`]), or show the topology.
@@ -52,13 +56,11 @@ mod world_facts;
 mod tests;
 
 pub use change::{Change, LinkChange, NewApp, with_full_names};
-pub use complete::{Completion, complete};
-pub use echo::echo;
+pub use complete::Completion;
 pub use entry::{ConsoleEntry, Output, State};
-pub use facts::{
-    ConnectionFacts, ConsumerFacts, Facts, MetaFacts, MetaPeerFacts, ServerFacts, StreamFacts,
-};
+pub use facts::{Facts, StreamFacts};
 pub use form::Form;
+pub use format::capitalized;
 pub use growth::consequences;
 pub use history::LineHistory;
 pub use line::{Line, LineKind};
@@ -66,13 +68,10 @@ pub use move_app::MoveApp;
 pub use new_app::{example_subject, new_app};
 pub use parse::{Parsed, parse};
 pub use question::Question;
+pub use regions::{console_for, is_running, replicas_for, shares_jetstream};
 pub use runnable::{Part, commands_in};
-pub use scripts::{ContextAction, Invocation, TRACES, Verb};
+pub use scripts::{ContextAction, Invocation, TRACES, Verb, describe_failure};
 pub use session::{Session, Submission};
 pub use terminal::Terminal;
-pub use usage::{UsageError, help};
-
-pub use format::capitalized;
-pub use regions::{console_for, is_running, replicas_for, shares_jetstream};
-pub use scripts::describe_failure;
+pub use usage::UsageError;
 pub use world_facts::{domain, facts, origin};

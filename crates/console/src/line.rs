@@ -3,9 +3,9 @@
 /// A line of output.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Line {
-    /// Its kind.
+    /// Decides its style, and whether `>` writes it to a file.
     pub kind: LineKind,
-    /// Its text.
+    /// The text as it is shown, with the prefix of an error.
     pub text: String,
 }
 

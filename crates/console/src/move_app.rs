@@ -7,7 +7,7 @@ use super::scripts::Invocation;
 /// The changes of an application; what is not given stays as it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MoveApp {
-    /// The application.
+    /// The name of the client that moves.
     pub app: String,
     /// Its new home, which replaces the fallbacks that it had.
     cluster: Option<String>,

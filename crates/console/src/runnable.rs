@@ -9,7 +9,7 @@ const PLACEHOLDERS: &[&str] =
 /// A part of a text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Part<'a> {
-    /// Words.
+    /// Text that cannot be run.
     Text(&'a str),
     /// Code that cannot be run.
     Code(&'a str),

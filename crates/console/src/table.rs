@@ -7,7 +7,6 @@ use unicode_width::UnicodeWidthStr;
 
 use super::width::{align_left, align_right, centre, head};
 
-/// One cell.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Cell {
     /// Text, including numbers formatted as text.

@@ -15,7 +15,6 @@ use super::table::Table;
 
 /// The result of such a line.
 pub(super) struct CommandResult {
-    /// Its output.
     pub(super) lines: Vec<Line>,
     /// False if it failed.
     pub(super) fine: bool,

@@ -22,7 +22,7 @@ pub enum UsageError {
     /// A group without a subcommand.
     #[error("{}", select(.path))]
     NoSubcommand {
-        /// The group.
+        /// The words after `nats` that select the command or group.
         path: Vec<&'static str>,
     },
     /// An unknown flag.
@@ -34,7 +34,7 @@ pub enum UsageError {
         long: bool,
         /// The nearest known flag, if any.
         near: Option<&'static str>,
-        /// The command.
+        /// The words after `nats` that select the command or group.
         path: Vec<&'static str>,
     },
     /// A flag without its value.
@@ -52,7 +52,7 @@ pub enum UsageError {
     /// A repeated flag.
     #[error("flag '{flag}' cannot be repeated")]
     Repeated {
-        /// The flag.
+        /// Its long name, without dashes.
         flag: &'static str,
     },
     /// An invalid value.
@@ -60,7 +60,7 @@ pub enum UsageError {
     BadValue {
         /// The name of the flag or argument.
         name: String,
-        /// The value.
+        /// The rejected text.
         value: String,
         /// A description of valid values.
         wanted: &'static str,
@@ -68,7 +68,7 @@ pub enum UsageError {
     /// A value that is not one of the allowed words.
     #[error("enum value must be one of {}, got '{value}'", .words.join(","))]
     NotOneOf {
-        /// The value.
+        /// The rejected text.
         value: String,
         /// The allowed words.
         words: &'static [&'static str],
@@ -78,17 +78,17 @@ pub enum UsageError {
     /// An unexpected argument.
     #[error("unexpected argument '{word}'")]
     Unexpected {
-        /// The word.
+        /// The first word for which no argument is left.
         word: String,
-        /// The command.
+        /// The words after `nats` that select the command or group.
         path: Vec<&'static str>,
     },
     /// A missing argument.
     #[error("required argument '{name}' not provided")]
     MissingArgument {
-        /// Its name.
+        /// Its name in the help.
         name: &'static str,
-        /// The command.
+        /// The words after `nats` that select the command or group.
         path: Vec<&'static str>,
     },
     /// A command or flag that only the real CLI has.
@@ -105,7 +105,7 @@ pub enum UsageError {
     /// An unknown client.
     #[error("there is no client {}", super::format::quoted(.name))]
     NoClient {
-        /// Its name.
+        /// The client that was to run the line.
         name: String,
         /// The existing clients.
         clients: Vec<String>,
@@ -113,7 +113,7 @@ pub enum UsageError {
     /// A user's program in place of a client.
     #[error("{name} is a program, and does only what its code says")]
     Program {
-        /// Its name.
+        /// The program that was to run the line.
         name: String,
         /// The clients that can run commands.
         clients: Vec<String>,
@@ -182,7 +182,7 @@ impl UsageError {
 }
 
 /// Returns the help of a command, given by its path without `nats`.
-pub fn help(path: &[&str]) -> Vec<String> {
+pub(crate) fn help(path: &[&str]) -> Vec<String> {
     let mut command: &Command = &NATS;
     let mut name = path.first().map_or("nats ", |word| before(word)).to_owned();
     for word in path {

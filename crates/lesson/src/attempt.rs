@@ -22,7 +22,7 @@ const AFTER_FAULT: Span = Span::secs(10);
 pub struct OpenTask<'a> {
     /// The line of its block.
     pub line: u32,
-    /// The task.
+    /// Its conditions, its misses and the author's solution.
     pub goal: &'a Goal,
     /// The world at that moment.
     pub world: &'a World,

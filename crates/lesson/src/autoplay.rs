@@ -47,7 +47,7 @@ impl Autoplay {
         Self { play, history: History::new(world, KEYFRAME_INTERVAL), ended: false }
     }
 
-    /// Returns the lesson.
+    /// Returns the lesson as far as it has been played.
     pub const fn play(&self) -> &Playthrough {
         &self.play
     }

@@ -55,11 +55,11 @@ impl Report {
 /// A lesson that was played, with its history.
 #[derive(Debug, Clone)]
 pub struct CheckedLesson {
-    /// The result.
+    /// Which of the lesson's statements held.
     pub report: Report,
     /// The lesson at its end.
     pub play: Playthrough,
-    /// Its history.
+    /// The run of its world, with the cursor at the end.
     pub history: History,
     /// The digest of the world at each entry of the log.
     pub digests: Vec<u64>,

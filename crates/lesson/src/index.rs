@@ -32,9 +32,9 @@ const LATER: [(u32, &str); 2] = [(21, "Running it in production"), (24, "Repair 
 pub struct LessonSummary {
     /// Its file, in the same folder.
     pub file: String,
-    /// Its title.
+    /// The `title` of its front matter.
     pub title: String,
-    /// Its summary.
+    /// The `summary` of its front matter.
     pub summary: String,
     /// Its place among the lessons.
     pub order: u32,

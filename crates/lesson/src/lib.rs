@@ -12,7 +12,10 @@
 //! * [`third_party`]: lessons from other authors, which are checked within limits before they are shown.
 //! * [`index`]: the list of published lessons; [`page`]: the names of their pages.
 //! * [`link`]: a session as a link.
-//! * [`show`]: the events a step is about, and the panels it needs.
+//! * `show`: the events a step is about, and the panels it needs.
+//!
+//! This crate knows the engine and the console: nothing of drawing, playback or the browser. It gets texts from
+//! its caller, and opens no files.
 //!
 //! `docs/lessons.md` is the guide for authors.
 
@@ -36,7 +39,7 @@ mod play;
 pub mod prose;
 #[cfg(test)]
 pub(crate) mod sample;
-pub mod show;
+mod show;
 mod start;
 pub mod third_party;
 pub mod wrong_answers;

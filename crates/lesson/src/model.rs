@@ -14,14 +14,14 @@ use super::prose::{Block, StyledText};
 /// The default time for which a lesson waits for the engine.
 pub(crate) const PATIENCE: Span = Span::secs(60);
 
-/// A lesson.
+/// A lesson's file, parsed: its world, and the steps that are played in it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Lesson {
     /// The name of its file, for messages.
     pub file: Arc<str>,
     /// True if it is not one of the lessons that are published with the page.
     pub is_third_party: bool,
-    /// Its title.
+    /// The `title` of its front matter.
     pub title: String,
     /// Its summary, in one sentence.
     pub summary: String,
@@ -44,7 +44,7 @@ pub struct Lesson {
 /// A step of a lesson, from one heading to the next.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Step {
-    /// Its heading.
+    /// The text after its `##`.
     pub title: String,
     /// The line of its heading.
     pub line: u32,
@@ -74,7 +74,7 @@ pub enum Part {
     Until(Until),
     /// Conditions that must hold here.
     Check(Vec<Condition>),
-    /// A prediction.
+    /// An `ask` block: the learner predicts, and the engine answers.
     Ask(Prediction),
     /// A task for the learner.
     Goal(Goal),
@@ -101,7 +101,7 @@ pub struct Until {
 /// A prediction: asked first, answered by the engine later.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Prediction {
-    /// The question.
+    /// The text above the choices.
     pub question: Vec<StyledText>,
     /// The choices, at least two.
     pub choices: Vec<Choice>,
@@ -128,12 +128,12 @@ impl Lesson {
     }
 }
 
-/// A choice.
+/// One of the answers that a prediction offers: a line `- [ ] …`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Choice {
     /// The engine's answer for which it is right.
     pub value: Value,
-    /// Its text.
+    /// What the learner reads.
     pub label: Vec<StyledText>,
 }
 
@@ -203,7 +203,7 @@ pub enum Phrase {
 pub struct Miss {
     /// The line of the file.
     pub line: u32,
-    /// The reason.
+    /// The explanation that the learner gets.
     pub reason: Vec<StyledText>,
     /// True if it destroys what the task needs, so that the step has to be taken again.
     pub is_dead_end: bool,
@@ -219,7 +219,7 @@ pub struct Miss {
 pub struct LessonAction {
     /// The line of the file.
     pub line: u32,
-    /// The action.
+    /// What it does to the world, or waits for.
     pub kind: ActionKind,
 }
 

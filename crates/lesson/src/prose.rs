@@ -23,7 +23,7 @@ pub enum Block {
 /// Words of one style.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct StyledText {
-    /// The words.
+    /// The words, without Markdown.
     pub text: String,
     /// True for strong text.
     pub strong: bool,

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use super::Lesson;
 
-/// Its text.
 pub(crate) const LESSON: &str = include_str!("sample.md");
 
 /// Returns the parsed lesson.

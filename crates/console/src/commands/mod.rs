@@ -28,9 +28,9 @@ use super::scripts::{Script, Verb};
 /// A command, or a group of commands.
 #[derive(Debug)]
 pub struct Command {
-    /// Its name.
+    /// The word that selects it in its group, such as `add`.
     pub name: &'static str,
-    /// Its aliases.
+    /// Other words that select it, as in the real CLI.
     pub aliases: &'static [&'static str],
     /// Its help, in one line.
     pub help: &'static str,
@@ -51,10 +51,10 @@ pub struct Command {
     pub own: bool,
 }
 
-/// An argument.
+/// A value that is known by its position in the line.
 #[derive(Debug, Clone, Copy)]
 pub struct Arg {
-    /// Its name.
+    /// Its name in the help and in errors.
     pub name: &'static str,
     /// The kind of its value.
     pub kind: Kind,
@@ -64,7 +64,7 @@ pub struct Arg {
     pub help: &'static str,
 }
 
-/// A flag.
+/// A named option of a command, such as `--replicas 3`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Flag {
     /// Its name, without the dashes.

@@ -15,7 +15,7 @@ pub(super) use line_builder::LineBuilder;
 ///
 /// Faults, link changes and apps are Windtunnel's own commands. There is no line for an answer to a message
 /// that another operation received: it is typed as `answer`, which finds the operation by itself.
-pub fn echo(input: &Input) -> Option<String> {
+pub(crate) fn echo(input: &Input) -> Option<String> {
     match input {
         Input::Call { client, call } => Some(format!("{client}> {}", command(call)?)),
         _ => fault(input),

@@ -12,7 +12,7 @@ use super::filled;
 use super::parts::add;
 use super::steps::written;
 
-/// A field.
+/// The input of a form for one argument, flag or part of a flag.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Field {
     /// Its name, kind, default and help in the table of commands.
@@ -37,12 +37,15 @@ pub struct Field {
 /// The place of a value in the line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum FieldKind {
-    /// An argument.
-    Argument { required: bool },
-    /// A flag.
+    Argument {
+        required: bool,
+    },
     Flag,
     /// A part of the value of a flag of this name and kind.
-    Part { flag: &'static str, of: Kind },
+    Part {
+        flag: &'static str,
+        of: Kind,
+    },
     /// The region: it is not written, but selects a variant of the form.
     Region,
 }

@@ -220,7 +220,7 @@ impl Code {
         out
     }
 
-    /// Returns the command.
+    /// Returns the call for the `nats` CLI, in lines of this width if possible.
     fn command(&self, width: usize) -> String {
         let mut out = self.missing(Language::Cli);
         let template = self.call.cells.of(Language::Cli);

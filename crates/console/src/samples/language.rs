@@ -3,7 +3,7 @@
 use std::fmt::{self, Display};
 use std::str::FromStr;
 
-/// A language.
+/// The language of an official client, or the command line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Language {
     /// With nats-py.
@@ -42,7 +42,7 @@ impl Language {
         if matches!(self, Self::Python | Self::Cli) { "#" } else { "//" }
     }
 
-    /// Returns its name.
+    /// Returns its name as readers see it.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Python => "Python",

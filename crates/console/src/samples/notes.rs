@@ -48,7 +48,7 @@ const fn source_domain(call: &'static Call) -> Note {
     )
 }
 
-/// All notes.
+/// The mistakes that are listed beside calls in Python.
 pub static NOTES: [Note; 22] = [
     note(
         &bucket::CREATE_BUCKET,

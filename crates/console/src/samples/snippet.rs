@@ -54,7 +54,7 @@ pub enum Snippet {
         stream: String,
         /// The consumer's name.
         consumer: String,
-        /// The answer.
+        /// What the worker replies to each message.
         answer: WorkAnswer,
     },
     /// The last message published on a matching subject.
@@ -64,7 +64,7 @@ pub enum Snippet {
     },
     /// An app's subscription.
     Subscribe {
-        /// The subject.
+        /// The subject, which may have wildcards.
         subject: String,
     },
     /// A read of a message by its sequence.
@@ -73,7 +73,7 @@ pub enum Snippet {
         cluster: String,
         /// The stream's name.
         stream: String,
-        /// The sequence.
+        /// The message's sequence in the stream, from 1.
         sequence: u64,
     },
     /// A request for a stream's state.
@@ -98,7 +98,7 @@ pub enum Snippet {
         bucket: String,
         /// The key; for `watch` and `keys` also a pattern of keys.
         key: String,
-        /// The operation.
+        /// What is done with the key.
         call: KeyCall,
     },
     /// The creation of an object store, as it is configured now.
@@ -116,7 +116,7 @@ pub enum Snippet {
         store: String,
         /// The object's name.
         name: String,
-        /// The operation.
+        /// What is done with the object.
         call: ObjectCall,
     },
 }

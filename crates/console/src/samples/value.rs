@@ -13,11 +13,9 @@ use super::layout::{Line, Piece, group, parse};
 /// ends with `..`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Value {
-    /// A text.
     Text(String),
-    /// A payload.
+    /// A message's body, which most clients take as bytes.
     Payload(String),
-    /// A number.
     Number(i64),
     /// A duration in nanoseconds.
     Span(i64),

@@ -198,7 +198,7 @@ impl<'a> Run<'a> {
         self.traces = true;
     }
 
-    /// Returns the output.
+    /// Returns the output, without blank lines at its end.
     pub(crate) fn into_lines(mut self) -> Vec<Line> {
         // The CLI often ends with blank lines to set off the prompt; the page has its own spacing.
         while self.lines.last().is_some_and(|line| line.text.is_empty()) {
@@ -212,7 +212,6 @@ impl<'a> Run<'a> {
         self.lines.push(Line::plain(text));
     }
 
-    /// Prints lines.
     pub(crate) fn print_all(&mut self, lines: impl IntoIterator<Item = String>) {
         self.lines.extend(lines.into_iter().map(Line::plain));
     }

@@ -30,7 +30,7 @@ pub enum SelectorKind {
 pub struct Attribute {
     /// The kind of thing that has it.
     pub noun: SelectorKind,
-    /// Its name.
+    /// The word for it in a condition, such as `messages`.
     pub name: &'static str,
     /// The kind of its value.
     pub kind: Kind,
@@ -38,7 +38,7 @@ pub struct Attribute {
     pub argument: &'static str,
     /// True if it counts actions, so that anything else a learner does changes it.
     pub counts: bool,
-    /// Its meaning.
+    /// Its explanation for authors.
     pub help: &'static str,
 }
 

@@ -44,7 +44,7 @@ pub enum ViewedItem {
         cluster: usize,
         /// The bucket's name.
         bucket: Arc<str>,
-        /// The key.
+        /// The key without the `$KV.BUCKET.` of its subject.
         key: Arc<str>,
     },
     /// An object of a store.

@@ -12,9 +12,9 @@ use windtunnel_engine::world::{Event, EventKind, Note, World};
 /// An event a lesson can name.
 #[derive(Debug, Clone, Copy)]
 pub struct EventName {
-    /// Its name.
+    /// The word after `event` in a condition, such as `stored`.
     pub name: &'static str,
-    /// Its meaning.
+    /// Its explanation for authors.
     pub help: &'static str,
 }
 

@@ -45,7 +45,7 @@ pub enum Term {
     Before(i64),
 }
 
-/// A condition.
+/// A statement about a world, such as `stream ORDERS messages > 2`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Condition {
     /// The line of the file.

@@ -51,7 +51,7 @@ pub enum Selector {
 /// An attribute with its argument.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Property {
-    /// The attribute.
+    /// Its row in the table of attributes.
     pub attribute: &'static Attribute,
     /// Its argument, if it needs one: the subject that a consumer `takes`.
     pub argument: String,

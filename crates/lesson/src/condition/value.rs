@@ -6,13 +6,13 @@ use windtunnel_engine::nats::time::{go_duration, parse_duration};
 /// A value in a condition.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Value {
-    /// No value.
+    /// The thing does not exist, or lacks the attribute.
     None,
-    /// A number.
+    /// A count, a sequence or a size.
     Number(u64),
     /// A duration in virtual time.
     Span(Span),
-    /// A text.
+    /// A name, a state or a payload.
     Text(String),
     /// Yes or no.
     Flag(bool),
@@ -21,11 +21,11 @@ pub enum Value {
 /// The kind of a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// A number.
+    /// A count, a sequence or a size.
     Number,
     /// A duration in virtual time.
     Span,
-    /// A text.
+    /// A name, a state or a payload.
     Text,
     /// Yes or no.
     Flag,

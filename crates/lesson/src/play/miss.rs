@@ -13,7 +13,7 @@ use super::Playthrough;
 /// The reason why the learner's last action has not reached the goal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MissReason {
-    /// The reason.
+    /// The explanation that the learner gets.
     pub text: Vec<StyledText>,
     /// True if something is gone that the lesson needs: taking the step again brings it back.
     pub is_dead_end: bool,

@@ -41,7 +41,7 @@ pub struct LogEntry {
     pub at: Time,
     /// The world as it was.
     pub world: World,
-    /// The event.
+    /// What happened in the lesson at that position.
     pub event: LessonEvent,
 }
 
@@ -56,11 +56,11 @@ pub enum LessonEvent {
     Answered(usize, Value),
     /// Something differs from the lesson's text.
     Failed {
-        /// The item.
+        /// The index of the item in its step.
         item: usize,
         /// The line of the file.
         line: u32,
-        /// The difference.
+        /// The difference, in words for the author.
         what: String,
     },
 }
@@ -70,7 +70,7 @@ pub enum LessonEvent {
 pub enum PollResult {
     /// The caller must give these inputs to the world now, in order, then poll again.
     Apply(Vec<Input>),
-    /// It waits.
+    /// There is nothing to apply until time passes or the learner acts.
     Wait(WaitReason),
 }
 
@@ -144,7 +144,7 @@ impl Playthrough {
         play
     }
 
-    /// Returns the lesson.
+    /// Returns the parsed file, which playing never changes.
     pub fn lesson(&self) -> &Arc<Lesson> {
         &self.lesson
     }

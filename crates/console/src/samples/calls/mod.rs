@@ -75,6 +75,6 @@ pub(super) struct Call {
     pub(super) cells: Cells,
 }
 
-/// All calls.
+/// The rows of the table, grouped by topic.
 pub(super) static ALL: [&[&Call]; 5] =
     [core::CALLS, stream::CALLS, consumer::CALLS, bucket::CALLS, object::CALLS];
