@@ -110,6 +110,13 @@ impl Output {
     }
 }
 
+/// How far a running command has got.
+pub(super) struct Progress {
+    pub(super) output: Output,
+    /// The time at which it continues, if it waits only for that.
+    pub(super) wakes_at: Option<Time>,
+}
+
 /// The progress of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum State {

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
 use windtunnel_engine::world::faults::TAKE_OVER;
 use windtunnel_engine::world::{Input, World};
 
-use super::entry::{EntryKind, Output, State};
+use super::entry::{EntryKind, Output, Progress, State};
 use super::format::{clock, quoted};
 use super::line::Line;
 use super::scripts::Invocation;
@@ -29,7 +29,7 @@ pub(super) fn step_down(mut line: Invocation, world: &World) -> (EntryKind, Vec<
 }
 
 /// Returns the output of a line that began at this time, and the time of its next check, if it needs one.
-pub(super) fn progress(line: &Invocation, began: Time, world: &World) -> (Output, Option<Time>) {
+pub(super) fn progress(line: &Invocation, began: Time, world: &World) -> Progress {
     let old = line.text("@leader").unwrap_or_default();
     let peers = line.number("@peers").unwrap_or(0);
     let mut lines: Vec<Line> = line.all("@notes").iter().map(Line::hint).collect();
@@ -50,7 +50,8 @@ pub(super) fn progress(line: &Invocation, began: Time, world: &World) -> (Output
         }
         _ => State::Running,
     };
-    (Output::new(lines, state), (state == State::Running).then(|| began + PAUSE * (checks + 1)))
+    let wakes_at = (state == State::Running).then(|| began + PAUSE * (checks + 1));
+    Progress { output: Output::new(lines, state), wakes_at }
 }
 
 /// Returns the input for the next leader, and notes the present one in the line.

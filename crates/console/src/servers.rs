@@ -4,6 +4,7 @@
 //! servers that could not answer are left out of the tables and listed below them.
 
 use super::columns::Columns;
+use super::entry::{Output, State};
 use super::facts::{Facts, ServerFacts};
 use super::format::{comma, duration, ibytes};
 use super::line::Line;
@@ -42,8 +43,8 @@ pub(super) fn ls(line: &Invocation, facts: &Facts) -> Vec<Line> {
     lines
 }
 
-/// `nats server info`; returns whether there is such a server that answers.
-pub(super) fn info(line: &Invocation, facts: &Facts) -> (Vec<Line>, bool) {
+/// `nats server info`; it fails unless there is such a server that answers.
+pub(super) fn info(line: &Invocation, facts: &Facts) -> Output {
     let name = line.arg(0).unwrap_or_default();
     // The processes begin with the servers.
     let mut servers = facts.servers.iter().zip(&facts.processes);
@@ -62,7 +63,7 @@ pub(super) fn info(line: &Invocation, facts: &Facts) -> (Vec<Line>, bool) {
                 lines.push(Line::hint(format!("The servers are {}.", names.join(", "))));
             }
         }
-        return (lines, false);
+        return Output::new(lines, State::Failed);
     };
     let mut block = Columns::new(format!("Server information for {} ({})", server.name, server.id));
     block.title("Process Details");
@@ -85,7 +86,7 @@ pub(super) fn info(line: &Invocation, facts: &Facts) -> (Vec<Line>, bool) {
     if server.streams.iter().any(|stream| stream.ends_with('*')) {
         lines.push(Line::hint("It leads the streams with a star."));
     }
-    (lines, true)
+    Output::new(lines, State::Done)
 }
 
 fn overview(servers: &[&ServerFacts]) -> Vec<String> {

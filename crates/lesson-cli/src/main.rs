@@ -13,7 +13,7 @@ use std::sync::Arc;
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Parser;
 use windtunnel_lesson::attempt::{self, Attempt};
-use windtunnel_lesson::{Lesson, Playthrough, advice, check, prose, wrong_answers};
+use windtunnel_lesson::{Diagnostic, Lesson, Playthrough, advice, check, prose, wrong_answers};
 use windtunnel_view::{LONGEST_WAIT_MS, pacing};
 
 /// Works with Windtunnel's lessons without the page.
@@ -66,7 +66,9 @@ fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
     played.report.outcomes.sort();
     let report = &played.report;
     println!("{}. {} ({} min)", lesson.order, lesson.title, lesson.minutes);
-    for (n, (step, (title, time))) in lesson.steps.iter().zip(&report.steps).enumerate() {
+    for (n, (step, check::StepTime { title, time })) in
+        lesson.steps.iter().zip(&report.steps).enumerate()
+    {
         println!("  {file}:{}: step {}, {title}: {time}", step.line, n + 1);
     }
     for outcome in &report.outcomes {
@@ -75,7 +77,7 @@ fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
     }
     let advice =
         [advice::for_text(&lesson), advice::for_misses(&lesson), advice::for_samples(&played.play)];
-    for (line, what) in advice.concat() {
+    for Diagnostic { line, what } in advice.concat() {
         println!("  {file}:{line}: advice {what}");
     }
     println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);

@@ -47,7 +47,10 @@ impl Programs {
             // A command has begun; its effect belongs to the next part.
             let mut has_begun = false;
             match mark.event {
-                LessonEvent::Entered(entered) => (step, began) = (entered, Some(world.clone())),
+                LessonEvent::Entered(entered) => {
+                    step = entered;
+                    began = Some(world.clone());
+                }
                 LessonEvent::Passed(item) => {
                     let item = lesson.steps.get(step).and_then(|step| step.items.get(item));
                     let line = item.map_or(0, |item| item.line);

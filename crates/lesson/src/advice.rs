@@ -5,6 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use windtunnel_console::samples::Language;
 
 use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
+use super::error::Diagnostic;
 use super::guessing;
 use super::model::{Goal, Lesson, LessonAction, Part};
 use super::play::Playthrough;
@@ -13,15 +14,12 @@ use super::prose::{self, Block, StyledText};
 /// The number of characters of code that fit on a line beside a lesson.
 pub const WIDTH: usize = 60;
 
-/// A warning for the author: the line of the file, with what is wrong there and what would be right.
-pub type Advice = (u32, String);
-
 /// Returns the warnings about a lesson's text.
-pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
+pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
     let mut found = guessing::advice(lesson);
     if lesson.takeaway.is_empty() {
         let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
-        found.push((1, why.to_owned()));
+        found.push(Diagnostic::new(1, why));
     }
     let mut known = SeenText::of(lesson);
     let mut had_task = false;
@@ -30,13 +28,16 @@ pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
         known.read(&step.title);
         for item in &step.items {
             for words in texts(&item.part) {
-                found.extend(long_words(words).map(|word| (item.line, too_wide(word))));
+                found.extend(
+                    long_words(words).map(|word| Diagnostic::new(item.line, too_wide(word))),
+                );
             }
             known.part(&item.part);
             if let Part::Goal(goal) = &item.part {
                 found.extend(goal.when.iter().filter_map(counts_in_goal));
                 found.extend(secrets(goal, &known));
-                (had_task, in_this_step) = (true, true);
+                had_task = true;
+                in_this_step = true;
             } else if had_task {
                 let conditions = item.part.conditions().iter();
                 found.extend(
@@ -49,17 +50,17 @@ pub fn for_text(lesson: &Lesson) -> Vec<Advice> {
 }
 
 /// Returns the warnings about tasks that explain no miss.
-pub fn for_misses(lesson: &Lesson) -> Vec<Advice> {
+pub fn for_misses(lesson: &Lesson) -> Vec<Diagnostic> {
     let items = lesson.steps.iter().flat_map(|step| &step.items);
     let tasks = items.filter(|item| item.part.exercise().is_none());
     let bare =
         tasks.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty()));
     let what = "this task explains no mistake; add miss: with the reason for the likeliest one";
-    bare.map(|item| (item.line, what.to_owned())).collect()
+    bare.map(|item| Diagnostic::new(item.line, what)).collect()
 }
 
 /// Returns the warnings about the code that a lesson showed while it was played.
-pub fn for_samples(play: &Playthrough) -> Vec<Advice> {
+pub fn for_samples(play: &Playthrough) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     for (line, codes) in play.samples() {
         let texts = codes.iter().flat_map(|code| Language::ALL.map(|language| code.text(language)));
@@ -67,7 +68,7 @@ pub fn for_samples(play: &Playthrough) -> Vec<Advice> {
         // One warning about the widest line is enough.
         let lines = texts.iter().flat_map(|text| text.lines());
         let widest = lines.filter(|text| is_wide(text)).max_by_key(|text| text.width());
-        found.extend(widest.map(|text| (line, too_wide(text))));
+        found.extend(widest.map(|text| Diagnostic::new(line, too_wide(text))));
     }
     found
 }
@@ -98,7 +99,7 @@ fn is_fixed(test: &Test, is_fine: impl Fn(Operator, u64) -> bool) -> bool {
 
 /// Warns about a goal that compares with a fixed number: a learner who did more before, or does two things at
 /// once, misses it.
-fn counts_in_goal(condition: &Condition) -> Option<Advice> {
+fn counts_in_goal(condition: &Condition) -> Option<Diagnostic> {
     let is_fine = |operator, number| number == 0 || (operator, number) == (Operator::AtLeast, 1);
     let is_event = |test: &Test| matches!(test.left, Query::Event { .. });
     let is_more = |operator| matches!(operator, Operator::More | Operator::AtLeast);
@@ -109,11 +110,11 @@ fn counts_in_goal(condition: &Condition) -> Option<Advice> {
     })?;
     let right = if is_event(test) { "write >= for ==" } else { "write >= before + 1" };
     let what = "this goal counts from the beginning, and misses a learner who does more";
-    Some((condition.line, format!("{what}; {right}: {}", condition.text)))
+    Some(Diagnostic::new(condition.line, format!("{what}; {right}: {}", condition.text)))
 }
 
 /// Warns about a condition after a task that holds only if the learner did no more than the task says.
-fn counts_after(condition: &Condition, in_this_step: bool) -> Option<Advice> {
+fn counts_after(condition: &Condition, in_this_step: bool) -> Option<Diagnostic> {
     let is_fine =
         |operator, number| number == 0 || matches!(operator, Operator::More | Operator::AtLeast);
     condition.tests.iter().find(|test| {
@@ -121,11 +122,14 @@ fn counts_after(condition: &Condition, in_this_step: bool) -> Option<Advice> {
         !is_over && is_fixed(test, is_fine)
     })?;
     let what = "this fails if the learner did more than the task says";
-    Some((condition.line, format!("{what}; write >= or before + 1: {}", condition.text)))
+    Some(Diagnostic::new(
+        condition.line,
+        format!("{what}; write >= or before + 1: {}", condition.text),
+    ))
 }
 
 /// Warns about names and values that a goal requires but only its hint mentions.
-fn secrets(goal: &Goal, known: &SeenText) -> Vec<Advice> {
+fn secrets(goal: &Goal, known: &SeenText) -> Vec<Diagnostic> {
     let told = SeenText::new(&[
         prose::plain(goal.hint.as_deref().unwrap_or_default()),
         typed(&goal.actions),
@@ -147,7 +151,7 @@ fn secrets(goal: &Goal, known: &SeenText) -> Vec<Advice> {
             let what = format!("the task does not tell the learner about {name}");
             let right =
                 "say it there, or accept every right answer: * for a name, != before for a value";
-            let advice = (condition.line, format!("{what}; {right}"));
+            let advice = Diagnostic::new(condition.line, format!("{what}; {right}"));
             if !found.contains(&advice) {
                 found.push(advice);
             }
@@ -247,7 +251,7 @@ mod tests {
         let start = start.replace("summary:", "takeaway: Things are.\nsummary:");
         let lesson = Lesson::parse("a.md", &format!("{start}```goal\n{task}\n"));
         let lesson = lesson.unwrap_or_else(|why| panic!("{task}: {why}"));
-        for_text(&lesson).into_iter().map(|(_, what)| what).collect()
+        for_text(&lesson).into_iter().map(|advice| advice.what).collect()
     }
 
     #[track_caller]
@@ -324,12 +328,12 @@ mod tests {
         let lesson = Lesson::parse("a.md", &text).unwrap_or_else(|why| panic!("{why}"));
         let played = crate::check::play(&std::sync::Arc::new(lesson));
         let said = for_samples(&played.unwrap_or_else(|why| panic!("{why}")).play);
-        assert!(said.len() == 1 && said[0].1.contains(&subject), "{said:?}");
+        assert!(said.len() == 1 && said[0].what.contains(&subject), "{said:?}");
     }
 
     #[test]
     fn a_lesson_without_a_takeaway_is_warned_of() {
         let said = for_text(&crate::sample::small_lesson());
-        assert!(said.iter().any(|(_, what)| what.contains("takeaway")), "{said:?}");
+        assert!(said.iter().any(|advice| advice.what.contains("takeaway")), "{said:?}");
     }
 }

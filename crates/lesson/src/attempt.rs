@@ -8,7 +8,7 @@ use super::autoplay::Autoplay;
 use super::budget::Budget;
 use super::check::Outcome;
 use super::compare::first_difference;
-use super::model::{ActionKind, Goal, LessonAction, Miss, PATIENCE, Part};
+use super::model::{ActionKind, Goal, ItemId, LessonAction, Miss, PATIENCE, Part};
 use super::play::{LessonEvent, MissReason, Playthrough, PollResult, WaitReason};
 use super::prose::plain;
 
@@ -48,7 +48,7 @@ pub fn tasks(author: &Playthrough) -> Vec<OpenTask<'_>> {
     let mut all = Vec::new();
     for (n, (step, entry)) in author.log_by_step().enumerate() {
         let LessonEvent::Passed(item) = entry.event else { continue };
-        let Some(item) = author.lesson().item((step, item)) else { continue };
+        let Some(item) = author.lesson().item(ItemId { step, item }) else { continue };
         if let Part::Goal(goal) = &item.part
             && goal.exercise.is_none()
             && let Some(before) = author.log()[..n].last()
@@ -68,7 +68,7 @@ pub(super) struct Try {
     learner: Playthrough,
     lesson: Autoplay,
     /// The step and item of the task.
-    place: (usize, usize),
+    place: ItemId,
     began: Time,
     /// The time for the effects of the actions …
     patience: Span,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{History, KEYFRAME_INTERVAL, TopologyError, World};
 
-use super::model::{Lesson, Part};
+use super::model::{ItemId, Lesson, Part};
 use super::play::{Playthrough, PollResult, WaitReason};
 
 /// A lesson that plays itself.
@@ -107,7 +107,7 @@ impl Autoplay {
 
     /// Returns the content of an item of the current step.
     pub fn part(&self, item: usize) -> Option<&Part> {
-        self.play.lesson().item((self.play.step(), item)).map(|item| &item.part)
+        self.play.lesson().item(ItemId { step: self.play.step(), item }).map(|item| &item.part)
     }
 
     /// Advances by one step, or to the time at which the lesson must be polled again.

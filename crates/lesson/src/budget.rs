@@ -14,7 +14,7 @@ use windtunnel_engine::world::{Input, Topology, TopologyError, World};
 
 use super::autoplay::Autoplay;
 use super::condition::Extent;
-use super::model::{Item, Part};
+use super::model::{Item, ItemId, Part};
 use super::play::{Playthrough, PollResult};
 
 /// The most messages that one command of a third-party lesson may publish.
@@ -176,7 +176,7 @@ impl Budget {
         if !self.is_strict || play.still_waits(world).is_some() {
             return Ok(());
         }
-        let (step, item) = play.place();
+        let ItemId { step, item } = play.place();
         let items = play.lesson().steps.get(step).map_or(&[][..], |step| &step.items);
         let extent = Extent::of(world, play.world_at_step_start().unwrap_or(world));
         let whole = |item: &Item| match &item.part {
@@ -218,7 +218,8 @@ impl Budget {
 
     /// Counts a step, before which the trace had this many events.
     fn spend(&mut self, world: &World, events_before: u64) -> Result<(), String> {
-        let (Limits { part, events, sent, .. }, trace) = (self.limits, world.sim().trace());
+        let Limits { part, events, sent, .. } = self.limits;
+        let trace = world.sim().trace();
         // A step without an event counts too, so that every loop ends.
         self.events += (trace.len() - events_before).max(1);
         if self.events > events {

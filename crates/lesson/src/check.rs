@@ -8,7 +8,8 @@ use windtunnel_engine::world::{History, Input, TopologyError, World};
 
 use super::autoplay::Autoplay;
 use super::budget::Budget;
-use super::model::{Lesson, Part};
+use super::error::Diagnostic;
+use super::model::{ItemId, Lesson, Part};
 use super::play::{ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
 use super::prose::{self, Block, StyledText, Target};
 
@@ -18,14 +19,23 @@ const IDLE: Span = Span::secs(10);
 /// The result of playing a lesson.
 #[derive(Debug, Clone)]
 pub struct Report {
-    /// The heading of each step that was entered, and the virtual time it took.
-    pub steps: Vec<(String, Span)>,
+    /// The steps that were entered, in order.
+    pub steps: Vec<StepTime>,
     /// The result of every check, answer, goal and wait that was reached, and all other errors, by line.
     pub outcomes: Vec<Outcome>,
     /// The number of steps the engine took.
     pub engine_steps: u64,
     /// The digest of the world at the end.
     pub digest: u64,
+}
+
+/// How long a step took.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StepTime {
+    /// The step's heading.
+    pub title: String,
+    /// The virtual time until the next step began, or the lesson ended.
+    pub time: Span,
 }
 
 /// The result of one statement of a lesson.
@@ -88,7 +98,7 @@ pub fn play_with(
             Ok(true) => {}
             Ok(false) => break,
             Err(why) => {
-                checker.failures.push((checker.line(), why));
+                checker.failures.push(Diagnostic::new(checker.line(), why));
                 break;
             }
         }
@@ -104,9 +114,9 @@ pub(super) struct Checker {
     /// The position at which it began.
     begin: u64,
     digests: Vec<u64>,
-    failures: Vec<(u32, String)>,
+    failures: Vec<Diagnostic>,
     /// The goals that the lesson has waited for, by step and item.
-    waited: BTreeSet<(usize, usize)>,
+    waited: BTreeSet<ItemId>,
     /// The learner who does nothing in the latest goal, while that is being played.
     idle: Option<IdleLearner>,
     /// The same for an exercise.
@@ -150,7 +160,7 @@ impl Checker {
         if let Some(idle) = &mut self.idle {
             if let Some(is_reached) = idle.advance(&mut self.budget)? {
                 let what = "this goal is reached by doing nothing".to_owned();
-                self.failures.extend(is_reached.then_some((idle.line, what)));
+                self.failures.extend(is_reached.then_some(Diagnostic::new(idle.line, what)));
                 self.idle = None;
             }
             return Ok(true);
@@ -174,18 +184,18 @@ impl Checker {
         }
         self.digests.resize(play.log().len(), world.digest());
         if let PollResult::Wait(WaitReason::Goal(item)) = next {
-            self.waited.insert((play.step(), item));
+            self.waited.insert(ItemId { step: play.step(), item });
             match IdleProgram::new(play, world) {
                 None => {
                     self.idle = (!play.is_solving_goal()).then(|| IdleLearner::new(play, world))
                 }
                 Some(Ok(idle)) => self.idle_program = Some(idle),
-                Some(Err(why)) => self.failures.push((line(play), why)),
+                Some(Err(why)) => self.failures.push(Diagnostic::new(line(play), why)),
             }
         }
         let ends = matches!(next, PollResult::Wait(WaitReason::End | WaitReason::Stuck));
         if !self.budget.answer(&mut self.autoplay, next)? && !ends {
-            self.failures.push((self.line(), "nothing happens any more".to_owned()));
+            self.failures.push(Diagnostic::new(self.line(), "nothing happens any more"));
         }
         Ok(true)
     }
@@ -195,15 +205,17 @@ impl Checker {
         let play = self.play().clone();
         let history = self.autoplay.history().clone();
         let mut failures = self.failures.clone();
-        failures.extend(play.failures().map(|(line, what)| (line, what.to_owned())));
+        failures.extend(play.failures().map(|(line, what)| Diagnostic::new(line, what)));
         failures.extend(unexpected(&play));
         failures.extend(ambiguous(&play));
         failures.extend(won_for_nothing(&play, &self.waited));
         if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
-            failures.push((line(&play), "the lesson does not come to its end".to_owned()));
+            failures.push(Diagnostic::new(line(&play), "the lesson does not come to its end"));
         }
-        let mut outcomes: Vec<Outcome> =
-            failures.into_iter().map(|(line, what)| Outcome { line, fine: false, what }).collect();
+        let mut outcomes: Vec<Outcome> = failures
+            .into_iter()
+            .map(|Diagnostic { line, what }| Outcome { line, fine: false, what })
+            .collect();
         let wrong: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
         outcomes.extend(statements(&play).into_iter().filter(|said| !wrong.contains(&said.line)));
         outcomes.sort();
@@ -298,28 +310,28 @@ impl IdleProgram {
     }
 
     /// Returns what is wrong with the test.
-    fn failure(&self) -> Option<(u32, String)> {
+    fn failure(&self) -> Option<Diagnostic> {
         let passes = self.run.judgement().is_some_and(|judgement| judgement.has_passed);
         let lazy = passes.then_some((self.line, "a program that does nothing passes this test"));
-        self.run.refusal().or(lazy).map(|(line, what)| (line, what.to_owned()))
+        self.run.refusal().or(lazy).map(|(line, what)| Diagnostic::new(line, what))
     }
 }
 
 /// Returns the goals that were reached before the lesson waited for them.
-fn won_for_nothing(play: &Playthrough, waited: &BTreeSet<(usize, usize)>) -> Vec<(u32, String)> {
+fn won_for_nothing(play: &Playthrough, waited: &BTreeSet<ItemId>) -> Vec<Diagnostic> {
     let goals = play.passed_items().filter(|(_, item, _)| matches!(item.part, Part::Goal(_)));
     let early = goals.filter(|(place, ..)| !waited.contains(place));
     early
-        .map(|(_, item, _)| (item.line, "this goal is reached before it is set".to_owned()))
+        .map(|(_, item, _)| Diagnostic::new(item.line, "this goal is reached before it is set"))
         .collect()
 }
 
 /// Returns the predictions that the engine answered differently than the author expects.
-fn unexpected(play: &Playthrough) -> Vec<(u32, String)> {
+fn unexpected(play: &Playthrough) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     for (step, entry) in play.log_by_step() {
         let LessonEvent::Answered(item, value) = &entry.event else { continue };
-        let item = play.lesson().item((step, *item));
+        let item = play.lesson().item(ItemId { step, item: *item });
         let Some((line, Part::Ask(ask))) = item.map(|item| (item.line, &item.part)) else {
             continue;
         };
@@ -327,14 +339,14 @@ fn unexpected(play: &Playthrough) -> Vec<(u32, String)> {
         if let Some(expected) = expected.filter(|expected| *expected != value) {
             let query = &ask.answer;
             let what = format!("{query} is {value}, not {expected} as the lesson says");
-            found.push((line, what));
+            found.push(Diagnostic::new(line, what));
         }
     }
     found
 }
 
 /// Returns the short names in links and code that fit several things at the moment they are shown.
-fn ambiguous(play: &Playthrough) -> Vec<(u32, String)> {
+fn ambiguous(play: &Playthrough) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     for (_, item, LogEntry { world, .. }) in play.passed_items() {
         let link = |words: &StyledText| match &words.target {
@@ -347,12 +359,12 @@ fn ambiguous(play: &Playthrough) -> Vec<(u32, String)> {
             Part::Code(all) => all.iter().find_map(|snippet| snippet.located(world).err()),
             _ => None,
         };
-        found.extend(error.map(|why| (item.line, why.to_string())));
+        found.extend(error.map(|why| Diagnostic::new(item.line, why.to_string())));
     }
     found
 }
 
-fn times(play: &Playthrough, history: &History) -> Vec<(String, Span)> {
+fn times(play: &Playthrough, history: &History) -> Vec<StepTime> {
     let entered: Vec<(usize, Time)> = play
         .log()
         .iter()
@@ -364,7 +376,7 @@ fn times(play: &Playthrough, history: &History) -> Vec<(String, Span)> {
     let ends = entered.iter().skip(1).map(|(_, at)| *at).chain([history.cursor().now()]);
     let titled = entered.iter().zip(ends).map(|((step, at), end)| {
         let title = play.lesson().steps.get(*step).map_or("", |step| &step.title);
-        (title.to_owned(), end.since(*at))
+        StepTime { title: title.to_owned(), time: end.since(*at) }
     });
     titled.collect()
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use windtunnel_engine::world::World;
 
 use super::condition::facts;
-use super::model::{Goal, Item, Part};
+use super::model::{Goal, Item, ItemId, Part};
 use super::play::{LessonEvent, LogEntry, Playthrough};
 use super::prose::{Block, StyledText};
 
@@ -45,7 +45,7 @@ pub fn first_difference(author: &Playthrough, learner: &Playthrough, from: usize
                 |(own, _)| matches!(&own.event, LessonEvent::Answered(_, own) if own == value),
             ),
             LessonEvent::Passed(item) => known(*step, &entry.event).is_some_and(|(_, own)| {
-                let item = author.lesson().item((*step, *item));
+                let item = author.lesson().item(ItemId { step: *step, item: *item });
                 item.is_none_or(|item| reads_the_same(item, &own.world, &before.world))
             }),
         };
@@ -86,7 +86,8 @@ fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
     if words.is_empty() {
         return true;
     }
-    let (own, others): (BTreeMap<String, String>, _) = (facts(author), facts(other));
+    let own: BTreeMap<String, String> = facts(author);
+    let others = facts(other);
     let mut meant = own.iter().filter(|(_, value)| words.contains(value));
     meant.all(|(fact, value)| others.get(fact) == Some(value))
 }

@@ -7,23 +7,37 @@ use std::fmt;
 pub struct LessonError {
     /// The file's name, as it was given.
     pub file: String,
-    /// At least one error, in the order of the text: its line, counted from 1, and what is wrong there and
-    /// what would be right.
-    pub errors: Vec<(u32, String)>,
+    /// At least one error, in the order of the text.
+    pub errors: Vec<Diagnostic>,
 }
 
 impl fmt::Display for LessonError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let lines = self.errors.iter().map(|(line, what)| format!("{}:{line}: {what}", self.file));
+        let lines = self
+            .errors
+            .iter()
+            .map(|Diagnostic { line, what }| format!("{}:{line}: {what}", self.file));
         f.write_str(&lines.collect::<Vec<_>>().join("\n"))
     }
 }
 
-/// An error before its file is known: the line, and what is wrong.
-pub(super) type LineError = (u32, String);
+/// An error or a warning about a line of a lesson.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Diagnostic {
+    /// The line of the file, counted from 1.
+    pub line: u32,
+    /// What is wrong there, and what would be right.
+    pub what: String,
+}
+
+impl Diagnostic {
+    pub(crate) fn new(line: u32, what: impl Into<String>) -> Self {
+        Self { line, what: what.into() }
+    }
+}
 
 /// The result of parsing a part of a lesson.
-pub(super) type ParseResult<T> = Result<T, LineError>;
+pub(super) type ParseResult<T> = Result<T, Diagnostic>;
 
 /// Returns the error for an unknown word, with the known ones.
 pub(super) fn unknown<'a>(

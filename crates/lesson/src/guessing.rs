@@ -1,6 +1,7 @@
 //! Ways to guess a prediction without thinking: by the place of a choice, by its length, by its first word.
 //! None of them should do better than chance.
 
+use super::error::Diagnostic;
 use super::model::{Lesson, Prediction};
 use super::prose::plain;
 
@@ -62,7 +63,7 @@ fn only(all: &[String], fits: impl Fn(&str) -> bool) -> Option<usize> {
 }
 
 /// Returns the warnings about questions that give their answers away, each with its line.
-pub fn advice(lesson: &Lesson) -> Vec<(u32, String)> {
+pub fn advice(lesson: &Lesson) -> Vec<Diagnostic> {
     let line = |at| lesson.item(at).map_or(1, |item| item.line);
     let all: Vec<_> = lesson.predictions().map(|(at, ask)| (line(at), ask)).collect();
     let mut found = Vec::new();
@@ -72,7 +73,10 @@ pub fn advice(lesson: &Lesson) -> Vec<(u32, String)> {
             && most - least > SLACK
         {
             let what = format!("the choices have {least} to {most} characters, so one stands out");
-            found.push((*line, format!("{what}; give each a reason of the same length, or none")));
+            found.push(Diagnostic::new(
+                *line,
+                format!("{what}; give each a reason of the same length, or none"),
+            ));
         }
     }
     for guess in GUESSES {
@@ -81,7 +85,7 @@ pub fn advice(lesson: &Lesson) -> Vec<(u32, String)> {
         };
         if let Some([.., (line, _)]) = all.windows(RUN).find(works) {
             let what = format!("{} is right {RUN} times in a row", guess.name);
-            found.push((*line, format!("{what}; reorder or reword the choices")));
+            found.push(Diagnostic::new(*line, format!("{what}; reorder or reword the choices")));
         }
     }
     found
@@ -105,7 +109,7 @@ mod tests {
             text.push_str("answer: event stored\n```\n\n");
         }
         let all = advice(&Lesson::parse("a.md", &text).unwrap());
-        all.into_iter().map(|(_, what)| what + "\n").collect()
+        all.into_iter().map(|advice| advice.what + "\n").collect()
     }
 
     #[test]

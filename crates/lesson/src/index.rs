@@ -99,7 +99,8 @@ pub fn tapes(lesson: &Arc<Lesson>) -> Result<Vec<String>, TopologyError> {
         let now = all(world);
         let held = now.iter().map(|tape| tape.matches('#').count()).sum();
         if held >= most {
-            (most, tapes) = (held, now);
+            most = held;
+            tapes = now;
         }
     })?;
     Ok(tapes)

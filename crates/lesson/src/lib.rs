@@ -46,9 +46,9 @@ pub mod wrong_answers;
 
 pub use autoplay::Autoplay;
 pub use compare::first_difference;
-pub use error::LessonError;
-pub use model::{Item, Lesson, Part, Step};
+pub use error::{Diagnostic, LessonError};
+pub use model::{Item, ItemId, Lesson, Part, Step};
 pub use play::{
-    ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason, Playthrough, PollResult,
-    PredictionState, WaitReason,
+    EngineAnswer, ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason,
+    Playthrough, PollResult, PredictionState, WaitReason,
 };

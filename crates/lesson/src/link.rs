@@ -113,8 +113,19 @@ impl Default for SceneRef {
 }
 
 /// An input with its position and time in nanoseconds, both relative to the input before.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-struct InputDelta(u64, u64, Input);
+#[derive(Debug, Clone, PartialEq, Deserialize)]
+struct InputDelta {
+    steps: u64,
+    nanos: u64,
+    input: Input,
+}
+
+impl Serialize for InputDelta {
+    /// Serializes it as an array, like [`LessonPosition`].
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        (self.steps, self.nanos, &self.input).serialize(serializer)
+    }
+}
 
 /// The reason why a link cannot be opened.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -164,9 +175,10 @@ impl Link {
         let mut then = 0;
         let delta = |logged: &LoggedInput<Input>| {
             let steps = logged.position - before;
-            let span = logged.at.0.saturating_sub(then);
-            (before, then) = (logged.position, logged.at.0);
-            InputDelta(steps, span, logged.input.clone())
+            let nanos = logged.at.0.saturating_sub(then);
+            before = logged.position;
+            then = logged.at.0;
+            InputDelta { steps, nanos, input: logged.input.clone() }
         };
         let behind = inputs.iter().take_while(|logged| logged.position < position);
         let inputs = behind.map(delta).collect();
@@ -191,7 +203,7 @@ impl Link {
     /// program is about to run, and has the code of all programs in place of what they did.
     #[must_use]
     pub fn or_only_code(self, decode: fn(&str) -> Result<Self, LinkError>) -> Self {
-        let is_reply = |delta: &InputDelta| delta.2.is_reply();
+        let is_reply = |delta: &InputDelta| delta.input.is_reply();
         let Some(first) = self.inputs.iter().position(is_reply) else { return self };
         let replies = self.inputs.iter().filter(|delta| is_reply(delta)).count();
         if replies <= MAX_REPLIES && decode(&self.encode()).is_ok() {
@@ -199,9 +211,10 @@ impl Link {
         }
         let mut inputs = self.inputs;
         let later = inputs.split_off(first);
-        let (mut steps, mut span) = later.first().map_or((0, 0), |reply| (reply.0, reply.1));
-        let mut position = inputs.iter().map(|delta| delta.0).sum::<u64>() + steps;
-        for InputDelta(_, _, mut input) in later {
+        let mut steps = later.first().map_or(0, |reply| reply.steps);
+        let mut nanos = later.first().map_or(0, |reply| reply.nanos);
+        let mut position = inputs.iter().map(|delta| delta.steps).sum::<u64>() + steps;
+        for InputDelta { mut input, .. } in later {
             match &mut input {
                 Input::Program { does: ProgramInput::Run { queued, .. }, .. } => *queued = true,
                 Input::AddClient(spec) if spec.role == Role::Program => {}
@@ -209,8 +222,10 @@ impl Link {
                 _ => continue,
             }
             // Each of these takes one position.
-            inputs.push(InputDelta(steps, span, input));
-            (steps, span, position) = (1, 0, position + 1);
+            inputs.push(InputDelta { steps, nanos, input });
+            steps = 1;
+            nanos = 0;
+            position += 1;
         }
         Self { inputs, position, digest: String::new(), what_if: None, has_only_code: true, ..self }
     }
@@ -233,7 +248,7 @@ impl Link {
     /// Why it cannot be opened.
     pub fn decode(text: &str) -> Result<Self, LinkError> {
         let link = Self::decode_saved(text)?;
-        let last = link.inputs.iter().fold(0, |last: u64, delta| last.saturating_add(delta.0));
+        let last = link.inputs.iter().fold(0, |last: u64, delta| last.saturating_add(delta.steps));
         match link.position.max(last) {
             furthest if furthest > MAX_STEPS => Err(LinkError::TooFar(furthest)),
             _ => Ok(link),
@@ -288,9 +303,9 @@ impl Link {
     pub fn inputs(&self) -> Vec<LoggedInput<Input>> {
         let mut position = 0u64;
         let mut at = Time::ZERO;
-        let logged = |InputDelta(steps, span, input): &InputDelta| {
+        let logged = |InputDelta { steps, nanos, input }: &InputDelta| {
             position = position.saturating_add(*steps);
-            at = Time(at.0.saturating_add(*span));
+            at = Time(at.0.saturating_add(*nanos));
             LoggedInput { position, at, input: input.clone() }
         };
         self.inputs.iter().map(logged).collect()

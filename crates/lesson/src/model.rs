@@ -111,17 +111,26 @@ pub struct Prediction {
     pub answer: Query,
 }
 
+/// The place of an item in its lesson. IDs sort in the order of the text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ItemId {
+    /// An index into [`Lesson::steps`].
+    pub step: usize,
+    /// An index into [`Step::items`].
+    pub item: usize,
+}
+
 impl Lesson {
-    /// Returns an item by its step and its place there.
-    pub fn item(&self, (step, item): (usize, usize)) -> Option<&Item> {
-        self.steps.get(step)?.items.get(item)
+    /// Returns the item at a place; none past the end of its step.
+    pub fn item(&self, id: ItemId) -> Option<&Item> {
+        self.steps.get(id.step)?.items.get(id.item)
     }
 
-    /// Returns its predictions in order, each with its step and its place there.
-    pub fn predictions(&self) -> impl Iterator<Item = ((usize, usize), &Prediction)> {
+    /// Returns its predictions in order.
+    pub fn predictions(&self) -> impl Iterator<Item = (ItemId, &Prediction)> {
         self.steps.iter().enumerate().flat_map(|(n, step)| {
             step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
-                Part::Ask(ask) => Some(((n, place), ask)),
+                Part::Ask(ask) => Some((ItemId { step: n, item: place }, ask)),
                 _ => None,
             })
         })

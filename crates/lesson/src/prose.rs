@@ -9,7 +9,7 @@ use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
 use windtunnel_engine::world::{AmbiguousName, World};
 
-use super::error::{ParseResult, unknown};
+use super::error::{Diagnostic, ParseResult, unknown};
 
 /// A block of prose.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -117,7 +117,7 @@ pub(super) fn read_inline<'a>(
             Event::Start(Tag::Strong) => open.push(StyledText { strong: true, ..style }),
             Event::Start(Tag::Emphasis) => open.push(StyledText { emphasis: true, ..style }),
             Event::Start(Tag::Link { dest_url, .. }) => {
-                let target = read_target(&dest_url).map_err(|why| (line, why))?;
+                let target = read_target(&dest_url).map_err(|why| Diagnostic::new(line, why))?;
                 open.push(StyledText { target: Some(target), ..style });
             }
             Event::End(TagEnd::Strong | TagEnd::Emphasis | TagEnd::Link) => drop(open.pop()),
@@ -131,7 +131,7 @@ pub(super) fn read_inline<'a>(
                 append(&mut all, &text.replace('\n', " "), style);
             }
             Event::SoftBreak | Event::HardBreak => append(&mut all, " ", style),
-            _ => return Err((line, UNSUPPORTED.to_owned())),
+            _ => return Err(Diagnostic::new(line, UNSUPPORTED)),
         }
     }
     Ok(all)
@@ -259,9 +259,9 @@ mod tests {
     #[test]
     fn a_wrong_link_says_what_would_be_right() {
         let wrong = |text: &str| parse_inline(text, 9).unwrap_err();
-        assert_eq!(wrong("[a](streams:x/y)").0, 9);
-        assert!(wrong("[a](streams:x/y)").1.contains("there are cluster, server, app, stream"));
-        assert!(wrong("[a](stream:x/y/z)").1.contains("write stream:CLUSTER/NAME"));
-        assert!(wrong("[a](there)").1.contains("https://"));
+        assert_eq!(wrong("[a](streams:x/y)").line, 9);
+        assert!(wrong("[a](streams:x/y)").what.contains("there are cluster, server, app, stream"));
+        assert!(wrong("[a](stream:x/y/z)").what.contains("write stream:CLUSTER/NAME"));
+        assert!(wrong("[a](there)").what.contains("https://"));
     }
 }

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Input, Setup, Topology, TopologyError, World};
 
 use super::budget::Budget;
-use super::error::LineError;
+use super::error::Diagnostic;
 use super::model::{ActionKind, Lesson};
 
 /// The maximum time for one line of the setup.
@@ -16,9 +16,9 @@ pub(super) struct SetupRun {
     /// The topology, with the calls that they caused.
     pub(super) topology: Topology,
     /// The lines that failed.
-    pub(super) failures: Vec<LineError>,
+    pub(super) failures: Vec<Diagnostic>,
     /// The line that exceeded the budget. Those after it were not typed.
-    pub(super) overrun: Option<LineError>,
+    pub(super) overrun: Option<Diagnostic>,
 }
 
 impl Lesson {
@@ -44,20 +44,23 @@ impl Lesson {
             let submission = match session.submit(line, &world) {
                 Ok(submission) => submission,
                 Err(why) => {
-                    run.failures.push((action.line, why.to_string()));
+                    run.failures.push(Diagnostic::new(action.line, why.to_string()));
                     continue;
                 }
             };
             let calls = &mut run.topology.setup;
             if let Err(why) = complete(&mut session, submission.inputs, &mut world, budget, calls) {
-                run.overrun = Some((action.line, why));
+                run.overrun = Some(Diagnostic::new(action.line, why));
                 break;
             }
             let entry = submission.entry.and_then(|entry| session.entries().get(entry));
             let output = entry.map(|entry| session.render(entry, &world));
             if let Some(output) = output.filter(|output| output.state == State::Failed) {
                 let said: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
-                run.failures.push((action.line, format!("this command fails: {}", said.join(" "))));
+                run.failures.push(Diagnostic::new(
+                    action.line,
+                    format!("this command fails: {}", said.join(" ")),
+                ));
             }
         }
         run

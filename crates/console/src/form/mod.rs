@@ -93,8 +93,8 @@ impl Form {
                 }
                 Some(flag) => {
                     let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
-                    let (place, flag, is_off) = find(command, &above, name)?;
-                    (place, flag, if is_off { "false" } else { value })
+                    let FoundFlag { kind, flag, is_negated } = find(command, &above, name)?;
+                    (kind, flag, if is_negated { "false" } else { value })
                 }
             };
             fields.push(Field::filled(place, flag, text, &fill)?);
@@ -188,7 +188,8 @@ impl Form {
     /// Makes the field of a flag a choice between these values.
     pub fn limit(&mut self, flag: &str, values: &[String]) {
         for field in self.fields.iter_mut().filter(|field| field.flag_name() == Some(flag)) {
-            (field.is_choice, field.options) = (true, values.to_vec());
+            field.is_choice = true;
+            field.options = values.to_vec();
         }
     }
 
@@ -268,13 +269,15 @@ pub fn filled(text: &str, fill: impl Fn(&str) -> Option<String>) -> Option<Strin
     Some(filled)
 }
 
-/// Finds a flag by its name, which may end with a part of its value. The last result is true if `no-` in
-/// front of the name turns it off.
-fn find(
-    command: &Command,
-    above: &[&'static Command],
-    name: &str,
-) -> Option<(FieldKind, Flag, bool)> {
+struct FoundFlag {
+    kind: FieldKind,
+    flag: Flag,
+    /// True if `no-` in front of the name turns it off.
+    is_negated: bool,
+}
+
+/// Finds a flag by its name, which may end with a part of its value.
+fn find(command: &Command, above: &[&'static Command], name: &str) -> Option<FoundFlag> {
     let all = || command.flags().chain(above.iter().rev().flat_map(|group| group.flags()));
     let of = |name: &str| all().find(|flag| flag.name == name);
     let (whole, part) = match name.split_once('.') {
@@ -284,10 +287,11 @@ fn find(
     let own = of(whole);
     let flag = own.or_else(|| of(whole.strip_prefix("no-")?))?;
     Some(match part {
-        None => (FieldKind::Flag, *flag, own.is_none()),
+        None => FoundFlag { kind: FieldKind::Flag, flag: *flag, is_negated: own.is_none() },
         Some(part) => {
             let part = flag.kind.parts().iter().find(|known| known.name == part)?;
-            (FieldKind::Part { flag: flag.name, of: flag.kind }, *part, false)
+            let kind = FieldKind::Part { flag: flag.name, of: flag.kind };
+            FoundFlag { kind, flag: *part, is_negated: false }
         }
     })
 }

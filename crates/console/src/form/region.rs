@@ -21,8 +21,11 @@ impl Form {
         let at = names.iter().position(|name| name == chosen)?;
         let asking = |(name, mut form): (String, Self)| {
             let mut field = Field::other(FieldKind::Region, Flag { help, ..REGION });
-            (field.is_first, field.is_choice) = (true, true);
-            (field.offered, field.value, field.options) = (name.clone(), name, names.clone());
+            field.is_first = true;
+            field.is_choice = true;
+            field.offered = name.clone();
+            field.value = name;
+            field.options = names.clone();
             form.fields.insert(0, field);
             form
         };

@@ -1,40 +1,146 @@
 //! The field that a server's error is about, so that the form can show the error beside it.
 
 use windtunnel_engine::nats::NO_RESPONDERS;
+use windtunnel_engine::nats::api::ApiError;
 
 use super::{Field, Form};
+
+/// Stands for the words in an error's description: only its number is compared.
+const ANY: &str = "";
 
 /// Returns the names of the fields that an error of the JetStream API, or the status "no responders", can be
 /// about, the likeliest first. Errors whose number says less have none.
 fn fields_of(err_code: u16) -> &'static [&'static str] {
-    match err_code {
-        10056 | 10058 | 10059 | 10128 | 10130 => &["stream", "bucket"],
-        10013 | 10014 | 10102 | 10127 | 10132 | 10148 | 10149 => &["consumer"],
-        10034 | 10065 => &["subjects"],
-        10005 => &["replicas", "tag", "tags", "cluster"],
-        10023 | 10074 | 10126 | 10133 | 10134 => &["replicas"],
-        10028 | 10047 | 10113 | 10122 => &["max-bytes", "max-bucket-size"],
-        10030 | 10031 | 10055 | 10142 | 10143 | 10150..=10152 | 10154 => &["mirror"],
-        10046 | 10140 | 10141 | 10144..=10147 => &["source"],
-        10099 | 10100 | 10131 | 10136..=10139 => &["filter"],
-        10082 | 10084 | 10098 | 10181 => &["ack"],
-        10101 => &["deliver"],
-        10116 => &["max-deliver"],
-        10121 => &["max-pending"],
-        10037 | 10043 => &["id", "sequence", "revision"],
-        10071 | 10164 => &["revision", "key", "header"],
-        10060 | 10070 => &["header"],
-        10054 => &["value", "body"],
-        10158 => &["Nats-Msg-Id"],
-        10165 | 10166 => &["ttl", "header"],
-        NO_RESPONDERS => &["subject"],
-        _ => &[],
+    if err_code == NO_RESPONDERS {
+        return &["subject"];
     }
+    let table: &[(&[ApiError], &'static [&'static str])] = &[
+        (
+            &[
+                ApiError::STREAM_MISMATCH,
+                ApiError::STREAM_NAME_EXISTS,
+                ApiError::STREAM_NOT_FOUND,
+                ApiError::STREAM_NAME_PATH_SEPARATORS,
+                ApiError::STREAM_NAME_EXISTS_RESTORE,
+            ],
+            &["stream", "bucket"],
+        ),
+        (
+            &[
+                ApiError::CONSUMER_NAME_EXISTS,
+                ApiError::CONSUMER_NOT_FOUND,
+                ApiError::consumer_name_too_long(ANY),
+                ApiError::CONSUMER_NAME_PATH_SEPARATORS,
+                ApiError::DURABLE_NAME_MISMATCH,
+                ApiError::CONSUMER_ALREADY_EXISTS,
+                ApiError::CONSUMER_DOES_NOT_EXIST,
+            ],
+            &["consumer"],
+        ),
+        (&[ApiError::MIRROR_WITH_SUBJECTS, ApiError::STREAM_SUBJECT_OVERLAP], &["subjects"]),
+        (&[ApiError::no_peers(ANY)], &["replicas", "tag", "tags", "cluster"]),
+        (
+            &[
+                ApiError::INSUFFICIENT_RESOURCES,
+                ApiError::REPLICAS_NOT_SUPPORTED,
+                ApiError::CONSUMER_REPLICAS_EXCEEDS_STREAM,
+                ApiError::REPLICAS_NEGATIVE,
+                ApiError::CONSUMER_REPLICAS_MUST_MATCH,
+            ],
+            &["replicas"],
+        ),
+        (
+            &[
+                ApiError::MEMORY_RESOURCES_EXCEEDED,
+                ApiError::STORAGE_RESOURCES_EXCEEDED,
+                ApiError::MAX_BYTES_REQUIRED,
+                ApiError::MAX_STREAM_BYTES_EXCEEDED,
+            ],
+            &["max-bytes", "max-bucket-size"],
+        ),
+        (
+            &[
+                ApiError::MIRROR_MAX_MSG_SIZE,
+                ApiError::MIRROR_WITH_SOURCES,
+                ApiError::MIRROR_NOT_UPDATABLE,
+                ApiError::MIRROR_INVALID_NAME,
+                ApiError::MIRROR_WITH_FIRST_SEQ,
+                ApiError::MIRROR_MULTIPLE_FILTERS,
+                ApiError::mirror_transform_source(ANY),
+                ApiError::MIRROR_OVERLAPPING_FILTERS,
+                ApiError::mirror_transform(ANY),
+            ],
+            &["mirror"],
+        ),
+        (
+            &[
+                ApiError::SOURCE_MAX_MSG_SIZE,
+                ApiError::SOURCE_DUPLICATE,
+                ApiError::SOURCE_INVALID_NAME,
+                ApiError::SOURCE_MULTIPLE_FILTERS,
+                ApiError::source_transform_source(ANY),
+                ApiError::source_transform(ANY),
+                ApiError::SOURCE_OVERLAPPING_FILTERS,
+            ],
+            &["source"],
+        ),
+        (
+            &[
+                ApiError::WORK_QUEUE_MULTIPLE_UNFILTERED,
+                ApiError::WORK_QUEUE_NOT_UNIQUE,
+                ApiError::CREATE_FILTER_MISMATCH,
+                ApiError::DUPLICATE_FILTERS,
+                ApiError::MULTIPLE_FILTERS_IN_SUBJECT,
+                ApiError::OVERLAPPING_FILTERS,
+                ApiError::EMPTY_FILTER,
+            ],
+            &["filter"],
+        ),
+        (
+            &[
+                ApiError::MAX_PENDING_ACK_POLICY,
+                ApiError::PULL_REQUIRES_ACK,
+                ApiError::WORK_QUEUE_REQUIRES_ACK,
+                ApiError::ACK_POLICY_INVALID,
+            ],
+            &["ack"],
+        ),
+        (&[ApiError::WORK_QUEUE_NOT_DELIVER_ALL], &["deliver"]),
+        (&[ApiError::MAX_DELIVER_BACKOFF], &["max-deliver"]),
+        (&[ApiError::consumer_max_pending_exceeded(ANY)], &["max-pending"]),
+        (
+            &[ApiError::NO_MESSAGE_FOUND, ApiError::sequence_not_found(ANY)],
+            &["id", "sequence", "revision"],
+        ),
+        (
+            &[ApiError::wrong_last_sequence(ANY), ApiError::WRONG_LAST_SEQUENCE_UNKNOWN],
+            &["revision", "key", "header"],
+        ),
+        (&[ApiError::STREAM_NOT_MATCH, ApiError::wrong_last_msg_id(ANY)], &["header"]),
+        (&[ApiError::MESSAGE_TOO_LARGE], &["value", "body"]),
+        (&[ApiError::DUPLICATE_IN_PROCESS], &["Nats-Msg-Id"]),
+        (&[ApiError::TTL_INVALID, ApiError::TTL_DISABLED], &["ttl", "header"]),
+    ];
+    table.iter().find(|(errors, _)| is_among(err_code, errors)).map_or(&[], |(_, fields)| *fields)
+}
+
+fn is_among(err_code: u16, errors: &[ApiError]) -> bool {
+    errors.iter().any(|error| error.err_code == err_code)
 }
 
 /// Returns whether an error only says that a configuration is invalid.
 fn is_general(err_code: u16) -> bool {
-    matches!(err_code, 10012 | 10025 | 10049 | 10052 | 10069 | 10094)
+    is_among(
+        err_code,
+        &[
+            ApiError::consumer_create(ANY),
+            ApiError::invalid_json(ANY),
+            ApiError::stream_create(ANY),
+            ApiError::invalid_config(ANY),
+            ApiError::stream_update(ANY),
+            ApiError::consumer_invalid_policy(ANY),
+        ],
+    )
 }
 
 impl Form {

@@ -20,16 +20,21 @@ use super::config::at;
 use super::snippet::{KeyCall, ObjectCall, WorkAnswer};
 use super::value::Value;
 
-/// The last call of a client, as code if it can be shown, with its place among those of others: its time, and
-/// at the same time a subscription comes first, because time stands still after it.
-type Last = ((Time, bool), Option<Code>);
+/// The last call of a client.
+struct LastCall {
+    started: Time,
+    ends_by_itself: bool,
+    /// None if it cannot be shown.
+    code: Option<Code>,
+}
 
 /// Returns the last call that a person made with any client.
 pub fn latest(world: &World) -> Option<Code> {
     let all =
         world.clients().filter_map(|(process, _, client)| Some((process, last(client, false)?)));
-    let (process, (_, code)) = all.max_by_key(|(_, (place, _))| *place)?;
-    Some(located(world, process, code?))
+    // Of calls at the same time, a subscription came first, because time stands still after it.
+    let (process, call) = all.max_by_key(|(_, call)| (call.started, call.ends_by_itself))?;
+    Some(located(world, process, call.code?))
 }
 
 /// Returns the code with the region where the call was made.
@@ -44,13 +49,13 @@ fn located(world: &World, client: ProcId, code: Code) -> Code {
 /// Returns the last call of one client: of a person if there was one, else of its own behaviour.
 pub fn latest_of(world: &World, process: ProcId) -> Option<Code> {
     let client = world.client(process)?;
-    let (_, code) = last(client, false).or_else(|| last(client, true))?;
+    let LastCall { code, .. } = last(client, false).or_else(|| last(client, true))?;
     Some(located(world, process, code?))
 }
 
 /// Returns the last call that a client made by itself or not. Reads that have no code are skipped: the CLI
 /// makes some after each change.
-fn last(client: &Client, own: bool) -> Option<Last> {
+fn last(client: &Client, own: bool) -> Option<LastCall> {
     let calls = client.ops().rev();
     let mut calls = calls.filter(|(_, op)| op.part_of.is_none() && op.own == own).peekable();
     while let Some((id, op)) = calls.next() {
@@ -77,7 +82,11 @@ fn last(client: &Client, own: bool) -> Option<Last> {
         }
         let code = code_of(client, id, op);
         if code.is_some() || !is_read(&op.call) {
-            return Some(((op.started, !op.runs_until_cancelled()), code));
+            return Some(LastCall {
+                started: op.started,
+                ends_by_itself: !op.runs_until_cancelled(),
+                code,
+            });
         }
     }
     None

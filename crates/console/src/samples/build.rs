@@ -36,7 +36,7 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
         let now = stream_config(world, cluster, name)?;
         let before = before.and_then(|before| stream_config(before, cluster, name));
         let was = earlier(&now, before);
-        Some((now.1, was))
+        Some((now.config, was))
     };
     match snippet {
         Snippet::Stream { cluster, name } => {
@@ -45,7 +45,7 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
         Snippet::Consumer { cluster, stream, name } => {
             let now = consumer_config(world, cluster, stream, name)?;
             let before = before.and_then(|before| consumer_config(before, cluster, stream, name));
-            consumer(stream, &now.1, earlier(&now, before).as_ref())
+            consumer(stream, &now.config, earlier(&now, before).as_ref())
         }
         Snippet::Work { stream, consumer, answer } => Some(work(stream, consumer, *answer)),
         Snippet::Publish { subject } => {
@@ -57,7 +57,8 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
         Snippet::Get { stream, sequence, .. } => Some(message(&js::GET_MESSAGE, stream, *sequence)),
         Snippet::Info { cluster, stream } => {
             let now = stream_config(world, cluster, stream);
-            let is_mirror = now.is_some_and(|(_, config)| !at(&config, "mirror").is_null());
+            let is_mirror =
+                now.is_some_and(|DatedConfig { config, .. }| !at(&config, "mirror").is_null());
             let call = if is_mirror { &js::MIRROR_INFO } else { &js::INFO };
             Some(of_stream(call, stream))
         }
@@ -77,22 +78,25 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
 }
 
 /// A configuration with the time when its stream or consumer was created.
-type Created = (Time, Json);
+struct DatedConfig {
+    created: Time,
+    config: Json,
+}
 
 /// Returns the earlier configuration, if it belongs to the same stream or consumer.
-fn earlier(now: &Created, before: Option<Created>) -> Option<Json> {
-    before.filter(|(created, _)| *created == now.0).map(|(_, config)| config)
+fn earlier(now: &DatedConfig, before: Option<DatedConfig>) -> Option<Json> {
+    before.filter(|before| before.created == now.created).map(|before| before.config)
 }
 
-fn stream_config(world: &World, cluster: &str, name: &str) -> Option<Created> {
+fn stream_config(world: &World, cluster: &str, name: &str) -> Option<DatedConfig> {
     let stream = world.stream(world.cluster_index(cluster)?, name)?.best()?.stream;
-    Some((stream.created(), json!(**stream.config())))
+    Some(DatedConfig { created: stream.created(), config: json!(**stream.config()) })
 }
 
-fn consumer_config(world: &World, cluster: &str, stream: &str, name: &str) -> Option<Created> {
+fn consumer_config(world: &World, cluster: &str, stream: &str, name: &str) -> Option<DatedConfig> {
     let view = world.consumer(world.cluster_index(cluster)?, stream, name)?;
     let consumer = view.best()?.consumer;
-    Some((consumer.created(), json!(**consumer.config())))
+    Some(DatedConfig { created: consumer.created(), config: json!(**consumer.config()) })
 }
 
 fn text(text: &str) -> Value {
@@ -389,7 +393,7 @@ mod tests {
 
     #[test]
     fn what_was_removed_and_made_again_is_created() {
-        let created = |at| (Time(at), Json::Null);
+        let created = |at| DatedConfig { created: Time(at), config: Json::Null };
         assert!(earlier(&created(1), Some(created(1))).is_some());
         assert_eq!(earlier(&created(2), Some(created(1))), None);
         assert_eq!(earlier(&created(2), None), None);

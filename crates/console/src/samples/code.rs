@@ -22,6 +22,14 @@ pub struct Code {
     pub(super) values: Vec<(&'static str, Value)>,
 }
 
+/// Code that is being written.
+#[derive(Default)]
+struct SourceText {
+    full: String,
+    /// What imports and setup lines are chosen by, so that a payload cannot cause one.
+    without_strings: String,
+}
+
 impl Code {
     pub(super) fn new(call: &'static Call, values: Vec<(&'static str, Value)>) -> Self {
         Self { call, answer: None, region: None, domain: None, values }
@@ -70,29 +78,29 @@ impl Code {
     pub fn text_within(&self, language: Language, width: usize) -> String {
         match language {
             Language::Cli => self.command(width),
-            _ => self.body(language, width).0,
+            _ => self.body(language, width).full,
         }
     }
 
     /// Returns a program that makes the call and runs as it is.
     pub fn program(&self, language: Language) -> String {
         let mut body = match language {
-            Language::Cli => (self.command(WIDTH), String::new()),
+            Language::Cli => SourceText { full: self.command(WIDTH), ..SourceText::default() },
             _ => self.body(language, WIDTH),
         };
         if !self.call.says.is_empty() && language != Language::Cli {
             let print = language.print(self.call.says);
-            body.1.push_str(&print);
-            body.0.push_str(&format!("{print}\n"));
+            body.without_strings.push_str(&print);
+            body.full.push_str(&format!("{print}\n"));
         }
-        let mut before = (String::new(), String::new());
+        let mut before = SourceText::default();
         for (mark, line) in language.setup().lines().filter_map(|line| line.split_once(' ')) {
-            if body.1.contains(mark) {
-                self.write(&Layout(language, WIDTH), line, "", &mut before);
+            if body.without_strings.contains(mark) {
+                self.write(&Layout { language, max_width: WIDTH }, line, "", &mut before);
             }
         }
-        let imports = language.imports(&(before.1 + &body.1));
-        let body = before.0 + &body.0;
+        let imports = language.imports(&(before.without_strings + &body.without_strings));
+        let body = before.full + &body.full;
         let mut out = String::new();
         for line in language.frame().lines() {
             let inner = line.trim_start();
@@ -128,9 +136,9 @@ impl Code {
     }
 
     /// Returns the lines of the call, and the code in them without texts.
-    fn body(&self, language: Language, width: usize) -> (String, String) {
-        let layout = Layout(language, width);
-        let mut out = (self.missing(language), String::new());
+    fn body(&self, language: Language, width: usize) -> SourceText {
+        let layout = Layout { language, max_width: width };
+        let mut out = SourceText { full: self.missing(language), ..SourceText::default() };
         if let Some(opens) = self.call.opens {
             self.write(&layout, opens.of(language), "", &mut out);
         }
@@ -139,8 +147,8 @@ impl Code {
     }
 
     /// Writes a template in a language, and the code in it without texts.
-    fn write(&self, layout: &Layout, template: &str, indent: &str, out: &mut (String, String)) {
-        let language = layout.0;
+    fn write(&self, layout: &Layout, template: &str, indent: &str, out: &mut SourceText) {
+        let language = layout.language;
         for line in self.with_optional_parts(template).lines() {
             let inner = line.trim_start_matches('\t');
             let indent = format!("{indent}{}", language.indent().repeat(line.len() - inner.len()));
@@ -154,19 +162,19 @@ impl Code {
             let returned = returned.and_then(|line| line.strip_suffix('?'));
             let find = |name: &str| self.find(name, language);
             for line in parse(returned.unwrap_or(inner), &find) {
-                out.0.push_str(&indent);
+                out.full.push_str(&indent);
                 // The brackets of a statement that opens a block hold no list.
                 match inner.ends_with('{') {
-                    true => layout.flat(&line, true, &mut out.0),
-                    false => layout.write(&line, &indent, 0, &mut out.0),
+                    true => layout.flat(&line, true, &mut out.full),
+                    false => layout.write(&line, &indent, 0, &mut out.full),
                 }
-                out.0.push('\n');
-                layout.flat(&line, false, &mut out.1);
-                out.1.push('\n');
+                out.full.push('\n');
+                layout.flat(&line, false, &mut out.without_strings);
+                out.without_strings.push('\n');
             }
             if returned.is_some() {
                 let lines = ["if err != nil {", "\treturn err", "}"];
-                lines.iter().for_each(|line| out.0.push_str(&format!("{indent}{line}\n")));
+                lines.iter().for_each(|line| out.full.push_str(&format!("{indent}{line}\n")));
             }
         }
     }

@@ -97,7 +97,7 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
 
 /// Returns the value of an option.
 pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
-    let part = match option.key {
+    let nested = match option.key {
         "mirror" | "sources" => &SOURCE,
         "external" => &EXTERNAL,
         _ => &TRANSFORM,
@@ -119,7 +119,7 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
         }
         Json::Array(items) => {
             let begins = match option.key {
-                "sources" | "subject_transforms" => part.0,
+                "sources" | "subject_transforms" => nested.list_start,
                 "backoff" => &SPANS,
                 _ => &TEXTS,
             };
@@ -140,7 +140,7 @@ pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
                 // The server writes this field even if it is empty.
                 _ => shell(&folded(&json.to_string().replace(",\"deliver\":\"\"", ""))),
             };
-            Value::Object(part.1, options(&part.2, json, None), text)
+            Value::Object(nested.object_start, options(&nested.fields, json, None), text)
         }
     }
 }

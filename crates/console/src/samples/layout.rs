@@ -138,7 +138,10 @@ fn column(text: &str) -> usize {
 }
 
 /// Writes lines of one language, within a width if possible.
-pub(super) struct Layout(pub(super) Language, pub(super) usize);
+pub(super) struct Layout {
+    pub(super) language: Language,
+    pub(super) max_width: usize,
+}
 
 impl Layout {
     /// Writes a line on one line. Without literals, only the code in it is left.
@@ -151,7 +154,7 @@ impl Layout {
                 Piece::Group(open, items, close) => {
                     let spaced = *open == '{'
                         && !items.is_empty()
-                        && matches!(self.0, Language::JavaScript | Language::Rust);
+                        && matches!(self.language, Language::JavaScript | Language::Rust);
                     let space = if spaced { " " } else { "" };
                     out.push(*open);
                     out.push_str(space);
@@ -175,7 +178,7 @@ impl Layout {
     /// Writes a line, broken if it is too long, with this indentation before its further lines. `after` is the
     /// width of what follows on its last line.
     pub(super) fn write(&self, line: &[Piece], indent: &str, after: usize, out: &mut String) {
-        if column(out) + self.width(line) + after <= self.1 {
+        if column(out) + self.width(line) + after <= self.max_width {
             return self.flat(line, true, out);
         }
         let size = |piece: &Piece| match piece {
@@ -203,10 +206,11 @@ impl Layout {
     fn broken(&self, open: char, items: &[Line], indent: &str, after: usize, out: &mut String) {
         // Except in Python, a last argument in braces begins on the line of its call, if there is room.
         if let Some((last, before)) = items.split_last()
-            && self.0 != Language::Python
+            && self.language != Language::Python
             && open == '('
             && matches!(last.last(), Some(Piece::Group('{', inner, _)) if !inner.is_empty())
-            && column(out) + before.iter().map(|item| self.width(item) + 2).sum::<usize>() < self.1
+            && column(out) + before.iter().map(|item| self.width(item) + 2).sum::<usize>()
+                < self.max_width
         {
             for item in before {
                 self.flat(item, true, out);
@@ -214,7 +218,7 @@ impl Layout {
             }
             return self.write(last, indent, after, out);
         }
-        let inner = format!("{indent}{}", self.0.indent());
+        let inner = format!("{indent}{}", self.language.indent());
         for item in items {
             out.push('\n');
             out.push_str(&inner);
@@ -283,7 +287,7 @@ mod tests {
         };
         let mut out = String::new();
         for line in parse(template, &find) {
-            Layout(language, WIDTH).write(&line, "", 0, &mut out);
+            Layout { language, max_width: WIDTH }.write(&line, "", 0, &mut out);
             out.push('\n');
         }
         out

@@ -136,13 +136,25 @@ pub(super) static STORE: Table = Table {
 const OF_CLIENTS: &str = "name subjects retention discard deny_delete allow_rollup_hdrs allow_msg_ttl \
                           allow_direct mirror_direct duplicate_window metadata";
 
-/// The parts of an option that is an object: the beginnings of a list of them and of one, and its fields.
-pub(super) struct Part(pub(super) &'static Cells, pub(super) &'static Cells, pub(super) Table);
+/// How an option that is an object is written.
+pub(super) struct NestedOption {
+    /// The code that opens a list of such objects.
+    pub(super) list_start: &'static Cells,
+    /// The code that opens one of them.
+    pub(super) object_start: &'static Cells,
+    pub(super) fields: Table,
+}
 
-pub(super) static SOURCE: Part = Part(
-    &Cells::new(["[", "[]*jetstream.StreamSource{", "[", "vec![", ""]),
-    &Cells::new(["StreamSource(", "&jetstream.StreamSource{", "{", "stream::Source {..", ""]),
-    Table {
+pub(super) static SOURCE: NestedOption = NestedOption {
+    list_start: &Cells::new(["[", "[]*jetstream.StreamSource{", "[", "vec![", ""]),
+    object_start: &Cells::new([
+        "StreamSource(",
+        "&jetstream.StreamSource{",
+        "{",
+        "stream::Source {..",
+        "",
+    ]),
+    fields: Table {
         rows: &[
             plain("name", "Name", "").always_shown(),
             plain("opt_start_seq", "OptStartSeq", "").rust("?start_sequence"),
@@ -153,29 +165,35 @@ pub(super) static SOURCE: Part = Part(
         ],
         silent: "",
     },
-);
-pub(super) static EXTERNAL: Part = Part(
-    &TEXTS,
-    &Cells::new(["ExternalStream(", "&jetstream.ExternalStream{", "{", "stream::External {..", ""]),
-    Table { rows: &[plain("api", "APIPrefix", "").rust("api_prefix")], silent: "" },
-);
-pub(super) static TRANSFORM: Part = Part(
-    &Cells::new(["[", "[]jetstream.SubjectTransformConfig{", "[", "vec![", ""]),
-    &Cells::new([
+};
+pub(super) static EXTERNAL: NestedOption = NestedOption {
+    list_start: &TEXTS,
+    object_start: &Cells::new([
+        "ExternalStream(",
+        "&jetstream.ExternalStream{",
+        "{",
+        "stream::External {..",
+        "",
+    ]),
+    fields: Table { rows: &[plain("api", "APIPrefix", "").rust("api_prefix")], silent: "" },
+};
+pub(super) static TRANSFORM: NestedOption = NestedOption {
+    list_start: &Cells::new(["[", "[]jetstream.SubjectTransformConfig{", "[", "vec![", ""]),
+    object_start: &Cells::new([
         "SubjectTransform(",
         "&jetstream.SubjectTransformConfig{",
         "{",
         "stream::SubjectTransform {",
         "",
     ]),
-    Table {
+    fields: Table {
         rows: &[
             plain("src", "Source", "source").rust("source").always_shown(),
             plain("dest", "Destination", "destination").rust("destination").always_shown(),
         ],
         silent: "",
     },
-);
+};
 
 /// The words that options take: the option, and the word in each language. Python's are those of JSON.
 pub(super) static WORDS: &[(&str, Cells)] = &[

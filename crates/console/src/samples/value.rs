@@ -403,8 +403,8 @@ fn span(language: Language, nanos: i64) -> String {
     ];
     let whole = nanos / 1_000_000_000;
     let rest = nanos % 1_000_000_000;
-    let fits = |of: &&(i64, &str, &str)| {
-        nanos % of.0 == 0 && (language == Language::Go || !of.2.is_empty())
+    let fits = |(unit, _, rust): &&(i64, &str, &str)| {
+        nanos % unit == 0 && (language == Language::Go || !rust.is_empty())
     };
     let (unit, go, rust) = UNITS.iter().find(fits).copied().unwrap_or((1, "", "nanos"));
     match language {
@@ -439,7 +439,8 @@ mod tests {
         let python = |text: &str| {
             let mut out = String::new();
             let line = Value::Payload(text.to_owned()).items(Language::Python).concat();
-            super::super::layout::Layout(Language::Python, 60).flat(&line, true, &mut out);
+            super::super::layout::Layout { language: Language::Python, max_width: 60 }
+                .flat(&line, true, &mut out);
             out
         };
         assert_eq!(python(r#"{"id":1}"#), r#"b'{"id":1}'"#);

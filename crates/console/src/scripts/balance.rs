@@ -20,7 +20,10 @@ pub(crate) fn streams(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     if found.is_empty() {
         return Ok(());
     }
-    let groups = found.into_iter().map(|info| (info.config.name.clone(), info.cluster)).collect();
+    let groups = found
+        .into_iter()
+        .map(|info| Entity { name: info.config.name.clone(), group: info.cluster })
+        .collect();
     let moved = balance(run, groups, "stream", "STREAM.LEADER.STEPDOWN", "balance streams:")?;
     run.print(format!("Balanced {moved} streams."));
     Ok(())
@@ -33,7 +36,8 @@ pub(crate) fn consumers(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.print(format!("No consumers on {stream}"));
         return Ok(());
     }
-    let groups = found.into_iter().map(|info| (info.name, info.cluster)).collect();
+    let groups =
+        found.into_iter().map(|info| Entity { name: info.name, group: info.cluster }).collect();
     let endpoint = format!("CONSUMER.LEADER.STEPDOWN.{stream}");
     let doing = format!("balance consumers on {stream} -");
     let moved = balance(run, groups, "consumer", &endpoint, &doing)?;
@@ -42,7 +46,10 @@ pub(crate) fn consumers(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 }
 
 /// A stream or consumer: its name and its replicas.
-type Entity = (String, Option<ClusterInfo>);
+struct Entity {
+    name: String,
+    group: Option<ClusterInfo>,
+}
 
 /// A server: what it leads, and by how much that exceeds its share.
 #[derive(Default)]
@@ -60,14 +67,14 @@ fn balance(
     doing: &str,
 ) -> ScriptResult<u64> {
     understands_preferences(run, doing)?;
-    entities.sort_by(|a, b| a.0.cmp(&b.0));
+    entities.sort_by(|a, b| a.name.cmp(&b.name));
     let mut clusters: BTreeMap<&str, BTreeMap<&str, Peer<'_>>> = BTreeMap::new();
     for entity in &entities {
         // A stream without replicas has no other server to move to.
-        let Some(group) = &entity.1 else { continue };
+        let Some(group) = &entity.group else { continue };
         let peers = clusters.entry(&group.name).or_default();
         if group.leader.is_empty() {
-            run.log(run.at(), format!("Found entity without leader {}", entity.0));
+            run.log(run.at(), format!("Found entity without leader {}", entity.name));
         } else {
             peers.entry(&group.leader).or_default().leads.push(entity);
         }
@@ -138,7 +145,7 @@ fn relieve(
     let mut above = peer.offset;
     run.log(run.at(), format!("Rebalancing server '{from}' with offset of {above}"));
     let mut moved = 0;
-    for (entity, group) in leads {
+    for Entity { name: entity, group } in leads {
         if above <= 0 {
             break;
         }

@@ -31,6 +31,18 @@ pub(crate) enum Stop {
     Failed,
 }
 
+/// The reason why a call of the JetStream API has no result. It is shown as the CLI prints it.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ApiFailure {
+    #[error(transparent)]
+    Server(#[from] ApiError),
+    #[error(transparent)]
+    Json(#[from] serde_json::Error),
+    /// There was no answer, or not one of the expected kind.
+    #[error("{0}")]
+    Other(String),
+}
+
 /// The result of a step of a script.
 pub(crate) type ScriptResult<T = ()> = Result<T, Stop>;
 
@@ -278,16 +290,27 @@ impl<'a> Run<'a> {
         endpoint: &str,
         body: impl Into<String>,
     ) -> ScriptResult<Result<T, String>> {
+        Ok(self.try_api(endpoint, body)?.map_err(|why| why.to_string()))
+    }
+
+    /// Calls the JetStream API, for a script that treats some errors differently.
+    pub(crate) fn try_api<T: DeserializeOwned>(
+        &mut self,
+        endpoint: &str,
+        body: impl Into<String>,
+    ) -> ScriptResult<Result<T, ApiFailure>> {
         Ok(match self.request(endpoint, body)? {
             Outcome::Replies(replies) => match replies.first() {
                 Some(reply) => decode(reply),
-                None => Err("no reply".to_owned()),
+                None => Err(ApiFailure::Other("no reply".to_owned())),
             },
             other => {
                 if let (Outcome::NoResponders, Some(domain)) = (other, self.domain) {
                     self.hint(format!("The JetStream domain {domain} does not answer."));
                 }
-                Err(describe_failure(other))
+                Err(other
+                    .error()
+                    .map_or_else(|| ApiFailure::Other(describe_failure(other)), ApiFailure::Server))
             }
         })
     }
@@ -323,17 +346,15 @@ impl<'a> Run<'a> {
 }
 
 /// Reads an answer of the API, which may be an error.
-fn decode<T: DeserializeOwned>(reply: &Message) -> Result<T, String> {
+fn decode<T: DeserializeOwned>(reply: &Message) -> Result<T, ApiFailure> {
     let answer = answer(reply)?;
-    T::deserialize(answer).map_err(|why| why.to_string())
+    Ok(T::deserialize(answer)?)
 }
 
-fn answer(reply: &Message) -> Result<Value, String> {
-    let told = |why: serde_json::Error| why.to_string();
-    let answer = serde_json::from_slice::<Value>(&reply.payload).map_err(told)?;
-    let error =
-        answer.get("error").map(Option::<ApiError>::deserialize).transpose().map_err(told)?;
-    error.flatten().map_or(Ok(answer), |error| Err(error.to_string()))
+fn answer(reply: &Message) -> Result<Value, ApiFailure> {
+    let answer = serde_json::from_slice::<Value>(&reply.payload)?;
+    let error = answer.get("error").map(Option::<ApiError>::deserialize).transpose()?;
+    error.flatten().map_or(Ok(answer), |error| Err(error.into()))
 }
 
 /// Returns the CLI's text for an outcome that is no answer: the errors of Go's client.
@@ -342,7 +363,7 @@ pub fn describe_failure(outcome: &Outcome) -> String {
         Outcome::NoResponders => "nats: no responders available for request".to_owned(),
         Outcome::TimedOut { .. } => "context deadline exceeded".to_owned(),
         Outcome::Refused(refusal) => match answer(refusal) {
-            Err(why) => why,
+            Err(why) => why.to_string(),
             Ok(_) => "nats: unexpected answer".to_owned(),
         },
         Outcome::ConnectionLost => "nats: connection closed".to_owned(),

@@ -10,30 +10,86 @@ use windtunnel_engine::nats::go_json;
 
 use super::{Invocation, Run, ScriptResult};
 
-/// A setting that is asked for on request: its flag, question, default and choices, if any.
-type Setting = (&'static str, &'static str, &'static str, &'static [&'static str]);
+/// A setting that is asked for on request.
+struct Setting {
+    flag: &'static str,
+    question: &'static str,
+    default: &'static str,
+    /// Empty if the answer is free.
+    choices: &'static [&'static str],
+}
 
 const OF_STREAM: &[Setting] = &[
-    ("storage", "Storage", "file", &["file", "memory"]),
-    ("replicas", "Replication", "1", &[]),
-    ("retention", "Retention Policy", "limits", &["limits", "interest", "workq"]),
-    ("discard", "Discard Policy", "old", &["new", "old"]),
-    ("max-msgs", "Stream Messages Limit", "-1", &[]),
-    ("max-msgs-per-subject", "Per Subject Messages Limit", "-1", &[]),
-    ("max-bytes", "Total Stream Size", "-1", &[]),
-    ("max-age", "Message TTL", "-1", &[]),
-    ("max-msg-size", "Max Message Size", "-1", &[]),
+    Setting { flag: "storage", question: "Storage", default: "file", choices: &["file", "memory"] },
+    Setting { flag: "replicas", question: "Replication", default: "1", choices: &[] },
+    Setting {
+        flag: "retention",
+        question: "Retention Policy",
+        default: "limits",
+        choices: &["limits", "interest", "workq"],
+    },
+    Setting {
+        flag: "discard",
+        question: "Discard Policy",
+        default: "old",
+        choices: &["new", "old"],
+    },
+    Setting { flag: "max-msgs", question: "Stream Messages Limit", default: "-1", choices: &[] },
+    Setting {
+        flag: "max-msgs-per-subject",
+        question: "Per Subject Messages Limit",
+        default: "-1",
+        choices: &[],
+    },
+    Setting { flag: "max-bytes", question: "Total Stream Size", default: "-1", choices: &[] },
+    Setting { flag: "max-age", question: "Message TTL", default: "-1", choices: &[] },
+    Setting { flag: "max-msg-size", question: "Max Message Size", default: "-1", choices: &[] },
     // Its default depends on the TTL.
-    ("dupe-window", "Duplicate tracking time window (empty for up to 2m)", "", &[]),
+    Setting {
+        flag: "dupe-window",
+        question: "Duplicate tracking time window (empty for up to 2m)",
+        default: "",
+        choices: &[],
+    },
 ];
 
 const OF_CONSUMER: &[Setting] = &[
-    ("deliver", "Start policy (all, new, last, subject, 1h, msg sequence)", "all", &[]),
-    ("ack", "Acknowledgment policy", "explicit", &["explicit", "all", "none"]),
-    ("replay", "Replay policy", "instant", &["instant", "original"]),
-    ("filter", "Filter Stream by subjects (empty for all)", "", &[]),
-    ("max-deliver", "Maximum Allowed Deliveries", "-1", &[]),
-    ("max-pending", "Maximum Acknowledgments Pending", "0", &[]),
+    Setting {
+        flag: "deliver",
+        question: "Start policy (all, new, last, subject, 1h, msg sequence)",
+        default: "all",
+        choices: &[],
+    },
+    Setting {
+        flag: "ack",
+        question: "Acknowledgment policy",
+        default: "explicit",
+        choices: &["explicit", "all", "none"],
+    },
+    Setting {
+        flag: "replay",
+        question: "Replay policy",
+        default: "instant",
+        choices: &["instant", "original"],
+    },
+    Setting {
+        flag: "filter",
+        question: "Filter Stream by subjects (empty for all)",
+        default: "",
+        choices: &[],
+    },
+    Setting {
+        flag: "max-deliver",
+        question: "Maximum Allowed Deliveries",
+        default: "-1",
+        choices: &[],
+    },
+    Setting {
+        flag: "max-pending",
+        question: "Maximum Acknowledgments Pending",
+        default: "0",
+        choices: &[],
+    },
 ];
 
 /// Returns the questions of `nats stream add`.
@@ -66,9 +122,9 @@ fn questions(
     let mut questions: Vec<Question> = essential.collect();
     if !questions.is_empty() && !line.on("defaults") {
         questions.push(Question::defaults());
-        let missing = rest.iter().filter(|(flag, ..)| !line.has_flag(flag));
-        questions.extend(missing.map(|&(flag, text, default, choices)| {
-            Question::flag(text, flag).among(choices.iter().copied()).or(default)
+        let missing = rest.iter().filter(|setting| !line.has_flag(setting.flag));
+        questions.extend(missing.map(|&Setting { flag, question, default, choices }| {
+            Question::flag(question, flag).among(choices.iter().copied()).or(default)
         }));
     }
     questions

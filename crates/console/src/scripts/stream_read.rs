@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::Invocation;
+use super::run::ApiFailure;
 use crate::format::{comma, go_time, pretty_json};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Headers;
@@ -120,7 +121,7 @@ pub(crate) fn view(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         let got = fetch(run, name, &wanted)?;
         let message = match got {
             Ok(message) => message,
-            Err(why) if why == ApiError::NO_MESSAGE_FOUND.to_string() => {
+            Err(ApiFailure::Server(error)) if error == ApiError::NO_MESSAGE_FOUND => {
                 seq = u64::MAX;
                 break;
             }
@@ -156,10 +157,12 @@ fn fetch(
     run: &mut Run<'_>,
     stream: &str,
     wanted: &GetBody<'_>,
-) -> ScriptResult<Result<RawMessage, String>> {
-    let got: Result<MsgGetResponse, String> =
-        run.api(&format!("STREAM.MSG.GET.{stream}"), to_json_text(wanted))?;
-    Ok(got.and_then(|got| got.message.ok_or_else(|| "no message in the answer".to_owned())))
+) -> ScriptResult<Result<RawMessage, ApiFailure>> {
+    let got: Result<MsgGetResponse, ApiFailure> =
+        run.try_api(&format!("STREAM.MSG.GET.{stream}"), to_json_text(wanted))?;
+    Ok(got.and_then(|got| {
+        got.message.ok_or_else(|| ApiFailure::Other("no message in the answer".to_owned()))
+    }))
 }
 
 fn text(message: &RawMessage) -> String {

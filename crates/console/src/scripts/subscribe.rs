@@ -41,7 +41,7 @@ pub(crate) fn subscribe(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         }
         view
     };
-    for (n, (at, message)) in numbered_messages(run, view) {
+    for NumberedMessage { number: n, at, message } in numbered_messages(run, view) {
         if raw {
             run.print(message.text());
             continue;
@@ -168,7 +168,7 @@ pub(crate) fn reply(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         run.log(view.started, "No body or command supplied, enabling echo mode");
     }
     run.log(view.started, format!("Listening on {} in group {}", quoted(subject), quoted(queue)));
-    for (n, (at, message)) in numbered_messages(run, view) {
+    for NumberedMessage { number: n, at, message } in numbered_messages(run, view) {
         // The CLI counts requests from zero, though it counts received messages from one.
         run.log(at, format!("[#{}] Received on subject {}:", n - 1, quoted(&message.subject)));
         header_lines(message.headers.as_ref()).iter().for_each(|header| run.log(at, header));
@@ -196,11 +196,22 @@ fn limit(line: &Invocation) -> Option<u64> {
 }
 
 /// A message with its number and the time it was received.
-pub(super) type Numbered<'a> = (u64, (Time, &'a Message));
+pub(super) struct NumberedMessage<'a> {
+    /// Counted from 1.
+    number: u64,
+    pub(super) at: Time,
+    pub(super) message: &'a Message,
+}
 
 /// Returns the messages with their numbers; adds a hint if the first ones are no longer kept.
-pub(super) fn numbered_messages<'a>(run: &mut Run<'_>, view: &'a OpView<'a>) -> Vec<Numbered<'a>> {
-    (dropped_count(run, view) + 1..).zip(view.received.iter().copied()).collect()
+pub(super) fn numbered_messages<'a>(
+    run: &mut Run<'_>,
+    view: &'a OpView<'a>,
+) -> Vec<NumberedMessage<'a>> {
+    (dropped_count(run, view) + 1..)
+        .zip(&view.received)
+        .map(|(number, &(at, message))| NumberedMessage { number, at, message })
+        .collect()
 }
 
 /// Returns the number of the first messages that are no longer kept; adds a hint if there are any.

@@ -291,11 +291,11 @@ impl Session {
                 let own =
                     console.connection().connected_to().filter(|_| invocation.args.is_empty());
                 invocation.args.extend(own.map(|server| world.name(server).to_owned()));
-                let (lines, found) = match world.full_name(invocation.arg(0).unwrap_or_default()) {
+                let output = match world.full_name(invocation.arg(0).unwrap_or_default()) {
                     Ok(_) => servers::info(&invocation, &facts),
-                    Err(why) => (vec![Line::error(why)], false),
+                    Err(why) => Output::new(vec![Line::error(why)], State::Failed),
                 };
-                return Ok((fixed(lines, found), None));
+                return Ok((EntryKind::Fixed(output), None));
             }
             _ => {}
         }

@@ -6,7 +6,7 @@ use windtunnel_engine::nats::NO_RESPONDERS;
 use windtunnel_engine::world::{Input, World};
 
 use super::{Session, TIMEOUT};
-use crate::entry::{ConsoleEntry, EntryKind, IssuedOp, Output, State};
+use crate::entry::{ConsoleEntry, EntryKind, IssuedOp, Output, Progress, State};
 use crate::line::Line;
 use crate::scripts::publish::LINES;
 use crate::scripts::{self, Invocation, OpView, Run, Stop, Verb};
@@ -136,7 +136,7 @@ impl Session {
     /// time.
     pub fn wakes_at(&self, world: &World) -> Option<Time> {
         let wakes = self.entries.iter().filter_map(|entry| match &entry.what {
-            EntryKind::Script { finished: None, .. } => self.advance(entry, world).1,
+            EntryKind::Script { finished: None, .. } => self.advance(entry, world).wakes_at,
             _ => None,
         });
         wakes.filter(|at| *at > world.now()).min()
@@ -175,7 +175,7 @@ impl Session {
             {
                 output.clone()
             }
-            EntryKind::Script { .. } => self.advance(entry, world).0,
+            EntryKind::Script { .. } => self.advance(entry, world).output,
         }
     }
 
@@ -185,15 +185,14 @@ impl Session {
         if !entry.is_visible_at(world.position()) {
             return None;
         }
-        let (output, wakes) = self.advance(entry, world);
-        wakes.map(|_| Output { state: State::Done, next: None, ..output })
+        let Progress { output, wakes_at } = self.advance(entry, world);
+        wakes_at.map(|_| Output { state: State::Done, next: None, ..output })
     }
 
-    /// Runs the script of an entry as far as possible, and returns its output and the time at which it
-    /// continues, if it only waits for that.
-    fn advance(&self, entry: &ConsoleEntry, world: &World) -> (Output, Option<Time>) {
+    /// Runs the script of an entry as far as possible.
+    fn advance(&self, entry: &ConsoleEntry, world: &World) -> Progress {
         let EntryKind::Script { invocation, ops, is_echo, .. } = &entry.what else {
-            return (self.render(entry, world), None);
+            return Progress { output: self.render(entry, world), wakes_at: None };
         };
         if invocation.verb == Verb::MetaStepDown {
             return meta_leader::progress(invocation, entry.at, world);
@@ -232,7 +231,7 @@ impl Session {
         let questions = run.take_questions();
         let mut lines = run.into_lines();
         let waiting = if lasting { State::Listening } else { State::Running };
-        let mut wakes = None;
+        let mut wakes_at = None;
         let (state, next) = match result {
             Ok(()) => (State::Done, None),
             Err(Stop::Failed) => (State::Failed, None),
@@ -243,7 +242,7 @@ impl Session {
             }
             Err(Stop::Ask(..)) if all_used && *is_echo => (State::Done, None),
             Err(Stop::Ask(call, at)) if all_used => {
-                wakes = Some(at);
+                wakes_at = Some(at);
                 let input = Input::Call { client: entry.client.clone(), call: *call };
                 (waiting, (at <= world.now()).then_some(input))
             }
@@ -260,7 +259,7 @@ impl Session {
             Outcome::NoResponders => Some(NO_RESPONDERS),
             other => Some(other.error()?.err_code),
         });
-        (Output { lines, state, err_code, next, questions }, wakes)
+        Progress { output: Output { lines, state, err_code, next, questions }, wakes_at }
     }
 }
 

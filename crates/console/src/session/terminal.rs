@@ -84,7 +84,8 @@ impl Session {
         match &mut self.entries[index].what {
             EntryKind::Fixed(old) | EntryKind::Applied(old) => *old = output,
             EntryKind::Script { finished: Some((at, old)), .. } => {
-                (*at, *old) = (world.position().min(*at), output);
+                *at = world.position().min(*at);
+                *old = output;
             }
             EntryKind::Script { finished, .. } => *finished = Some((world.position(), output)),
         }

@@ -33,8 +33,10 @@ pub struct Terminal {
     is_detached: bool,
     /// The work of the current command before it asked.
     earlier: Earlier,
-    /// The number of the session's entries, and the world's position, when it began to ask.
-    asked_at: (usize, u64),
+    /// The number of the session's entries when it began to ask.
+    entries_when_asked: usize,
+    /// The world's position then.
+    position_when_asked: u64,
 }
 
 /// The progress of the current command.
@@ -59,9 +61,9 @@ impl Terminal {
 
     /// Returns that question, unless the world is at an earlier moment or other lines have run since.
     pub fn latest_question(&self, session: &Session, world: &World) -> Option<&Question> {
-        let (entries, position) = self.asked_at;
-        let is_latest = || session.entries().iter().skip(entries).all(|entry| entry.is_answer);
-        self.question().filter(|_| world.position() >= position && is_latest())
+        let is_latest =
+            || session.entries().iter().skip(self.entries_when_asked).all(|entry| entry.is_answer);
+        self.question().filter(|_| world.position() >= self.position_when_asked && is_latest())
     }
 
     /// Returns the number of commands that have not started.
@@ -97,7 +99,8 @@ impl Terminal {
         let is_ahead =
             matches!(self.current, Some((_, Phase::Running(at, _))) if at > world.position());
         if self.waiting.is_empty() || is_ahead {
-            (self.current, self.waiting) = (None, VecDeque::new());
+            self.current = None;
+            self.waiting.clear();
         }
         self.waiting.extend(commands);
         true
@@ -157,7 +160,8 @@ impl Terminal {
             State::Failed if !output.questions.is_empty() => {
                 self.earlier.ops.extend_from_slice(entries[index].ops());
                 self.earlier.lines.extend(output.lines);
-                self.asked_at = (entries.len(), world.position());
+                self.entries_when_asked = entries.len();
+                self.position_when_asked = world.position();
                 return *phase = Phase::Asking(output.questions.into());
             }
             State::Failed => {}
@@ -234,7 +238,8 @@ impl Terminal {
             }
             Plan::Missing(path) => {
                 session.say(label, Vec::new(), world);
-                self.asked_at = (session.entries().len(), world.position());
+                self.entries_when_asked = session.entries().len();
+                self.position_when_asked = world.position();
                 self.current = Some((command, Phase::Asking([Question::file(&path)].into())));
             }
         }

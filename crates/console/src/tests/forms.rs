@@ -9,7 +9,8 @@ use super::TestConsole;
 fn rejected(
     console: &mut TestConsole,
     line: &str,
-    (changed, to): (&str, &str),
+    changed: &str,
+    to: &str,
 ) -> Option<&'static str> {
     let mut form = Form::new(String::new(), line, &Facts::default(), |_| None).expect(line);
     let field = form.fields.iter_mut().find(|field| field.flag.name == changed).expect(changed);
@@ -28,7 +29,7 @@ fn an_error_is_about_the_field_that_was_wrong() {
     }
     let stream = "stream add ?NEW --subjects=?new --replicas=?1 --max-age=?";
     let update = "kv update config db.host ?c ?2";
-    for (line, change) in [
+    for (line, (field, value)) in [
         (stream, ("subjects", "orders.>")),
         (stream, ("stream", "ORDERS")),
         (stream, ("replicas", "5")),
@@ -40,10 +41,14 @@ fn an_error_is_about_the_field_that_was_wrong() {
         // No stream takes it.
         ("pub ?orders.new ?mine --jetstream", ("subject", "nowhere")),
     ] {
-        assert_eq!(rejected(&mut console, line, change), Some(change.0), "{line} {change:?}");
+        assert_eq!(
+            rejected(&mut console, line, field, value),
+            Some(field),
+            "{line} {field}={value}"
+        );
     }
     // No value is wrong here: the stream is sealed.
     console.types("stream add DONE --subjects done --defaults");
     console.types("stream seal DONE --force");
-    assert_eq!(rejected(&mut console, "stream rmm DONE ?1 --force", ("id", "2")), None);
+    assert_eq!(rejected(&mut console, "stream rmm DONE ?1 --force", "id", "2"), None);
 }

@@ -15,8 +15,7 @@ use super::selector::{Selector, is_name};
 use super::{Value, lookup};
 
 /// Returns an attribute of a key in a cluster's bucket.
-pub(super) fn key(world: &World, at: (&str, &str, &str), attribute: &str) -> Value {
-    let (cluster, bucket, key) = at;
+pub(super) fn key(world: &World, cluster: &str, bucket: &str, key: &str, attribute: &str) -> Value {
     let view = lookup::find(world, cluster, &format!("KV_{bucket}"));
     let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
     let subject = format!("$KV.{bucket}.{key}");
@@ -58,8 +57,13 @@ fn operation(message: &Arc<StoredMessage>) -> &'static str {
 }
 
 /// Returns an attribute of an object in a cluster's store.
-pub(super) fn object(world: &World, at: (&str, &str, &str), attribute: &str) -> Value {
-    let (cluster, bucket, object) = at;
+pub(super) fn object(
+    world: &World,
+    cluster: &str,
+    bucket: &str,
+    object: &str,
+    attribute: &str,
+) -> Value {
     let view = lookup::find(world, cluster, &name::stream(bucket));
     let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
     let meta = store.and_then(|store| {

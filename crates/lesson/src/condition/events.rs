@@ -250,8 +250,8 @@ fn is_about(world: &World, event: &Event, word: &str) -> bool {
                     stream_is(stream) || &**consumer == word || is_about_delivery(what, word)
                 }
                 _ => note.group().is_some_and(|group| match owner(world, event.place, group) {
-                    Some((name, true)) => stream_is(&name),
-                    Some((name, false)) => *name == *word,
+                    Some(GroupOwner::Stream(name)) => stream_is(&name),
+                    Some(GroupOwner::Consumer(name)) => *name == *word,
                     None => **group == *word,
                 }),
             }
@@ -295,19 +295,24 @@ fn answer_name(answer: &Answer) -> &'static str {
     }
 }
 
-/// Returns the name of the stream or consumer to which a Raft group of this server belongs, and
-/// whether it is a stream.
-fn owner(world: &World, server: ProcId, group: &str) -> Option<(Arc<str>, bool)> {
+/// The asset that a Raft group replicates, by its name.
+enum GroupOwner {
+    Stream(Arc<str>),
+    Consumer(Arc<str>),
+}
+
+/// Returns the stream or consumer to which a Raft group of this server belongs.
+fn owner(world: &World, server: ProcId, group: &str) -> Option<GroupOwner> {
     let jetstream = world.jetstream_of(server);
     let is =
         |of: usize, name: Option<&Arc<str>>| of == jetstream && name.is_some_and(|n| **n == *group);
     let stream = world.streams().into_iter().find(|stream| is(stream.jetstream, stream.group));
     if let Some(stream) = stream {
-        return Some((Arc::clone(stream.name), true));
+        return Some(GroupOwner::Stream(Arc::clone(stream.name)));
     }
     let mut consumers = world.consumers().into_iter();
     let consumer = consumers.find(|consumer| is(consumer.jetstream, consumer.group))?;
-    Some((Arc::clone(consumer.name), false))
+    Some(GroupOwner::Consumer(Arc::clone(consumer.name)))
 }
 
 fn is_about_delivery(note: &ConsumerNote, word: &str) -> bool {

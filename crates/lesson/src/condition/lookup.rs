@@ -107,9 +107,14 @@ pub(super) fn message(
     }
 }
 
-pub(super) fn consumer(world: &World, at: (&str, &str, &str), property: &Property) -> Value {
+pub(super) fn consumer(
+    world: &World,
+    cluster: &str,
+    stream: &str,
+    name: &str,
+    property: &Property,
+) -> Value {
     let attribute = property.attribute.name;
-    let (cluster, stream, name) = at;
     let index = world.cluster_index(cluster);
     let view = index.and_then(|index| world.consumer(index, stream, name));
     if attribute == "exists" {

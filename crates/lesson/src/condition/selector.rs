@@ -210,16 +210,16 @@ impl Selector {
                 lookup::message(world, cluster, stream, *place, attribute)
             }
             Self::Consumer(cluster, stream, name) => {
-                lookup::consumer(world, (cluster, stream, name), property)
+                lookup::consumer(world, cluster, stream, name, property)
             }
             Self::Server(cluster, name) => {
                 lookup::server(world, &format!("{cluster}/{name}"), attribute)
             }
             Self::App(name) => lookup::app(world, name, attribute),
-            Self::Key(cluster, name, key) => bucket::key(world, (cluster, name, key), attribute),
+            Self::Key(cluster, name, key) => bucket::key(world, cluster, name, key, attribute),
             Self::Store(cluster, name) => bucket::store(world, cluster, name, attribute),
             Self::Object(cluster, store, name) => {
-                bucket::object(world, (cluster, store, name), attribute)
+                bucket::object(world, cluster, store, name, attribute)
             }
         }
     }

@@ -53,14 +53,14 @@ fn is_of(world: &World, looked: &ViewedItem, thing: &Selector) -> bool {
             here(c, *cluster) && is_name(of, store) && is_name(object, name)
         }
         (thing, ViewedItem::Message { cluster, stream, seq }) => {
-            is_message(world, (*cluster, stream, *seq), thing)
+            is_message(world, *cluster, stream, *seq, thing)
         }
         _ => false,
     }
 }
 
 /// Returns whether a message is the given one, or belongs to the given key or object.
-fn is_message(world: &World, (cluster, stream, seq): (usize, &str, u64), thing: &Selector) -> bool {
+fn is_message(world: &World, cluster: usize, stream: &str, seq: u64, thing: &Selector) -> bool {
     let view = world.stream(cluster, stream);
     let store = view.as_ref().and_then(|view| view.best()).map(|best| best.stream.store());
     let subject = || store.and_then(|store| store.get(seq)).map(|message| message.subject.clone());

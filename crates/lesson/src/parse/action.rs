@@ -1,7 +1,7 @@
 //! Parses actions: lines typed at the console, new apps, faults.
 
 use crate::condition::Condition;
-use crate::error::{ParseResult, unknown};
+use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::model::{ActionKind, LessonAction};
 use windtunnel_console::commands::NATS;
 use windtunnel_console::{self as console, Change};
@@ -32,12 +32,14 @@ pub(super) fn of_kind(
         }
         "fault" => Ok(LessonAction { line: number, kind: fault(number, line)? }),
         "until" => {
-            let condition = Condition::parse(line, number).map_err(|why| (number, why))?;
+            let condition =
+                Condition::parse(line, number).map_err(|why| Diagnostic::new(number, why))?;
             Ok(LessonAction { line: number, kind: ActionKind::Await(condition) })
         }
-        other => {
-            Err((number, unknown("what is done", other, ["run", "app", "set", "fault", "until"])))
-        }
+        other => Err(Diagnostic::new(
+            number,
+            unknown("what is done", other, ["run", "app", "set", "fault", "until"]),
+        )),
     }
 }
 
@@ -58,10 +60,10 @@ pub(super) fn typed(
                 None => format!(" ({hint})"),
             });
             let hint = hint.unwrap_or_default();
-            return Err((number, format!("{why}{hint}")));
+            return Err(Diagnostic::new(number, format!("{why}{hint}")));
         }
         Ok(console::Parsed::Run(_)) => {}
-        Ok(_) => return Err((number, format!("{line:?} does nothing"))),
+        Ok(_) => return Err(Diagnostic::new(number, format!("{line:?} does nothing"))),
     }
     let names_itself = line.split_whitespace().next().is_some_and(|word| word.ends_with('>'))
         || line.contains(" --as");
@@ -80,12 +82,12 @@ fn fault(number: u32, line: &str) -> ParseResult<ActionKind> {
     let verb = words.next();
     let command = group.zip(verb).and_then(|(group, verb)| group.sub(verb));
     let mut typed = match verb {
-        None => return Err((number, "a fault is missing".to_owned())),
+        None => return Err(Diagnostic::new(number, "a fault is missing")),
         Some("link") => "link".to_owned(),
         Some(verb) if command.is_some() => format!("fault {verb}"),
         Some(verb) => {
             let known = group.into_iter().flat_map(|group| group.subs).map(|sub| sub.name);
-            return Err((number, unknown("fault", verb, known.chain(["link"]))));
+            return Err(Diagnostic::new(number, unknown("fault", verb, known.chain(["link"]))));
         }
     };
     for word in words {
@@ -97,12 +99,12 @@ fn fault(number: u32, line: &str) -> ParseResult<ActionKind> {
     let change = match console::parse(&typed) {
         Ok(console::Parsed::Run(line)) => Change::read(&line),
         Ok(_) => None,
-        Err(why) => return Err((number, format!("{line:?}: {why}"))),
+        Err(why) => return Err(Diagnostic::new(number, format!("{line:?}: {why}"))),
     };
     match change {
         Some(Ok(Change::Input(input))) => Ok(ActionKind::Input(input)),
         Some(Ok(change)) => Ok(ActionKind::Change(change)),
-        Some(Err(why)) => Err((number, format!("{line:?}: {why}"))),
-        None => Err((number, format!("{line:?} does nothing"))),
+        Some(Err(why)) => Err(Diagnostic::new(number, format!("{line:?}: {why}"))),
+        None => Err(Diagnostic::new(number, format!("{line:?} does nothing"))),
     }
 }

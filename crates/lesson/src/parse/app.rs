@@ -2,7 +2,7 @@
 //!
 //! The settings are those of the console and the page: [`Behaviour::set`] reads them all.
 
-use crate::error::{ParseResult, unknown};
+use crate::error::{Diagnostic, ParseResult, unknown};
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::{ClientSpec, Role};
 
@@ -12,7 +12,7 @@ const CLIENT: &str = "client";
 
 /// Parses the line of a new app.
 pub(super) fn app(number: u32, line: &str) -> ParseResult<ClientSpec> {
-    let wrong = |what: String| (number, what);
+    let wrong = |what: String| Diagnostic::new(number, what);
     let words = shlex::split(line).ok_or_else(|| wrong("a quote is not closed".to_owned()))?;
     let [name, place, kind, knobs @ ..] = words.as_slice() else {
         let form = "NAME CLUSTER[/SERVER] KIND SETTING=VALUE…";
@@ -71,12 +71,15 @@ pub(super) fn knob_changes(
     number: u32,
     line: &str,
 ) -> ParseResult<(String, Vec<(String, String)>)> {
-    let words = shlex::split(line).ok_or((number, "a quote is not closed".to_owned()))?;
+    let words = shlex::split(line).ok_or(Diagnostic::new(number, "a quote is not closed"))?;
     match words.as_slice() {
         [app, knobs @ ..] if !knobs.is_empty() => {
-            Ok((app.clone(), pairs(knobs).map_err(|why| (number, why))?))
+            Ok((app.clone(), pairs(knobs).map_err(|why| Diagnostic::new(number, why))?))
         }
-        _ => Err((number, format!("settings are changed by APP SETTING=VALUE…, not {line:?}"))),
+        _ => Err(Diagnostic::new(
+            number,
+            format!("settings are changed by APP SETTING=VALUE…, not {line:?}"),
+        )),
     }
 }
 
@@ -108,7 +111,7 @@ mod tests {
     use windtunnel_engine::kernel::{Ratio, Span};
 
     fn behaviour(line: &str) -> Result<Behaviour, String> {
-        let spec = app(1, line).map_err(|(_, why)| why)?;
+        let spec = app(1, line).map_err(|error| error.what)?;
         spec.behaviour.ok_or_else(|| "nothing by itself".to_owned())
     }
 

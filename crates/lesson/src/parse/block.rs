@@ -1,7 +1,7 @@
 //! The fenced blocks.
 
 use crate::condition::{Condition, Query, Value};
-use crate::error::{ParseResult, unknown};
+use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::model::{Choice, Goal, Miss, PATIENCE, Part, Prediction, Until};
 use crate::model::{Panel, Show};
 use crate::prose;
@@ -23,25 +23,31 @@ fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
 pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseResult<()> {
     let lines = significant_lines(lines);
     if lines.is_empty() {
-        return Err((number, "nothing is in this show block".to_owned()));
+        return Err(Diagnostic::new(number, "nothing is in this show block"));
     }
     for (line, text) in lines {
         if let Some(words) = text.strip_prefix("panel ") {
             let (name, printed) = words.trim().split_once(' ').unwrap_or((words.trim(), ""));
             let panel = Panel::ALL.iter().find(|(known, _)| *known == name);
             let known = Panel::ALL.iter().map(|(known, _)| *known);
-            let panel = panel.ok_or_else(|| (line, unknown("panel", name, known)))?.1;
+            let panel =
+                panel.ok_or_else(|| Diagnostic::new(line, unknown("panel", name, known)))?.1;
             if !printed.is_empty() && panel != Panel::Console {
-                return Err((line, "only the console has a line to be shown".to_owned()));
+                return Err(Diagnostic::new(line, "only the console has a line to be shown"));
             }
             show.panels.push(panel);
             show.line =
                 Some(printed.to_owned()).filter(|text| !text.is_empty()).or(show.line.take());
             continue;
         }
-        match Condition::parse(text, line).map_err(|why| (line, why))?.into_query() {
+        match Condition::parse(text, line).map_err(|why| Diagnostic::new(line, why))?.into_query() {
             Some(query @ Query::Event { .. }) => show.events.push(query),
-            _ => return Err((line, format!("write event NAME WORDS or panel NAME, not {text:?}"))),
+            _ => {
+                return Err(Diagnostic::new(
+                    line,
+                    format!("write event NAME WORDS or panel NAME, not {text:?}"),
+                ));
+            }
         }
     }
     Ok(())
@@ -55,23 +61,29 @@ pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<P
     }
     let lines = significant_lines(lines);
     if !BLOCKS.contains(&kind) {
-        return Err((number, unknown("block", kind, BLOCKS.iter().copied())));
+        return Err(Diagnostic::new(number, unknown("block", kind, BLOCKS.iter().copied())));
     }
     if lines.is_empty() {
-        return Err((number, format!("nothing is in this {kind} block")));
+        return Err(Diagnostic::new(number, format!("nothing is in this {kind} block")));
     }
     match kind {
         "run" => {
             let console_client = match rest.trim().split_once('=') {
                 None if rest.trim().is_empty() => None,
                 Some(("as", app)) => Some(app),
-                _ => return Err((number, format!("write run, or run as=APP, not {info:?}"))),
+                _ => {
+                    return Err(Diagnostic::new(
+                        number,
+                        format!("write run, or run as=APP, not {info:?}"),
+                    ));
+                }
             };
             actions(kind, &lines, console_client)
         }
-        _ if !rest.trim().is_empty() => {
-            Err((number, format!("a {kind} block takes nothing after its name, not {rest:?}")))
-        }
+        _ if !rest.trim().is_empty() => Err(Diagnostic::new(
+            number,
+            format!("a {kind} block takes nothing after its name, not {rest:?}"),
+        )),
         "app" | "set" | "fault" => actions(kind, &lines, None),
         "until" => until(number, &lines),
         "check" => Ok(Part::Check(conditions(&lines)?)),
@@ -92,8 +104,9 @@ fn actions(kind: &str, lines: &[Line<'_>], console_client: Option<&str>) -> Pars
 }
 
 fn conditions(lines: &[Line<'_>]) -> ParseResult<Vec<Condition>> {
-    let read =
-        |(number, line): &Line<'_>| Condition::parse(line, *number).map_err(|why| (*number, why));
+    let read = |(number, line): &Line<'_>| {
+        Condition::parse(line, *number).map_err(|why| Diagnostic::new(*number, why))
+    };
     lines.iter().map(read).collect()
 }
 
@@ -105,14 +118,15 @@ fn within(lines: &mut Vec<Line<'_>>) -> ParseResult<Span> {
     let (number, line) = lines.remove(place);
     let text = line["within:".len()..].trim();
     let span = parse_duration(text).filter(|nanos| *nanos > 0);
-    span.map(Span).ok_or_else(|| (number, format!("within is written 30s, not {text:?}")))
+    span.map(Span)
+        .ok_or_else(|| Diagnostic::new(number, format!("within is written 30s, not {text:?}")))
 }
 
 fn until(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut lines = lines.to_vec();
     let within = within(&mut lines)?;
     if lines.is_empty() {
-        return Err((number, "until needs a condition".to_owned()));
+        return Err(Diagnostic::new(number, "until needs a condition"));
     }
     Ok(Part::Until(Until { conditions: conditions(&lines)?, within }))
 }
@@ -134,11 +148,14 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
                 (_, Some(text)) => (false, text.trim()),
                 _ => {
                     let right = "- [x] VALUE: WORDS if it is what the engine answers, else - [ ]";
-                    return Err((line, format!("a choice is written {right}")));
+                    return Err(Diagnostic::new(line, format!("a choice is written {right}")));
                 }
             };
             if mark && expected.replace(choices.len()).is_some() {
-                return Err((line, "only one choice can be what the engine answers".to_owned()));
+                return Err(Diagnostic::new(
+                    line,
+                    "only one choice can be what the engine answers",
+                ));
             }
             let (value, label) = match text.strip_prefix('\'').and_then(|t| t.split_once("': ")) {
                 Some(quoted) => quoted,
@@ -147,18 +164,22 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
             let label = prose::parse_inline(label.trim(), line)?;
             choices.push((value.trim(), label));
         } else if let Some(query) = value(text, "answer") {
-            let condition = Condition::parse(query, line).map_err(|why| (line, why))?;
+            let condition =
+                Condition::parse(query, line).map_err(|why| Diagnostic::new(line, why))?;
             let asked = condition.into_query();
             let wrong = "answer asks for a value of one thing: it has no not, no comparison, no *";
-            answer = Some(asked.ok_or_else(|| (line, wrong.to_owned()))?);
+            answer = Some(asked.ok_or_else(|| Diagnostic::new(line, wrong))?);
         } else if choices.is_empty() && answer.is_none() {
             question.push_str(if question.is_empty() { "" } else { " " });
             question.push_str(text);
         } else {
-            return Err((line, format!("{text:?} is neither a choice (- [ ] …) nor answer: …")));
+            return Err(Diagnostic::new(
+                line,
+                format!("{text:?} is neither a choice (- [ ] …) nor answer: …"),
+            ));
         }
     }
-    let missing = |what: &str| (number, format!("this ask has no {what}"));
+    let missing = |what: &str| Diagnostic::new(number, format!("this ask has no {what}"));
     if question.is_empty() {
         return Err(missing("question"));
     }
@@ -176,7 +197,7 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let choices: Vec<Choice> = choices.into_iter().map(choice).collect();
     let same = |(n, choice): (usize, &Choice)| choices[..n].iter().any(|c| c.value == choice.value);
     if choices.iter().enumerate().any(same) {
-        return Err((number, "two choices have the same value".to_owned()));
+        return Err(Diagnostic::new(number, "two choices have the same value"));
     }
     Ok(Part::Ask(Prediction {
         question: prose::parse_inline(&question, number)?,
@@ -199,7 +220,7 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut actions = Vec::new();
     for (line, text) in lines {
         if let Some(condition) = value(text, "when") {
-            when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);
+            when.push(Condition::parse(condition, line).map_err(|why| Diagnostic::new(line, why))?);
         } else if let Some(words) = value(text, "hint") {
             hint = Some(prose::parse_inline(words, line)?);
         } else if let Some(text) = value(text, "do") {
@@ -208,13 +229,13 @@ fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
             task.push_str(if task.is_empty() { "" } else { " " });
             task.push_str(text);
         } else {
-            return Err((
+            return Err(Diagnostic::new(
                 line,
                 format!("{text:?} is none of when: hint: do: within: miss: dead-end:"),
             ));
         }
     }
-    let missing = |what: &str| (number, format!("this goal has no {what}"));
+    let missing = |what: &str| Diagnostic::new(number, format!("this goal has no {what}"));
     if task.is_empty() {
         return Err(missing("task to read"));
     }
@@ -247,11 +268,11 @@ fn miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
     let mut example = Vec::new();
     for &(line, text) in lines.iter().skip(1) {
         if let Some(condition) = value(text, "if") {
-            when.push(Condition::parse(condition, line).map_err(|why| (line, why))?);
+            when.push(Condition::parse(condition, line).map_err(|why| Diagnostic::new(line, why))?);
         } else if let Some(text) = value(text, "try") {
             example.push(action::any(line, text)?);
         } else {
-            return Err((
+            return Err(Diagnostic::new(
                 line,
                 format!("{text:?} is none of if: try:; misses come last in a goal"),
             ));
@@ -259,7 +280,7 @@ fn miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
     }
     if reason.is_empty() || when.is_empty() || example.is_empty() {
         let needs = "a miss needs its reason, if: CONDITION, and try: run … as an example";
-        return Err((number, needs.to_owned()));
+        return Err(Diagnostic::new(number, needs));
     }
     let reason = prose::parse_inline(reason, number)?;
     Ok(Miss { line: number, reason, is_dead_end, when, example })

@@ -1,7 +1,7 @@
 //! The `program` block: a task, its test, the code to repair and a solution.
 
 use crate::condition::Condition;
-use crate::error::{ParseResult, unknown};
+use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::model::{Criterion, Exercise, Goal, PATIENCE, Part, Phrase};
 use crate::prose::{self, StyledText};
 use windtunnel_engine::client::user_program::Language;
@@ -18,9 +18,12 @@ const KEYS: [&str; 7] = ["app", "hint", "for", "do", "when", "else", "pass"];
 pub(super) fn read(language: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let known = [Language::Python, Language::JavaScript];
     let Some(language) = known.into_iter().find(|known| known.name() == language) else {
-        return Err((number, unknown("language", language, known.map(Language::name))));
+        return Err(Diagnostic::new(
+            number,
+            unknown("language", language, known.map(Language::name)),
+        ));
     };
-    let missing = |what: &str| (number, format!("this program block has no {what}"));
+    let missing = |what: &str| Diagnostic::new(number, format!("this program block has no {what}"));
     let (head, code) = split_at(lines, START).ok_or_else(|| missing("line \"--- start\""))?;
     let (start, solution) =
         split_at(code, SOLUTION).ok_or_else(|| missing("line \"--- solution\" after its code"))?;
@@ -43,16 +46,20 @@ pub(super) fn read(language: &str, number: u32, lines: &[Line<'_>]) -> ParseResu
             "for" => lasts = Some(duration(line, value)?),
             "do" => script.push(action::any(line, value)?),
             "when" => {
-                let when = Condition::parse(value, line).map_err(|why| (line, why))?;
+                let when =
+                    Condition::parse(value, line).map_err(|why| Diagnostic::new(line, why))?;
                 criteria.push(Criterion { when, otherwise: Vec::new() });
             }
             "else" => match criteria.last_mut().filter(|last| last.otherwise.is_empty()) {
                 Some(last) => last.otherwise = sentence(line, value)?,
-                None => return Err((line, "each else: follows a when: of its own".to_owned())),
+                None => return Err(Diagnostic::new(line, "each else: follows a when: of its own")),
             },
             "pass" => pass = sentence(line, value)?,
             _ if has_keys => {
-                return Err((line, format!("{text:?} is none of {}:", KEYS.join(": "))));
+                return Err(Diagnostic::new(
+                    line,
+                    format!("{text:?} is none of {}:", KEYS.join(": ")),
+                ));
             }
             _ => task.push(text),
         }
@@ -103,14 +110,19 @@ fn place(line: u32, text: &str) -> ParseResult<(String, Option<String>)> {
     match text.split_whitespace().collect::<Vec<_>>()[..] {
         [name] => Ok((name.to_owned(), None)),
         [name, cluster] => Ok((name.to_owned(), Some(cluster.to_owned()))),
-        _ => Err((line, format!("write app: NAME, or app: NAME CLUSTER, not {text:?}"))),
+        _ => Err(Diagnostic::new(
+            line,
+            format!("write app: NAME, or app: NAME CLUSTER, not {text:?}"),
+        )),
     }
 }
 
 fn duration(line: u32, text: &str) -> ParseResult<Span> {
     let span =
         parse_duration(text).map(Span).filter(|span| *span > Span::ZERO && *span <= PATIENCE);
-    span.ok_or_else(|| (line, format!("for is written 10s, at most {PATIENCE}, not {text:?}")))
+    span.ok_or_else(|| {
+        Diagnostic::new(line, format!("for is written 10s, at most {PATIENCE}, not {text:?}"))
+    })
 }
 
 /// Parses a sentence in which code in braces is a query.
@@ -118,9 +130,10 @@ fn sentence(line: u32, text: &str) -> ParseResult<Vec<Phrase>> {
     let phrase = |words: StyledText| {
         let query = words.text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
         let Some(query) = query.filter(|_| words.code) else { return Ok(Phrase::Words(words)) };
-        let query = Condition::parse(query, line).map_err(|why| (line, why))?.into_query();
+        let query =
+            Condition::parse(query, line).map_err(|why| Diagnostic::new(line, why))?.into_query();
         let wrong = "braces ask for a value of one thing: no not, no comparison, no *";
-        query.map(Phrase::Value).ok_or_else(|| (line, wrong.to_owned()))
+        query.map(Phrase::Value).ok_or_else(|| Diagnostic::new(line, wrong))
     };
     prose::parse_inline(text, line)?.into_iter().map(phrase).collect()
 }

@@ -1,6 +1,6 @@
 //! Parses the front matter: a lesson's title, and the world it begins in.
 
-use crate::error::{ParseResult, unknown};
+use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::model::Lesson;
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::nats::time::parse_duration;
@@ -37,28 +37,32 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
     let entries = entries(lines)?;
     let find = |key: &str| entries.iter().find(|entry| entry.key == key);
     let need = |key: &str| {
-        find(key).ok_or_else(|| (1, format!("the front matter has no {key}; write {key}: …")))
+        find(key).ok_or_else(|| {
+            Diagnostic::new(1, format!("the front matter has no {key}; write {key}: …"))
+        })
     };
     let text = |key: &str| {
         let entry = need(key)?;
         if entry.value.is_empty() {
-            return Err((entry.line, format!("{key} needs a value on its line")));
+            return Err(Diagnostic::new(entry.line, format!("{key} needs a value on its line")));
         }
         Ok(entry.value.to_owned())
     };
     let number = |key: &str| {
         let text = text(key)?;
         let line = need(key)?.line;
-        text.parse::<u32>()
-            .ok()
-            .filter(|number| (1..1000).contains(number))
-            .ok_or_else(|| (line, format!("{key} is a number from 1 to 999, not {text:?}")))
+        text.parse::<u32>().ok().filter(|number| (1..1000).contains(number)).ok_or_else(|| {
+            Diagnostic::new(line, format!("{key} is a number from 1 to 999, not {text:?}"))
+        })
     };
     let is_demonstration = match find("demonstration") {
         None | Some(Setting { value: "no", .. }) => false,
         Some(Setting { value: "yes", .. }) => true,
         Some(Setting { line, value, .. }) => {
-            return Err((*line, format!("demonstration is yes or no, not {value:?}")));
+            return Err(Diagnostic::new(
+                *line,
+                format!("demonstration is yes or no, not {value:?}"),
+            ));
         }
     };
     let mut topology = match find("scene") {
@@ -66,10 +70,9 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
         None => clusters(need("topology")?)?,
     };
     if let Some(entry) = find("seed") {
-        topology.seed = entry
-            .value
-            .parse()
-            .map_err(|_| (entry.line, format!("seed is a number, not {:?}", entry.value)))?;
+        topology.seed = entry.value.parse().map_err(|_| {
+            Diagnostic::new(entry.line, format!("seed is a number, not {:?}", entry.value))
+        })?;
     }
     if let Some(entry) = find("links") {
         links(entry, &mut topology)?;
@@ -81,7 +84,9 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
         apps(entry, &mut topology)?;
     }
     consoles(&mut topology);
-    topology.validate().map_err(|why| (need("topology").map_or(1, |e| e.line), why.to_string()))?;
+    topology
+        .validate()
+        .map_err(|why| Diagnostic::new(need("topology").map_or(1, |e| e.line), why.to_string()))?;
     let mut setup = Vec::new();
     for line in find("setup").map_or(&[][..], |entry| &entry.below) {
         setup.push(action::typed(line.0, line.1.trim(), None)?);
@@ -110,16 +115,18 @@ fn entries<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
         if line.starts_with(' ') {
             match entries.last_mut() {
                 Some(entry) => entry.below.push((number, line)),
-                None => return Err((number, "an indented line belongs below a key".to_owned())),
+                None => {
+                    return Err(Diagnostic::new(number, "an indented line belongs below a key"));
+                }
             }
             continue;
         }
         let (key, value) = pair(number, line)?;
         if !KEYS.contains(&key) {
-            return Err((number, unknown("key", key, KEYS.iter().copied())));
+            return Err(Diagnostic::new(number, unknown("key", key, KEYS.iter().copied())));
         }
         if entries.iter().any(|entry| entry.key == key) {
-            return Err((number, format!("{key} is said twice")));
+            return Err(Diagnostic::new(number, format!("{key} is said twice")));
         }
         entries.push(Setting { line: number, key, value, below: Vec::new() });
     }
@@ -130,21 +137,21 @@ fn entries<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
 fn pair(number: u32, line: &str) -> ParseResult<(&str, &str)> {
     match line.trim().split_once(':') {
         Some((key, value)) => Ok((key.trim(), value.trim())),
-        None => Err((number, format!("write key: value, not {:?}", line.trim()))),
+        None => Err(Diagnostic::new(number, format!("write key: value, not {:?}", line.trim()))),
     }
 }
 
 /// Parses `whole-picture`: the world of a scene, with everything in it.
 fn scene(entry: &Setting<'_>, topology: Option<&Setting<'_>>) -> ParseResult<Topology> {
     if let Some(topology) = topology {
-        return Err((
+        return Err(Diagnostic::new(
             topology.line,
-            "a scene has its topology; leave out one of the two".to_owned(),
+            "a scene has its topology; leave out one of the two",
         ));
     }
     scenes::named(entry.value).ok_or_else(|| {
         let known = scenes::ALL.iter().map(|scene| scene.name);
-        (entry.line, unknown("scene", entry.value, known))
+        Diagnostic::new(entry.line, unknown("scene", entry.value, known))
     })
 }
 
@@ -155,14 +162,17 @@ fn clusters(entry: &Setting<'_>) -> ParseResult<Topology> {
         let (name, servers) = pair(number, line)?;
         let servers: Vec<&str> = servers.split_whitespace().collect();
         let single = Topology::single(name, &servers);
-        single.validate().map_err(|why| (number, why.to_string()))?;
+        single.validate().map_err(|why| Diagnostic::new(number, why.to_string()))?;
         match &mut topology {
             None => topology = Some(single),
             Some(topology) => topology.clusters.extend(single.clusters),
         }
     }
     topology.ok_or_else(|| {
-        (entry.line, "below topology stands a line for each cluster: us-east: n1 n2 n3".to_owned())
+        Diagnostic::new(
+            entry.line,
+            "below topology stands a line for each cluster: us-east: n1 n2 n3",
+        )
     })
 }
 
@@ -178,7 +188,7 @@ fn links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
         }
     }
     // Gateways are valid only all together.
-    topology.validate().map_err(|why| (entry.line, why.to_string()))?;
+    topology.validate().map_err(|why| Diagnostic::new(entry.line, why.to_string()))?;
     for (number, link) in leafs {
         let ends = topology.clusters.iter().enumerate();
         let ends = ends.filter(|(_, cluster)| link.other_end(&cluster.name).is_some());
@@ -190,7 +200,7 @@ fn links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
             }
         }
         topology.links.push(link);
-        topology.validate().map_err(|why| (number, why.to_string()))?;
+        topology.validate().map_err(|why| Diagnostic::new(number, why.to_string()))?;
     }
     Ok(())
 }
@@ -199,8 +209,12 @@ fn links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
 /// subjects. With the word `gateway`, it is a gateway between the two.
 fn link(number: u32, line: &str) -> ParseResult<ClusterLink> {
     let (ends, rest) = pair(number, line)?;
-    let told =
-        || (number, format!("write LEAF HUB: 45ms, or A B: 45ms gateway, not {:?}", line.trim()));
+    let told = || {
+        Diagnostic::new(
+            number,
+            format!("write LEAF HUB: 45ms, or A B: 45ms gateway, not {:?}", line.trim()),
+        )
+    };
     let (from, to) = ends.split_once(' ').ok_or_else(told)?;
     let mut link = ClusterLink::leaf(from, to.trim());
     for word in rest.split_whitespace() {
@@ -221,7 +235,7 @@ fn latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (who, value) = pair(number, line)?;
         let span = parse_duration(value).map(Span).ok_or_else(|| {
-            (number, format!("a latency is written 500us or 84ms, not {value:?}"))
+            Diagnostic::new(number, format!("a latency is written 500us or 84ms, not {value:?}"))
         })?;
         let (name, apps) = match who.strip_suffix(" apps") {
             Some(name) => (name, true),
@@ -230,7 +244,10 @@ fn latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
         let names: Vec<String> = topology.clusters.iter().map(|c| c.name.clone()).collect();
         let found = topology.clusters.iter_mut().find(|cluster| cluster.name == name);
         let Some(cluster) = found else {
-            return Err((number, unknown("cluster", name, names.iter().map(String::as_str))));
+            return Err(Diagnostic::new(
+                number,
+                unknown("cluster", name, names.iter().map(String::as_str)),
+            ));
         };
         *(if apps { &mut cluster.access } else { &mut cluster.route }) = LinkSpec::latency(span);
     }
@@ -242,7 +259,7 @@ fn apps(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (name, rest) = pair(number, line)?;
         let spec = topology.with_cluster(app::app(number, &format!("{name} {rest}"))?);
-        topology.clients.push(spec.map_err(|why| (number, why.to_string()))?);
+        topology.clients.push(spec.map_err(|why| Diagnostic::new(number, why.to_string()))?);
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ mod front_matter;
 mod snippet;
 mod steps;
 
-use crate::error::{LessonError, LineError};
+use crate::error::{Diagnostic, LessonError};
 use crate::model::Lesson;
 
 /// A line and its number.
@@ -30,9 +30,9 @@ impl Lesson {
     }
 }
 
-fn read(file: &str, text: &str) -> Result<Lesson, Vec<LineError>> {
+fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
     let lines: Vec<Line<'_>> = (1..).zip(text.lines().map(str::trim_end)).collect();
-    let wrong = |what: &str| Err(vec![(1, what.to_owned())]);
+    let wrong = |what: &str| Err(vec![Diagnostic::new(1, what)]);
     let Some((&(_, "---"), rest)) = lines.split_first() else {
         return wrong("a lesson begins with --- and its title, summary, topology …");
     };

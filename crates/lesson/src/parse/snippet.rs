@@ -1,6 +1,6 @@
 //! Parses the calls that a `code` block shows.
 
-use crate::error::{ParseResult, unknown};
+use crate::error::{Diagnostic, ParseResult, unknown};
 use windtunnel_console::samples::{KeyCall, ObjectCall, Snippet, WorkAnswer};
 use windtunnel_engine::nats::subject::is_valid_pattern;
 
@@ -27,19 +27,19 @@ pub(super) fn read((number, line): Line<'_>) -> ParseResult<Snippet> {
     let path = |path: &str| match path.split('/').collect::<Vec<_>>()[..] {
         [cluster, name] => Ok((cluster.to_owned(), name.to_owned())),
         [name] => Ok((String::new(), name.to_owned())),
-        _ => Err((number, format!("{path:?} is no CLUSTER/STREAM"))),
+        _ => Err(Diagnostic::new(number, format!("{path:?} is no CLUSTER/STREAM"))),
     };
     let three = |at: &str| match at.rsplit_once('/') {
         Some((stream, name)) => {
             path(stream).map(|(cluster, stream)| (cluster, stream, name.to_owned()))
         }
-        None => Err((number, format!("{at:?} is no CLUSTER/STREAM/CONSUMER"))),
+        None => Err(Diagnostic::new(number, format!("{at:?} is no CLUSTER/STREAM/CONSUMER"))),
     };
     let subject = |subject: &str| {
         if is_valid_pattern(subject) {
             return Ok(subject.to_owned());
         }
-        Err((number, format!("{subject:?} is no subject")))
+        Err(Diagnostic::new(number, format!("{subject:?} is no subject")))
     };
     match words.as_slice() {
         ["stream", at] => path(at).map(|(cluster, name)| Snippet::Stream { cluster, name }),
@@ -57,15 +57,16 @@ pub(super) fn read((number, line): Line<'_>) -> ParseResult<Snippet> {
         ["subscribe", pattern] => Ok(Snippet::Subscribe { subject: subject(pattern)? }),
         ["get", at, sequence] => {
             let (cluster, stream) = path(at)?;
-            let sequence =
-                sequence.parse().map_err(|_| (number, format!("{sequence:?} is no sequence")))?;
+            let sequence = sequence
+                .parse()
+                .map_err(|_| Diagnostic::new(number, format!("{sequence:?} is no sequence")))?;
             Ok(Snippet::Get { cluster, stream, sequence })
         }
         ["info", at] => path(at).map(|(cluster, stream)| Snippet::Info { cluster, stream }),
         ["bucket", at] => path(at).map(|(cluster, bucket)| Snippet::Bucket { cluster, bucket }),
         ["key", at, key, "get", revision] => {
             let (cluster, bucket) = path(at)?;
-            let wrong = |_| (number, format!("{revision:?} is no revision"));
+            let wrong = |_| Diagnostic::new(number, format!("{revision:?} is no revision"));
             let call = KeyCall::GetRevision(revision.parse().map_err(wrong)?);
             Ok(Snippet::Key { cluster, bucket, key: (*key).to_owned(), call })
         }
@@ -81,15 +82,17 @@ pub(super) fn read((number, line): Line<'_>) -> ParseResult<Snippet> {
             Ok(Snippet::Object { cluster, store, name: (*name).to_owned(), call })
         }
         [word, ..] if SNIPPETS.contains(word) => {
-            Err((number, format!("{line:?} is not complete; see docs/lessons.md")))
+            Err(Diagnostic::new(number, format!("{line:?} is not complete; see docs/lessons.md")))
         }
-        [word, ..] => Err((number, unknown("call", word, SNIPPETS.iter().copied()))),
-        [] => Err((number, "a call is missing".to_owned())),
+        [word, ..] => Err(Diagnostic::new(number, unknown("call", word, SNIPPETS.iter().copied()))),
+        [] => Err(Diagnostic::new(number, "a call is missing")),
     }
 }
 
 /// Returns the item with this name.
 fn one_of<T: Copy>(line: u32, what: &str, name: &str, all: &[(&str, T)]) -> ParseResult<T> {
     let known = all.iter().find(|(known, _)| *known == name).map(|(_, one)| *one);
-    known.ok_or_else(|| (line, unknown(what, name, all.iter().map(|(name, _)| *name))))
+    known.ok_or_else(|| {
+        Diagnostic::new(line, unknown(what, name, all.iter().map(|(name, _)| *name)))
+    })
 }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
 use super::{Line, block};
-use crate::error::{LineError, ParseResult};
+use crate::error::{Diagnostic, ParseResult};
 use crate::model::{Item, Part, Show, Step};
 use crate::prose::{Block, UNSUPPORTED, read_inline};
 
@@ -37,7 +37,7 @@ impl<'a> Body<'a> {
 type Located<'a> = (Event<'a>, Range<usize>);
 
 /// Parses the steps of a lesson, or returns the first error of each paragraph and block.
-pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<LineError>> {
+pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<Diagnostic>> {
     let body = Body::new(lines);
     let mut events = Parser::new(&body.text).into_offset_iter();
     let mut steps = Vec::<Step>::new();
@@ -50,7 +50,7 @@ pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<LineError>> {
             let title = first.strip_prefix("## ");
             if title.is_none() {
                 let what = "a step begins with ## and its heading; there are no others";
-                errors.push((line, what.to_owned()));
+                errors.push(Diagnostic::new(line, what));
             }
             let title = title.unwrap_or_default().trim().to_owned();
             steps.push(Step { title, line, items: Vec::new(), show: Show::default() });
@@ -59,25 +59,26 @@ pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<LineError>> {
                 Ok(Some(_))
                     if step.items.last().is_some_and(|last| last.part.exercise().is_some()) =>
                 {
-                    errors.push((
+                    errors.push(Diagnostic::new(
                         line,
-                        "a program block ends its step; begin another with ##".to_owned(),
+                        "a program block ends its step; begin another with ##",
                     ));
                 }
                 Ok(part) => step.items.extend(part.map(|part| Item { line, part })),
                 Err(why) => errors.push(why),
             }
         } else if errors.is_empty() {
-            errors.push((line, "before the first step (## HEADING) there is nothing".to_owned()));
+            errors
+                .push(Diagnostic::new(line, "before the first step (## HEADING) there is nothing"));
         }
     }
     // A step may be empty only because its items are wrong.
     if errors.is_empty() {
         let empty = steps.iter().filter(|step| step.items.is_empty());
-        errors.extend(empty.map(|step| (step.line, "nothing is in this step".to_owned())));
+        errors.extend(empty.map(|step| Diagnostic::new(step.line, "nothing is in this step")));
         if steps.is_empty() {
             let last = lines.last().map_or(1, |(line, _)| *line);
-            errors.push((last, "a lesson needs a step: ## HEADING".to_owned()));
+            errors.push(Diagnostic::new(last, "a lesson needs a step: ## HEADING"));
         }
     }
     if errors.is_empty() { Ok(steps) } else { Err(errors) }
@@ -130,13 +131,13 @@ fn read_part(
         }
         Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) => {
             let [_, lines @ .., (_, "```")] = source else {
-                return Err((line, "the block is not closed with ```".to_owned()));
+                return Err(Diagnostic::new(line, "the block is not closed with ```"));
             };
             match &*info {
                 "show" => block::show(line, lines, show).map(|()| None),
                 info => block::read(info, line, lines).map(Some),
             }
         }
-        _ => Err((line, UNSUPPORTED.to_owned())),
+        _ => Err(Diagnostic::new(line, UNSUPPORTED)),
     }
 }

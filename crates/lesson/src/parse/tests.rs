@@ -261,7 +261,7 @@ fn each_paragraph_and_block_has_its_own_error() {
     ];
     let text = mistakes.iter().fold(GOOD.to_owned(), |text, (old, new)| text.replacen(old, new, 1));
     let lines = |text: &str| -> Vec<u32> {
-        Lesson::parse("a.md", text).unwrap_err().errors.iter().map(|(line, _)| *line).collect()
+        Lesson::parse("a.md", text).unwrap_err().errors.iter().map(|error| error.line).collect()
     };
     assert_eq!(lines(&text), [4, 21, 37, 46, 55]);
     assert_eq!(lines(&GOOD.replace("## First", "First")), [19], "one mistake is one error");

@@ -4,7 +4,7 @@ use windtunnel_console::{self as console, Parsed, State};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
 
-use crate::model::{ActionKind, Goal, LessonAction, PATIENCE, Part};
+use crate::model::{ActionKind, Goal, ItemId, LessonAction, PATIENCE, Part};
 
 use crate::parse::app::set_knobs;
 
@@ -14,7 +14,7 @@ use super::{LessonEvent, Playthrough};
 #[derive(Debug, Clone)]
 pub(super) struct ActionQueue {
     /// The step and item they belong to.
-    at: (usize, usize),
+    at: ItemId,
     actions: Vec<LessonAction>,
     next: usize,
     /// The console entry that must end before the next action.
@@ -24,7 +24,7 @@ pub(super) struct ActionQueue {
 }
 
 impl ActionQueue {
-    pub(super) fn new(at: (usize, usize), actions: Vec<LessonAction>) -> Self {
+    pub(super) fn new(at: ItemId, actions: Vec<LessonAction>) -> Self {
         Self { at, actions, next: 0, entry: None, since: None }
     }
 
@@ -52,7 +52,7 @@ impl Playthrough {
                     return Some(inputs);
                 };
                 let what = format!("{:?} gets no answer within {PATIENCE}", entry.line);
-                let item = work.at.1;
+                let item = work.at.item;
                 let line = work.line();
                 work.entry = None;
                 self.record(world, LessonEvent::Failed { item, line, what });
@@ -68,7 +68,7 @@ impl Playthrough {
             // All actions are done; the item checks the result.
             return None;
         };
-        let item = work.at.1;
+        let item = work.at.item;
         let since = *work.since.get_or_insert(world.now());
         if let ActionKind::Await(condition) = &action.kind
             && !condition.holds(world, &self.context(world))
@@ -141,7 +141,7 @@ impl Playthrough {
     }
 
     /// Returns whether all actions of this item are done.
-    pub(super) fn are_actions_done(&self, at: (usize, usize)) -> bool {
+    pub(super) fn are_actions_done(&self, at: ItemId) -> bool {
         self.work.as_ref().is_some_and(|work| {
             work.at == at && work.next >= work.actions.len() && work.entry.is_none()
         })

@@ -4,7 +4,7 @@
 //! A test is no part of the lesson's own world, which has to be playable without Python. It begins in that
 //! world, on a branch of its own.
 
-use crate::model::{ActionKind, Exercise, Phrase};
+use crate::model::{ActionKind, Exercise, ItemId, Phrase};
 use crate::prose::StyledText;
 use windtunnel_engine::client::user_program::UserProgram;
 use windtunnel_engine::kernel::Time;
@@ -48,7 +48,7 @@ impl Playthrough {
     /// Returns the exercise at the end of the reader's step, once they have seen it.
     pub fn exercise(&self) -> Option<&Exercise> {
         let (item, _) = self.items().pop()?;
-        self.lesson.item((self.step(), item))?.part.exercise()
+        self.lesson.item(ItemId { step: self.step(), item })?.part.exercise()
     }
 
     /// Returns whether the lesson goes on only when an exercise is passed or skipped.

@@ -21,12 +21,13 @@ use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
 use windtunnel_engine::world::{Input, StreamView, World};
 
 use super::condition::{Condition, Context, Value, ViewedItem};
-use super::model::{Lesson, Part, Prediction};
+use super::error::Diagnostic;
+use super::model::{ItemId, Lesson, Part, Prediction};
 
 use actions::ActionQueue;
 pub use exercise::{ExerciseRun, Judgement};
 pub use miss::MissReason;
-pub use reader::{ItemState, PredictionState};
+pub use reader::{EngineAnswer, ItemState, PredictionState};
 
 /// The longest time for which the effects of a reached task spread to the other servers, before the lesson
 /// stops the clock.
@@ -104,7 +105,7 @@ pub struct Playthrough {
     /// The highest number of entries ever shown to the reader; text that was shown stays.
     shown: usize,
     /// The predictions, by step and item; an inner nothing if the reader declined to choose.
-    chosen: BTreeMap<(usize, usize), Option<usize>>,
+    chosen: BTreeMap<ItemId, Option<usize>>,
     /// The actions in progress.
     work: Option<ActionQueue>,
     /// The time when the lesson began to wait for the current item.
@@ -198,14 +199,14 @@ impl Playthrough {
             if self.spreads(world) {
                 break WaitReason::Engine;
             }
-            let (step, item) = self.place();
+            let ItemId { step, item } = self.place();
             let lesson = Arc::clone(&self.lesson);
             let Some(current) = lesson.steps.get(step) else { break WaitReason::End };
             let Some(current) = current.items.get(item) else {
                 let last = step + 1 == lesson.steps.len();
                 break if last { WaitReason::End } else { WaitReason::Next };
             };
-            match self.take(world, (step, item), &current.part) {
+            match self.take(world, ItemId { step, item }, &current.part) {
                 None => {}
                 Some(waiting) => break waiting,
             }
@@ -225,7 +226,7 @@ impl Playthrough {
     }
 
     /// Starts or continues an item; returns the reason if it must wait.
-    fn take(&mut self, world: &World, at: (usize, usize), part: &Part) -> Option<WaitReason> {
+    fn take(&mut self, world: &World, at: ItemId, part: &Part) -> Option<WaitReason> {
         match part {
             Part::Prose(_) | Part::Code(_) => self.pass(world, at),
             Part::Do(actions) => {
@@ -245,19 +246,19 @@ impl Playthrough {
                 );
             }
             Part::Check(conditions) => {
-                for (line, what) in self.broken(world, conditions) {
-                    self.record(world, LessonEvent::Failed { item: at.1, line, what });
+                for Diagnostic { line, what } in self.broken(world, conditions) {
+                    self.record(world, LessonEvent::Failed { item: at.item, line, what });
                 }
                 self.pass(world, at);
             }
             Part::Ask(_) => {
                 if !self.chosen.contains_key(&at) {
-                    return Some(WaitReason::Choice(at.1));
+                    return Some(WaitReason::Choice(at.item));
                 }
                 self.pass(world, at);
             }
             Part::Goal(goal) => {
-                let waiting = WaitReason::Goal(at.1);
+                let waiting = WaitReason::Goal(at.item);
                 if !self.are_actions_done(at) {
                     if goal.exercise.is_some() || !self.all_hold(world, &goal.when) {
                         return Some(waiting);
@@ -275,7 +276,7 @@ impl Playthrough {
     fn wait_for(
         &mut self,
         world: &World,
-        at: (usize, usize),
+        at: ItemId,
         conditions: &[Condition],
         within: Span,
         waiting: WaitReason,
@@ -285,16 +286,16 @@ impl Playthrough {
             return None;
         }
         let last = self.log.last().map(|entry| &entry.event);
-        if matches!(last, Some(LessonEvent::Failed { item, .. }) if *item == at.1) {
+        if matches!(last, Some(LessonEvent::Failed { item, .. }) if *item == at.item) {
             return Some(WaitReason::Stuck);
         }
         let since = *self.waits_since.get_or_insert(world.now());
         if world.now().since(since) <= within {
             return Some(waiting);
         }
-        for (line, what) in self.broken(world, conditions) {
+        for Diagnostic { line, what } in self.broken(world, conditions) {
             let what = format!("{what}, after {within} of waiting");
-            self.record(world, LessonEvent::Failed { item: at.1, line, what });
+            self.record(world, LessonEvent::Failed { item: at.item, line, what });
         }
         Some(WaitReason::Stuck)
     }
@@ -339,7 +340,7 @@ impl Playthrough {
     }
 
     /// Returns the last step that was entered, and its next item.
-    pub fn place(&self) -> (usize, usize) {
+    pub fn place(&self) -> ItemId {
         place_after(&self.log)
     }
 
@@ -351,14 +352,14 @@ impl Playthrough {
     /// Returns the context of an item of the current step, from which it counts events and time. Tasks and
     /// questions count from the moment they appeared: earlier actions of the learner neither answer a
     /// question nor reach a goal.
-    fn context_of(&self, world: &World, at: (usize, usize)) -> Context {
+    fn context_of(&self, world: &World, at: ItemId) -> Context {
         let asks = self
             .lesson
             .item(at)
             .is_some_and(|item| matches!(item.part, Part::Ask(_) | Part::Goal(_)));
         let opens = |event: &LessonEvent| match event {
             LessonEvent::Entered(_) => true,
-            LessonEvent::Passed(passed) => asks && passed + 1 == at.1,
+            LessonEvent::Passed(passed) => asks && passed + 1 == at.item,
             _ => false,
         };
         let from = self.log.iter().rev().find(|entry| opens(&entry.event));
@@ -372,19 +373,22 @@ impl Playthrough {
     }
 
     /// Returns the conditions that do not hold, with the current values.
-    fn broken(&self, world: &World, conditions: &[Condition]) -> Vec<(u32, String)> {
+    fn broken(&self, world: &World, conditions: &[Condition]) -> Vec<Diagnostic> {
         let context = self.context(world);
         let broken = conditions.iter().filter(|condition| !condition.holds(world, &context));
         broken
             .map(|condition| {
                 let seen = condition.describe_values(world, &context);
-                (condition.line, format!("{:?} does not hold: {seen}", condition.text))
+                Diagnostic::new(
+                    condition.line,
+                    format!("{:?} does not hold: {seen}", condition.text),
+                )
             })
             .collect()
     }
 
     /// Marks an item as over, and answers the predictions that this settles.
-    fn pass(&mut self, world: &World, (step, item): (usize, usize)) {
+    fn pass(&mut self, world: &World, ItemId { step, item }: ItemId) {
         self.waits_since = None;
         self.work = None;
         self.record(world, LessonEvent::Passed(item));
@@ -397,14 +401,14 @@ impl Playthrough {
             if let Part::Ask(ask) = &asked.part
                 && settles_at(items.iter().map(|item| &item.part), n) == item
             {
-                self.answer(world, (step, n), asked.line, ask);
+                self.answer(world, ItemId { step, item: n }, asked.line, ask);
             }
         }
     }
 
-    fn answer(&mut self, world: &World, at: (usize, usize), line: u32, ask: &Prediction) {
+    fn answer(&mut self, world: &World, at: ItemId, line: u32, ask: &Prediction) {
         let value = ask.answer.answer(world, &self.context_of(world, at));
-        let item = at.1;
+        let item = at.item;
         if ask.choices.iter().all(|choice| choice.value != value) {
             let what = format!("the engine answers {value}, which is none of the choices");
             self.record(world, LessonEvent::Failed { item, line, what });
@@ -429,12 +433,12 @@ impl Playthrough {
 }
 
 /// Returns the place of the item that comes after these entries.
-fn place_after(log: &[LogEntry]) -> (usize, usize) {
-    let mut place = (0, 0);
+fn place_after(log: &[LogEntry]) -> ItemId {
+    let mut place = ItemId { step: 0, item: 0 };
     for entry in log {
         match entry.event {
-            LessonEvent::Entered(step) => place = (step, 0),
-            LessonEvent::Passed(item) => place.1 = item + 1,
+            LessonEvent::Entered(step) => place = ItemId { step, item: 0 },
+            LessonEvent::Passed(item) => place.item = item + 1,
             LessonEvent::Answered(..) | LessonEvent::Failed { .. } => {}
         }
     }

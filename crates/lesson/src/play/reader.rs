@@ -1,7 +1,7 @@
 //! The reader of a lesson: their place in it, going on and back, and predictions.
 
 use crate::condition::Value;
-use crate::model::{Item, Part, Prediction};
+use crate::model::{Item, ItemId, Part, Prediction};
 use crate::prose::plain;
 use windtunnel_console::samples::{self, Code};
 
@@ -23,8 +23,17 @@ pub enum ItemState {
 pub struct PredictionState {
     /// The choice; an inner nothing if the reader declined to choose.
     pub chosen: Option<Option<usize>>,
-    /// The engine's answer, and the index of the matching choice.
-    pub answer: Option<(Value, Option<usize>)>,
+    /// The engine's answer, once the items that settle the question are over.
+    pub answer: Option<EngineAnswer>,
+}
+
+/// What really happened after a prediction.
+#[derive(Debug, Clone, PartialEq)]
+pub struct EngineAnswer {
+    /// The value of the question's query.
+    pub value: Value,
+    /// The index of the choice with that value, if there is one.
+    pub choice: Option<usize>,
 }
 
 impl Playthrough {
@@ -159,15 +168,15 @@ impl Playthrough {
             LessonEvent::Answered(of, value) if *of == item => Some(value.clone()),
             _ => None,
         });
-        let choices = match self.lesson.item((step, item)).map(|item| &item.part) {
+        let choices = match self.lesson.item(ItemId { step, item }).map(|item| &item.part) {
             Some(Part::Ask(ask)) => ask.choices.as_slice(),
             _ => &[],
         };
         PredictionState {
-            chosen: self.chosen.get(&(step, item)).copied(),
+            chosen: self.chosen.get(&ItemId { step, item }).copied(),
             answer: value.map(|value| {
-                let which = choices.iter().position(|choice| choice.value == value);
-                (value, which)
+                let choice = choices.iter().position(|choice| choice.value == value);
+                EngineAnswer { value, choice }
             }),
         }
     }
@@ -184,10 +193,10 @@ impl Playthrough {
     }
 
     /// Returns the items that were passed, each with its place and its entry.
-    pub(crate) fn passed_items(&self) -> impl Iterator<Item = ((usize, usize), &Item, &LogEntry)> {
+    pub(crate) fn passed_items(&self) -> impl Iterator<Item = (ItemId, &Item, &LogEntry)> {
         self.log_by_step().filter_map(|(step, entry)| match entry.event {
             LessonEvent::Passed(item) => {
-                Some(((step, item), self.lesson.item((step, item))?, entry))
+                Some((ItemId { step, item }, self.lesson.item(ItemId { step, item })?, entry))
             }
             _ => None,
         })
@@ -195,7 +204,7 @@ impl Playthrough {
 
     /// Returns the calls that the lesson has shown as code so far, each with the line of its block.
     pub fn samples(&self) -> Vec<(u32, Vec<Code>)> {
-        let blocks = self.passed_items().filter_map(|((step, _), item, entry)| {
+        let blocks = self.passed_items().filter_map(|(ItemId { step, .. }, item, entry)| {
             let Part::Code(all) = &item.part else { return None };
             let began = self.log().iter().find(|entry| entry.event == LessonEvent::Entered(step));
             let before = began.map(|began| &began.world);
@@ -212,10 +221,10 @@ impl Playthrough {
 
     /// Returns the step and item of each question that both the reader and the engine have answered, and
     /// whether they agree. A reader who declined to choose does not.
-    pub fn verdicts(&self) -> impl Iterator<Item = ((usize, usize), bool)> {
+    pub fn verdicts(&self) -> impl Iterator<Item = (ItemId, bool)> {
         self.log_by_step().filter_map(|(step, entry)| {
             let LessonEvent::Answered(item, value) = &entry.event else { return None };
-            let at = (step, *item);
+            let at = ItemId { step, item: *item };
             let Part::Ask(ask) = &self.lesson.item(at)?.part else { return None };
             let choice = self.chosen.get(&at)?.and_then(|choice| ask.choices.get(choice));
             Some((at, choice.is_some_and(|choice| choice.value == *value)))
@@ -235,13 +244,13 @@ impl Playthrough {
     /// answered.
     pub fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {
         let step = self.step();
-        let asked = self.lesson.item((step, item));
+        let asked = self.lesson.item(ItemId { step, item });
         let Some(Part::Ask(ask)) = asked.map(|item| &item.part) else { return false };
         let sensible = choice.is_none_or(|choice| choice < ask.choices.len());
         if !sensible || self.prediction_state(item).answer.is_some() {
             return false;
         }
-        self.chosen.insert((step, item), choice);
+        self.chosen.insert(ItemId { step, item }, choice);
         self.looked = None;
         true
     }
@@ -310,7 +319,7 @@ impl Playthrough {
         let step = self.step();
         let place = self.place_of(&LessonEvent::Entered(step))?;
         let entry = self.log.get(place)?.clone();
-        self.chosen.retain(|(of, _), _| *of < step);
+        self.chosen.retain(|id, _| id.step < step);
         self.truncate_log(place + 1);
         Some(entry)
     }

@@ -69,7 +69,7 @@ fn a_lesson_waits_for_the_reader_the_engine_and_the_learner() {
     );
     assert_eq!(table.run(), WaitReason::Next);
     assert_eq!((table.messages(), table.items()), (2, vec![0, 1, 2, 3, 4]));
-    let answer = Some((Value::Number(2), Some(0)));
+    let answer = Some(EngineAnswer { value: Value::Number(2), choice: Some(0) });
     assert_eq!(table.play.prediction_state(1), PredictionState { chosen: Some(Some(1)), answer });
     assert!(!table.play.choose(1, Some(0)), "it is answered already");
     assert!(table.play.next(table.history.cursor()).is_some());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::player::Player;
 use windtunnel_lesson::link::SceneRef;
-use windtunnel_lesson::{Playthrough, WaitReason, page};
+use windtunnel_lesson::{ItemId, Playthrough, WaitReason, page};
 
 use super::state::{self, Answers};
 use super::{Report, Score};
@@ -18,7 +18,7 @@ pub struct Reporter {
     /// The first answers. They outlive *Take this step again*, which the lesson's own do not.
     answers: Answers,
     /// The questions that had an answer at the last look. Those that a link brings are not the learner's.
-    answered: BTreeSet<(usize, usize)>,
+    answered: BTreeSet<ItemId>,
     /// The first answers whose result the learner has yet to see.
     unreported: Vec<Report>,
     /// The index of the step that was reported last.
@@ -51,7 +51,7 @@ impl Reporter {
         for (&question, &correct) in &verdicts {
             if !self.answered.contains(&question) && !self.answers.contains_key(&question) {
                 self.answers.insert(question, correct);
-                let step = question.0 + 1;
+                let step = question.step + 1;
                 self.unreported.push(Report::Answered { lesson: name(), step, correct });
             }
         }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::player::command::{LessonCommand, PlayerCommand};
 use crate::player::{Player, SavedLesson};
 use windtunnel_lesson::link::{Link, SceneRef, pack, unpack};
-use windtunnel_lesson::{Lesson, Playthrough, page};
+use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
 
 /// The maximum length of a state: that of `cmi.suspend_data` in SCORM 1.2.
 pub(crate) const MAX_STATE_CHARS: usize = 4_096;
@@ -16,7 +16,7 @@ pub(crate) const MAX_STATE_CHARS: usize = 4_096;
 const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
 
 /// Whether the first answer was right, by the step and item of its question.
-pub(super) type Answers = BTreeMap<(usize, usize), bool>;
+pub(super) type Answers = BTreeMap<ItemId, bool>;
 
 /// A state. Hosts keep these for a long time, so later versions must still read this form.
 #[derive(Debug, Serialize, Deserialize)]

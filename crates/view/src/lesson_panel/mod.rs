@@ -153,7 +153,7 @@ impl PanelContext<'_> {
         let Part::Ask(ask) = &step.items.get(n)?.part else { return None };
         let asked = self.play.prediction_state(n);
         let chosen = asked.chosen.flatten();
-        let right = asked.answer.as_ref().map(|(_, right)| *right);
+        let right = asked.answer.as_ref().map(|answer| answer.choice);
         let choices = ask.choices.iter().enumerate().map(|(c, choice)| ChoiceView {
             label: self.words(&choice.label),
             chosen: chosen == Some(c),

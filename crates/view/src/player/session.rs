@@ -10,7 +10,7 @@ use crate::query::files;
 use windtunnel_engine::kernel::LoggedInput;
 use windtunnel_engine::world::{Input, TopologyError, World};
 use windtunnel_lesson::link::{LessonPosition, Link, LinkError, SceneRef};
-use windtunnel_lesson::{Lesson, LessonEvent, prose};
+use windtunnel_lesson::{ItemId, Lesson, LessonEvent, prose};
 
 use super::Player;
 use super::command::{LessonCommand, PlayerCommand};
@@ -231,7 +231,7 @@ impl Player {
         // The lesson knows its scene.
         let link = Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place));
         let link = link.or_only_code(Link::decode).encode();
-        let (furthest, finished) = play.place();
+        let ItemId { step: furthest, item: finished } = play.place();
         let choices = play.chosen_texts();
         Some(SavedLesson { step: play.step(), furthest, finished, choices, link })
     }

@@ -4,7 +4,7 @@ use crate::format::{clock, comma, quoted};
 use crate::scripts::Invocation;
 use crate::scripts::message::header_lines;
 use crate::scripts::run::describe_failure;
-use crate::scripts::subscribe::{end, numbered_messages};
+use crate::scripts::subscribe::{NumberedMessage, end, numbered_messages};
 use crate::scripts::{Run, ScriptResult};
 use windtunnel_engine::client::{Answer, Call, Delivery, Outcome};
 use windtunnel_engine::kernel::{Span, Time};
@@ -69,7 +69,7 @@ pub(crate) fn sub(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         batch: 100,
         max: None,
     })?;
-    for (_, (at, message)) in numbered_messages(run, view) {
+    for NumberedMessage { at, message, .. } in numbered_messages(run, view) {
         if raw {
             run.print(message.text());
             continue;

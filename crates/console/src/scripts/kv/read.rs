@@ -10,7 +10,7 @@ use windtunnel_engine::client::kv::{KvEntry, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::client::{Call, Outcome};
 use windtunnel_engine::nats::api::response::encode_base64;
 
-use super::super::subscribe::{end, numbered_messages};
+use super::super::subscribe::{NumberedMessage, end, numbered_messages};
 use super::super::{Run, ScriptResult};
 use super::{ask, created, entries, key_op, op, print_failure};
 
@@ -113,7 +113,7 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         dialect: run.dialect(),
         ..op(OpKind::Watch, line)
     })))?;
-    for (_, (_, message)) in numbered_messages(run, view) {
+    for NumberedMessage { message, .. } in numbered_messages(run, view) {
         let Some(entry) = KvEntry::delivered(bucket, message) else { continue };
         let at = created(&entry);
         let what = entry.operation.name();

@@ -6,7 +6,7 @@ use crate::scripts::run::describe_failure;
 use crate::scripts::show::{ago, date};
 use crate::scripts::stream::select_bucket;
 use crate::scripts::stream_list::all;
-use crate::scripts::subscribe::{end, numbered_messages};
+use crate::scripts::subscribe::{NumberedMessage, end, numbered_messages};
 use crate::scripts::{Run, ScriptResult};
 use crate::table::Table;
 use windtunnel_engine::client::object::{ObjectError, ObjectInfo, ObjectResult, Op, OpKind, name};
@@ -99,7 +99,7 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let dialect = run.dialect();
     let watch = Op { history: true, dialect, ..op(OpKind::Watch, bucket, "") };
     let view = run.op(Call::Object(watch.into()))?;
-    for (_, (_, message)) in numbered_messages(run, view) {
+    for NumberedMessage { message, .. } in numbered_messages(run, view) {
         let (Ok(info), Some(told)) =
             (ObjectInfo::read(&message.payload, dialect), Delivery::of(message))
         else {
