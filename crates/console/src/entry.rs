@@ -29,7 +29,7 @@ pub struct ConsoleEntry {
     pub is_python: bool,
     /// The file that it wrote with `>`.
     pub written: Option<Arc<File>>,
-    pub(super) what: EntryKind,
+    pub(super) kind: EntryKind,
 }
 
 /// The kind of line, with its output or its operations.
@@ -79,7 +79,7 @@ pub(super) struct IssuedOp {
 
 /// The work of a command before its questions. It does not repeat that when it runs again with the answers.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Earlier {
+pub(super) struct EarlierWork {
     /// The operations whose outcomes it can use again.
     pub(super) ops: Vec<IssuedOp>,
     /// The lines that already stand above its question.
@@ -134,11 +134,11 @@ pub enum State {
 
 impl ConsoleEntry {
     /// Creates the entry of a line that is typed in this state of the world.
-    pub(super) fn new(line: &str, client: String, what: EntryKind, world: &World) -> Self {
+    pub(super) fn new(line: &str, client: String, kind: EntryKind, world: &World) -> Self {
         let line = line.trim().to_owned();
         let position = world.position();
         let at = world.now();
-        Self { line, client, position, at, is_answer: false, is_python: false, written: None, what }
+        Self { line, client, position, at, is_answer: false, is_python: false, written: None, kind }
     }
 
     /// Returns the client and the rest of the line: `bob> nats …` already has its prompt.
@@ -153,7 +153,7 @@ impl ConsoleEntry {
 
     /// Returns the operations that it has issued.
     pub(super) fn ops(&self) -> &[IssuedOp] {
-        match &self.what {
+        match &self.kind {
             EntryKind::Script { ops, .. } => ops,
             EntryKind::Fixed(_) | EntryKind::Applied(_) => &[],
         }
@@ -161,7 +161,7 @@ impl ConsoleEntry {
 
     /// Returns whether the world has reached the line at a position.
     pub fn is_visible_at(&self, position: u64) -> bool {
-        match self.what {
+        match self.kind {
             EntryKind::Fixed(_) | EntryKind::Applied(_) => self.position <= position,
             // Its first input advanced the world.
             EntryKind::Script { .. } => self.position < position,

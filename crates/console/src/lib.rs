@@ -18,7 +18,6 @@
 //! Facts about the real CLI are those of natscli 0.4 for commands and flags (`commands/natscli.txt`), and
 //! of natscli 0.3 for the layout of its output.
 
-mod chance;
 mod change;
 mod columns;
 pub mod commands;
@@ -37,6 +36,7 @@ mod move_app;
 mod new_app;
 mod parse;
 mod question;
+mod random_values;
 mod regions;
 mod reports;
 mod runnable;

@@ -17,23 +17,23 @@ use super::table::Table;
 pub(super) struct CommandResult {
     pub(super) lines: Vec<Line>,
     /// False if it failed.
-    pub(super) fine: bool,
+    pub(super) is_ok: bool,
     /// The inputs for the world.
     pub(super) inputs: Vec<Input>,
 }
 
 impl CommandResult {
-    fn fine(lines: Vec<Line>) -> Self {
-        Self { lines, fine: true, inputs: Vec::new() }
+    fn success(lines: Vec<Line>) -> Self {
+        Self { lines, is_ok: true, inputs: Vec::new() }
     }
-    fn wrong(why: impl std::fmt::Display) -> Self {
-        Self { fine: false, ..Self::fine(vec![Line::error(why)]) }
+    fn failure(why: impl std::fmt::Display) -> Self {
+        Self { is_ok: false, ..Self::success(vec![Line::error(why)]) }
     }
 }
 
 /// Runs such a line; returns nothing for all other commands.
 pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
-    let shown = |lines| Some(CommandResult::fine(lines));
+    let shown = |lines| Some(CommandResult::success(lines));
     match (line.verb, line.arg(0)) {
         (Verb::Topology, Some("show")) => {
             let text = serde_json::to_string_pretty(world.topology()).unwrap_or_default();
@@ -44,23 +44,24 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
         (Verb::Link, Some("ls")) => {
             return match line.arg(1).map(|end| world.full_name(end)).transpose() {
                 Ok(end) => shown(links(world, end.as_deref())),
-                Err(why) => Some(CommandResult::wrong(why)),
+                Err(why) => Some(CommandResult::failure(why)),
             };
         }
         _ => {}
     }
     if let Some(growth) = growth::read(line, world) {
         return Some(
-            growth
-                .map_or_else(CommandResult::wrong, |growth| grow(growth, line.on("force"), world)),
+            growth.map_or_else(CommandResult::failure, |growth| {
+                grow(growth, line.on("force"), world)
+            }),
         );
     }
     let change = Change::read(line)?;
     Some(match change.and_then(|change| Ok((change.inputs(world)?, change))) {
-        Err(why) => CommandResult::wrong(why),
+        Err(why) => CommandResult::failure(why),
         Ok((inputs, change)) => {
             let lines = side_effects(&change, &inputs);
-            CommandResult { inputs, ..CommandResult::fine(lines) }
+            CommandResult { inputs, ..CommandResult::success(lines) }
         }
     })
 }
@@ -69,10 +70,10 @@ pub(super) fn run(line: &Invocation, world: &World) -> Option<CommandResult> {
 fn grow(growth: Growth, is_confirmed: bool, world: &World) -> CommandResult {
     let all = world.consequences(&growth);
     if let Some(loss) = all.iter().find(|one| one.loses_data && !is_confirmed) {
-        return CommandResult::wrong(format!("{} To do it anyway, add --force.", loss.text));
+        return CommandResult::failure(format!("{} To do it anyway, add --force.", loss.text));
     }
     let lines = all.into_iter().map(|one| Line::hint(one.text)).collect();
-    CommandResult { inputs: vec![Input::Grow(growth)], ..CommandResult::fine(lines) }
+    CommandResult { inputs: vec![Input::Grow(growth)], ..CommandResult::success(lines) }
 }
 
 /// Returns the effects of a change that the line itself does not name.

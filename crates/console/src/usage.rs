@@ -93,7 +93,7 @@ pub enum UsageError {
     },
     /// A command or flag that only the real CLI has.
     #[error("{what} is not part of this simulation")]
-    Absent {
+    NotSimulated {
         /// The command or flag.
         what: String,
         /// An alternative, if there is one.
@@ -164,7 +164,7 @@ impl UsageError {
             Self::Unexpected { path, .. } => {
                 Some(format!("Put text with spaces in quotes. {}", see(path)))
             }
-            Self::Absent { instead, .. } if !instead.is_empty() => {
+            Self::NotSimulated { instead, .. } if !instead.is_empty() => {
                 Some(format!("{}.", capitalized(instead)))
             }
             // The page offers the tab Program, if it has one.

@@ -72,7 +72,7 @@ fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
         println!("  {file}:{}: step {}, {title}: {time}", step.line, n + 1);
     }
     for outcome in &report.outcomes {
-        let mark = if outcome.fine { "ok    " } else { "WRONG " };
+        let mark = if outcome.is_ok { "ok    " } else { "WRONG " };
         println!("  {file}:{}: {mark}{}", outcome.line, outcome.what);
     }
     let advice =

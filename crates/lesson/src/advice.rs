@@ -35,7 +35,7 @@ pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
             known.part(&item.part);
             if let Part::Goal(goal) = &item.part {
                 found.extend(goal.when.iter().filter_map(counts_in_goal));
-                found.extend(secrets(goal, &known));
+                found.extend(unmentioned_names(goal, &known));
                 had_task = true;
                 in_this_step = true;
             } else if had_task {
@@ -129,7 +129,7 @@ fn counts_after(condition: &Condition, in_this_step: bool) -> Option<Diagnostic>
 }
 
 /// Warns about names and values that a goal requires but only its hint mentions.
-fn secrets(goal: &Goal, known: &SeenText) -> Vec<Diagnostic> {
+fn unmentioned_names(goal: &Goal, known: &SeenText) -> Vec<Diagnostic> {
     let told = SeenText::new(&[
         prose::plain(goal.hint.as_deref().unwrap_or_default()),
         typed(&goal.actions),

@@ -63,7 +63,7 @@ pub fn tasks(author: &Playthrough) -> Vec<OpenTask<'_>> {
 
 /// A try that is being played, one step of the engine at a time.
 #[derive(Debug)]
-pub(super) struct Try {
+pub(super) struct AttemptRun {
     /// The learner has a console of their own, and the lesson looks at the world after every step.
     learner: Playthrough,
     lesson: Autoplay,
@@ -78,7 +78,7 @@ pub(super) struct Try {
     overrun: Option<String>,
 }
 
-impl Try {
+impl AttemptRun {
     /// Does the next thing. Returns false at the end.
     pub(super) fn advance(&mut self, budget: &mut Budget) -> bool {
         let goes_on = self.advance_within(budget);
@@ -119,7 +119,7 @@ impl OpenTask<'_> {
         self.result(&self.play_out(actions))
     }
 
-    fn play_out(&self, actions: &[LessonAction]) -> Try {
+    fn play_out(&self, actions: &[LessonAction]) -> AttemptRun {
         let mut tried = self.begin(actions);
         let mut budget = Budget::generous();
         while tried.advance(&mut budget) {}
@@ -127,14 +127,14 @@ impl OpenTask<'_> {
     }
 
     /// Starts to play these actions as the learner's.
-    pub(super) fn begin(&self, actions: &[LessonAction]) -> Try {
+    pub(super) fn begin(&self, actions: &[LessonAction]) -> AttemptRun {
         let is_typed = |action: &LessonAction| matches!(action.kind, ActionKind::Type(_));
         let only_commands = !actions.is_empty() && actions.iter().all(is_typed);
         let mut learner = self.play.clone();
         let mut play = self.play.clone();
         learner.start_actions(actions);
         play.record_attempt(self.world);
-        Try {
+        AttemptRun {
             learner,
             lesson: Autoplay::from(play, self.world.clone()),
             place: self.play.place(),
@@ -145,7 +145,7 @@ impl OpenTask<'_> {
         }
     }
 
-    fn result(&self, tried: &Try) -> Attempt {
+    fn result(&self, tried: &AttemptRun) -> Attempt {
         let play = tried.lesson.play();
         let world = tried.lesson.history().cursor();
         if play.place() == self.play.place() {
@@ -169,7 +169,7 @@ impl OpenTask<'_> {
     }
 
     /// Returns whether the example of a miss, played to its end, has got that reason and no tick.
-    pub(super) fn judge_miss(&self, miss: &Miss, tried: &Try) -> Outcome {
+    pub(super) fn judge_miss(&self, miss: &Miss, tried: &AttemptRun) -> Outcome {
         let at_first = self.play.miss(self.world).and_then(|reason| reason.line);
         let wrong = match self.result(tried) {
             _ if tried.overrun.is_some() => tried.overrun.clone(),
@@ -183,9 +183,9 @@ impl OpenTask<'_> {
             Attempt::Missed(None) => Some("its example gets no reason".to_owned()),
             _ => Some("its example reaches the goal".to_owned()),
         };
-        let fine = wrong.is_none();
+        let is_ok = wrong.is_none();
         let what = wrong.unwrap_or_else(|| format!("miss: {}", plain(&miss.reason)));
-        Outcome { line: miss.line, fine, what }
+        Outcome { line: miss.line, is_ok, what }
     }
 }
 
@@ -239,7 +239,7 @@ mod tests {
                 played(&format!("miss: Empty.\nif: {condition}\ntry: run nats {example}\n"));
             let outcome = tasks(&author)[0].check_misses().remove(0);
             assert!(outcome.what.contains(said), "{example}: {outcome:?}");
-            assert_eq!(outcome.fine, said.starts_with("miss"));
+            assert_eq!(outcome.is_ok, said.starts_with("miss"));
         }
     }
 }

@@ -44,7 +44,7 @@ pub struct Outcome {
     /// The line of the file.
     pub line: u32,
     /// True if it is correct.
-    pub fine: bool,
+    pub is_ok: bool,
     /// The statement, or what is wrong with it.
     pub what: String,
 }
@@ -52,12 +52,12 @@ pub struct Outcome {
 impl Report {
     /// Returns whether everything happened as the lesson says.
     pub fn is_ok(&self) -> bool {
-        self.outcomes.iter().all(|outcome| outcome.fine)
+        self.outcomes.iter().all(|outcome| outcome.is_ok)
     }
 
     /// Returns the failures, each with its line.
     pub fn failures(&self) -> impl Iterator<Item = (u32, &str)> {
-        let wrong = self.outcomes.iter().filter(|outcome| !outcome.fine);
+        let wrong = self.outcomes.iter().filter(|outcome| !outcome.is_ok);
         wrong.map(|outcome| (outcome.line, outcome.what.as_str()))
     }
 }
@@ -206,22 +206,22 @@ impl Checker {
         let history = self.autoplay.history().clone();
         let mut failures = self.failures.clone();
         failures.extend(play.failures().map(|(line, what)| Diagnostic::new(line, what)));
-        failures.extend(unexpected(&play));
-        failures.extend(ambiguous(&play));
-        failures.extend(won_for_nothing(&play, &self.waited));
+        failures.extend(unexpected_answers(&play));
+        failures.extend(ambiguous_names(&play));
+        failures.extend(goals_reached_early(&play, &self.waited));
         if play.waiting() != Some(WaitReason::End) && failures.is_empty() {
             failures.push(Diagnostic::new(line(&play), "the lesson does not come to its end"));
         }
         let mut outcomes: Vec<Outcome> = failures
             .into_iter()
-            .map(|Diagnostic { line, what }| Outcome { line, fine: false, what })
+            .map(|Diagnostic { line, what }| Outcome { line, is_ok: false, what })
             .collect();
         let wrong: Vec<u32> = outcomes.iter().map(|outcome| outcome.line).collect();
         outcomes.extend(statements(&play).into_iter().filter(|said| !wrong.contains(&said.line)));
         outcomes.sort();
         outcomes.dedup();
         let report = Report {
-            steps: times(&play, &history),
+            steps: step_times(&play, &history),
             outcomes,
             engine_steps: history.cursor().position() - self.begin,
             digest: history.cursor().digest(),
@@ -318,7 +318,7 @@ impl IdleProgram {
 }
 
 /// Returns the goals that were reached before the lesson waited for them.
-fn won_for_nothing(play: &Playthrough, waited: &BTreeSet<ItemId>) -> Vec<Diagnostic> {
+fn goals_reached_early(play: &Playthrough, waited: &BTreeSet<ItemId>) -> Vec<Diagnostic> {
     let goals = play.passed_items().filter(|(_, item, _)| matches!(item.part, Part::Goal(_)));
     let early = goals.filter(|(place, ..)| !waited.contains(place));
     early
@@ -327,7 +327,7 @@ fn won_for_nothing(play: &Playthrough, waited: &BTreeSet<ItemId>) -> Vec<Diagnos
 }
 
 /// Returns the predictions that the engine answered differently than the author expects.
-fn unexpected(play: &Playthrough) -> Vec<Diagnostic> {
+fn unexpected_answers(play: &Playthrough) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     for (step, entry) in play.log_by_step() {
         let LessonEvent::Answered(item, value) = &entry.event else { continue };
@@ -346,7 +346,7 @@ fn unexpected(play: &Playthrough) -> Vec<Diagnostic> {
 }
 
 /// Returns the short names in links and code that fit several things at the moment they are shown.
-fn ambiguous(play: &Playthrough) -> Vec<Diagnostic> {
+fn ambiguous_names(play: &Playthrough) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     for (_, item, LogEntry { world, .. }) in play.passed_items() {
         let link = |words: &StyledText| match &words.target {
@@ -364,7 +364,7 @@ fn ambiguous(play: &Playthrough) -> Vec<Diagnostic> {
     found
 }
 
-fn times(play: &Playthrough, history: &History) -> Vec<StepTime> {
+fn step_times(play: &Playthrough, history: &History) -> Vec<StepTime> {
     let entered: Vec<(usize, Time)> = play
         .log()
         .iter()
@@ -384,7 +384,7 @@ fn times(play: &Playthrough, history: &History) -> Vec<StepTime> {
 /// Returns the lesson's statements that were reached.
 fn statements(play: &Playthrough) -> Vec<Outcome> {
     let mut found = Vec::new();
-    let mut say = |line, what: String| found.push(Outcome { line, fine: true, what });
+    let mut say = |line, what: String| found.push(Outcome { line, is_ok: true, what });
     for (_, item, _) in play.passed_items() {
         match &item.part {
             Part::Check(all) => {

@@ -12,7 +12,7 @@
 //! * [`third_party`]: lessons from other authors, which are checked within limits before they are shown.
 //! * [`index`]: the list of published lessons; [`page`]: the names of their pages.
 //! * [`link`]: a session as a link.
-//! * `show`: the events a step is about, and the panels it needs.
+//! * `focus`: the events a step is about, and the panels it needs.
 //!
 //! This crate knows the engine and the console: nothing of drawing, playback or the browser. It gets texts from
 //! its caller, and opens no files.
@@ -27,6 +27,7 @@ pub mod check;
 mod compare;
 pub mod condition;
 mod error;
+mod focus;
 pub mod guessing;
 pub mod index;
 pub mod link;
@@ -39,7 +40,6 @@ mod play;
 pub mod prose;
 #[cfg(test)]
 pub(crate) mod sample;
-mod show;
 mod start;
 pub mod third_party;
 pub mod wrong_answers;

@@ -71,7 +71,7 @@ fn every_task_explains_its_likely_misses() {
         for outcome in
             attempt::tasks(&play(&lesson).play).iter().flat_map(|task| task.check_misses())
         {
-            assert!(outcome.fine, "{}:{}: {}", lesson.file, outcome.line, outcome.what);
+            assert!(outcome.is_ok, "{}:{}: {}", lesson.file, outcome.line, outcome.what);
         }
     }
 }

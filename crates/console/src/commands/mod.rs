@@ -4,7 +4,6 @@
 //! a command or none does. Names, short names and flags are those of the `nats` CLI (natscli 0.4); a script
 //! written for it works here, or is told what does not.
 
-mod absent;
 mod account;
 mod app;
 mod bench;
@@ -13,14 +12,15 @@ mod context;
 mod core;
 mod fault;
 mod kv;
+mod not_simulated;
 mod object;
 pub(crate) mod real;
 mod region;
 mod server;
 mod stream;
 
-pub(crate) use absent::{instead_of_command, instead_of_flag};
 pub(crate) use context::{CREDENTIALS, SETTINGS};
+pub(crate) use not_simulated::{instead_of_command, instead_of_flag};
 pub use region::LEAF_OR_GATEWAY;
 
 use super::scripts::{Script, Verb};
@@ -337,7 +337,7 @@ mod tests {
     #[test]
     fn the_table_is_sound() {
         assert!(check(&NATS, "", &BTreeSet::new()) > 20);
-        for (path, absent) in absent::ABSENT {
+        for (path, absent) in not_simulated::NOT_SIMULATED {
             let words = path.split(' ').filter(|word| !word.is_empty());
             let group = words.fold(&NATS, |group, word| group.sub(word).expect(word));
             for (name, _) in *absent {

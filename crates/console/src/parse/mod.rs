@@ -42,7 +42,7 @@ pub fn parse(line: &str) -> Result<Parsed, UsageError> {
         // `sub = await nc.subscribe(…)` begins with a command.
         UsageError::OpenQuote
         | UsageError::UnknownCommand { .. }
-        | UsageError::Absent { .. }
+        | UsageError::NotSimulated { .. }
         | UsageError::Unexpected { .. }
             if python::is_python(line) =>
         {
@@ -130,7 +130,7 @@ impl Parser {
             let Some(arg) = command.args.get(self.args.len()).or(rest) else {
                 if self.path() == ["sub"] {
                     let instead = "use a wildcard, or another 'nats sub'";
-                    return Err(UsageError::Absent {
+                    return Err(UsageError::NotSimulated {
                         what: "a second subject".to_owned(),
                         instead,
                     });
@@ -152,7 +152,7 @@ impl Parser {
         }
         if let Some(instead) = instead_of_command(&self.path(), word) {
             let path = self.path().into_iter().chain([word]).collect::<Vec<_>>().join(" ");
-            return Err(UsageError::Absent { what: format!("'{path}'"), instead });
+            return Err(UsageError::NotSimulated { what: format!("'{path}'"), instead });
         }
         let known = command
             .subs
@@ -187,7 +187,7 @@ impl Parser {
             return Ok(());
         }
         if real::flags(&self.path()).any(|flag| flag.is_called(name)) {
-            return Err(absent_flag(name));
+            return Err(not_simulated_flag(name));
         }
         let known = || self.reachable().map(|flag| flag.name);
         // Many flags abbreviate this word.
@@ -212,7 +212,7 @@ impl Parser {
                 let flag = format!("-{letter}");
                 let path = self.path();
                 if let Some(real) = real::flags(&path).find(|real| real.short == Some(letter)) {
-                    return Err(absent_flag(real.name));
+                    return Err(not_simulated_flag(real.name));
                 }
                 return Err(UsageError::UnknownFlag { flag, long: false, near: None, path });
             };
@@ -255,7 +255,7 @@ impl Parser {
         check(flag.kind, value, || format!("--{}", flag.name)).map_err(|error| {
             let real = real::flags(&self.path()).find(|real| real.name == flag.name);
             match real.is_some_and(|real| real.words().any(|word| word == value)) {
-                true => absent_flag(&format!("{} {value}", flag.name)),
+                true => not_simulated_flag(&format!("{} {value}", flag.name)),
                 false => error,
             }
         })?;
@@ -325,8 +325,8 @@ impl Parser {
     }
 }
 
-fn absent_flag(name: &str) -> UsageError {
-    UsageError::Absent { what: format!("--{name}"), instead: instead_of_flag(name) }
+fn not_simulated_flag(name: &str) -> UsageError {
+    UsageError::NotSimulated { what: format!("--{name}"), instead: instead_of_flag(name) }
 }
 
 /// Returns the domain that a prefix of the JetStream API stands for; none for the usual prefix.
@@ -337,7 +337,7 @@ fn domain_of_prefix(prefix: &str) -> Result<Option<&str>, UsageError> {
             check(Kind::Token, domain, || "the domain in --js-api-prefix".to_owned())?;
             Ok(Some(domain))
         }
-        _ => Err(UsageError::Absent {
+        _ => Err(UsageError::NotSimulated {
             what: "a prefix that another account exports".to_owned(),
             instead: "all clients share one account here; a domain has the prefix '$JS.DOMAIN.API'",
         }),

@@ -24,7 +24,7 @@ struct Account {
 
 /// `nats account info`
 pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
-    let told: Result<Account, String> = run.api("INFO", "")?;
+    let response: Result<Account, String> = run.api("INFO", "")?;
     let mut block = Columns::new("Account Information".to_owned());
     let known = |name| line.text(name).unwrap_or_default();
     block.row("User", "");
@@ -40,11 +40,11 @@ pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     block.row("Connected Server Version", windtunnel_engine::nats::api::SERVER_VERSION);
     block.row_if_any("Connected Server Name", known("@server"));
     block.row("TLS Connection", "no");
-    if let Ok(account) = &told {
+    if let Ok(account) = &response {
         usage(&mut block, account, &payload);
     }
     run.print_all(block.lines());
-    if let Err(why) = told {
+    if let Err(why) = response {
         run.print("");
         run.print("JetStream Account Information:");
         run.print("");

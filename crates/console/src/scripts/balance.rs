@@ -66,7 +66,7 @@ fn balance(
     endpoint: &str,
     doing: &str,
 ) -> ScriptResult<u64> {
-    understands_preferences(run, doing)?;
+    check_server_version(run, doing)?;
     entities.sort_by(|a, b| a.name.cmp(&b.name));
     let mut clusters: BTreeMap<&str, BTreeMap<&str, Peer<'_>>> = BTreeMap::new();
     for entity in &entities {
@@ -105,7 +105,7 @@ fn balance(
     for (name, peers) in clusters.iter_mut() {
         let servers: Vec<&str> = peers.keys().copied().collect();
         for from in servers {
-            moved += relieve(run, peers, from, |run, entity: &str, to: &str| {
+            moved += move_leaders(run, peers, from, |run, entity: &str, to: &str| {
                 run.log(run.at(), format!("Moving {entity} to available server in cluster {name}"));
                 run.log(
                     run.at(),
@@ -134,7 +134,7 @@ fn balance(
 
 /// Makes one server step down from what it leads above its share, as long as others are below theirs. `ask`
 /// asks it to leave one group to another server, and returns whether it did.
-fn relieve(
+fn move_leaders(
     run: &mut Run<'_>,
     peers: &mut BTreeMap<&str, Peer<'_>>,
     from: &str,
@@ -176,7 +176,7 @@ fn share(leads: usize, servers: usize) -> usize {
 }
 
 /// Checks that the servers support a preferred leader, as the CLI does first.
-fn understands_preferences(run: &mut Run<'_>, doing: &str) -> ScriptResult {
+fn check_server_version(run: &mut Run<'_>, doing: &str) -> ScriptResult {
     #[derive(Default, Deserialize)]
     #[serde(default)]
     struct Api {
@@ -187,8 +187,8 @@ fn understands_preferences(run: &mut Run<'_>, doing: &str) -> ScriptResult {
     struct Account {
         api: Api,
     }
-    let told: Result<Account, String> = run.api("INFO", "")?;
-    let known = run.check("", told)?;
+    let response: Result<Account, String> = run.api("INFO", "")?;
+    let known = run.check("", response)?;
     if known.api.level < 1 {
         let why = "invalid server version. Balancer requires server version 2.11.0 or higher";
         return Err(run.fail(format!("failed to {doing} {why}")));

@@ -16,7 +16,7 @@ use super::{OpView, Run, ScriptResult, Stop};
 /// The number of messages above which the CLI shows a progress bar instead of a line for each.
 pub(crate) const LINES: u32 = 20;
 /// The most messages that a line sends without pauses, if each needs a call of its own.
-const MOST_CALLS: u32 = 200;
+const MAX_CALLS: u32 = 200;
 /// The longest that the console waits for a line that sleeps. A slower one goes on in the background.
 const PATIENCE: Span = Span::secs(20);
 /// The default time that a request waits.
@@ -30,28 +30,28 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let sleep = line.span("sleep").filter(|sleep| *sleep > Span::ZERO && count > 1);
     let is_random =
         line.args.iter().chain(line.all("header")).any(|text| cli_template::is_random(text));
-    if count > MOST_CALLS && is_random && sleep.is_none() {
-        run.hint(format!("With more than {MOST_CALLS} messages, all get the same random text."));
+    if count > MAX_CALLS && is_random && sleep.is_none() {
+        run.hint(format!("With more than {MAX_CALLS} messages, all get the same random text."));
     }
     if sleep.is_some_and(|sleep| sleep.0.saturating_mul(count.into()) > PATIENCE.0) {
         run.hint("This goes on while time runs, and you can type other commands. Ctrl+C stops it.");
         run.set_continuous();
     }
-    let is_told = !line.on("quiet") && count <= LINES;
+    let prints_each = !line.on("quiet") && count <= LINES;
     let mut sent = u32::try_from(run.skipped()).unwrap_or(count);
     let first = sent.saturating_add(1);
-    let result = if sleep.is_some() || is_random && count <= MOST_CALLS {
+    let result = if sleep.is_some() || is_random && count <= MAX_CALLS {
         (first..=count).try_for_each(|n| {
             if n > first {
                 run.pause(sleep.unwrap_or(Span::ZERO));
             }
             let now = run.at();
-            send(run, line, &|| nth(line, n, now), 1, is_told).map(|()| sent = n)
+            send(run, line, &|| nth(line, n, now), 1, prints_each).map(|()| sent = n)
         })
     } else {
         let id_suffix = if count > 1 { COUNT } else { "" };
         let values = Values { count: COUNT, id_suffix, now: run.at(), ..Values::default() };
-        send(run, line, &|| filled(line, &values), count, is_told).map(|()| sent = count)
+        send(run, line, &|| filled(line, &values), count, prints_each).map(|()| sent = count)
     };
     // In place of the progress bar.
     if !line.on("quiet") && count > LINES && sent > 0 && !matches!(result, Err(Stop::Failed)) {
@@ -61,17 +61,17 @@ pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     result
 }
 
-/// Publishes messages with one call, and prints a line for each if `is_told`. `message` makes their draft,
+/// Publishes messages with one call, and prints a line for each if `prints_each`. `message` makes their draft,
 /// which may be large, and is not needed each time the script runs.
 fn send(
     run: &mut Run<'_>,
     line: &Invocation,
     message: &dyn Fn() -> Draft,
     count: u32,
-    is_told: bool,
+    prints_each: bool,
 ) -> ScriptResult {
     let print = |run: &mut Run<'_>, at: Time, n: u32| {
-        if is_told {
+        if prints_each {
             let numbered = numbered(&message(), n.into());
             let size = numbered.text.len();
             let subject = quoted(&numbered.subject);
@@ -119,7 +119,7 @@ fn send(
         if let Some(total) = &ack.val {
             stored.push_str(&format!(" Counter Value: {total}"));
         }
-        if is_told {
+        if prints_each {
             run.log(ended, stored);
         }
     }
@@ -151,10 +151,10 @@ pub(crate) fn request(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     };
     let is_endless = line.number("count").is_some_and(|count| count < 1);
     let count = if is_endless { u32::MAX } else { count(line) };
-    if count > MOST_CALLS {
-        run.hint(format!("At most {MOST_CALLS} requests. Type the command again for more."));
+    if count > MAX_CALLS {
+        run.hint(format!("At most {MAX_CALLS} requests. Type the command again for more."));
     }
-    for n in 1..=count.min(MOST_CALLS) {
+    for n in 1..=count.min(MAX_CALLS) {
         let message = nth(line, n, run.at());
         if !raw {
             run.log(run.at(), format!("Sending request on {}", quoted(&message.subject)));

@@ -77,8 +77,8 @@ pub(crate) struct Run<'a> {
     domain: Option<&'a str>,
     timeout: Option<Span>,
     dialect: Dialect,
-    goes_on: bool,
-    ends: bool,
+    is_continuous: bool,
+    is_finite: bool,
     traces: bool,
     lines: Vec<Line>,
     /// The questions with which it has ended; none if there is no one to ask.
@@ -101,8 +101,8 @@ impl<'a> Run<'a> {
             domain,
             timeout,
             dialect: Dialect::Go,
-            goes_on: false,
-            ends: false,
+            is_continuous: false,
+            is_finite: false,
             traces: false,
             lines: Vec::new(),
             questions: None,
@@ -187,22 +187,22 @@ impl<'a> Run<'a> {
 
     /// Marks the script as running until it is interrupted, though each of its operations ends by itself.
     pub(crate) fn set_continuous(&mut self) {
-        self.goes_on = true;
+        self.is_continuous = true;
     }
 
     /// Returns whether the script now runs until it is interrupted.
     pub(crate) fn is_continuous(&self) -> bool {
-        self.goes_on
+        self.is_continuous
     }
 
     /// Marks the script as ending by itself, though its operations would continue.
     pub(crate) fn set_finite(&mut self) {
-        self.ends = true;
+        self.is_finite = true;
     }
 
     /// Returns whether the script ends by itself.
-    pub(crate) fn is_ending(&self) -> bool {
-        self.ends
+    pub(crate) fn is_finite(&self) -> bool {
+        self.is_finite
     }
 
     /// Makes the script print its API requests and their answers, as `--trace` does.

@@ -98,8 +98,8 @@ pub(crate) fn restore(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     run.print("");
     run.print(format!("Restored stream {} in {}s", quoted(name), (took + 500) / 1000));
     run.print("");
-    let told = info(run, name)?;
-    let stream = run.check("could not request Stream info", told)?;
+    let response = info(run, name)?;
+    let stream = run.check("could not request Stream info", response)?;
     run.print_all(show::stream(&stream, false));
     Ok(())
 }

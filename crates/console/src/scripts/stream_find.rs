@@ -70,9 +70,9 @@ pub(crate) fn gaps(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     }
     let name = pick(run, line, "could not load Stream")?.config.name.clone();
     // The real CLI reads the whole stream; the server's answer has the same information.
-    let told: Result<StreamInfo, String> =
+    let response: Result<StreamInfo, String> =
         run.api(&format!("STREAM.INFO.{name}"), to_json_text(&Body { deleted_details: true }))?;
-    let deleted = run.check("could not load Stream", told)?.state.deleted;
+    let deleted = run.check("could not load Stream", response)?.state.deleted;
     if deleted.is_empty() {
         if line.on("json") {
             run.print("{}");

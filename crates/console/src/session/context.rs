@@ -25,10 +25,10 @@ impl Session {
                 ..Output::new(Vec::new(), State::Failed)
             });
         }
-        let what = match self.contexts.run(action, line, &mut self.client, world) {
+        let kind = match self.contexts.run(action, line, &mut self.client, world) {
             Ok(lines) => fixed(lines, true),
             Err(why) => fixed(vec![Line::error(why)], false),
         };
-        what.with_notes(ignored_flags(line))
+        kind.with_notes(ignored_flags(line))
     }
 }

@@ -26,14 +26,14 @@ pub(super) use terminal::{Label, base_name, new_file};
 use super::complete::{Completion, complete};
 use super::contexts::Contexts;
 use super::echo::echo;
-use super::entry::{ConsoleEntry, Earlier, EntryKind, IssuedOp, Output, State};
+use super::entry::{ConsoleEntry, EarlierWork, EntryKind, IssuedOp, Output, State};
 use super::facts::Facts;
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
 use super::scripts::{Invocation, Verb};
 use super::usage::{UsageError, help};
 use super::world_facts;
-use super::{chance, meta_leader, regions, reports, servers, topology};
+use super::{meta_leader, random_values, regions, reports, servers, topology};
 
 /// The default time that the real CLI waits for an answer. The client is given only a different one.
 const TIMEOUT: Span = Span::secs(5);
@@ -46,7 +46,7 @@ pub struct Session {
     files: Vec<Arc<File>>,
     awaited: Option<String>,
     /// While a person enters a line, who can answer questions: its work before earlier ones.
-    earlier: Option<Earlier>,
+    earlier: Option<EarlierWork>,
     contexts: Contexts,
 }
 
@@ -81,7 +81,7 @@ impl Session {
     /// Prints why the last line failed.
     pub fn fail(&mut self, why: &str) {
         if let Some(entry) = self.entries.last_mut() {
-            entry.what = fixed(vec![Line::error(why)], false);
+            entry.kind = fixed(vec![Line::error(why)], false);
         }
     }
 
@@ -114,7 +114,7 @@ impl Session {
 
     /// Returns the object that a line downloaded, if any.
     pub fn download_of<'a>(&self, entry: &ConsoleEntry, world: &'a World) -> Option<&'a Download> {
-        let EntryKind::Script { ops, .. } = &entry.what else { return None };
+        let EntryKind::Script { ops, .. } = &entry.kind else { return None };
         let (_, client) = world_facts::client(world, &entry.client)?;
         ops.iter().rev().find_map(|issued| {
             let record = client.op(issued.op).filter(|record| *record.call == issued.call)?;
@@ -132,7 +132,7 @@ impl Session {
     pub fn submit(&mut self, line: &str, world: &World) -> Result<Submission, UsageError> {
         let parsed = parse(line)?;
         let nothing = Submission { entry: None, inputs: Vec::new() };
-        let (what, client, inputs) = match parsed {
+        let (kind, client, inputs) = match parsed {
             Parsed::Nothing => return Ok(nothing),
             Parsed::Help(path) => {
                 let lines = help(&path).into_iter().map(Line::plain).collect();
@@ -154,20 +154,20 @@ impl Session {
                     notes.retain(|note| earlier.lines.iter().all(|line| line.text != *note));
                 }
                 if invocation.verb == Verb::MetaStepDown {
-                    let (what, inputs) = meta_leader::step_down(invocation, world);
+                    let (kind, inputs) = meta_leader::step_down(invocation, world);
                     let client = self.client.clone();
-                    let what = what.with_notes(notes);
-                    return Ok(self.push_entry(line, client, what, inputs, world));
+                    let kind = kind.with_notes(notes);
+                    return Ok(self.push_entry(line, client, kind, inputs, world));
                 }
                 if let Some(done) = topology::run(&invocation, world) {
-                    let what = match done.inputs.as_slice() {
-                        [] => fixed(done.lines, done.fine),
+                    let kind = match done.inputs.as_slice() {
+                        [] => fixed(done.lines, done.is_ok),
                         _ => applied(done.lines),
                     };
                     return Ok(self.push_entry(
                         line,
                         self.client.clone(),
-                        what.with_notes(notes),
+                        kind.with_notes(notes),
                         done.inputs,
                         world,
                     ));
@@ -187,12 +187,12 @@ impl Session {
                 if client == self.client || specs.iter().any(at_console) {
                     invocation.client = None;
                 }
-                let (what, input) = self.begin(invocation, &client, line, world)?;
+                let (kind, input) = self.begin(invocation, &client, line, world)?;
                 let added = added.filter(|_| input.is_some());
-                (what.with_notes(notes), client, added.into_iter().chain(input).collect())
+                (kind.with_notes(notes), client, added.into_iter().chain(input).collect())
             }
         };
-        Ok(self.push_entry(line, client, what, inputs, world))
+        Ok(self.push_entry(line, client, kind, inputs, world))
     }
 
     /// Adds a line to the entries.
@@ -200,7 +200,7 @@ impl Session {
         &mut self,
         line: &str,
         client: String,
-        what: EntryKind,
+        kind: EntryKind,
         inputs: Vec<Input>,
         world: &World,
     ) -> Submission {
@@ -208,7 +208,7 @@ impl Session {
         if !inputs.is_empty() {
             self.forget_after(world.position());
         }
-        self.entries.push(ConsoleEntry::new(line, client, what, world));
+        self.entries.push(ConsoleEntry::new(line, client, kind, world));
         Submission { entry: Some(self.entries.len() - 1), inputs }
     }
 
@@ -234,16 +234,16 @@ impl Session {
         let line = echo(input)?;
         self.forget_after(world.position());
         let called = match input {
-            Input::Call { client, call } => self.called(client, call, &line, world),
+            Input::Call { client, call } => self.entry_for_call(client, call, &line, world),
             _ => None,
         };
-        let (client, what) = called.unwrap_or_else(|| (self.client.clone(), applied(Vec::new())));
-        self.entries.push(ConsoleEntry::new(&line, client, what, world));
+        let (client, kind) = called.unwrap_or_else(|| (self.client.clone(), applied(Vec::new())));
+        self.entries.push(ConsoleEntry::new(&line, client, kind, world));
         Some(line)
     }
 
     /// Returns a call of a client as the command of a line that makes the same call first.
-    fn called(
+    fn entry_for_call(
         &self,
         client: &str,
         call: &Call,
@@ -251,12 +251,12 @@ impl Session {
         world: &World,
     ) -> Option<(String, EntryKind)> {
         let Ok(Parsed::Run(invocation)) = parse(line) else { return None };
-        let (mut what, _) = self.begin(invocation, client, line, world).ok()?;
-        let EntryKind::Script { ops, is_echo, .. } = &mut what else { return None };
-        let issued = ops.first_mut().filter(|issued| does_same(&issued.call, call))?;
+        let (mut kind, _) = self.begin(invocation, client, line, world).ok()?;
+        let EntryKind::Script { ops, is_echo, .. } = &mut kind else { return None };
+        let issued = ops.first_mut().filter(|issued| has_same_effect(&issued.call, call))?;
         issued.call = call.clone();
         *is_echo = true;
-        Some((client.to_owned(), what))
+        Some((client.to_owned(), kind))
     }
 
     /// Starts a command.
@@ -284,8 +284,8 @@ impl Session {
                     Verb::ReportJetStream => reports::jetstream(&invocation, &facts),
                     _ => reports::connections(&invocation, &facts),
                 };
-                let fine = lines.iter().all(|line| line.kind != LineKind::Error);
-                return Ok((fixed(lines, fine), None));
+                let is_ok = lines.iter().all(|line| line.kind != LineKind::Error);
+                return Ok((fixed(lines, is_ok), None));
             }
             Verb::ServerInfo => {
                 let own =
@@ -304,7 +304,7 @@ impl Session {
         }
         // The same line at the same moment gets the same IDs in every replay.
         let mut rng = Rng::new(world.position() ^ world.now().nanos()).fork(line);
-        chance::draw(&mut invocation, &mut rng);
+        random_values::draw(&mut invocation, &mut rng);
         world_facts::connection(world, console, &mut invocation);
         let path = invocation.arg(1).filter(|_| invocation.verb == Verb::ObjectPut);
         let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));
@@ -334,7 +334,7 @@ impl Session {
     pub fn interrupt(&mut self, world: &World) -> Vec<Input> {
         for index in (0..self.entries.len()).rev() {
             let entry = &self.entries[index];
-            let EntryKind::Script { ops, finished: None, .. } = &entry.what else { continue };
+            let EntryKind::Script { ops, finished: None, .. } = &entry.kind else { continue };
             let Some((_, client)) = world_facts::client(world, &entry.client) else { continue };
             let open = ops.iter().filter(|issued| {
                 let record = client.op(issued.op).filter(|record| *record.call == issued.call);
@@ -349,7 +349,7 @@ impl Session {
                 return inputs;
             }
             if let Some(output) = self.paused(entry, world)
-                && let EntryKind::Script { finished, .. } = &mut self.entries[index].what
+                && let EntryKind::Script { finished, .. } = &mut self.entries[index].kind
             {
                 *finished = Some((world.position(), output));
                 return Vec::new();
@@ -360,12 +360,12 @@ impl Session {
 
     /// Removes the lines typed at this position or later, because history branches here.
     pub fn forget_after(&mut self, position: u64) {
-        self.entries.retain(|entry| match &entry.what {
+        self.entries.retain(|entry| match &entry.kind {
             EntryKind::Fixed(_) => entry.position <= position,
             EntryKind::Applied(_) | EntryKind::Script { .. } => entry.position < position,
         });
         for entry in &mut self.entries {
-            if let EntryKind::Script { ops, finished, .. } = &mut entry.what {
+            if let EntryKind::Script { ops, finished, .. } = &mut entry.kind {
                 ops.retain(|issued| issued.position < position);
                 if finished.as_ref().is_some_and(|(noticed, _)| *noticed > position) {
                     *finished = None;
@@ -387,7 +387,7 @@ impl Session {
 }
 
 /// Returns whether two calls have the same effect. The page's buttons retry more often than the CLI.
-fn does_same(one: &Call, other: &Call) -> bool {
+fn has_same_effect(one: &Call, other: &Call) -> bool {
     match (one, other) {
         (
             Call::JsPublish { message, count, .. },
@@ -397,8 +397,8 @@ fn does_same(one: &Call, other: &Call) -> bool {
     }
 }
 
-fn fixed(lines: Vec<Line>, fine: bool) -> EntryKind {
-    let state = if fine { State::Done } else { State::Failed };
+fn fixed(lines: Vec<Line>, is_ok: bool) -> EntryKind {
+    let state = if is_ok { State::Done } else { State::Failed };
     EntryKind::Fixed(Output::new(lines, state))
 }
 

@@ -59,7 +59,7 @@ impl Session {
         let mut inputs: Vec<Input> = Vec::new();
         for index in 0..self.entries.len() {
             let entry = &self.entries[index];
-            if !matches!(&entry.what, EntryKind::Script { finished: None, .. }) {
+            if !matches!(&entry.kind, EntryKind::Script { finished: None, .. }) {
                 continue;
             }
             let output = self.render(entry, world);
@@ -79,7 +79,7 @@ impl Session {
                 }
                 _ => None,
             };
-            let EntryKind::Script { ops, finished, .. } = &mut self.entries[index].what else {
+            let EntryKind::Script { ops, finished, .. } = &mut self.entries[index].kind else {
                 continue;
             };
             ops.iter_mut().rev().zip(ends).for_each(|(issued, ended)| issued.ended = ended);
@@ -98,7 +98,7 @@ impl Session {
 
     /// Returns the times when the latest operations of an entry ended, as far as they have, newest first.
     fn end_times(&self, entry: &ConsoleEntry, world: &World) -> Vec<Option<Time>> {
-        let EntryKind::Script { ops, .. } = &entry.what else { return Vec::new() };
+        let EntryKind::Script { ops, .. } = &entry.kind else { return Vec::new() };
         let found = world_facts::client(world, &entry.client);
         let end = |issued: &IssuedOp| {
             let (process, client) = found?;
@@ -135,7 +135,7 @@ impl Session {
     /// Returns the time at which to poll the session even if nothing happens before: a command waits for that
     /// time.
     pub fn wakes_at(&self, world: &World) -> Option<Time> {
-        let wakes = self.entries.iter().filter_map(|entry| match &entry.what {
+        let wakes = self.entries.iter().filter_map(|entry| match &entry.kind {
             EntryKind::Script { finished: None, .. } => self.advance(entry, world).wakes_at,
             _ => None,
         });
@@ -145,7 +145,7 @@ impl Session {
     /// Returns whether a command waits for an answer or for time to pass. Those that listen do not count.
     pub fn is_running(&self, world: &World) -> bool {
         let position = world.position();
-        self.entries.iter().any(|entry| match &entry.what {
+        self.entries.iter().any(|entry| match &entry.kind {
             EntryKind::Fixed(_) | EntryKind::Applied(_) => false,
             EntryKind::Script { finished: Some((noticed, _)), .. } if *noticed <= position => false,
             // No one waits for its output.
@@ -157,7 +157,7 @@ impl Session {
     /// Returns the commands that have not ended, each with the number of its calls so far. Every poll runs
     /// their scripts again from the beginning.
     pub fn unfinished(&self) -> impl Iterator<Item = (&ConsoleEntry, usize)> {
-        self.entries.iter().filter_map(|entry| match &entry.what {
+        self.entries.iter().filter_map(|entry| match &entry.kind {
             EntryKind::Script { ops, finished: None, .. } => Some((entry, ops.len())),
             _ => None,
         })
@@ -168,7 +168,7 @@ impl Session {
         if !entry.is_visible_at(world.position()) {
             return Output::new(Vec::new(), State::NotYet);
         }
-        match &entry.what {
+        match &entry.kind {
             EntryKind::Fixed(output) | EntryKind::Applied(output) => output.clone(),
             EntryKind::Script { finished: Some((position, output)), .. }
                 if *position <= world.position() =>
@@ -191,7 +191,7 @@ impl Session {
 
     /// Runs the script of an entry as far as possible.
     fn advance(&self, entry: &ConsoleEntry, world: &World) -> Progress {
-        let EntryKind::Script { invocation, ops, is_echo, .. } = &entry.what else {
+        let EntryKind::Script { invocation, ops, is_echo, .. } = &entry.kind else {
             return Progress { output: self.render(entry, world), wakes_at: None };
         };
         if invocation.verb == Verb::MetaStepDown {
@@ -227,7 +227,7 @@ impl Session {
         let mut run = script(invocation, &views, entry.at).after(skipped);
         let result = scripts::run(&mut run, invocation);
         let all_used = run.used() == ops.len();
-        lasting = (lasting || run.is_continuous()) && !run.is_ending();
+        lasting = (lasting || run.is_continuous()) && !run.is_finite();
         let questions = run.take_questions();
         let mut lines = run.into_lines();
         let waiting = if lasting { State::Listening } else { State::Running };

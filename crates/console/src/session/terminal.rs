@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::entry::{Earlier, EntryKind, Output};
+use crate::entry::{EarlierWork, EntryKind, Output};
 use crate::format::ibytes;
 use crate::line::{Line, LineKind};
 use windtunnel_engine::client::object::{File, Hasher};
@@ -13,7 +13,7 @@ use windtunnel_engine::world::{Input, World};
 use super::{Session, fixed};
 
 /// The largest downloaded object that later commands can name, in bytes. It is copied and hashed at once.
-const MOST_KEPT: u64 = 4 << 20;
+const MAX_KEPT_BYTES: u64 = 4 << 20;
 
 /// The text that an entry shows above its output.
 #[derive(Debug)]
@@ -33,7 +33,7 @@ impl Session {
         &mut self,
         label: Label,
         line: &str,
-        earlier: Option<Earlier>,
+        earlier: Option<EarlierWork>,
         world: &World,
     ) -> Vec<Input> {
         self.earlier = earlier;
@@ -44,15 +44,15 @@ impl Session {
             self.label_last(label);
         } else {
             // A line without a command has no entry.
-            self.say(label, Vec::new(), world);
+            self.print(label, Vec::new(), world);
         }
         inputs
     }
 
     /// Adds an entry that only prints.
-    pub(crate) fn say(&mut self, label: Label, lines: Vec<Line>, world: &World) {
-        let is_fine = lines.iter().all(|line| line.kind != LineKind::Error);
-        self.push_entry("", self.client.clone(), fixed(lines, is_fine), Vec::new(), world);
+    pub(crate) fn print(&mut self, label: Label, lines: Vec<Line>, world: &World) {
+        let is_ok = lines.iter().all(|line| line.kind != LineKind::Error);
+        self.push_entry("", self.client.clone(), fixed(lines, is_ok), Vec::new(), world);
         self.label_last(label);
     }
 
@@ -81,7 +81,7 @@ impl Session {
         let mut output = self.render(entry, world);
         let printed = output.lines.extract_if(.., |line| line.kind == LineKind::Plain);
         let text: String = printed.map(|line| line.text + "\n").collect();
-        match &mut self.entries[index].what {
+        match &mut self.entries[index].kind {
             EntryKind::Fixed(old) | EntryKind::Applied(old) => *old = output,
             EntryKind::Script { finished: Some((at, old)), .. } => {
                 *at = world.position().min(*at);
@@ -100,7 +100,7 @@ impl Session {
         let Some(entry) = self.entries.get_mut(index) else { return };
         if let EntryKind::Fixed(Output { lines, .. })
         | EntryKind::Applied(Output { lines, .. })
-        | EntryKind::Script { finished: Some((_, Output { lines, .. })), .. } = &mut entry.what
+        | EntryKind::Script { finished: Some((_, Output { lines, .. })), .. } = &mut entry.kind
         {
             let size = ibytes(file.size);
             let name = &file.name;
@@ -112,8 +112,10 @@ impl Session {
     /// Keeps the object that an entry has downloaded as a file, if it is small.
     pub(crate) fn keep_download(&mut self, index: usize, world: &World) {
         let Some(entry) = self.entries.get(index) else { return };
-        let EntryKind::Script { invocation, .. } = &entry.what else { return };
-        if let Some(got) = self.download_of(entry, world).filter(|got| got.info.size <= MOST_KEPT) {
+        let EntryKind::Script { invocation, .. } = &entry.kind else { return };
+        if let Some(got) =
+            self.download_of(entry, world).filter(|got| got.info.size <= MAX_KEPT_BYTES)
+        {
             let path = invocation.text("output").unwrap_or(&got.info.name);
             self.add_file(new_file(base_name(path), got.chunks.concat()));
         }

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::{Input, World};
 
-use super::entry::{Earlier, State};
+use super::entry::{EarlierWork, State};
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
 use super::question::{Purpose, Question, is_yes};
@@ -32,7 +32,7 @@ pub struct Terminal {
     /// True if the last command that started runs in the background.
     is_detached: bool,
     /// The work of the current command before it asked.
-    earlier: Earlier,
+    earlier: EarlierWork,
     /// The number of the session's entries when it began to ask.
     entries_when_asked: usize,
     /// The world's position then.
@@ -126,7 +126,7 @@ impl Terminal {
                 };
                 let hint =
                     format!("The console has {} now. Use it like this: `{example}`", file.name);
-                session.say(Label::Nothing, vec![Line::hint(hint)], world);
+                session.print(Label::Nothing, vec![Line::hint(hint)], world);
             }
         }
     }
@@ -141,7 +141,7 @@ impl Terminal {
             1 => "Cancelled. One more command was not run.".to_owned(),
             more => format!("Cancelled. {more} more commands were not run."),
         };
-        session.say(asked.unwrap_or(Label::Nothing), vec![Line::hint(text)], world);
+        session.print(asked.unwrap_or(Label::Nothing), vec![Line::hint(text)], world);
         *self = Self::default();
         was_asking
     }
@@ -178,7 +178,7 @@ impl Terminal {
                 ];
                 let hints: Vec<Line> = hints.into_iter().flatten().map(Line::hint).collect();
                 if !hints.is_empty() {
-                    session.say(Label::Nothing, hints, world);
+                    session.print(Label::Nothing, hints, world);
                 }
             }
         }
@@ -197,11 +197,11 @@ impl Terminal {
             _ => {
                 let Some(command) = self.waiting.pop_front() else { return Vec::new() };
                 let label = Label::Command(command.text.clone());
-                self.earlier = Earlier::default();
+                self.earlier = EarlierWork::default();
                 if command.needs_success == Some(self.has_failed) {
                     let result = if self.has_failed { "failed" } else { "succeeded" };
                     let hint = Line::hint(format!("Not run, because the command before {result}."));
-                    session.say(label, vec![hint], world);
+                    session.print(label, vec![hint], world);
                     return Vec::new();
                 }
                 (command, label)
@@ -219,25 +219,25 @@ impl Terminal {
                 self.current =
                     entry.map(|it| (command, Phase::Running(it.position, it.line.clone())));
                 if is_first && !notes.is_empty() {
-                    session.say(Label::Nothing, notes, world);
+                    session.print(Label::Nothing, notes, world);
                 }
                 return inputs;
             }
             Plan::Output(output) => match &command.output {
                 Some(target) => {
-                    session.say(label, Vec::new(), world);
+                    session.print(label, Vec::new(), world);
                     let content = output.bytes.clone().unwrap_or_default();
                     let index = session.entries().len() - 1;
                     session.write(index, &target.path, target.appends, &content);
                 }
-                None => session.say(label, print(&output), world),
+                None => session.print(label, print(&output), world),
             },
-            Plan::Say(lines) => {
+            Plan::Print(lines) => {
                 self.has_failed = lines.iter().any(|line| line.kind == LineKind::Error);
-                session.say(label, lines, world);
+                session.print(label, lines, world);
             }
             Plan::Missing(path) => {
-                session.say(label, Vec::new(), world);
+                session.print(label, Vec::new(), world);
                 self.entries_when_asked = session.entries().len();
                 self.position_when_asked = world.position();
                 self.current = Some((command, Phase::Asking([Question::file(&path)].into())));
@@ -253,7 +253,7 @@ impl Terminal {
         let asks = command.programs.iter_mut().rfind(|program| !is_filter(program));
         let (Some(question), Some(line)) = (questions.front(), asks) else { return };
         let show = |answer: &str| format!("{}: {answer}", question.text);
-        let mut reject = |why| session.say(Label::Answer(show(typed.trim())), vec![why], world);
+        let mut reject = |why| session.print(Label::Answer(show(typed.trim())), vec![why], world);
         let answer = match question.read(typed) {
             Ok(answer) => answer,
             Err(why) => return reject(Line::hint(why)),
@@ -279,7 +279,7 @@ impl Terminal {
         let mut shown = show(&answer);
         match &question.purpose {
             Purpose::Confirmation if !is_yes(&answer) => {
-                session.say(Label::Answer(shown), vec![Line::hint("Nothing was done.")], world);
+                session.print(Label::Answer(shown), vec![Line::hint("Nothing was done.")], world);
                 return self.current = None;
             }
             Purpose::Confirmation => self.earlier.is_confirmed = true,
@@ -294,7 +294,7 @@ impl Terminal {
         if questions.is_empty() {
             *phase = Phase::Answered(shown);
         } else {
-            session.say(Label::Answer(shown), Vec::new(), world);
+            session.print(Label::Answer(shown), Vec::new(), world);
         }
     }
 }

@@ -12,7 +12,7 @@ use super::adapt;
 use super::block::{Command, Source, Unsupported};
 
 /// The largest file that is printed or becomes part of a line, in bytes: a server's default `max_payload`.
-const MOST_TEXT: u64 = 1 << 20;
+const MAX_TEXT_BYTES: u64 = 1 << 20;
 /// The programs with which tutorials start a server.
 const SERVERS: &[&str] = &["docker", "docker-compose", "gnatsd", "nats-server", "podman"];
 /// The programs with which they install one, or prepare a directory.
@@ -73,14 +73,17 @@ pub(super) enum Plan {
     /// This is its output.
     Output(Arc<File>),
     /// It only prints these lines. It fails if one of them is an error.
-    Say(Vec<Line>),
+    Print(Vec<Line>),
     /// It needs the file with this path first.
     Missing(String),
 }
 
 /// Returns the way to run a command.
 pub(super) fn plan(command: &Command, session: &Session) -> Plan {
-    match (&command.unsupported, command.programs.first().and_then(|first| foreign(first))) {
+    match (
+        &command.unsupported,
+        command.programs.first().and_then(|first| unavailable_program(first)),
+    ) {
         // Its variables do not matter if it does not run.
         (Some(Unsupported::Variable(_)), Some(plan)) => return plan,
         (Some(unsupported), _) => return explain(unsupported),
@@ -101,7 +104,7 @@ pub(super) fn plan(command: &Command, session: &Session) -> Plan {
     }
     match pipe(command, programs, session) {
         Plan::Enter(line, more) => Plan::Enter(line, [more, notes].concat()),
-        Plan::Output(output) if !notes.is_empty() => Plan::Say([print(&output), notes].concat()),
+        Plan::Output(output) if !notes.is_empty() => Plan::Print([print(&output), notes].concat()),
         other => other,
     }
 }
@@ -121,7 +124,7 @@ fn pipe(command: &Command, programs: &[String], session: &Session) -> Plan {
             None => return Plan::Missing(path.clone()),
         },
     };
-    let Some((last, before)) = programs.split_last() else { return Plan::Say(Vec::new()) };
+    let Some((last, before)) = programs.split_last() else { return Plan::Print(Vec::new()) };
     for program in before {
         match run(program, input, session) {
             Plan::Output(output) => input = Some(output),
@@ -142,10 +145,10 @@ fn pipe(command: &Command, programs: &[String], session: &Session) -> Plan {
 
 /// Returns the way to run one program with this standard input.
 fn run(program: &str, input: Option<Arc<File>>, session: &Session) -> Plan {
-    if let Some(plan) = foreign(program) {
+    if let Some(plan) = unavailable_program(program) {
         return plan;
     }
-    let program = bare(program);
+    let program = without_prefix(program);
     let words = shlex::split(program).unwrap_or_default();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let text = |text: String| Plan::Output(new_file("", text));
@@ -169,7 +172,7 @@ fn run(program: &str, input: Option<Arc<File>>, session: &Session) -> Plan {
         }
         ["true" | ":" | "wait" | "clear", ..] => text(String::new()),
         _ => match (input, adapt::bench(&words)) {
-            (Some(input), _) => feed(program, &input),
+            (Some(input), _) => with_stdin(program, &input),
             (None, Some(line)) => {
                 let note = format!(
                     "That is the syntax of an older CLI. It ran with one client, as `{line}`"
@@ -182,9 +185,9 @@ fn run(program: &str, input: Option<Arc<File>>, session: &Session) -> Plan {
 }
 
 /// Returns the answer to a program that does not run here; none for any other.
-fn foreign(program: &str) -> Option<Plan> {
-    let skip = |why: &str| Some(Plan::Say(vec![Line::hint(format!("Skipped: {why}"))]));
-    let program = bare(program);
+fn unavailable_program(program: &str) -> Option<Plan> {
+    let skip = |why: &str| Some(Plan::Print(vec![Line::hint(format!("Skipped: {why}"))]));
+    let program = without_prefix(program);
     match program.split(' ').next()? {
         name if SERVERS.contains(&name) || program.starts_with("nats server run") => {
             skip("the servers on the stage are already running. `topology show` lists them.")
@@ -207,7 +210,7 @@ fn foreign(program: &str) -> Option<Plan> {
 }
 
 /// Returns a program without what may stand before its name.
-fn bare(program: &str) -> &str {
+fn without_prefix(program: &str) -> &str {
     let program = program.strip_prefix("sudo ").unwrap_or(program);
     program.strip_prefix("./").unwrap_or(program)
 }
@@ -217,7 +220,7 @@ const fn enter(line: String) -> Plan {
 }
 
 /// Returns the line that does what a `nats` command does with this standard input.
-fn feed(line: &str, input: &File) -> Plan {
+fn with_stdin(line: &str, input: &File) -> Plan {
     // The session explains a wrong line.
     let Ok(Parsed::Run(command)) = parse(line) else { return enter(line.to_owned()) };
     let before = match (command.verb, command.args.len()) {
@@ -257,7 +260,7 @@ pub(super) fn quote(text: &str) -> String {
 }
 
 fn text_of(file: &File) -> Option<&str> {
-    str::from_utf8(file.bytes.as_ref().filter(|_| file.size <= MOST_TEXT)?).ok()
+    str::from_utf8(file.bytes.as_ref().filter(|_| file.size <= MAX_TEXT_BYTES)?).ok()
 }
 
 fn not_text(file: &File) -> Plan {
@@ -273,7 +276,7 @@ fn unescape(text: &str) -> String {
 
 fn explain(unsupported: &Unsupported) -> Plan {
     match unsupported {
-        Unsupported::Assignment => Plan::Say(vec![Line::hint(
+        Unsupported::Assignment => Plan::Print(vec![Line::hint(
             "Skipped: there are no shell variables here. Addresses and credentials need none.",
         )]),
         Unsupported::Variable(word) => refuse(
@@ -291,5 +294,5 @@ fn explain(unsupported: &Unsupported) -> Plan {
 }
 
 fn refuse(error: &str, hint: impl Into<String>) -> Plan {
-    Plan::Say(vec![Line::own_error(error), Line::hint(hint)])
+    Plan::Print(vec![Line::own_error(error), Line::hint(hint)])
 }

@@ -2,7 +2,8 @@
 
 use super::mirrors::two_regions;
 use super::*;
-use crate::{Change, Parsed, echo, parse};
+use crate::echo::echo;
+use crate::{Change, Parsed, parse};
 use windtunnel_engine::kernel::{ProcState, Ratio};
 use windtunnel_engine::world::faults::Example;
 use windtunnel_engine::world::faults::{CRASH, FAULTS, LOSE_DISK};
@@ -261,8 +262,8 @@ fn a_command_waits_while_its_client_reconnects() {
     };
     let output = render(&console);
     assert_eq!(output.state, State::Running);
-    let told = "cli is reconnecting. The command continues as soon as it is connected.";
-    assert_eq!(output.lines.last().unwrap().text, told);
+    let hint = "cli is reconnecting. The command continues as soon as it is connected.";
+    assert_eq!(output.lines.last().unwrap().text, hint);
     console.session.run(&mut console.world, Span::secs(60));
     let output = render(&console);
     assert_eq!(output.state, State::Done);
@@ -276,8 +277,8 @@ fn a_console_without_a_connection_says_so_and_names_one_that_has() {
     for _ in 0..2 {
         let (out, state) = console.types("nats stream ls");
         assert_eq!(state, State::Failed);
-        let told = "cli has no connection. Heal its servers or links first.";
-        assert_eq!(out, format!("nats: error: nats: no servers available for connection\n{told}"));
+        let hint = "cli has no connection. Heal its servers or links first.";
+        assert_eq!(out, format!("nats: error: nats: no servers available for connection\n{hint}"));
         console.world.run_until(console.world.now() + Span::secs(1));
     }
     let world = World::new(scenes::whole_picture()).unwrap();
@@ -285,6 +286,6 @@ fn a_console_without_a_connection_says_so_and_names_one_that_has() {
     console.world.run_until(console.world.now() + Span::secs(1));
     console.done("fault dark us-east");
     let (out, _) = console.types("nats stream ls");
-    let told = "cli has no connection, but cli-eu-west does. Type: cli-eu-west> nats …";
-    assert!(out.ends_with(told), "{out}");
+    let hint = "cli has no connection, but cli-eu-west does. Type: cli-eu-west> nats …";
+    assert!(out.ends_with(hint), "{out}");
 }

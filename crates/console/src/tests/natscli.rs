@@ -22,7 +22,7 @@ fn ours(path: &[&str]) -> Option<&'static Command> {
 /// arguments, and its values may be of the wrong kind.
 fn misunderstanding(line: &str) -> Option<String> {
     match parse(line).err()? {
-        UsageError::Absent { .. }
+        UsageError::NotSimulated { .. }
         | UsageError::MissingArgument { .. }
         | UsageError::NoSubcommand { .. }
         | UsageError::BadValue { .. } => None,

@@ -173,7 +173,7 @@ fn a_key_is_what_its_last_message_makes_it() {
 fn an_application_has_an_error_whatever_it_was_that_went_wrong() {
     use windtunnel_engine::client::kv::{Op, OpKind};
     let mut world = world();
-    let mut tell = |call: Call, wanted: &str| {
+    let mut assert_error = |call: Call, wanted: &str| {
         let input = Input::Call { client: "checkout".to_owned(), call };
         world.try_apply_input(&input).unwrap_or_else(|why| panic!("{why}"));
         assert!(world.run_idle(Span::secs(20)));
@@ -181,15 +181,18 @@ fn an_application_has_an_error_whatever_it_was_that_went_wrong() {
         assert!(holds(&world, &text), "{text}");
     };
     let kv = |op: Op| Call::Kv(Box::new(op));
-    tell(kv(Op::new(OpKind::Add, "b")), "none");
-    tell(kv(Op::key(OpKind::Put, "b", "k").value("1")), "none");
-    tell(kv(Op::key(OpKind::Get, "b", "other")), "'nats: key not found'");
-    tell(kv(Op::key(OpKind::Update, "b", "k").revision(7)), "'nats: wrong last sequence: 1'");
-    tell(kv(Op::key(OpKind::Create, "b", "k")), "'nats: wrong last sequence: 1'");
-    tell(kv(Op::new(OpKind::Remove, "b")), "none");
+    assert_error(kv(Op::new(OpKind::Add, "b")), "none");
+    assert_error(kv(Op::key(OpKind::Put, "b", "k").value("1")), "none");
+    assert_error(kv(Op::key(OpKind::Get, "b", "other")), "'nats: key not found'");
+    assert_error(
+        kv(Op::key(OpKind::Update, "b", "k").revision(7)),
+        "'nats: wrong last sequence: 1'",
+    );
+    assert_error(kv(Op::key(OpKind::Create, "b", "k")), "'nats: wrong last sequence: 1'");
+    assert_error(kv(Op::new(OpKind::Remove, "b")), "none");
     // It knows the bucket, which was deleted: no stream captures the message.
-    tell(kv(Op::key(OpKind::Put, "b", "k").value("2")), "'nats: no response from stream'");
-    tell(
+    assert_error(kv(Op::key(OpKind::Put, "b", "k").value("2")), "'nats: no response from stream'");
+    assert_error(
         kv(Op::key(OpKind::Put, "b", "a b")),
         "'nats: invalid key: letters, digits, - _ = / and single dots inside, not \"a b\"'",
     );

@@ -163,7 +163,7 @@ impl Playthrough {
 
     /// Returns the client at whose console a goal is reached, if its author reaches it by typing.
     pub fn console_client_of_goal(&self) -> Option<String> {
-        if !self.looks.is_empty() {
+        if !self.viewed.is_empty() {
             return None;
         }
         let mut typed = self.goal()?.actions.iter().filter_map(|action| match &action.kind {
@@ -189,7 +189,7 @@ impl Playthrough {
             return false;
         }
         self.work = Some(ActionQueue::new(at, goal.actions.clone()));
-        self.looked = None;
+        self.last_poll = None;
         true
     }
 }

@@ -124,7 +124,7 @@ impl ExerciseRun {
             }
             let inputs = self.play.poll_actions(world).unwrap_or_default();
             if !inputs.is_empty() {
-                self.play.looked = None;
+                self.play.last_poll = None;
                 return inputs;
             }
             if world.now() >= self.end || self.refusal().is_some() {
@@ -132,7 +132,7 @@ impl ExerciseRun {
             }
             self.play.wakes = Some(self.next_wake(world));
         }
-        self.play.looked = Some((world.sim().trace().len(), WaitReason::Engine));
+        self.play.last_poll = Some((world.sim().trace().len(), WaitReason::Engine));
         Vec::new()
     }
 

@@ -36,7 +36,7 @@ impl Playthrough {
         }
         // The learner may have gone back to a moment before their last action.
         let attempt = self.attempt.as_ref().filter(|at| at.before.position() <= world.position());
-        let looked = self.looks.last().cloned().into_iter().collect();
+        let looked = self.viewed.last().cloned().into_iter().collect();
         let last = Context { looked, ..attempt.unwrap_or(&task).clone() };
         let stated = |is_dead_end: bool, context: &Context| {
             let fits = |miss: &&Miss| {

@@ -31,7 +31,7 @@ pub use reader::{EngineAnswer, ItemState, PredictionState};
 
 /// The longest time for which the effects of a reached task spread to the other servers, before the lesson
 /// stops the clock.
-const SPREAD: Span = Span::secs(1);
+const MAX_REPLICATION_WAIT: Span = Span::secs(1);
 
 /// An entry in a lesson's log.
 #[derive(Debug, Clone)]
@@ -111,15 +111,15 @@ pub struct Playthrough {
     /// The time when the lesson began to wait for the current item.
     waits_since: Option<Time>,
     /// The length of the trace at the last check, and the reason for waiting then.
-    looked: Option<(u64, WaitReason)>,
+    last_poll: Option<(u64, WaitReason)>,
     /// The time of the next check, even if nothing happens before.
     wakes: Option<Time>,
     /// The things the learner has looked at since the current item appeared.
-    looks: Vec<ViewedItem>,
+    viewed: Vec<ViewedItem>,
     /// The moment of the learner's last action in the open task.
     attempt: Option<Context>,
     /// The time until which the effects of a reached task may spread; none if they have.
-    spreads_until: Option<Time>,
+    replicates_until: Option<Time>,
 }
 
 impl Playthrough {
@@ -135,11 +135,11 @@ impl Playthrough {
             chosen: BTreeMap::new(),
             work: None,
             waits_since: None,
-            looked: None,
+            last_poll: None,
             wakes: None,
-            looks: Vec::new(),
+            viewed: Vec::new(),
             attempt: None,
-            spreads_until: None,
+            replicates_until: None,
         };
         play.record(world, LessonEvent::Entered(0));
         play
@@ -176,27 +176,27 @@ impl Playthrough {
 
     /// Records that the learner looked at something. Poll the lesson afterwards, as after any action.
     pub fn record_view(&mut self, looked: ViewedItem) {
-        self.looks.retain(|earlier| *earlier != looked);
-        self.looks.push(looked);
-        self.looked = None;
+        self.viewed.retain(|earlier| *earlier != looked);
+        self.viewed.push(looked);
+        self.last_poll = None;
     }
 
     /// Returns the next thing to do, at the end of the lesson's branch. Call it after every step of the world
     /// and after everything the learner does; the returned inputs must be given to the world.
     pub fn poll(&mut self, world: &World) -> PollResult {
         if let Some(waiting) = self.still_waits(world) {
-            self.looked = Some((world.sim().trace().len(), waiting));
+            self.last_poll = Some((world.sim().trace().len(), waiting));
             return PollResult::Wait(waiting);
         }
         let waiting = loop {
             if let Some(inputs) = self.poll_actions(world) {
                 if !inputs.is_empty() {
-                    self.looked = None;
+                    self.last_poll = None;
                     return PollResult::Apply(inputs);
                 }
                 break WaitReason::Engine;
             }
-            if self.spreads(world) {
+            if self.is_replicating(world) {
                 break WaitReason::Engine;
             }
             let ItemId { step, item } = self.place();
@@ -206,27 +206,27 @@ impl Playthrough {
                 let last = step + 1 == lesson.steps.len();
                 break if last { WaitReason::End } else { WaitReason::Next };
             };
-            match self.take(world, ItemId { step, item }, &current.part) {
+            match self.play_item(world, ItemId { step, item }, &current.part) {
                 None => {}
                 Some(waiting) => break waiting,
             }
         };
-        self.looked = Some((world.sim().trace().len(), waiting));
+        self.last_poll = Some((world.sim().trace().len(), waiting));
         self.wakes = self.next_wake(world);
         PollResult::Wait(waiting)
     }
 
     /// Returns whether the effects of a reached task have yet to reach some replicas. What the page shows
     /// then would be true only for a moment, and time does not pass while the learner reads.
-    fn spreads(&mut self, world: &World) -> bool {
-        self.spreads_until = self.spreads_until.filter(|until| {
+    fn is_replicating(&mut self, world: &World) -> bool {
+        self.replicates_until = self.replicates_until.filter(|until| {
             world.now() < *until && !world.streams().iter().all(StreamView::is_caught_up)
         });
-        self.spreads_until.is_some()
+        self.replicates_until.is_some()
     }
 
     /// Starts or continues an item; returns the reason if it must wait.
-    fn take(&mut self, world: &World, at: ItemId, part: &Part) -> Option<WaitReason> {
+    fn play_item(&mut self, world: &World, at: ItemId, part: &Part) -> Option<WaitReason> {
         match part {
             Part::Prose(_) | Part::Code(_) => self.pass(world, at),
             Part::Do(actions) => {
@@ -246,7 +246,7 @@ impl Playthrough {
                 );
             }
             Part::Check(conditions) => {
-                for Diagnostic { line, what } in self.broken(world, conditions) {
+                for Diagnostic { line, what } in self.unmet_conditions(world, conditions) {
                     self.record(world, LessonEvent::Failed { item: at.item, line, what });
                 }
                 self.pass(world, at);
@@ -293,7 +293,7 @@ impl Playthrough {
         if world.now().since(since) <= within {
             return Some(waiting);
         }
-        for Diagnostic { line, what } in self.broken(world, conditions) {
+        for Diagnostic { line, what } in self.unmet_conditions(world, conditions) {
             let what = format!("{what}, after {within} of waiting");
             self.record(world, LessonEvent::Failed { item: at.item, line, what });
         }
@@ -303,18 +303,18 @@ impl Playthrough {
     /// Returns the reason for waiting if nothing has happened that could change it. Otherwise, a poll
     /// evaluates conditions and running commands.
     pub(super) fn still_waits(&self, world: &World) -> Option<WaitReason> {
-        let (events, waiting) = self.looked?;
-        if self.spreads_until.is_some() || self.wakes.is_some_and(|at| at <= world.now()) {
+        let (events, waiting) = self.last_poll?;
+        if self.replicates_until.is_some() || self.wakes.is_some_and(|at| at <= world.now()) {
             return None;
         }
-        let stirs = |kind: &EventKind<_>| {
+        let can_change_conditions = |kind: &EventKind<_>| {
             !matches!(
                 kind,
                 EventKind::Sent { .. } | EventKind::Arrived { .. } | EventKind::Timer(_)
             )
         };
         let mut since = world.sim().trace().since(EventId(events));
-        (!since.any(|event| stirs(&event.kind))).then_some(waiting)
+        (!since.any(|event| can_change_conditions(&event.kind))).then_some(waiting)
     }
 
     /// Returns the time at which to poll the lesson even if nothing happens before.
@@ -325,7 +325,7 @@ impl Playthrough {
     /// Returns the next time at which a wait may end without any event.
     fn next_wake(&self, world: &World) -> Option<Time> {
         let console = self.session.wakes_at(world).into_iter().chain(self.command_deadline());
-        let console = console.chain(self.spreads_until);
+        let console = console.chain(self.replicates_until);
         let console = console.filter(|at| *at > world.now()).min();
         let next = self.lesson.item(self.place());
         let (conditions, within) = match next.map(|item| &item.part) {
@@ -364,7 +364,7 @@ impl Playthrough {
         };
         let from = self.log.iter().rev().find(|entry| opens(&entry.event));
         let context = Context::now(from.map_or(world, |entry| &entry.world));
-        Context { looked: self.looks.clone(), ..context }
+        Context { looked: self.viewed.clone(), ..context }
     }
 
     fn all_hold(&self, world: &World, conditions: &[Condition]) -> bool {
@@ -373,7 +373,7 @@ impl Playthrough {
     }
 
     /// Returns the conditions that do not hold, with the current values.
-    fn broken(&self, world: &World, conditions: &[Condition]) -> Vec<Diagnostic> {
+    fn unmet_conditions(&self, world: &World, conditions: &[Condition]) -> Vec<Diagnostic> {
         let context = self.context(world);
         let broken = conditions.iter().filter(|condition| !condition.holds(world, &context));
         broken
@@ -396,7 +396,7 @@ impl Playthrough {
         let Some(items) = lesson.steps.get(step).map(|step| &step.items) else { return };
         let has_effects = |part: &Part| matches!(part, Part::Goal(goal) if goal.exercise.is_none());
         let is_goal = items.get(item).is_some_and(|item| has_effects(&item.part));
-        self.spreads_until = is_goal.then(|| world.now() + SPREAD);
+        self.replicates_until = is_goal.then(|| world.now() + MAX_REPLICATION_WAIT);
         for (n, asked) in items.iter().enumerate().take(item + 1) {
             if let Part::Ask(ask) = &asked.part
                 && settles_at(items.iter().map(|item| &item.part), n) == item
@@ -418,7 +418,7 @@ impl Playthrough {
 
     fn record(&mut self, world: &World, event: LessonEvent) {
         if matches!(event, LessonEvent::Entered(_) | LessonEvent::Passed(_)) {
-            self.looks.clear();
+            self.viewed.clear();
             self.attempt = None;
         }
         self.log.push(LogEntry {

@@ -93,14 +93,14 @@ impl Playthrough {
 
     /// Returns the reason why the lesson waits, if the reader is at the end of the log.
     pub fn waiting(&self) -> Option<WaitReason> {
-        self.looked.map(|(_, waiting)| waiting).filter(|_| self.is_at_end())
+        self.last_poll.map(|(_, waiting)| waiting).filter(|_| self.is_at_end())
     }
 
     /// Returns the reason why the lesson waits, if the reader has seen everything up to there, even if they
     /// have stepped back in history.
     pub fn pending_wait(&self) -> Option<WaitReason> {
         let has_seen_all = self.shown.max(self.seen) >= self.log.len();
-        self.looked.map(|(_, waiting)| waiting).filter(|_| has_seen_all)
+        self.last_poll.map(|(_, waiting)| waiting).filter(|_| has_seen_all)
     }
 
     /// Returns the entries of the reader's step that they have seen, even if they have stepped back in
@@ -251,7 +251,7 @@ impl Playthrough {
             return false;
         }
         self.chosen.insert(ItemId { step, item }, choice);
-        self.looked = None;
+        self.last_poll = None;
         true
     }
 
@@ -267,7 +267,7 @@ impl Playthrough {
         if self.waiting() != Some(WaitReason::Next) {
             return None;
         }
-        self.looked = None;
+        self.last_poll = None;
         self.waits_since = None;
         self.record(world, LessonEvent::Entered(step + 1));
         self.log.last().cloned()
@@ -334,10 +334,10 @@ impl Playthrough {
         self.shown = self.shown.min(self.seen);
         self.work = None;
         self.waits_since = None;
-        self.looked = None;
+        self.last_poll = None;
         self.wakes = None;
-        self.spreads_until = None;
-        self.looks.clear();
+        self.replicates_until = None;
+        self.viewed.clear();
         self.attempt = None;
     }
 
@@ -380,13 +380,13 @@ impl Playthrough {
         let kept = self.log.partition_point(|entry| entry.position <= position).max(1);
         if kept < self.log.len() {
             self.log.truncate(kept);
-            self.spreads_until = None;
+            self.replicates_until = None;
             self.work = None;
             self.waits_since = None;
         }
         self.session.forget_after(position);
         self.seen = self.seen.min(self.log.len());
         self.shown = self.shown.min(self.log.len());
-        self.looked = None;
+        self.last_poll = None;
     }
 }

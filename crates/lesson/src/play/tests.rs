@@ -5,12 +5,12 @@ use super::*;
 use crate::sample::{LESSON, small_lesson};
 use windtunnel_engine::world::{History, KEYFRAME_INTERVAL};
 
-struct Table {
+struct Fixture {
     play: Playthrough,
     history: History,
 }
 
-impl Table {
+impl Fixture {
     fn new() -> Self {
         let lesson = small_lesson();
         let world = World::new(lesson.initial_topology().unwrap()).unwrap();
@@ -59,7 +59,7 @@ fn publish(text: &str) -> Input {
 
 #[test]
 fn a_lesson_waits_for_the_reader_the_engine_and_the_learner() {
-    let mut table = Table::new();
+    let mut table = Fixture::new();
     assert_eq!(table.run(), WaitReason::Choice(1));
     assert_eq!((table.messages(), table.items()), (0, vec![0, 1]));
     assert!(table.play.choose(1, Some(1)));
@@ -84,7 +84,7 @@ fn a_lesson_waits_for_the_reader_the_engine_and_the_learner() {
 
 #[test]
 fn going_back_restores_text_and_world_and_gives_nothing_twice() {
-    let mut table = Table::new();
+    let mut table = Fixture::new();
     table.run();
     table.play.choose(1, None);
     table.run();
@@ -111,7 +111,7 @@ fn going_back_restores_text_and_world_and_gives_nothing_twice() {
 
 #[test]
 fn a_goal_can_be_reached_in_another_way() {
-    let mut table = Table::new();
+    let mut table = Fixture::new();
     table.run();
     table.play.choose(1, Some(0));
     table.run();

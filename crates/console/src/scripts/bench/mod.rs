@@ -20,7 +20,7 @@ const MOST: u64 = 1_000;
 /// The maximum if each is a separate operation, as a client remembers only the latest operations.
 const MOST_APART: u64 = 200;
 /// The maximum number of bytes in total.
-const MOST_BYTES: u64 = 8 << 20;
+const MAX_BYTES: u64 = 8 << 20;
 /// The number of parts into which a benchmark is split, to show its progress.
 const PARTS: u64 = 10;
 /// The width of the progress bar.
@@ -62,7 +62,7 @@ impl Bench {
         }
         let sleep = line.span("sleep").unwrap_or(Span::ZERO);
         let most = if sleep > Span::ZERO { most.min(MOST_APART) } else { most };
-        let messages = wanted.min(most).min((MOST_BYTES / size).max(1));
+        let messages = wanted.min(most).min((MAX_BYTES / size).max(1));
         facts.push(("msgs", comma(messages.into())));
         facts.push(("msg-size", ibytes(size)));
         facts.push(("clients", "1".to_owned()));

@@ -37,11 +37,11 @@ fn ask<'a>(run: &mut Run<'a>, op: Op) -> ScriptResult<&'a KvResult> {
 /// Prints why an operation failed, and a hint if there is one.
 fn print_failure(run: &mut Run<'_>, act: OpKind, bucket: &str, outcome: &Outcome) -> Stop {
     let stop = run.fail(match outcome {
-        Outcome::Kv(Err(KvError::Api(error))) if act == OpKind::Add && is(error, EXISTS) => {
+        Outcome::Kv(Err(KvError::Api(error))) if act == OpKind::Add && has_code(error, EXISTS) => {
             in_use(bucket)
         }
         // Go's client prints its own error, then the server's.
-        Outcome::Kv(Err(KvError::Api(error))) if act == OpKind::Remove && is(error, GONE) => {
+        Outcome::Kv(Err(KvError::Api(error))) if act == OpKind::Remove && has_code(error, GONE) => {
             format!("nats: bucket not found: {bucket}\n{}", error_text(act, outcome))
         }
         _ => error_text(act, outcome),
@@ -74,7 +74,7 @@ const EXISTS: ApiError = ApiError::STREAM_NAME_EXISTS;
 const GONE: ApiError = ApiError::STREAM_NOT_FOUND;
 
 /// Returns whether an error has the same code as another, whatever its description.
-fn is(error: &ApiError, which: ApiError) -> bool {
+fn has_code(error: &ApiError, which: ApiError) -> bool {
     error.err_code == which.err_code
 }
 

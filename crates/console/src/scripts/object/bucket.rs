@@ -12,7 +12,7 @@ use windtunnel_engine::nats::api::{
 };
 
 use super::super::kv::in_use;
-use super::{done, failed, op, show, tried};
+use super::{execute, failed, op, show, try_execute};
 
 /// `nats object add`
 pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
@@ -32,7 +32,7 @@ pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         metadata: line.all("metadata").iter().map(|text| pair(text)).collect(),
     };
     let created = Op { config: Some(config.into()), ..op(OpKind::Add, bucket, "") };
-    match tried(run, created)? {
+    match try_execute(run, created)? {
         Ok(_) => print_bucket(run, bucket),
         Err(ObjectError::BucketExists) => Err(run.fail(in_use(bucket))),
         Err(why) => Err(failed(run, &why)),
@@ -42,7 +42,7 @@ pub(crate) fn add(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 /// `nats object edit`
 pub(crate) fn edit(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
-    let (ObjectResult::Bucket(info), _) = done(run, op(OpKind::Status, bucket, ""))? else {
+    let (ObjectResult::Bucket(info), _) = execute(run, op(OpKind::Status, bucket, ""))? else {
         return Ok(());
     };
     let mut config = StreamConfig::clone(&info.config);
@@ -92,14 +92,14 @@ fn pair(text: &str) -> (String, String) {
 pub(crate) fn seal(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     confirm(run, line, &format!("Really seal Bucket {bucket}, for ever"))?;
-    done(run, op(OpKind::Seal, bucket, ""))?;
+    execute(run, op(OpKind::Seal, bucket, ""))?;
     run.print(format!("{bucket} has been sealed"));
     print_bucket(run, bucket)
 }
 
 /// Requests the current state of a bucket and shows it.
 pub(super) fn print_bucket(run: &mut Run<'_>, bucket: &str) -> ScriptResult {
-    match tried(run, op(OpKind::Status, bucket, ""))? {
+    match try_execute(run, op(OpKind::Status, bucket, ""))? {
         Ok((ObjectResult::Bucket(info), _)) => run.print_all(show::bucket(bucket, &info)),
         Ok(_) => {}
         Err(why) => return Err(failed(run, &why)),

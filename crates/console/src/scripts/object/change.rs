@@ -5,7 +5,7 @@ use crate::scripts::{Run, ScriptResult};
 use windtunnel_engine::client::Dialect;
 use windtunnel_engine::client::object::{Link, ObjectMeta, ObjectResult, Op, OpKind};
 
-use super::{content, done, op, show};
+use super::{content, execute, op, show};
 
 /// `nats object meta`
 pub(crate) fn meta(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
@@ -17,7 +17,7 @@ pub(crate) fn meta(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 pub(crate) fn rename(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let name = line.arg(1).unwrap_or_default();
-    let (ObjectResult::Info(info, _), _) = done(run, op(OpKind::Info, bucket, name))? else {
+    let (ObjectResult::Info(info, _), _) = execute(run, op(OpKind::Info, bucket, name))? else {
         return Ok(());
     };
     let said = ObjectMeta {
@@ -48,7 +48,7 @@ pub(crate) fn link(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 
 /// Runs an operation that changes an object, and shows the result.
 fn stored(run: &mut Run<'_>, op: Op) -> ScriptResult {
-    if let (ObjectResult::Stored(info), at) = done(run, op)? {
+    if let (ObjectResult::Stored(info), at) = execute(run, op)? {
         run.print_all(show::object(&info, at));
         if let Some(link) = info.link() {
             run.hint(show::describe_link(link));

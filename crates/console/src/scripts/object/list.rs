@@ -14,7 +14,7 @@ use windtunnel_engine::client::{Call, Delivery, Outcome};
 use windtunnel_engine::nats::api::ServerTime;
 
 use super::bucket::print_bucket;
-use super::{done, failed, op, show, tried};
+use super::{execute, failed, op, show, try_execute};
 
 /// `nats object info`
 pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
@@ -28,7 +28,7 @@ pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         }
         return print_bucket(run, bucket);
     };
-    let (ObjectResult::Info(info, at), _) = done(run, op(OpKind::Info, bucket, object))? else {
+    let (ObjectResult::Info(info, at), _) = execute(run, op(OpKind::Info, bucket, object))? else {
         return Ok(());
     };
     run.print_all(show::object(&info, at));
@@ -42,7 +42,7 @@ pub(crate) fn info(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 pub(crate) fn ls(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let Some(bucket) = line.arg(0) else { return buckets(run, line) };
     let list = Op { ignore_deletes: true, ..op(OpKind::List, bucket, "") };
-    let found = match tried(run, list)? {
+    let found = match try_execute(run, list)? {
         Ok((ObjectResult::List(found), _)) => found,
         Ok(_) | Err(ObjectError::NoObjects) => Vec::new(),
         Err(why) => return Err(failed(run, &why)),
@@ -100,12 +100,12 @@ pub(crate) fn watch(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let watch = Op { history: true, dialect, ..op(OpKind::Watch, bucket, "") };
     let view = run.op(Call::Object(watch.into()))?;
     for NumberedMessage { message, .. } in numbered_messages(run, view) {
-        let (Ok(info), Some(told)) =
+        let (Ok(info), Some(delivery)) =
             (ObjectInfo::read(&message.payload, dialect), Delivery::of(message))
         else {
             continue;
         };
-        let at = date(ServerTime::from(told.stored));
+        let at = date(ServerTime::from(delivery.stored));
         let ObjectInfo { bucket, name, size, chunks, .. } = &info;
         run.print(if info.deleted {
             format!("[{at}] DEL {bucket} > {name}")

@@ -20,7 +20,10 @@ fn op(act: OpKind, bucket: &str, name: &str) -> Op {
 }
 
 /// Runs an operation and returns its result with the time it ended; the inner error is one of the store.
-fn tried(run: &mut Run<'_>, op: Op) -> ScriptResult<Result<(ObjectResult, Time), ObjectError>> {
+fn try_execute(
+    run: &mut Run<'_>,
+    op: Op,
+) -> ScriptResult<Result<(ObjectResult, Time), ObjectError>> {
     let op = Op { dialect: run.dialect(), ..op };
     let view = run.op(Call::Object(op.into()))?;
     let outcome = view.outcome.ok_or(Stop::Waiting)?;
@@ -33,8 +36,8 @@ fn tried(run: &mut Run<'_>, op: Op) -> ScriptResult<Result<(ObjectResult, Time),
 }
 
 /// Runs an operation and returns its result with the time it ended; an error ends the script.
-fn done(run: &mut Run<'_>, op: Op) -> ScriptResult<(ObjectResult, Time)> {
-    let result = tried(run, op)?;
+fn execute(run: &mut Run<'_>, op: Op) -> ScriptResult<(ObjectResult, Time)> {
+    let result = try_execute(run, op)?;
     result.map_err(|why| failed(run, &why))
 }
 

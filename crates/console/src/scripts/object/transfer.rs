@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::Span;
 
 use super::bucket::print_bucket;
 use super::content::{content, meta};
-use super::{done, failed, op, show, tried};
+use super::{execute, failed, op, show, try_execute};
 
 /// `nats object put`
 pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
@@ -26,7 +26,7 @@ pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     super::content::check_metadata(run, line)?;
     let content = content(run, line)?;
     let name = clean(name);
-    match tried(run, Op { show_deleted: true, ..op(OpKind::Info, bucket, &name) })? {
+    match try_execute(run, Op { show_deleted: true, ..op(OpKind::Info, bucket, &name) })? {
         Ok((ObjectResult::Info(info, at), _)) if !info.deleted && !line.on("force") => {
             run.print_all(show::object(&info, at));
             run.print("");
@@ -41,7 +41,7 @@ pub(crate) fn put(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         bound: true,
         ..op(OpKind::Put, bucket, &name)
     };
-    if let (ObjectResult::Stored(info), at) = done(run, put)? {
+    if let (ObjectResult::Stored(info), at) = execute(run, put)? {
         run.print("");
         run.print_all(show::object(&info, at));
     }
@@ -73,7 +73,7 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let name = line.arg(1).unwrap_or_default();
     let began = run.at();
-    let (ObjectResult::Downloaded(got), at) = done(run, op(OpKind::Get, bucket, name))? else {
+    let (ObjectResult::Downloaded(got), at) = execute(run, op(OpKind::Get, bucket, name))? else {
         return Ok(());
     };
     let base = got.info.name.rsplit('/').next().unwrap_or_default();
@@ -93,17 +93,17 @@ pub(crate) fn get(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
 pub(crate) fn del(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     let bucket = line.arg(0).unwrap_or_default();
     let Some(name) = line.arg(1) else {
-        done(run, op(OpKind::Status, bucket, ""))?;
+        execute(run, op(OpKind::Status, bucket, ""))?;
         run.confirm(line, "", &format!("Delete bucket {bucket} and all its files"))?;
-        done(run, op(OpKind::Remove, bucket, ""))?;
+        execute(run, op(OpKind::Remove, bucket, ""))?;
         run.hint(format!("Bucket {bucket} was removed. (The real CLI prints nothing.)"));
         return Ok(());
     };
     if !line.on("force") {
-        done(run, op(OpKind::Info, bucket, name))?;
+        execute(run, op(OpKind::Info, bucket, name))?;
         return run.confirm(line, "", &format!("Delete file {bucket} > {name}"));
     }
-    done(run, op(OpKind::Delete, bucket, name))?;
+    execute(run, op(OpKind::Delete, bucket, name))?;
     run.print(format!("Removed {bucket} > {name}"));
     print_bucket(run, bucket)
 }

@@ -5,12 +5,12 @@ use super::*;
 use windtunnel_console::{Session, State};
 
 /// A world to type in, and the moment from which its conditions count.
-struct Table {
+struct Fixture {
     world: World,
     context: Context,
 }
 
-impl Table {
+impl Fixture {
     fn new() -> Self {
         let world = world();
         let context = Context::now(&world);
@@ -49,7 +49,7 @@ impl Table {
 
 #[test]
 fn any_thing_will_do_if_all_is_true_of_the_same() {
-    let mut table = Table::new();
+    let mut table = Fixture::new();
     table.is("consumer us-east/ORDERS/* exists", false);
     table.is("not consumer us-east/ORDERS/* takes orders.eu", true);
     table.run("cli", "nats consumer add ORDERS anna --pull --filter orders.eu --defaults");
@@ -76,7 +76,7 @@ fn any_thing_will_do_if_all_is_true_of_the_same() {
 
 #[test]
 fn relations_tell_how_streams_are_joined() {
-    let mut table = Table::new();
+    let mut table = Fixture::new();
     table.run("cli", "nats stream add COPY --mirror ORDERS --defaults");
     table.run("cli", "nats stream add ALL --source ORDERS --max-msgs 10 --max-age 1h --defaults");
     for (text, holds) in [
@@ -94,7 +94,7 @@ fn relations_tell_how_streams_are_joined() {
 
 #[test]
 fn a_value_is_compared_with_what_it_was_before() {
-    let mut table = Table::new();
+    let mut table = Fixture::new();
     table.is("stream us-east/ORDERS messages == before", true);
     table.is("stream us-east/ORDERS messages >= before + 1", false);
     table.is("key us-east/config motd value != before", false);
@@ -120,7 +120,7 @@ fn a_value_is_compared_with_what_it_was_before() {
 
 #[test]
 fn whatever_was_read_at_a_console_was_looked_at() {
-    let mut table = Table::new();
+    let mut table = Fixture::new();
     table.run("cli", "nats kv add config");
     table.run("cli", "nats kv put config db.host db1");
     table.run("cli", "nats consumer add ORDERS all --pull --defaults");
@@ -156,7 +156,7 @@ fn whatever_was_read_at_a_console_was_looked_at() {
 
 #[test]
 fn whatever_was_selected_on_the_page_was_looked_at() {
-    let mut table = Table::new();
+    let mut table = Fixture::new();
     table.run("cli", "nats kv add config");
     table.run("cli", "nats kv put config db.host db1");
     table.context = Context::now(&table.world);

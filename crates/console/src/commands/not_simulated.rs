@@ -8,7 +8,7 @@ const NO_SYSTEM: &str = "there is no system account here; see 'nats help server'
 
 /// Commands of the real CLI that do not exist here, by group (the empty string is `nats` itself): their
 /// names, and what to use instead.
-pub(super) const ABSENT: &[(&str, &[(&str, &str)])] = &[
+pub(super) const NOT_SIMULATED: &[(&str, &[(&str, &str)])] = &[
     (
         "",
         &[
@@ -72,7 +72,8 @@ pub(crate) fn instead_of_command(path: &[&str], word: &str) -> Option<&'static s
     }
     let command = real::command(&[path, &[word]].concat())?;
     let group = path.join(" ");
-    let mut known = ABSENT.iter().filter(|(name, _)| *name == group).flat_map(|(_, names)| *names);
+    let mut known =
+        NOT_SIMULATED.iter().filter(|(name, _)| *name == group).flat_map(|(_, names)| *names);
     let found = known.find(|(name, _)| command.names().any(|real| real == *name));
     Some(found.map_or("", |(_, instead)| instead))
 }
