@@ -3,6 +3,7 @@
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { open, rest, select, type, visit } from "./support/page.mjs";
+import { code, editor } from "./support/program.mjs";
 import { started } from "./support/wait.mjs";
 
 const STREAM = '.tape [aria-label^="stream ORDERS,"]';
@@ -54,4 +55,16 @@ test("an action appears as code, with the forms that fail", async ({ page }) => 
   await expect(calls(page).locator("pre", { hasText: "create_key_value(" })).toBeVisible();
   await calls(page).getByText("A common mistake with this call").click();
   await expect(calls(page).getByText("With nats-py 2.16, don't write")).toBeVisible();
+});
+
+test("Python typed at the console can be opened in Program, with the keyboard", async ({ page }) => {
+  const lines = ['kv = await js.key_value("config")', 'await kv.put("db.host", b"db-1")'];
+  await open(page, "scene-one-order.html");
+  for (const line of lines) {
+    await type(page, line);
+    const entry = page.locator(".console__entry", { hasText: line });
+    await entry.getByRole("button", { name: "Open in Program" }).press("Enter");
+    await expect(editor(page)).toBeFocused();
+  }
+  await expect.poll(() => code(page)).toBe(lines.join("\n"));
 });
