@@ -47,7 +47,7 @@ pub struct Viewport {
     pub zoom: f64,
     /// The part of the picture that is in view.
     pub visible: Rect,
-    /// The window.
+    /// The area of the screen that shows the picture, in pixels.
     pub window: Rect,
     picture: Rect,
 }

@@ -81,7 +81,7 @@ impl Subject {
 /// An embed with its options.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Embed {
-    /// Its content.
+    /// What it opens.
     pub subject: Subject,
     /// Its name, for screen readers.
     pub title: String,

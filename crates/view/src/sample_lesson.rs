@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use windtunnel_lesson::Lesson;
 
-/// Its text.
 pub(crate) const LESSON: &str = include_str!("../../lesson/src/sample.md");
 
 /// Returns the parsed lesson.

@@ -6,11 +6,11 @@ use crate::shapes::Icon;
 /// An entry of the menu.
 #[derive(Debug, Clone, Copy)]
 pub struct AddEntry {
-    /// Its name.
+    /// The text in the menu.
     pub name: &'static str,
     /// Its description, in a few words.
     pub about: &'static str,
-    /// Its icon.
+    /// Shown beside the name.
     pub icon: Icon,
     /// The thing that it adds.
     pub adds: Adds,

@@ -12,24 +12,20 @@ use crate::base::entity::Entity;
 pub struct Suggestion {
     /// Its meaning in words, to follow "until".
     pub label: String,
-    /// The condition.
+    /// The text for [`Condition::parse`].
     pub condition: String,
 }
 
 /// The things that have conditions of their own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum AppliesTo {
-    /// A stream.
     Stream,
     /// A mirror, or a stream with sources.
     Copy,
     /// A stream with consumers, or one of these.
     Queue,
-    /// A consumer.
     Consumer,
-    /// A server.
     Server,
-    /// An application.
     App,
     /// An application that works on messages.
     Worker,

@@ -20,17 +20,13 @@ mod tests;
 /// A kind of thing that offers actions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AppliesTo {
-    /// A cluster.
     Cluster,
-    /// A server.
     Server,
-    /// A leaf link.
     LeafLink,
     /// A plain stream.
     Stream,
     /// A message of a plain stream.
     Message,
-    /// A consumer.
     Consumer,
     /// A message that was received by hand, and has no answer yet.
     Received,
@@ -40,9 +36,7 @@ pub enum AppliesTo {
     Key,
     /// An object store.
     Store,
-    /// An object.
     Object,
-    /// An application.
     App,
 }
 

@@ -9,9 +9,9 @@ use windtunnel_engine::kernel::{EventId, ProcId};
 pub enum Entity {
     /// A cluster: its index in the topology.
     Cluster(usize),
-    /// A server.
+    /// A nats-server process.
     Server(ProcId),
-    /// An application.
+    /// A process with a NATS client.
     App(ProcId),
     /// A stream of a cluster.
     Stream {

@@ -46,7 +46,7 @@ impl<'a> Names<'a> {
         Self { world }
     }
 
-    /// Returns the world.
+    /// Returns the world in which names are looked up.
     pub fn world(&self) -> &'a World {
         self.world
     }
@@ -56,12 +56,11 @@ impl<'a> Names<'a> {
         self.world.sim().trace()
     }
 
-    /// Returns an event.
+    /// Returns an event, if the trace still has it.
     pub fn event(&self, id: EventId) -> Option<&'a Event> {
         self.trace().get(id)
     }
 
-    /// Returns whether a process is a server.
     pub(crate) fn is_server(&self, process: ProcId) -> bool {
         self.world.server(process).is_some()
     }

@@ -18,7 +18,7 @@ pub enum Token {
     Line2,
     /// Lines that carry meaning: links, outlines of servers, lanes.
     Edge,
-    /// Text.
+    /// Ordinary text.
     Text,
     /// Less important text.
     Muted,
@@ -36,7 +36,7 @@ pub enum Token {
     Mirror,
     /// API requests and replies.
     Control,
-    /// Faults.
+    /// Whatever is broken, lost or refused.
     Fault,
     /// Text on a filled mark of any of the kinds above, or on a tint.
     OnMark,

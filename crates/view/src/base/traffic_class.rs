@@ -50,11 +50,11 @@ pub enum Symbol {
     Triangle,
     /// A hollow triangle that points in the direction of travel.
     HollowTriangle,
-    /// A ring.
+    /// The outline of a circle.
     Ring,
     /// A small dot.
     Dot,
-    /// A cross.
+    /// Two diagonal strokes.
     Cross,
 }
 

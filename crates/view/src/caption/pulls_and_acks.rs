@@ -13,9 +13,7 @@ use windtunnel_engine::nats::Message;
 /// A pull request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Pull {
-    /// The stream.
     pub stream: Arc<str>,
-    /// The consumer.
     pub consumer: Arc<str>,
     /// The number of messages it asks for.
     pub batch: u64,

@@ -37,7 +37,7 @@ const MARKS: usize = 160;
 /// In a folded cluster, equal arrows or marks that are closer than this are drawn once.
 const SAME: f64 = 3.0;
 
-/// The input of the diagram.
+/// Everything that the diagram is drawn from.
 #[derive(Debug, Clone, Copy)]
 pub struct DiagramInput<'a> {
     /// The world at the current moment.
@@ -367,7 +367,6 @@ impl Drawing<'_> {
     }
 }
 
-/// Returns the text on a mark.
 fn mark_text(event: &Event) -> Option<String> {
     Some(match &event.kind {
         EventKind::Note(Note::Server(note)) => match note {

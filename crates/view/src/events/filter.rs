@@ -68,7 +68,7 @@ impl Appearance {
         }
     }
 
-    /// Returns whether it is shown.
+    /// Returns whether it passes a filter.
     pub fn is_shown(self, filter: &Filter) -> bool {
         match self {
             Self::Leaves(class) | Self::Arrives(class) | Self::Lost(class) => filter.shows(class),

@@ -18,7 +18,6 @@ const RECENT: usize = 20_000;
 /// The part of one server in a message's path.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct TraceHop<'a> {
-    /// The server.
     pub at: ProcId,
     /// The process from which it got the message.
     pub from: Option<ProcId>,

@@ -15,9 +15,7 @@ use crate::base::traffic_class::Class;
 pub struct Hop {
     /// The position just after it.
     pub position: u64,
-    /// The time.
     pub at: Time,
-    /// Its first event.
     pub first: EventId,
     /// The event after its last one.
     pub end: EventId,
@@ -47,9 +45,7 @@ impl Hop {
 /// A visible event in the diagram.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct VisibleEvent {
-    /// The event.
     pub event: EventId,
-    /// The time.
     pub at: Time,
     /// The visible side of the event.
     pub appearance: Appearance,
@@ -58,11 +54,8 @@ pub struct VisibleEvent {
 /// The stop or start of a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct LifecycleEvent {
-    /// The event.
     pub(crate) event: EventId,
-    /// The process.
     pub(crate) process: ProcId,
-    /// The time.
     pub(crate) at: Time,
     /// True if the process runs from then on.
     pub(crate) up: bool,

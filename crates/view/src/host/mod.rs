@@ -23,7 +23,7 @@ pub(crate) use state::MAX_STATE_CHARS;
 pub enum Request {
     /// Plays on.
     Play,
-    /// Pauses.
+    /// Stops virtual time.
     Pause,
     /// Goes to a step of the lesson, or on by one moment.
     Step {
@@ -65,7 +65,7 @@ pub enum Report {
     Step {
         /// The lesson's name.
         lesson: String,
-        /// The step.
+        /// The step, from 1.
         step: usize,
         /// The number of steps.
         of: usize,

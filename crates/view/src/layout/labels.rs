@@ -34,7 +34,6 @@ impl LabelPlacer {
         self.taken.extend(label.map(Label::rect));
     }
 
-    /// Returns whether a place is free.
     pub(crate) fn is_free(&self, rect: &Rect) -> bool {
         self.bounds.contains(rect) && !self.taken.iter().any(|taken| taken.overlaps(rect))
     }

@@ -54,7 +54,6 @@ pub(super) struct Layout {
 /// The geometry of a cluster.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub(super) struct ClusterLayout {
-    /// Its panel.
     pub panel: Rect,
     /// The room below the panel that is kept for gateways.
     pub below: f64,

@@ -37,13 +37,13 @@ pub enum AppIcon {
 /// An application: a pill with an icon, its name and what it does.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AppPill {
-    /// The application.
+    /// What a click on it selects.
     pub entity: Entity,
-    /// The process.
+    /// Its ID in the simulation.
     pub process: ProcId,
     /// The pill; its corners have a radius of 10. The icon (16 by 16) is at its left, 10 px in.
     pub rect: Rect,
-    /// Its icon.
+    /// Shows what kind of application it is.
     pub icon: AppIcon,
     /// True if it is the leader, as far as it knows: its crown is filled.
     pub leads: bool,
@@ -77,7 +77,7 @@ pub struct AppPill {
 /// sequence in it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct WorkRing {
-    /// Its centre.
+    /// The centre, in stage coordinates.
     pub centre: Point,
     /// The closed part of the ring, clockwise from the top, 0 to 1.
     pub fraction: f64,

@@ -44,7 +44,7 @@ pub struct Expiry {
 /// The switch between a bucket or store and the plain stream it is: two words on a plate.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ViewSwitch {
-    /// The plate.
+    /// The clickable area, in stage coordinates.
     pub rect: Rect,
     /// The words and their positions: "Bucket", "Stream".
     pub words: Vec<Label>,

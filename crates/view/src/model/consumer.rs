@@ -8,7 +8,7 @@ use super::{Label, Point, Rect};
 /// A consumer's position on its stream's tape.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ConsumerMark {
-    /// The consumer.
+    /// What a click on it selects.
     pub entity: Entity,
     /// The tip of its caret: between what it has delivered and what it delivers next.
     pub at: Point,
@@ -34,7 +34,7 @@ pub struct ConsumerMark {
 /// A message with a pending ack: a ring around its cell that runs out.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AckTimer {
-    /// The message.
+    /// The delivered message whose ack is due.
     pub message: Entity,
     /// The cell it surrounds.
     pub rect: Rect,

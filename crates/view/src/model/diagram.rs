@@ -37,7 +37,7 @@ pub struct Diagram {
     pub a11y: String,
 }
 
-/// The kind of a lane.
+/// What a lane stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LaneKind {
     /// A server.
@@ -66,14 +66,14 @@ pub struct FoldHead {
     pub a11y: String,
 }
 
-/// A lane.
+/// The horizontal time line of a process, or of a folded cluster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Lane {
     /// The process or cluster.
     pub entity: Entity,
     /// The process; none where a cluster is folded.
     pub process: Option<ProcId>,
-    /// Its kind.
+    /// What it stands for.
     pub kind: LaneKind,
     /// The cluster's index.
     pub cluster: Option<usize>,
@@ -90,7 +90,7 @@ pub struct Lane {
 /// The state of a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ArrowState {
-    /// Arrived.
+    /// The frame has reached its receiver.
     Arrived,
     /// In flight at the current moment: the arrow ends where the frame is.
     InFlight,
@@ -113,9 +113,9 @@ pub struct Arrow {
     pub leaves: Time,
     /// The time it arrives, was lost, or would arrive.
     pub arrives: Time,
-    /// Its start.
+    /// Its start, on the sender's lane.
     pub a: Point,
-    /// Its end.
+    /// Its tip; short of the receiver's lane while the frame is held or in flight.
     pub b: Point,
     /// Its class of traffic.
     pub class: Class,
@@ -180,13 +180,13 @@ impl MarkKind {
 /// An event on a lane.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Mark {
-    /// The event.
+    /// The event in the trace that it stands for.
     pub event: EventId,
     /// Index of the lane.
     pub lane: usize,
-    /// Its position.
+    /// Its centre, in diagram coordinates.
     pub at: Point,
-    /// Its time.
+    /// The virtual time of the event.
     pub time: Time,
     /// Its kind.
     pub kind: MarkKind,
@@ -216,7 +216,7 @@ pub struct Tick {
 pub struct IdleGap {
     /// Its left edge.
     pub x: f64,
-    /// Its width.
+    /// Its width in diagram coordinates, which is not to scale.
     pub w: f64,
     /// Its real duration: "29.6 s".
     pub label: Option<Label>,

@@ -14,7 +14,7 @@ const TIP: (f64, f64) = (8.0, 4.5);
 /// The line from a stream to its mirror, or to a stream that has it as a source: right angles and a tip.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FlowLine {
-    /// The flow.
+    /// What a click on it selects.
     pub entity: Entity,
     /// Its start, bends and end.
     pub points: Vec<Point>,

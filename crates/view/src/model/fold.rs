@@ -7,7 +7,7 @@ use super::geometry::{Label, Rect};
 /// The button that folds or unfolds a cluster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FoldButton {
-    /// The button.
+    /// The clickable area, in stage coordinates.
     pub rect: Rect,
     /// True if the cluster is folded into a summary.
     pub folded: bool,

@@ -2,12 +2,12 @@
 
 use crate::base::palette::Token;
 
-/// A point.
+/// A position or a direction in SVG user units.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Point {
     /// To the right.
     pub x: f64,
-    /// Downwards.
+    /// The distance from the top.
     pub y: f64,
 }
 
@@ -18,20 +18,20 @@ pub struct Rect {
     pub x: f64,
     /// Upper edge.
     pub y: f64,
-    /// Width.
+    /// The width, in SVG user units.
     pub w: f64,
-    /// Height.
+    /// The height, in SVG user units.
     pub h: f64,
 }
 
 /// The point of a label that its position refers to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Anchor {
-    /// Its beginning.
+    /// `text-anchor: start`.
     Start,
-    /// Its middle.
+    /// `text-anchor: middle`.
     Middle,
-    /// Its end.
+    /// `text-anchor: end`.
     End,
 }
 
@@ -53,7 +53,7 @@ pub enum TextStyle {
 /// A piece of text. A label that would overlap a more important one is left out of the picture.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Label {
-    /// The words.
+    /// One line of plain text.
     pub text: String,
     /// Its position: on the base line, at the point that `anchor` names.
     pub at: Point,
@@ -68,7 +68,7 @@ pub struct Label {
 /// A label on a rounded plate.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Pill {
-    /// The plate.
+    /// The rounded background.
     pub rect: Rect,
     /// The words on it.
     pub label: Label,
@@ -103,7 +103,7 @@ impl Point {
 }
 
 impl Rect {
-    /// Creates a box.
+    /// Creates a box from its upper left corner and its size.
     pub const fn new(x: f64, y: f64, w: f64, h: f64) -> Self {
         Self { x, y, w, h }
     }

@@ -16,7 +16,7 @@ pub struct Inspection {
     pub entity: Entity,
     /// Its kind: "stream", "server" …
     pub kind: &'static str,
-    /// Its name.
+    /// The inspector's heading.
     pub title: String,
     /// Its place: "in us-east".
     pub place: String,
@@ -46,7 +46,7 @@ pub struct ShownAs {
 /// The knobs of an application.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KnobPanel {
-    /// The application.
+    /// The application's name, as inputs give it.
     pub client: String,
     /// Its behaviour: "publisher", "worker", "subscriber".
     pub kind: &'static str,
@@ -57,7 +57,7 @@ pub struct KnobPanel {
 /// A short label on a plate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Badge {
-    /// The word.
+    /// A few words: "no leader".
     pub text: String,
     /// Its colour.
     pub tone: Token,
@@ -66,15 +66,15 @@ pub struct Badge {
 /// A large number with a word under it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stat {
-    /// The number.
+    /// The number, formatted for display.
     pub value: String,
-    /// The word.
+    /// What is counted or measured.
     pub name: &'static str,
     /// The value one hop before, if it was different: "was → is".
     pub was: Option<String>,
 }
 
-/// A tab.
+/// A named page of the inspector.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Tab {
     /// Its name: "Messages".
@@ -146,16 +146,16 @@ pub enum Section {
     },
     /// The chain of causes of an event, starting with the event itself.
     Why(Vec<Reason>),
-    /// A remark.
+    /// A paragraph of plain text.
     Note(String),
 }
 
 /// A knob and its value. To set it, give [`Input::SetKnob`] to the player.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KnobRow {
-    /// The knob.
+    /// The setting, as the engine describes it.
     pub knob: Knob,
-    /// Its value.
+    /// The current value, as text.
     pub value: String,
 }
 
@@ -180,7 +180,7 @@ impl KnobRow {
 /// An entry of the logs of a Raft group.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogRow {
-    /// Its index.
+    /// The entry's index in the Raft log.
     pub index: u64,
     /// The term of the leader that appended it.
     pub term: u64,
@@ -223,7 +223,7 @@ impl LogMark {
 /// A key or an object, and the messages it consists of.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct StoredEntry {
-    /// Its name.
+    /// The key, or the object's name.
     pub name: String,
     /// Its state if it has no value or is damaged: "deleted", "2 of 3 chunks".
     pub state: Option<Badge>,
@@ -248,7 +248,7 @@ pub struct StoredEntry {
 /// A message of a key or an object.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EntryCell {
-    /// The message.
+    /// What a click on it selects.
     pub entity: Entity,
     /// Its text: its sequence, or its operation.
     pub text: String,
@@ -261,9 +261,9 @@ pub struct EntryCell {
 /// A message in a row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StripCell {
-    /// The message.
+    /// What a click on it selects.
     pub entity: Entity,
-    /// Its sequence.
+    /// The message's stream sequence.
     pub seq: u64,
     /// Its state for the consumer.
     pub state: StripState,
@@ -289,7 +289,7 @@ pub enum StripState {
 pub struct Fact {
     /// The name.
     pub name: String,
-    /// The value.
+    /// The value, formatted for display.
     pub value: String,
     /// The value one hop before, if it was different.
     pub was: Option<String>,
@@ -313,7 +313,7 @@ pub struct Row {
 /// An event in a chain of causes.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Reason {
-    /// The event.
+    /// What a click on it selects.
     pub entity: Entity,
     /// Its time: "4.312 s".
     pub at: String,
@@ -330,7 +330,7 @@ pub struct Action {
     pub label: String,
     /// True if it injects a fault.
     pub fault: bool,
-    /// Its kind.
+    /// Decides its icon.
     pub kind: ActionKind,
     /// The input to give to the player with [`crate::PlayerCommand::ApplyInput`].
     pub input: Input,

@@ -14,9 +14,9 @@ pub struct LessonView {
     pub minutes: u32,
     /// True if it is not one of ours.
     pub is_third_party: bool,
-    /// Its title.
+    /// The `title` of the lesson's front matter.
     pub title: String,
-    /// A summary.
+    /// The `summary` of the lesson's front matter.
     pub summary: String,
     /// The takeaway, for its end: one or two short lines.
     pub takeaway: String,
@@ -132,9 +132,9 @@ pub enum LessonItem {
     List(Vec<Vec<WordsView>>),
     /// The lesson's own actions: console lines and sentences.
     Actions(Vec<ActionText>),
-    /// A prediction.
+    /// A question that asks the learner to predict.
     Ask(AskView),
-    /// A task.
+    /// Something that the learner has to do.
     Goal(GoalView),
 }
 
@@ -166,7 +166,7 @@ pub struct WordsView {
     pub url: Option<String>,
 }
 
-/// A prediction.
+/// A multiple-choice question about what will happen.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AskView {
     /// The index of the step's item.
@@ -214,7 +214,7 @@ pub struct MissView {
     pub is_dead_end: bool,
 }
 
-/// A task.
+/// Something that the learner has to do.
 #[derive(Debug, Clone, PartialEq)]
 pub struct GoalView {
     /// The index of the step's item.

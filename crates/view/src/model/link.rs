@@ -24,7 +24,7 @@ pub enum LinkKind {
 /// The state of a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LinkState {
-    /// Working.
+    /// Frames pass in both directions.
     Ok,
     /// Losing packets: dotted.
     Lossy,
@@ -41,7 +41,7 @@ pub enum LinkState {
 /// A link: a line with one bend, a quadratic curve.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LinkLine {
-    /// The link.
+    /// What a click on it selects.
     pub entity: Entity,
     /// Its kind.
     pub kind: LinkKind,
@@ -52,13 +52,13 @@ pub struct LinkLine {
     pub bundled: Vec<[ProcId; 2]>,
     /// Their names in inputs.
     pub names: [Arc<str>; 2],
-    /// Its start.
+    /// Its start, in stage coordinates.
     pub from: Point,
     /// The curve's control point.
     pub control: Point,
-    /// Its end.
+    /// Its end, in stage coordinates.
     pub to: Point,
-    /// Its state.
+    /// Whether frames pass.
     pub state: LinkState,
     /// True if a connection is open on it; a link without one is drawn fainter.
     pub connected: bool,

@@ -10,7 +10,7 @@ use super::Point;
 /// The size of the sliders on the stage before all of them are shown.
 pub const SLIDERS: (f64, f64) = (248.0, 62.0);
 
-/// A property of a link.
+/// What a slider of a link changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LinkProperty {
     /// The time a packet takes.
@@ -33,7 +33,7 @@ impl LinkProperty {
     /// All properties, the most used first.
     pub const ALL: [Self; 4] = [Self::Latency, Self::Jitter, Self::Loss, Self::Bandwidth];
 
-    /// Returns its name.
+    /// Returns the text beside its slider.
     pub const fn label(self) -> &'static str {
         match self {
             Self::Latency => "Latency",

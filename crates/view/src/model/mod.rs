@@ -151,7 +151,7 @@ pub enum CaptionSpan {
     Text(String),
     /// The name of something on the page.
     Entity {
-        /// The thing.
+        /// What a click on it selects.
         entity: Entity,
         /// Its name.
         text: String,
@@ -189,7 +189,7 @@ impl Caption {
 pub struct Announcement {
     /// The number of announcements so far.
     pub serial: u64,
-    /// The text.
+    /// What a screen reader says.
     pub text: String,
 }
 

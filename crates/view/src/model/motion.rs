@@ -28,9 +28,9 @@ pub struct Packet {
     pub sent: EventId,
     /// Its class of traffic.
     pub class: Class,
-    /// Its appearance.
+    /// The symbol of its class of traffic.
     pub shape: Symbol,
-    /// Its position.
+    /// Its centre, in stage coordinates.
     pub at: Point,
     /// Its direction, of length 1.
     pub heading: Point,
@@ -57,7 +57,7 @@ pub struct Packet {
 pub struct Pulse {
     /// The event: an arrival, a loss, or an event at a process.
     pub event: EventId,
-    /// Its centre.
+    /// The centre, in stage coordinates.
     pub at: Point,
     /// The radius it starts with.
     pub radius: f64,

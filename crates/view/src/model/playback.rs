@@ -39,7 +39,7 @@ pub struct PlaybackView {
     pub can_back: bool,
     /// True if there is something to undo.
     pub can_undo: bool,
-    /// The pace.
+    /// How fast virtual time passes.
     pub pace: Pace,
     /// The marks on the timeline, in order.
     pub events: Arc<Vec<TimelineEvent>>,
@@ -93,7 +93,7 @@ pub struct TimelineEvent {
     pub now: bool,
 }
 
-/// A branch.
+/// A branch of history that the user can switch to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BranchInfo {
     /// Its ID.

@@ -16,7 +16,7 @@ pub struct Programs {
     pub rerun: Option<String>,
 }
 
-/// A program.
+/// A user's program, as the page shows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProgramView {
     /// Its name, by which commands refer to it.

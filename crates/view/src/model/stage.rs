@@ -93,7 +93,7 @@ pub enum UpState {
 /// A cluster: a rounded panel.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ClusterPanel {
-    /// The cluster.
+    /// What a click on it selects.
     pub entity: Entity,
     /// The panel; its corners have a radius of 16.
     pub rect: Rect,
@@ -116,13 +116,13 @@ pub struct ClusterPanel {
 /// A server: a hexagon with a corner to the right and left of its top edge.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ServerHex {
-    /// The server.
+    /// What a click on it selects.
     pub entity: Entity,
-    /// The process.
+    /// Its ID in the simulation.
     pub process: ProcId,
     /// Its name in inputs, `cluster/server`.
     pub full_name: Arc<str>,
-    /// Its centre.
+    /// The centre, in stage coordinates.
     pub centre: Point,
     /// The distance from the centre to a corner.
     pub radius: f64,
@@ -173,7 +173,7 @@ impl ServerHex {
 /// The progress of a replica: a thin bar.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReplicaBar {
-    /// The stream.
+    /// The stream that the replica belongs to.
     pub stream: Entity,
     /// The whole bar, height 3, corner radius 1.5.
     pub rect: Rect,

@@ -12,7 +12,7 @@ use super::geometry::{Label, Pill, Rect};
 /// The contents of a cell.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CellKind {
-    /// A message.
+    /// A stored message.
     Live,
     /// A message that was stored since the last flush, and is on no disk yet: pale, with a solid outline.
     Unflushed,
@@ -37,9 +37,9 @@ pub enum CellKind {
 /// A cell of a tape.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cell {
-    /// The message.
+    /// What a click on it selects.
     pub entity: Entity,
-    /// The sequence.
+    /// The stream sequence.
     pub seq: u64,
     /// The cell, corner radius 3.
     pub rect: Rect,
@@ -65,7 +65,7 @@ pub struct Cell {
 /// A stream: a row of numbered cells, oldest left.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Tape {
-    /// The stream.
+    /// What a click on it selects.
     pub entity: Entity,
     /// The row, corner radius 5.
     pub rect: Rect,
@@ -99,7 +99,7 @@ pub struct Tape {
     pub last_seq: u64,
     /// The number of messages in it.
     pub messages: u64,
-    /// Its leader.
+    /// The server that leads the stream, if any does.
     pub leader: Option<ProcId>,
     /// Its consumers, at their positions on the tape.
     pub consumers: Vec<ConsumerMark>,

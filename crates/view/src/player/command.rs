@@ -148,14 +148,14 @@ pub enum ProgramCommand {
         language: Language,
         /// The name of the cluster in whose region it runs.
         region: String,
-        /// The code.
+        /// The whole source text.
         code: String,
     },
     /// Runs code as the next fragment of a program. One that is not alive starts afresh with it.
     Run {
         /// The program's name.
         program: String,
-        /// The code.
+        /// The whole source text.
         code: String,
     },
     /// Runs code in the test of the lesson's exercise.

@@ -106,12 +106,10 @@ impl Moments {
         &self.all[..self.all.partition_point(|moment| moment.cursor.position <= position)]
     }
 
-    /// Returns the moments after a position.
     pub(super) fn after(&self, position: u64) -> &[Moment] {
         &self.all[self.until(position).len()..]
     }
 
-    /// Returns the moments of a part.
     pub(super) fn of(&self, part: Part) -> &[Moment] {
         let end = self.until(part.to.position).len();
         self.all.get(part.first..end).unwrap_or_default()

@@ -8,7 +8,6 @@ use windtunnel_engine::world::{StreamView, World};
 /// The beginning of the subjects of a fenced stream. A stream can't have none: it would get its name as one.
 pub(crate) const FENCED: &str = "fenced.";
 
-/// Returns the subjects of a stream.
 pub(crate) fn subjects<'a>(stream: &StreamView<'a>) -> &'a [String] {
     stream.config().map_or(&[], |config| &config.subjects)
 }

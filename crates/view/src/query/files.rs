@@ -17,7 +17,7 @@ use crate::base::format::size;
 /// The file side of the selected object store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FilePanel {
-    /// The store.
+    /// The store's name, without `OBJ_`.
     pub bucket: String,
     /// True if the store is sealed.
     pub sealed: bool,
@@ -32,7 +32,7 @@ pub struct FilePanel {
 /// An upload to an object store, or a download.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Transfer {
-    /// The operation.
+    /// The client's operation that does the transfer.
     pub op: OpId,
     /// A description: "Uploading photo.png".
     pub what: String,

@@ -82,7 +82,6 @@ impl FlowState {
         !matches!(self, Self::InStep | Self::CatchingUp | Self::Starting)
     }
 
-    /// Returns its colour.
     pub const fn tone(self) -> Token {
         match self {
             Self::InStep => Token::Ack,
@@ -113,7 +112,6 @@ pub struct Flow<'a> {
     pub origin_cluster: Option<usize>,
     /// The state at the receiving stream's leader, if it has one.
     pub view: Option<SourcingView<'a>>,
-    /// The state.
     pub state: FlowState,
     /// The time since the origin was last heard from.
     pub silent: Option<Span>,

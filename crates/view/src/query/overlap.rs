@@ -10,7 +10,6 @@ const LOCAL: &str = "$KV.>";
 /// Another stream that stores publishes of a stream as well.
 #[derive(Debug, Clone)]
 pub(crate) struct Overlap<'a> {
-    /// The other stream.
     pub(crate) other: StreamView<'a>,
     /// The subjects that both have: the narrower of the two patterns.
     pub(crate) subject: &'a str,

@@ -6,12 +6,11 @@ use windtunnel_engine::world::faults::{BLACK_HOLE, CUT};
 use crate::base::format::list;
 use crate::base::names::Names;
 
-/// A partition.
+/// Cut links that together separate some processes from others.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Partition {
     /// The indices of its links in the list of faults.
     pub(crate) links: Vec<usize>,
-    /// Its description.
     pub(crate) text: String,
 }
 

@@ -19,13 +19,11 @@ const LOOKED_AT: usize = 1_000;
 /// A stream that was a mirror.
 #[derive(Debug, Clone)]
 pub(crate) struct Promoted<'a> {
-    /// The stream.
     pub(crate) stream: StreamView<'a>,
     /// The origin as its configuration named it.
     pub(crate) source: &'a StreamSource,
     /// The last sequence that it had from there.
     pub(crate) seq: u64,
-    /// The cluster of the origin.
     pub(crate) origin_cluster: usize,
     /// The stream that has the origin's name now.
     pub(crate) origin: Origin<'a>,

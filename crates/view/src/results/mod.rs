@@ -38,7 +38,7 @@ pub struct Runs {
     pub all: Vec<(String, Results)>,
     /// The index of the run that is on the stage.
     pub on_stage: usize,
-    /// The time of the cursor.
+    /// The virtual time that the stage shows.
     pub cursor: Time,
     /// The latest time that the run on the stage has reached.
     pub reached: Time,
@@ -51,7 +51,7 @@ pub struct Runs {
 /// A row of the table of counts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CountRow {
-    /// The count.
+    /// What the row counts.
     pub count: Count,
     /// Its value in each run.
     pub cells: Vec<CountCell>,

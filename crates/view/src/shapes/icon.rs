@@ -8,7 +8,7 @@ use windtunnel_engine::world::faults::{CUT, PAUSE, POWER_CUT, STOP, WIN};
 const GROUPS: &[&str] =
     &["stream", "consumer", "kv", "object", "cluster", "answer", "app", "server", "region"];
 
-/// An icon.
+/// A small picture, drawn as one SVG path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Icon {
     /// The icon of a fault.

@@ -24,7 +24,7 @@ pub struct Shape {
     pub attributes: Vec<(&'static str, Cow<'static, str>)>,
     /// The text in it, if it has no children.
     pub text: String,
-    /// Its children.
+    /// The nested elements, in drawing order.
     pub children: Vec<Self>,
 }
 
@@ -56,7 +56,7 @@ impl Shape {
         Self::new("path").attr("class", class).attr("d", d)
     }
 
-    /// Creates a rectangle.
+    /// Creates a `<rect>`.
     pub fn rect(class: &'static str, rect: Rect, corner: f64) -> Self {
         let shape =
             Self::new("rect").attr("class", class).px_attr("x", rect.x).px_attr("y", rect.y);
@@ -66,12 +66,12 @@ impl Shape {
             .px_attr("rx", corner)
     }
 
-    /// Creates a circle.
+    /// Creates a `<circle>`.
     pub(crate) fn circle(centre: Point, radius: f64) -> Self {
         Self::new("circle").px_attr("cx", centre.x).px_attr("cy", centre.y).px_attr("r", radius)
     }
 
-    /// Creates a line.
+    /// Creates a `<line>`.
     pub fn line(class: &'static str, a: Point, b: Point) -> Self {
         let shape = Self::new("line").attr("class", class);
         shape.px_attr("x1", a.x).px_attr("y1", a.y).px_attr("x2", b.x).px_attr("y2", b.y)

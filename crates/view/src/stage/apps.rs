@@ -22,7 +22,6 @@ use windtunnel_engine::world::{ClientSpec, Role, World};
 
 use super::{StageContext, up_state};
 
-/// An app's place.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct AppPlace {
     process: ProcId,
@@ -141,7 +140,6 @@ fn on_edge(rect: Rect, others: &[Rect], text: &str) -> Pill {
     if is_covered { at(rect.y - 1.0) } else { below }
 }
 
-/// Returns its icon.
 fn icon(names: Names<'_>, process: ProcId, client: Option<&Client>, leads: bool) -> AppIcon {
     let does = client.and_then(Client::app).map(|program| &**program.behaviour());
     let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
@@ -213,7 +211,6 @@ fn button(spec: &ClientSpec, rect: Rect, enabled: bool) -> Option<AppButton> {
     })
 }
 
-/// Returns the role of an app.
 fn role(names: Names<'_>, process: ProcId) -> Role {
     names.spec(process).map_or(Role::Publisher, ClientSpec::acts_as)
 }

@@ -4,7 +4,7 @@ use windtunnel_engine::world::what_if::{CHANGES, Change, ChangeKind, Offer, Run}
 
 use super::source::Source;
 
-/// The menu.
+/// The changes with which a run can be repeated.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct WhatIfMenu {
     /// A row for each kind of change that applies; none if nothing has happened yet.
@@ -40,7 +40,7 @@ pub struct MenuTarget {
 pub struct MenuChoice {
     /// The value in words.
     pub label: String,
-    /// The change.
+    /// What is different when the run is repeated.
     pub change: Change,
 }
 

@@ -11,7 +11,7 @@ const PARTS: [&str; 2] = ["## In short", "## Front matter"];
 pub enum Node {
     /// An HTML element, by its name, with its children.
     Element(&'static str, Vec<Self>),
-    /// Text.
+    /// Plain text, not HTML.
     Text(String),
 }
 

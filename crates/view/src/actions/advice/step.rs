@@ -70,7 +70,6 @@ impl Step {
         filled(self.label, |hole| self.value(hole))
     }
 
-    /// Returns its form.
     pub(crate) fn form(&self, world: &World) -> Option<Form> {
         let mut form = Form::new(self.title()?, self.line, &facts(world), |hole| self.value(hole))?;
         form.note.clone_from(&self.note);

@@ -26,7 +26,7 @@ const VALUE: usize = 24;
 pub(super) enum Word<'a> {
     /// The process where it happened.
     Me,
-    /// A process.
+    /// The name of a process.
     Who(ProcId),
     /// Several processes.
     All(&'a [ProcId]),
@@ -34,7 +34,7 @@ pub(super) enum Word<'a> {
     Alike,
     /// The servers to which a leader sends copies in this step.
     Receivers,
-    /// A cluster.
+    /// The name of the cluster with this index.
     Cluster(usize),
     /// A stream; with its cluster if another JetStream has a stream of that name.
     Stream(usize, &'a Arc<str>),

@@ -54,7 +54,7 @@ const FAST_CLOCK: f64 = 0.1;
 /// The playback's current activity.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) enum Mode {
-    /// Nothing.
+    /// Virtual time stands still.
     Paused,
     /// Playing by the clock.
     Clock,

@@ -27,7 +27,7 @@ pub(crate) struct Run {
     limit: Time,
 }
 
-/// The goal of a run.
+/// Where a run stops.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum Goal {
     /// The next hop.
@@ -38,7 +38,6 @@ pub(super) enum Goal {
     Op(ProcId, OpId),
     /// No open operation, nothing in flight.
     Idle,
-    /// A time.
     Time(Time),
     /// The awaited condition.
     Condition,

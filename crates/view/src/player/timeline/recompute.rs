@@ -9,7 +9,6 @@ use super::Timeline;
 /// A moment of a branch to go to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Destination {
-    /// A position.
     Position(u64),
     /// The last moment at or before a time.
     Time(Time),
