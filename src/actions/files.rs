@@ -12,7 +12,7 @@ use windtunnel_engine::client::{Call, OpId};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Input;
 use windtunnel_view::PlayerCommand;
-use windtunnel_view::query::files::{FilePanel, get, put};
+use windtunnel_view::query::files::{FileClient, ListedObject, get, put};
 
 use crate::browser::download::save;
 use crate::browser::read_file::read_file;
@@ -30,26 +30,12 @@ struct FileProgress {
     all: u64,
 }
 
-/// The app that uploads and downloads for the user.
-#[derive(Clone, PartialEq)]
-struct Client {
-    process: ProcId,
-    name: String,
-}
-
-impl Client {
-    fn of(panel: &FilePanel) -> Option<Self> {
-        let (process, name) = panel.client.clone()?;
-        Some(Self { process, name })
-    }
-}
-
 /// The part of a [`FilePanel`] that stays the same during a transfer.
 #[derive(Clone, PartialEq)]
 struct Store {
     bucket: String,
     sealed: bool,
-    client: Option<Client>,
+    client: Option<FileClient>,
 }
 
 #[derive(Clone, Copy)]
@@ -88,7 +74,7 @@ pub(crate) fn Files() -> impl IntoView {
             panel.as_ref().map(|panel| Store {
                 bucket: panel.bucket.clone(),
                 sealed: panel.sealed,
-                client: Client::of(panel),
+                client: panel.client.clone(),
             })
         })
     });
@@ -103,7 +89,7 @@ pub(crate) fn Files() -> impl IntoView {
         let Some((store, list)) = player.dropped_files.get() else { return };
         player.dropped_files.set(None);
         if let Some(panel) = player.files_of(&store)
-            && let Some(client) = Client::of(&panel)
+            && let Some(client) = FileClient::of(&panel)
         {
             player.select(Some(store));
             files.upload(Some(list), &panel.bucket, &client);
@@ -131,7 +117,7 @@ pub(crate) fn Files() -> impl IntoView {
 }
 
 /// Returns the place to drop files on, which is also a button.
-fn drop_zone(files: FileState, bucket: String, client: Client) -> impl IntoView {
+fn drop_zone(files: FileState, bucket: String, client: FileClient) -> impl IntoView {
     let over = RwSignal::new(false);
     let label = format!("Choose a file for {bucket}");
     let take = {
@@ -181,7 +167,7 @@ fn progress(files: FileState, panel: Memo<Option<FilePanel>>) -> impl IntoView {
     let transfers = Memo::new(move |_| {
         panel.with(|panel| {
             let panel = panel.as_ref()?;
-            let client = Client::of(panel)?.name;
+            let client = panel.client.clone()?.name;
             let transfers = panel.transfers.iter().map(|it| (it.op, it.what.clone()));
             Some((client, transfers.collect::<Vec<_>>()))
         })
@@ -249,15 +235,15 @@ fn bar(
 /// Returns the buttons that download objects.
 fn downloads(
     files: FileState,
-    client: Client,
+    client: FileClient,
     bucket: String,
-    objects: Vec<(String, u64, String)>,
+    objects: Vec<ListedObject>,
 ) -> impl IntoView {
     view! {
         <ul class="drop__note" aria-label="Download">
             {objects
                 .into_iter()
-                .map(|(name, _, size)| {
+                .map(|ListedObject { name, size, .. }| {
                     let client = client.clone();
                     let bucket = bucket.clone();
                     let text = format!("Download {name} ({size})");
@@ -277,7 +263,7 @@ fn downloads(
 
 impl FileState {
     /// Reads the first of some files and uploads it to a store.
-    fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &Client) {
+    fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &FileClient) {
         let Some(list) = list else { return };
         // A dragged folder or text is no file.
         let Some(file) = list.get(0) else { return };
@@ -318,7 +304,7 @@ impl FileState {
         true
     }
 
-    fn store(self, file: Arc<File>, bucket: &str, client: &Client) {
+    fn store(self, file: Arc<File>, bucket: &str, client: &FileClient) {
         let name = file.name.clone();
         let size = file.size;
         self.player.add_file(Arc::clone(&file));
@@ -336,7 +322,7 @@ impl FileState {
             .apply_input(Input::Call { client: client.to_owned(), call: Call::Cancel { op } });
     }
 
-    fn fetch(self, client: &Client, bucket: &str, name: &str) {
+    fn fetch(self, client: &FileClient, bucket: &str, name: &str) {
         self.note.set(None);
         if let Some(op) = self.player.run_operation(client.process, get(&client.name, bucket, name))
         {

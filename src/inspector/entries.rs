@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 
 use windtunnel_view::base::format::px;
-use windtunnel_view::model::{CellKind, EntryCell, ShownAs, StoredEntry};
+use windtunnel_view::model::{CellKind, EntryCell, ShownAs, StoredEntry, TimeLeft};
 use windtunnel_view::{Entity, PlayerCommand};
 
 use crate::actions::buttons::action_buttons;
@@ -67,7 +67,7 @@ fn entry(player: PlayerHandle, row: StoredEntry) -> impl IntoView {
     let state = row.state.map(|state| {
         view! { <span class="badge" style:color=state.tone.var()>{state.text}</span> }
     });
-    let left = row.left.map(|(share, words)| {
+    let left = row.left.map(|TimeLeft { share, words }| {
         view! {
             <p class="holding__left">
                 <span class="holding__bar" aria-hidden="true">
@@ -88,7 +88,7 @@ fn entry(player: PlayerHandle, row: StoredEntry) -> impl IntoView {
             {row.value.map(|value| view! { <p class="holding__value">{value}</p> })}
             {left}
             {newest.map(|entity| action_buttons(player, &entity))}
-            {row.copies.into_iter().map(|(name, has)| replica_row(name, has)).collect_view()}
+            {row.copies.into_iter().map(|copy| replica_row(copy.server, copy.has)).collect_view()}
             <dl>
                 {row
                     .facts

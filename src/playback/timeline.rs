@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use windtunnel_view::PlayerCommand;
 use windtunnel_view::base::format::rounded;
-use windtunnel_view::model::TimelineEvent;
+use windtunnel_view::model::{TimelineEvent, TimelineLabel};
 
 use crate::state::handle::PlayerHandle;
 
@@ -65,7 +65,7 @@ pub(super) fn Timeline() -> impl IntoView {
 fn mark(player: PlayerHandle, event: TimelineEvent) -> impl IntoView {
     let TimelineEvent { place, position, label, caption, fault, past, now } = event;
     let percent = |place: f64| format!("{}%", rounded(place * 100.0, 2));
-    let label = label.map(|(text, middle)| {
+    let label = label.map(|TimelineLabel { text, middle }| {
         view! {
             <span
                 class="timeline__label"

@@ -78,9 +78,9 @@ fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
         }
         event.prevent_default();
         let (Some(target), text) = (target.get_untracked(), text.get_untracked()) else { return };
-        match player.command_what_if(|what_if, stage| {
-            what_if.choose_typed(stage, (kind, &target.id), &text)
-        }) {
+        match player
+            .command_what_if(|what_if, stage| what_if.choose_typed(stage, kind, &target.id, &text))
+        {
             Some(Err(why)) => error.set(Some(why)),
             _ => done.notify(),
         }

@@ -123,8 +123,8 @@ impl Viewport {
         let fits = |rect: &Rect| rect.w <= seen.w && rect.h <= seen.h;
         let join = |all: Rect, thing: Rect| Some(all.union(&thing)).filter(fits).unwrap_or(all);
         let all = things.iter().copied().reduce(join)?;
-        let x = nearest((seen.x, seen.w), (all.x, all.w));
-        let corner = Point::new(x, nearest((seen.y, seen.h), (all.y, all.h)));
+        let x = nearest(seen.x, seen.w, all.x, all.w);
+        let corner = Point::new(x, nearest(seen.y, seen.h, all.y, all.h));
         let camera = Camera { zoom: self.zoom, corner };
         (Self::new(camera, self.window, self.picture).visible != seen).then_some(camera)
     }
@@ -137,7 +137,7 @@ fn whole(window: Rect, picture: Rect) -> f64 {
 
 /// Returns where a range must begin to contain a thing; each is a beginning and a length. Of a thing that is
 /// too long, it contains the beginning.
-fn nearest((from, length): (f64, f64), (thing, size): (f64, f64)) -> f64 {
+fn nearest(from: f64, length: f64, thing: f64, size: f64) -> f64 {
     let wanted = if size > length { length / 2.0 } else { size };
     if from <= thing + 0.01 && thing + wanted <= from + length + 0.01 {
         return from;

@@ -118,7 +118,7 @@ impl Embed {
     /// Returns it as the element, after the script that defines that.
     pub fn element(&self, site: &str) -> String {
         let subject = self.subject.attribute();
-        let tick = (subject.0 == "lesson").then_some(TICK);
+        let tick = matches!(subject, ("lesson", _)).then_some(TICK);
         let all = [subject].into_iter().chain(tick).chain(self.options());
         format!("{}{}", script(site), element(all.chain([("title", self.title.clone())])))
     }

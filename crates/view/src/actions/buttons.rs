@@ -46,7 +46,7 @@ pub(crate) fn delete_action(
     if config.deny_delete || config.sealed {
         return None;
     }
-    let (_, client) = client_of(world, cluster)?;
+    let client = client_of(world, cluster)?.name;
     let subject = format!("$JS.API.STREAM.MSG.DELETE.{stream}");
     let call = Call::Api { subject, body: json!({ "seq": seq }).to_string() };
     let input = Input::Call { client, call };

@@ -62,7 +62,7 @@ const CONDITIONS: [(AppliesTo, &str, &str); 22] = [
 /// Returns the conditions for a thing, or for the world if none is selected. Those that hold already are left
 /// out.
 pub(crate) fn suggestions(world: &World, selection: Option<&Entity>) -> Vec<Suggestion> {
-    let (kinds, short, name) = subject(world, selection);
+    let Target { kinds, short, name } = target(world, selection);
     let context = Context::now(world);
     let mut found = Vec::new();
     for (on, label, condition) in CONDITIONS.iter().filter(|(on, ..)| kinds.contains(on)) {
@@ -82,12 +82,21 @@ pub(crate) fn suggestions(world: &World, selection: Option<&Entity>) -> Vec<Sugg
     found
 }
 
-/// Returns the kinds of a thing, its short name, and its name in conditions.
-fn subject(world: &World, selection: Option<&Entity>) -> (Vec<AppliesTo>, String, String) {
+/// The thing that the suggested conditions are about.
+struct Target {
+    kinds: Vec<AppliesTo>,
+    /// Its name in labels.
+    short: String,
+    /// Its name in conditions.
+    name: String,
+}
+
+fn target(world: &World, selection: Option<&Entity>) -> Target {
     let cluster = |n: usize| {
         world.topology().clusters.get(n).map_or_else(String::new, |found| found.name.clone())
     };
-    let whole = || (vec![AppliesTo::World], String::new(), String::new());
+    let whole =
+        || Target { kinds: vec![AppliesTo::World], short: String::new(), name: String::new() };
     match selection {
         Some(
             Entity::Stream { cluster: at, name: stream }
@@ -105,11 +114,15 @@ fn subject(world: &World, selection: Option<&Entity>) -> (Vec<AppliesTo>, String
             if read {
                 kinds.push(AppliesTo::Queue);
             }
-            (kinds, stream.to_string(), format!("{}/{stream}", cluster(*at)))
+            Target { kinds, short: stream.to_string(), name: format!("{}/{stream}", cluster(*at)) }
         }
         Some(Entity::Consumer { cluster: at, stream, name }) => {
             let full = format!("{}/{stream}/{name}", cluster(*at));
-            (vec![AppliesTo::Consumer, AppliesTo::Queue], name.to_string(), full)
+            Target {
+                kinds: vec![AppliesTo::Consumer, AppliesTo::Queue],
+                short: name.to_string(),
+                name: full,
+            }
         }
         // One that is down does nothing.
         Some(Entity::App(id) | Entity::Server(id))
@@ -117,16 +130,22 @@ fn subject(world: &World, selection: Option<&Entity>) -> (Vec<AppliesTo>, String
         {
             whole()
         }
-        Some(Entity::Server(id)) => {
-            (vec![AppliesTo::Server], world.short_name(*id).to_owned(), world.name(*id).to_owned())
-        }
+        Some(Entity::Server(id)) => Target {
+            kinds: vec![AppliesTo::Server],
+            short: world.short_name(*id).to_owned(),
+            name: world.name(*id).to_owned(),
+        },
         Some(Entity::App(id)) => {
             let program = world.client(*id).and_then(|client| client.app());
             let kind = match program.map(|program| program.behaviour().kind()) {
                 Some("worker") => AppliesTo::Worker,
                 _ => AppliesTo::App,
             };
-            (vec![kind], world.name(*id).to_owned(), world.name(*id).to_owned())
+            Target {
+                kinds: vec![kind],
+                short: world.name(*id).to_owned(),
+                name: world.name(*id).to_owned(),
+            }
         }
         _ => whole(),
     }

@@ -15,6 +15,22 @@ pub struct Names<'a> {
     world: &'a World,
 }
 
+/// A frame, with the event in which it was sent.
+#[derive(Clone, Copy)]
+pub(crate) struct SentFrame<'a> {
+    pub(crate) event: &'a Event,
+    pub(crate) to: ProcId,
+    pub(crate) frame: &'a Frame,
+}
+
+/// The application for which a consumer delivers.
+#[derive(Clone, Copy)]
+pub(crate) struct Reader {
+    pub(crate) app: ProcId,
+    /// True for a watch or subscription; false for a read that ends by itself.
+    pub(crate) keeps_reading: bool,
+}
+
 /// The owner of a Raft group.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum GroupOwner {
@@ -79,12 +95,12 @@ impl<'a> Names<'a> {
 
     /// Returns the application for which a consumer delivers to a subject, and whether it keeps reading. An
     /// application that has stopped reading does not count, even if its server does not know it yet.
-    pub fn reader(&self, subject: &str) -> Option<(ProcId, bool)> {
+    pub(crate) fn reader(&self, subject: &str) -> Option<Reader> {
         let taker = |app| {
             self.world
                 .client(app)?
                 .op_receiving_on(subject)
-                .map(|op| (app, op.runs_until_cancelled()))
+                .map(|op| Reader { app, keeps_reading: op.runs_until_cancelled() })
         };
         let taker = self.world.apps().find_map(taker);
         // Of other clients, only the subscriptions are known.
@@ -92,7 +108,9 @@ impl<'a> Names<'a> {
             let client = self.world.client(*app);
             client.is_none_or(|client| client.subscriptions().any(|(_, own)| matches(own, subject)))
         };
-        taker.or_else(|| self.listener(subject).filter(other).map(|app| (app, true)))
+        taker.or_else(|| {
+            self.listener(subject).filter(other).map(|app| Reader { app, keeps_reading: true })
+        })
     }
 
     /// Returns the entity of a process on the page.
@@ -123,10 +141,10 @@ impl<'a> Names<'a> {
     }
 
     /// Returns the event in which a frame was sent, with the receiver and the frame.
-    pub fn sent(&self, id: EventId) -> Option<(&'a Event, ProcId, &'a Frame)> {
+    pub(crate) fn sent(&self, id: EventId) -> Option<SentFrame<'a>> {
         let event: &KernelEvent<Node> = self.event(id)?;
         match &event.kind {
-            EventKind::Sent { to, frame, .. } => Some((event, *to, frame)),
+            EventKind::Sent { to, frame, .. } => Some(SentFrame { event, to: *to, frame }),
             _ => None,
         }
     }

@@ -62,6 +62,20 @@ pub(crate) enum MinContrast {
     OnMark,
 }
 
+/// A row of the palette.
+struct Definition {
+    css: &'static str,
+    min_contrast: MinContrast,
+    dark: u32,
+    light: u32,
+}
+
+impl Definition {
+    const fn new(css: &'static str, min_contrast: MinContrast, dark: u32, light: u32) -> Self {
+        Self { css, min_contrast, dark, light }
+    }
+}
+
 impl Token {
     /// All tokens.
     pub const ALL: [Self; 24] = [
@@ -92,54 +106,58 @@ impl Token {
     ];
 
     /// Returns name, duty, and the colour in the dark and the light theme as `0xRRGGBB`.
-    const fn row(self) -> (&'static str, MinContrast, u32, u32) {
+    const fn row(self) -> Definition {
         match self {
-            Self::Bg => ("--bg", MinContrast::Surface, 0x0a_0f1c, 0xf4_f6fb),
-            Self::Panel => ("--panel", MinContrast::Surface, 0x11_1930, 0xff_ffff),
-            Self::Panel2 => ("--panel2", MinContrast::Surface, 0x0e_1528, 0xfa_fbfe),
-            Self::Raise => ("--raise", MinContrast::Surface, 0x18_223d, 0xee_f2fb),
-            Self::Line => ("--line", MinContrast::Decoration, 0x23_3054, 0xdd_e4f2),
-            Self::Line2 => ("--line2", MinContrast::Decoration, 0x2f_3f6b, 0xc3_cee5),
-            Self::Edge => ("--edge", MinContrast::Mark, 0x68_7bb0, 0x71_81a6),
-            Self::Text => ("--text", MinContrast::Text, 0xe8_eeff, 0x13_1b30),
-            Self::Muted => ("--muted", MinContrast::Text, 0x9f_aed2, 0x4d_5c82),
-            Self::Faint => ("--faint", MinContrast::Text, 0x82_93bf, 0x5c_6b92),
-            Self::Publish => ("--publish", MinContrast::Text, 0x5a_a9ff, 0x15_62c9),
-            Self::Ack => ("--ack", MinContrast::Text, 0x3d_dc97, 0x07_734a),
-            Self::Replicate => ("--replicate", MinContrast::Text, 0xb4_8cff, 0x74_3fd0),
-            Self::Deliver => ("--deliver", MinContrast::Text, 0xff_c857, 0x8a_5700),
-            Self::Mirror => ("--mirror", MinContrast::Text, 0xff_8fb1, 0xc2_275a),
-            Self::Control => ("--control", MinContrast::Text, 0x8f_a3c7, 0x52_6287),
-            Self::Fault => ("--fault", MinContrast::Text, 0xff_6b6b, 0xc6_2424),
-            Self::OnMark => ("--on-mark", MinContrast::OnMark, 0x06_0c18, 0xff_ffff),
-            Self::Tint(0) => ("--tint-0", MinContrast::Mark, 0x5a_a9ff, 0x15_62c9),
+            Self::Bg => Definition::new("--bg", MinContrast::Surface, 0x0a_0f1c, 0xf4_f6fb),
+            Self::Panel => Definition::new("--panel", MinContrast::Surface, 0x11_1930, 0xff_ffff),
+            Self::Panel2 => Definition::new("--panel2", MinContrast::Surface, 0x0e_1528, 0xfa_fbfe),
+            Self::Raise => Definition::new("--raise", MinContrast::Surface, 0x18_223d, 0xee_f2fb),
+            Self::Line => Definition::new("--line", MinContrast::Decoration, 0x23_3054, 0xdd_e4f2),
+            Self::Line2 => {
+                Definition::new("--line2", MinContrast::Decoration, 0x2f_3f6b, 0xc3_cee5)
+            }
+            Self::Edge => Definition::new("--edge", MinContrast::Mark, 0x68_7bb0, 0x71_81a6),
+            Self::Text => Definition::new("--text", MinContrast::Text, 0xe8_eeff, 0x13_1b30),
+            Self::Muted => Definition::new("--muted", MinContrast::Text, 0x9f_aed2, 0x4d_5c82),
+            Self::Faint => Definition::new("--faint", MinContrast::Text, 0x82_93bf, 0x5c_6b92),
+            Self::Publish => Definition::new("--publish", MinContrast::Text, 0x5a_a9ff, 0x15_62c9),
+            Self::Ack => Definition::new("--ack", MinContrast::Text, 0x3d_dc97, 0x07_734a),
+            Self::Replicate => {
+                Definition::new("--replicate", MinContrast::Text, 0xb4_8cff, 0x74_3fd0)
+            }
+            Self::Deliver => Definition::new("--deliver", MinContrast::Text, 0xff_c857, 0x8a_5700),
+            Self::Mirror => Definition::new("--mirror", MinContrast::Text, 0xff_8fb1, 0xc2_275a),
+            Self::Control => Definition::new("--control", MinContrast::Text, 0x8f_a3c7, 0x52_6287),
+            Self::Fault => Definition::new("--fault", MinContrast::Text, 0xff_6b6b, 0xc6_2424),
+            Self::OnMark => Definition::new("--on-mark", MinContrast::OnMark, 0x06_0c18, 0xff_ffff),
+            Self::Tint(0) => Definition::new("--tint-0", MinContrast::Mark, 0x5a_a9ff, 0x15_62c9),
             // No tint is green: a green message would look acknowledged.
-            Self::Tint(1) => ("--tint-1", MinContrast::Mark, 0xc9_d3f0, 0x2e_3a66),
-            Self::Tint(2) => ("--tint-2", MinContrast::Mark, 0xff_c857, 0x8a_5700),
-            Self::Tint(3) => ("--tint-3", MinContrast::Mark, 0xff_8fb1, 0xc2_275a),
-            Self::Tint(4) => ("--tint-4", MinContrast::Mark, 0xb4_8cff, 0x74_3fd0),
-            Self::Tint(_) => ("--tint-5", MinContrast::Mark, 0x4f_d6e8, 0x0b_6e80),
+            Self::Tint(1) => Definition::new("--tint-1", MinContrast::Mark, 0xc9_d3f0, 0x2e_3a66),
+            Self::Tint(2) => Definition::new("--tint-2", MinContrast::Mark, 0xff_c857, 0x8a_5700),
+            Self::Tint(3) => Definition::new("--tint-3", MinContrast::Mark, 0xff_8fb1, 0xc2_275a),
+            Self::Tint(4) => Definition::new("--tint-4", MinContrast::Mark, 0xb4_8cff, 0x74_3fd0),
+            Self::Tint(_) => Definition::new("--tint-5", MinContrast::Mark, 0x4f_d6e8, 0x0b_6e80),
         }
     }
 
     /// Returns the name of its custom property.
     pub const fn css(self) -> &'static str {
-        self.row().0
+        self.row().css
     }
 
     /// Returns the contrast that it needs.
     pub(crate) const fn min_contrast(self) -> MinContrast {
-        self.row().1
+        self.row().min_contrast
     }
 
     /// Returns its colour in the dark theme, `0xRRGGBB`.
     pub const fn dark(self) -> u32 {
-        self.row().2
+        self.row().dark
     }
 
     /// Returns its colour in the light theme, `0xRRGGBB`.
     pub const fn light(self) -> u32 {
-        self.row().3
+        self.row().light
     }
 
     /// Returns a reference to it in CSS or SVG: `var(--publish)`.

@@ -29,7 +29,9 @@ pub(crate) fn why(names: Names<'_>, event: EventId) -> Vec<Reason> {
         }
         reasons.push(reason(names, event));
     }
-    if let (true, Some(last)) = (left_out > 0, reasons.last_mut()) {
+    if left_out > 0
+        && let Some(last) = reasons.last_mut()
+    {
         last.text.push_str(&format!(" ({} not listed)", count(left_out as u64, "earlier cause")));
     }
     reasons

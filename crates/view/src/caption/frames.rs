@@ -133,7 +133,7 @@ pub(super) fn route_op(
             }
         }
         RouteOp::Message { message, to: meant, .. } => {
-            passed_on(names, out, message, meant.as_deref(), to, (" routes ", " to "))
+            passed_on(names, out, message, meant.as_deref(), to, " routes ", " to ")
         }
         RouteOp::Info { .. } => out.text(" sends its name to ").process(names, to),
         RouteOp::Sub { subject, .. } => out
@@ -163,7 +163,8 @@ fn passed_on(
     message: &Message,
     meant: Option<&str>,
     to: ProcId,
-    (verb, over): (&str, &str),
+    verb: &str,
+    over: &str,
 ) -> CaptionBuilder {
     let say_to =
         |out: CaptionBuilder, what: &str| out.text(verb).text(what).text(over).process(names, to);
@@ -218,14 +219,9 @@ pub(super) fn gateway_op(
             .code(&api_name(&message.subject))
             .text(" over the gateway to ")
             .process(names, to),
-        GatewayOp::Message { message, to: meant, .. } => passed_on(
-            names,
-            out,
-            message,
-            meant.as_deref(),
-            to,
-            (" sends ", " over the gateway to "),
-        ),
+        GatewayOp::Message { message, to: meant, .. } => {
+            passed_on(names, out, message, meant.as_deref(), to, " sends ", " over the gateway to ")
+        }
         GatewayOp::Relayed(relayed) => {
             let meant = relayed.to.unwrap_or(to);
             let out = route_op(names, out, &relayed.op, meant).text(", over the gateway");
@@ -264,7 +260,8 @@ pub(super) fn leaf_op(
             message,
             meant.as_deref(),
             to,
-            (" sends ", " over the leaf link to "),
+            " sends ",
+            " over the leaf link to ",
         ),
         LeafOp::Info(_) => out.text(" sends its name over the leaf link to ").process(names, to),
         LeafOp::Connect(_) => out.text(" connects to ").process(names, to).text(" as its leaf"),

@@ -313,7 +313,7 @@ enum MessageText {
 fn arrived(step: HopEvents<'_>) -> Option<MessageText> {
     step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        let (_, _, frame) = step.names.sent(*sent)?;
+        let frame = step.names.sent(*sent)?.frame;
         match frame {
             Frame::Client(windtunnel_engine::nats::protocol::ClientOp::Pub(message))
             | Frame::Route(RouteOp::Message { message, .. })

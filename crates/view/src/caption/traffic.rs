@@ -1,6 +1,6 @@
 //! Sentences for frames that are sent, arrive or get lost.
 
-use crate::base::names::Names;
+use crate::base::names::{Names, SentFrame};
 use crate::base::traffic_class::Class;
 use crate::model::Caption;
 use crate::model::caption_builder::CaptionBuilder;
@@ -42,7 +42,7 @@ pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
 /// Returns the caption for an arrival by itself: "n2 gets orders.new from n1".
 pub(super) fn arrives(names: Names<'_>, event: &Event, sent: EventId) -> Caption {
     let out = CaptionBuilder::about(event.id);
-    let Some((sending, _, frame)) = names.sent(sent) else {
+    let Some(SentFrame { event: sending, frame, .. }) = names.sent(sent) else {
         return out.process(names, event.place).text(" gets something").build();
     };
     let class = Class::of(names.trace(), sending).unwrap_or(Class::Protocol);
@@ -78,7 +78,7 @@ pub(super) fn arrived(step: HopEvents<'_>, event: &Event, sent: EventId) -> Capt
 /// Returns the caption for a lost frame: "n2 never gets orders.new from n1: …".
 pub(super) fn lost(names: Names<'_>, event: &Event, sent: EventId, reason: DropReason) -> Caption {
     let out = CaptionBuilder::about(event.id).fault();
-    let Some((sending, _, frame)) = names.sent(sent) else {
+    let Some(SentFrame { event: sending, frame, .. }) = names.sent(sent) else {
         return out.text("A message is lost").build();
     };
     let out = out.process(names, event.place).text(" never gets ");

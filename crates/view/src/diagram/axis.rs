@@ -10,12 +10,21 @@ const STRETCH: Span = Span::millis(5);
 /// The cursor's rightmost place, as a part of the width.
 const CURSOR: f64 = 0.78;
 
+/// A time in which nothing is under way, drawn shorter than it is.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct IdleStretch {
+    /// The left edge.
+    pub(crate) x: f64,
+    pub(crate) w: f64,
+    /// The real length.
+    pub(crate) span: Span,
+}
+
 /// A piecewise linear map from virtual time to a place on the axis.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub(crate) struct Axis {
     knots: Vec<(Time, f64)>,
-    /// Idle stretches: left edge, width, real length.
-    pub(crate) idle_gaps: Vec<(f64, f64, Span)>,
+    pub(crate) idle_gaps: Vec<IdleStretch>,
     left: f64,
     right: f64,
 }
@@ -38,7 +47,7 @@ impl Axis {
                 let gap = at.since(before);
                 let wide = natural(gap);
                 if idle(n - 1) && gap >= STRETCH && wide > SQUEEZED {
-                    idle_gaps.push((x, SQUEEZED, gap));
+                    idle_gaps.push(IdleStretch { x, w: SQUEEZED, span: gap });
                     x += SQUEEZED;
                 } else {
                     x += wide;
@@ -53,7 +62,7 @@ impl Axis {
             let gap = cursor.since(last);
             let wide = natural(cursor.since(last)).min(SQUEEZED);
             if gap >= STRETCH && wide >= SQUEEZED {
-                idle_gaps.push((end, wide, gap));
+                idle_gaps.push(IdleStretch { x: end, w: wide, span: gap });
             }
             axis.knots.push((cursor, end + wide));
         }
@@ -64,8 +73,8 @@ impl Axis {
         }
         axis.idle_gaps = idle_gaps
             .into_iter()
-            .map(|(x, w, span)| (x + x0 - shift, w, span))
-            .filter(|(x, w, _)| *x >= axis.left && x + w <= axis.right)
+            .map(|gap| IdleStretch { x: gap.x + x0 - shift, ..gap })
+            .filter(|gap| gap.x >= axis.left && gap.x + gap.w <= axis.right)
             .collect();
         axis
     }
@@ -130,16 +139,16 @@ mod tests {
         assert_eq!(places[0], 100.0);
         assert_eq!(places[3] - places[2], SQUEEZED);
         assert_eq!(axis.idle_gaps.len(), 1);
-        assert_eq!(axis.idle_gaps[0].2, Span::secs(30));
+        assert_eq!(axis.idle_gaps[0].span, Span::secs(30));
     }
 
     #[test]
     fn the_time_since_the_last_thing_is_a_stretch_of_its_own() {
         let times = [ms(0), ms(1), ms(251), ms(252)];
         let axis = Axis::new(&times, |n| n == 1, ms(6_252), 100.0, 600.0);
-        let spans: Vec<Span> = axis.idle_gaps.iter().map(|(.., span)| *span).collect();
+        let spans: Vec<Span> = axis.idle_gaps.iter().map(|gap| gap.span).collect();
         assert_eq!(spans, [Span::millis(250), Span::secs(6)]);
-        assert!(axis.idle_gaps.iter().all(|(_, w, _)| *w == SQUEEZED));
+        assert!(axis.idle_gaps.iter().all(|gap| gap.w == SQUEEZED));
     }
 
     #[test]

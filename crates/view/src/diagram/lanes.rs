@@ -1,6 +1,7 @@
 //! The lanes of the space-time diagram: one for each process, or one for a whole cluster if it is folded.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::{ClientSpec, Role, World};
@@ -36,9 +37,21 @@ pub(crate) struct Lanes {
     index: BTreeMap<ProcId, usize>,
 }
 
-/// A process's place: its cluster; 0 if it stands above the servers, 1 if it is one, 2 if it stands below;
-/// and the process itself.
-type LaneOrder = (usize, u8, ProcId);
+/// The lanes of a cluster, from top to bottom.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Tier {
+    Sender,
+    Server,
+    Receiver,
+}
+
+/// The sort key of a process's lane.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct LaneOrder {
+    cluster: usize,
+    tier: Tier,
+    process: ProcId,
+}
 
 impl Lanes {
     /// Returns the left end of the lanes, right of their names.
@@ -61,10 +74,10 @@ impl Lanes {
         let mut rows: Vec<(usize, Vec<LaneOrder>)> = Vec::new();
         for place in order {
             match rows.last_mut() {
-                Some((cluster, row)) if *cluster == place.0 && is_folded(place.0) => {
+                Some((cluster, row)) if *cluster == place.cluster && is_folded(place.cluster) => {
                     row.push(place);
                 }
-                _ => rows.push((place.0, vec![place])),
+                _ => rows.push((place.cluster, vec![place])),
             }
         }
         let step = (room / rows.len().max(1) as f64).min(APART);
@@ -73,7 +86,7 @@ impl Lanes {
             let y = HEAD + 12.0 + n as f64 * step;
             let folded = is_folded(cluster);
             if clusters > 1 && cluster < clusters {
-                lanes.head(names, cluster, folded, (y, step), row.len());
+                lanes.head(names, cluster, folded, y, step, row.len());
             }
             lanes.lane(names, folded.then_some(cluster), &row, lanes_x, y);
         }
@@ -87,7 +100,8 @@ impl Lanes {
         names: Names<'_>,
         cluster: usize,
         folded: bool,
-        (y, step): (f64, f64),
+        y: f64,
+        step: f64,
         holds: usize,
     ) {
         match self.heads.last_mut().filter(|head| head.cluster == cluster) {
@@ -121,8 +135,8 @@ impl Lanes {
         lanes_x: f64,
         y: f64,
     ) {
-        let Some((cluster, rank, process)) = row.first().copied() else { return };
-        for (.., process) in row {
+        let Some(LaneOrder { cluster, tier, process }) = row.first().copied() else { return };
+        for LaneOrder { process, .. } in row {
             self.index.insert(*process, self.lanes.len());
         }
         let clusters = names.world().topology().clusters.len();
@@ -133,7 +147,7 @@ impl Lanes {
                 (Entity::Cluster(cluster), LaneKind::Cluster, name, TextStyle::Mono, Token::Text)
             }
             None => {
-                let kind = if rank == 1 { LaneKind::Server } else { LaneKind::App };
+                let kind = if tier == Tier::Server { LaneKind::Server } else { LaneKind::App };
                 let name = names.name(process);
                 (names.entity(process), kind, name, TextStyle::SmallMono, Token::Muted)
             }
@@ -186,27 +200,25 @@ fn order(names: Names<'_>) -> Vec<LaneOrder> {
     for n in 0..world.sim().slots().len() {
         let process = ProcId(u32::try_from(n).unwrap_or(u32::MAX));
         let cluster = world.cluster_of(process).unwrap_or(usize::MAX);
-        let rank = match () {
-            () if names.is_server(process) => 1,
-            () => match names.spec(process).map(ClientSpec::acts_as) {
-                Some(Role::Subscriber | Role::Worker) => 2,
-                _ => 0,
-            },
+        let tier = match names.spec(process).map(ClientSpec::acts_as) {
+            _ if names.is_server(process) => Tier::Server,
+            Some(Role::Subscriber | Role::Worker) => Tier::Receiver,
+            _ => Tier::Sender,
         };
-        order.push((cluster, rank, process));
+        order.push(LaneOrder { cluster, tier, process });
     }
     order.sort();
     order
 }
 
 /// Returns the times within the window in which processes were down.
-fn downs(step_index: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<(f64, f64)>> {
-    let mut downs: BTreeMap<ProcId, Vec<(f64, f64)>> = BTreeMap::new();
+fn downs(step_index: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<Range<f64>>> {
+    let mut downs: BTreeMap<ProcId, Vec<Range<f64>>> = BTreeMap::new();
     let (from, to) = axis.window();
     let mut since: BTreeMap<ProcId, Time> = BTreeMap::new();
     let mut close = |process, start: Time, end: Time| {
         if end >= from && start <= to {
-            downs.entry(process).or_default().push((axis.x(start.max(from)), axis.x(end.min(to))));
+            downs.entry(process).or_default().push(axis.x(start.max(from))..axis.x(end.min(to)));
         }
     };
     for life in step_index.lifecycle() {

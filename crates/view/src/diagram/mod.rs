@@ -148,6 +148,14 @@ fn axis(input: DiagramInput<'_>, items: &[VisibleEvent], x0: f64, width: f64) ->
     Axis::new(&times, idle, input.world.now(), x0, width)
 }
 
+/// The arrival or loss of a frame.
+#[derive(Clone, Copy)]
+struct ArrowEnd {
+    at: Time,
+    state: ArrowState,
+    event: EventId,
+}
+
 /// Shared state for drawing arrows and marks.
 struct Drawing<'a> {
     input: DiagramInput<'a>,
@@ -167,18 +175,15 @@ impl Drawing<'_> {
     fn arrows(&mut self, items: &[VisibleEvent]) -> (Vec<Arrow>, usize) {
         let trace = self.input.head.sim().trace();
         // The outcome of each frame, as far as the branch goes.
-        let mut ends: BTreeMap<EventId, (Time, ArrowState, EventId)> = BTreeMap::new();
+        let mut ends: BTreeMap<EventId, ArrowEnd> = BTreeMap::new();
         for item in items {
             let Some(event) = trace.get(item.event) else { continue };
-            match &event.kind {
-                EventKind::Arrived { sent, .. } => {
-                    ends.insert(*sent, (event.at, ArrowState::Arrived, event.id));
-                }
-                EventKind::Dropped { sent, .. } => {
-                    ends.insert(*sent, (event.at, ArrowState::Dropped, event.id));
-                }
-                _ => {}
-            }
+            let (sent, state) = match &event.kind {
+                EventKind::Arrived { sent, .. } => (sent, ArrowState::Arrived),
+                EventKind::Dropped { sent, .. } => (sent, ArrowState::Dropped),
+                _ => continue,
+            };
+            ends.insert(*sent, ArrowEnd { at: event.at, state, event: event.id });
         }
         let mut sent: BTreeSet<EventId> = ends.keys().copied().collect();
         let leaves = |item: &&VisibleEvent| matches!(item.appearance, Appearance::Leaves(_));
@@ -200,7 +205,7 @@ impl Drawing<'_> {
         (arrows, left_out)
     }
 
-    fn arrow(&self, event: &Event, end: Option<(Time, ArrowState, EventId)>) -> Option<Arrow> {
+    fn arrow(&self, event: &Event, end: Option<ArrowEnd>) -> Option<Arrow> {
         let EventKind::Sent { to, arrives, .. } = &event.kind else { return None };
         let (from_lane, y0) = self.lanes.of(event.place)?;
         let (to_lane, y1) = self.lanes.of(*to)?;
@@ -208,9 +213,9 @@ impl Drawing<'_> {
         let now = self.input.world.now();
         let future = event.id.0 >= here;
         // A frame that arrives after the current moment is still under way.
-        let end = end.filter(|(.., id)| future || id.0 < here);
+        let end = end.filter(|end| future || end.event.0 < here);
         let (until, state) = match end {
-            Some((at, state, _)) => (at, state),
+            Some(end) => (end.at, end.state),
             None if *arrives == Time::MAX => (event.at, ArrowState::Held),
             None => (*arrives, ArrowState::InFlight),
         };
@@ -308,7 +313,7 @@ impl Drawing<'_> {
         let mut left_out = 0;
         let mut copies = BTreeSet::new();
         for item in items.iter().rev() {
-            let Appearance::Mark(kind, _) = item.appearance else { continue };
+            let Appearance::Mark { kind, .. } = item.appearance else { continue };
             let Some(event) = names.event(item.event) else { continue };
             let Some((lane, y)) = self.lanes.of(event.place) else { continue };
             let x = self.axis.x(item.at);
@@ -353,7 +358,7 @@ impl Drawing<'_> {
 
     fn idle_gaps(&mut self) -> Vec<IdleGap> {
         let mut idle_gaps = Vec::new();
-        for (x, w, span) in &self.axis.idle_gaps {
+        for axis::IdleStretch { x, w, span } in &self.axis.idle_gaps {
             let label = Label {
                 text: span.to_string(),
                 at: Point::new(x + w / 2.0, self.input.hints.diagram_height - 4.0),

@@ -53,7 +53,7 @@ pub enum Appearance {
     Lost(Class),
     /// Something happens at a process. The flag is true if it is a step by itself, and not part of an
     /// arrival.
-    Mark(MarkKind, bool),
+    Mark { kind: MarkKind, is_step: bool },
 }
 
 impl Appearance {
@@ -64,7 +64,9 @@ impl Appearance {
             EventKind::Sent { .. } => Class::of(trace, event).map(Self::Leaves),
             EventKind::Arrived { sent, .. } => class(*sent).map(Self::Arrives),
             EventKind::Dropped { sent, .. } => class(*sent).map(Self::Lost),
-            _ => kinds::of(event).mark.map(|(kind, step)| Self::Mark(kind, step)),
+            _ => kinds::of(event)
+                .mark
+                .map(|mark| Self::Mark { kind: mark.kind, is_step: mark.is_step }),
         }
     }
 
@@ -72,10 +74,10 @@ impl Appearance {
     pub fn is_shown(self, filter: &Filter) -> bool {
         match self {
             Self::Leaves(class) | Self::Arrives(class) | Self::Lost(class) => filter.shows(class),
-            Self::Mark(MarkKind::Election | MarkKind::Committed, _) => {
+            Self::Mark { kind: MarkKind::Election | MarkKind::Committed, .. } => {
                 filter.shows(Class::Replicate)
             }
-            Self::Mark(..) => true,
+            Self::Mark { .. } => true,
         }
     }
 
@@ -83,7 +85,7 @@ impl Appearance {
     pub(crate) fn is_step(self, filter: &Filter) -> bool {
         match self {
             Self::Leaves(_) => false,
-            Self::Mark(_, step) => step && self.is_shown(filter),
+            Self::Mark { is_step, .. } => is_step && self.is_shown(filter),
             Self::Arrives(_) | Self::Lost(_) => self.is_shown(filter),
         }
     }
@@ -92,7 +94,7 @@ impl Appearance {
     pub fn class(self) -> Option<Class> {
         match self {
             Self::Leaves(class) | Self::Arrives(class) | Self::Lost(class) => Some(class),
-            Self::Mark(..) => None,
+            Self::Mark { .. } => None,
         }
     }
 }

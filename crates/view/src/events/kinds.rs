@@ -19,18 +19,26 @@ pub(crate) struct KindInfo {
     pub name: &'static str,
     /// Its weight, from 0 to 100: the event with the highest weight describes the step it is in.
     pub weight: u8,
-    /// Its mark in the diagram, and whether it is a step of its own.
-    pub mark: Option<(MarkKind, bool)>,
+    /// Its mark in the diagram.
+    pub mark: Option<EventMark>,
+}
+
+/// How the diagram marks a kind of event.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct EventMark {
+    pub(crate) kind: MarkKind,
+    /// True if the event is a step of its own.
+    pub(crate) is_step: bool,
 }
 
 /// A mark of an event that is a step of its own.
-const fn step(kind: MarkKind) -> Option<(MarkKind, bool)> {
-    Some((kind, true))
+const fn step(kind: MarkKind) -> Option<EventMark> {
+    Some(EventMark { kind, is_step: true })
 }
 
 /// A mark of an event that belongs to another step.
-const fn part(kind: MarkKind) -> Option<(MarkKind, bool)> {
-    Some((kind, false))
+const fn part(kind: MarkKind) -> Option<EventMark> {
+    Some(EventMark { kind, is_step: false })
 }
 
 /// A row of the table: name, weight, mark.

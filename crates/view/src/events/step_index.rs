@@ -35,10 +35,15 @@ impl Hop {
 
     /// Returns the latest step of a world, which began with this event and shows nothing.
     pub fn hidden(world: &World, first: EventId) -> Self {
-        let position = world.position();
-        let at = world.now();
-        let end = EventId(world.sim().trace().len());
-        Self { position, at, first, end, class: None, input: false, fault: false }
+        Self {
+            position: world.position(),
+            at: world.now(),
+            first,
+            end: EventId(world.sim().trace().len()),
+            class: None,
+            input: false,
+            fault: false,
+        }
     }
 }
 
@@ -227,7 +232,7 @@ impl StepIndex {
             };
             self.items.push(VisibleEvent { event: event.id, at: event.at, appearance });
             class = class.into_iter().chain(appearance.class()).min();
-            if let Appearance::Mark(kind, _) = appearance {
+            if let Appearance::Mark { kind, .. } = appearance {
                 use crate::model::MarkKind;
                 input |= kind == MarkKind::Input;
                 fault |= matches!(kind, MarkKind::Fault | MarkKind::Healed);

@@ -4,7 +4,7 @@ use crate::base::entity::Entity;
 use crate::base::format::{age, brief, escaped, grouped, size, time_left};
 use crate::base::names::Names;
 use crate::base::palette::Token;
-use crate::model::{CellKind, EntryCell, Row, Section, Stat, StoredEntry};
+use crate::model::{CellKind, EntryCell, Row, Section, Stat, StoredEntry, TimeLeft};
 use crate::query::bucket as told;
 use crate::query::bucket::Loss;
 use crate::query::stream_content::{self, Stream};
@@ -83,7 +83,7 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) 
             let (at, span) = last.expires(stream.config())?;
             let over = at.since(now);
             let share = (over.0 as f64 / span.0.max(1) as f64).clamp(0.0, 1.0);
-            Some((share, format!("{} of {} left", time_left(over), brief(span))))
+            Some(TimeLeft { share, words: format!("{} of {} left", time_left(over), brief(span)) })
         }),
         age: last.map(|last| age(now.since(last.message.at))),
         ..StoredEntry::default()

@@ -2,7 +2,7 @@
 
 use crate::base::entity::Entity;
 use crate::base::format::{age, escaped, seconds, size};
-use crate::base::names::Names;
+use crate::base::names::{Names, SentFrame};
 use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
 use crate::caption;
@@ -28,14 +28,14 @@ pub(super) fn inspect(names: Names<'_>, id: EventId) -> Option<Inspection> {
         _ => None,
     };
     let sending = sent.and_then(|sent| names.sent(sent));
-    let class = sending.and_then(|(event, ..)| Class::of(names.trace(), event));
+    let class = sending.and_then(|sent| Class::of(names.trace(), sent.event));
     let tone = class.map_or(Token::Muted, Class::token);
     let mut tabs = Vec::new();
     let mut about = about(names, event);
-    about.extend(sending.and_then(|(.., frame)| link(frame)).map(|link| fact("link", link)));
+    about.extend(sending.and_then(|sent| link(sent.frame)).map(|link| fact("link", link)));
     let mut sections = vec![facts("", about)];
     let mut stats = vec![stat("event", id.0)];
-    if let Some((sending, _, frame)) = sending {
+    if let Some(SentFrame { event: sending, frame, .. }) = sending {
         let text = sent_text(names, sending, frame);
         stats.push(stat("bytes", text.bytes));
         sections.extend(frame.message().map(headers));
@@ -66,7 +66,7 @@ fn title(names: Names<'_>, event: &Event, class: Option<Class>) -> String {
         EventKind::Arrived { sent, .. } | EventKind::Dropped { sent, .. } => *sent,
         _ => event.id,
     };
-    let frame = names.sent(sent).map(|(_, _, frame)| frame);
+    let frame = names.sent(sent).map(|sent| sent.frame);
     // Messages to an inbox are named by their class: the inbox's name means nothing to a reader.
     if let (Some(frame), Some(class @ (Class::Ack | Class::Rejection | Class::ControlReply))) =
         (frame, class)
@@ -101,7 +101,7 @@ fn about(names: Names<'_>, event: &Event) -> Vec<Fact> {
             at => fact("takes", at.since(event.at)),
         });
     }
-    if let Some((sending, to, frame)) = match &event.kind {
+    if let Some(SentFrame { event: sending, to, frame }) = match &event.kind {
         EventKind::Arrived { sent, .. } | EventKind::Dropped { sent, .. } => names.sent(*sent),
         EventKind::Sent { .. } => names.sent(event.id),
         _ => None,

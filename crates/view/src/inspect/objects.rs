@@ -4,7 +4,7 @@ use crate::base::entity::Entity;
 use crate::base::format::{age, count, size};
 use crate::base::names::Names;
 use crate::base::palette::Token;
-use crate::model::{CellKind, EntryCell, Fact, Section, Stat, StoredEntry};
+use crate::model::{CellKind, EntryCell, Fact, ReplicaCells, Section, Stat, StoredEntry};
 use crate::query::bucket as told;
 use crate::query::stream_content::{self, Stream};
 use windtunnel_engine::world::bucket::{Object, ObjectStore, Upload};
@@ -141,11 +141,7 @@ fn chunk_cells(
 }
 
 /// Returns for each server which of the messages it has; nothing for a stream with a single replica.
-fn copies(
-    names: Names<'_>,
-    view: &StreamView<'_>,
-    cells: &[EntryCell],
-) -> Vec<(String, Vec<bool>)> {
+fn copies(names: Names<'_>, view: &StreamView<'_>, cells: &[EntryCell]) -> Vec<ReplicaCells> {
     if view.replicas.len() < 2 {
         return Vec::new();
     }
@@ -153,8 +149,9 @@ fn copies(
         Entity::Message { seq, .. } => stream_content::get(replica.stream, *seq).is_some(),
         _ => false,
     };
-    let row = |replica: &Replica<'_>| {
-        (names.name(replica.server), cells.iter().map(|cell| has(replica, cell)).collect())
+    let row = |replica: &Replica<'_>| ReplicaCells {
+        server: names.name(replica.server),
+        has: cells.iter().map(|cell| has(replica, cell)).collect(),
     };
     view.replicas.iter().map(row).collect()
 }

@@ -21,8 +21,7 @@ pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> 
     let out: Vec<&Flow<'_>> = all.iter().filter(out).collect();
     let mut sections = Vec::new();
     if !into.is_empty() {
-        let title =
-            if into.iter().all(|flow| flow.word() == "mirror") { "Mirror of" } else { "Sources" };
+        let title = if into.iter().all(|flow| flow.is_mirror()) { "Mirror of" } else { "Sources" };
         // One table with all columns would be wider than the panel.
         let columns = vec!["Origin", "Status", "Really behind", "Last heard"];
         let rows = into.iter().map(|flow| origin(flow)).collect();

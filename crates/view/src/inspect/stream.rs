@@ -11,7 +11,7 @@ use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::{Badge, Inspection, Row, Section, ShownAs, Tab};
 use crate::query::stream_content::{self, is_tombstone};
-use crate::stage::{stream_kind, stream_tone};
+use crate::stage::{kind_words, stream_tone};
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{Replica, StreamView};
@@ -85,9 +85,8 @@ pub(super) fn inspect(
 
 fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
     let config = best.stream.config();
-    let kind = stream_kind(config);
-    let mut badges: Vec<Badge> = kind
-        .split(" · ")
+    let mut badges: Vec<Badge> = kind_words(config)
+        .into_iter()
         .take(2)
         .enumerate()
         .map(|(n, word)| badge(word, if n == 0 { stream_tone(config) } else { Token::Muted }))

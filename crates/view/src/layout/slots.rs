@@ -117,7 +117,8 @@ impl Slots {
     /// new one gets a free row or, if there is none, that of a name that no longer exists.
     pub fn rows(
         &mut self,
-        (cluster, stream): (usize, usize),
+        cluster: usize,
+        stream: usize,
         room: usize,
         names: &[&str],
         events: u64,

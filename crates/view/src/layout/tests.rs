@@ -160,7 +160,7 @@ fn a_card_grows_downwards() {
         places.stream(0, &Arc::from("KV_config"));
         let before = Layout::new(&places, hints(size));
         let keys: Vec<String> = (0..keys).map(|n| format!("key{n}")).collect();
-        places.rows((0, 0), usize::MAX, &keys.iter().map(String::as_str).collect::<Vec<_>>(), 0);
+        places.rows(0, 0, usize::MAX, &keys.iter().map(String::as_str).collect::<Vec<_>>(), 0);
         let after = Layout::new(&places, hints(size));
         assert_eq!(before.window, after.window, "{size:?}");
         let [before, after] = [before, after].map(|layout| layout.clusters[0].tapes[0]);
@@ -206,7 +206,8 @@ fn the_stage_of_a_small_frame_shows_a_cluster_whole_and_two_beside_each_other() 
 #[test]
 fn a_place_is_kept() {
     let mut places = Slots::new([3]);
-    let (a, b): (Arc<str>, Arc<str>) = ("Z".into(), "A".into());
+    let a: Arc<str> = "Z".into();
+    let b: Arc<str> = "A".into();
     assert_eq!(places.stream(0, &a), Some(0));
     assert_eq!(places.stream(0, &b), Some(1));
     assert_eq!(places.stream(0, &a), Some(0));

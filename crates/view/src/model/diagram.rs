@@ -1,6 +1,8 @@
 //! The space-time diagram as it is drawn: a lane for each process, time to the right, an arrow for
 //! each frame.
 
+use std::ops::Range;
+
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
@@ -82,7 +84,7 @@ pub struct Lane {
     /// Its name, at the left.
     pub name: Label,
     /// Stretches in which the process was down, left and right edge.
-    pub down: Vec<(f64, f64)>,
+    pub down: Vec<Range<f64>>,
     /// True if it is related to the thing that is selected or under the pointer.
     pub highlighted: bool,
 }

@@ -71,7 +71,9 @@ impl FlowLine {
     pub(crate) fn tip(&self) -> String {
         let [.., before, last] = self.points[..] else { return String::new() };
         let mut d = triangle(before, last, self.tip_length());
-        if let ([first, next, ..], true) = (&self.points[..], self.both) {
+        if self.both
+            && let [first, next, ..] = &self.points[..]
+        {
             d.push_str(&triangle(*next, *first, self.tip_length()));
         }
         d

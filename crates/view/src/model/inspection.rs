@@ -236,13 +236,31 @@ pub struct StoredEntry {
     /// The number of its messages that are left out.
     pub left_out: usize,
     /// For each server, which of those messages it has; empty for a single replica.
-    pub copies: Vec<(String, Vec<bool>)>,
+    pub copies: Vec<ReplicaCells>,
     /// Further facts about it.
     pub facts: Vec<Fact>,
-    /// The part of its lifetime that is left, 0 to 1, and the time in words, if it expires.
-    pub left: Option<(f64, String)>,
+    /// The rest of its lifetime, if it expires.
+    pub left: Option<TimeLeft>,
     /// True if it is new or changed since one hop before.
     pub changed: bool,
+}
+
+/// The messages of a [`StoredEntry`] that one replica has.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ReplicaCells {
+    /// The name of the replica's server.
+    pub server: String,
+    /// One flag for each of [`StoredEntry::cells`].
+    pub has: Vec<bool>,
+}
+
+/// The time until a key expires.
+#[derive(Debug, Clone, PartialEq)]
+pub struct TimeLeft {
+    /// As a part of its lifetime, 0 to 1.
+    pub share: f64,
+    /// In words: "8 s of 10 s left".
+    pub words: String,
 }
 
 /// A message of a key or an object.

@@ -44,13 +44,14 @@ pub use fold::{FoldButton, Health, StreamLine};
 pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
 pub use inspection::{
     Action, ActionKind, Badge, EntryCell, Fact, Inspection, KnobPanel, KnobRow, LogMark, LogRow,
-    Reason, Row, Section, ShownAs, Stat, StoredEntry, StripCell, StripState, Tab,
+    Reason, ReplicaCells, Row, Section, ShownAs, Stat, StoredEntry, StripCell, StripState, Tab,
+    TimeLeft,
 };
 pub use legend::{Legend, Sign};
 pub use link::{LinkKind, LinkLine, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
 pub use motion::{Motion, Packet, Pulse};
-pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent};
+pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, TimelineLabel};
 pub use program::{ProgramState, ProgramView, Programs};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
 pub use tape::{Cell, CellKind, Tape};

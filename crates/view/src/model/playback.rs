@@ -81,8 +81,8 @@ pub struct TimelineEvent {
     pub place: f64,
     /// Its position in the sequence of events.
     pub position: u64,
-    /// One to three words, and the place of their middle; none if there is no room for them.
-    pub label: Option<(String, f64)>,
+    /// None if there is no room for it.
+    pub label: Option<TimelineLabel>,
     /// Its caption; none if it is still to come.
     pub caption: Option<String>,
     /// True if something went wrong in it.
@@ -91,6 +91,15 @@ pub struct TimelineEvent {
     pub past: bool,
     /// True if it is the last such one.
     pub now: bool,
+}
+
+/// The text above a mark of the timeline.
+#[derive(Debug, Clone, PartialEq)]
+pub struct TimelineLabel {
+    /// One to three words.
+    pub text: String,
+    /// The place of its middle on the timeline, 0 to 1.
+    pub middle: f64,
 }
 
 /// A branch of history that the user can switch to.

@@ -158,7 +158,8 @@ pub struct ServerHex {
 impl ServerHex {
     /// Returns the box around it and the place of its crown.
     pub fn rect(&self) -> Rect {
-        let (Point { x, y }, r) = (self.centre, self.radius);
+        let Point { x, y } = self.centre;
+        let r = self.radius;
         Rect::new(x - r, y - r - 14.0, 2.0 * r, 2.0 * r + 14.0)
     }
 

@@ -82,8 +82,10 @@ pub(super) struct Lookahead {
     horizon: Time,
     /// … and at which it gives up.
     limit: Time,
-    /// The numbers of the recorded moments and of the inputs that were examined.
-    examined: (usize, usize),
+    /// The number of recorded moments that were examined.
+    examined_moments: usize,
+    /// The number of inputs that were examined.
+    examined_inputs: usize,
     /// The labels of the moments that matter.
     labels: BTreeSet<String>,
     /// True if there is something to show, if only routine.
@@ -131,7 +133,8 @@ impl Lookahead {
             is_call,
             horizon: from.at + horizon,
             limit: from.at + limit,
-            examined: (0, 0),
+            examined_moments: 0,
+            examined_inputs: 0,
             labels: BTreeSet::new(),
             has_routine: shows_raft,
             calm: None,
@@ -276,8 +279,8 @@ impl Lookahead {
         let moments = playback.recorded();
         let inputs = playback.timeline().inputs();
         let mut goes_on =
-            inputs.iter().skip(self.examined.1).any(|logged| !logged.input.is_reply());
-        for moment in moments.iter().skip(self.examined.0) {
+            inputs.iter().skip(self.examined_inputs).any(|logged| !logged.input.is_reply());
+        for moment in moments.iter().skip(self.examined_moments) {
             if self.until == Until::Next && !self.has_routine && moment.weight() >= SLIGHT {
                 self.has_routine = true;
                 self.horizon = moment.cursor.at + ONE_MESSAGE;
@@ -288,7 +291,8 @@ impl Lookahead {
                 goes_on |= self.labels.insert(moment.label().to_owned());
             }
         }
-        self.examined = (moments.len(), inputs.len());
+        self.examined_moments = moments.len();
+        self.examined_inputs = inputs.len();
         if goes_on {
             (self.calm, self.settled) = (None, None);
         }

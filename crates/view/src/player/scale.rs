@@ -3,7 +3,7 @@
 
 use std::cmp::Reverse;
 
-use crate::model::TimelineEvent;
+use crate::model::{TimelineEvent, TimelineLabel};
 
 use super::moments::Moment;
 use super::timeline::Timeline;
@@ -59,7 +59,8 @@ impl<'a> Scale<'a> {
             return if self.end > self.start { 1.0 } else { 0.0 };
         }
         let n = self.moments.partition_point(|moment| moment.cursor.position <= position);
-        let ((before, left), (after, right)) = (self.stop(n), self.stop(n + 1));
+        let (before, left) = self.stop(n);
+        let (after, right) = self.stop(n + 1);
         let part =
             position.saturating_sub(before) as f64 / after.saturating_sub(before).max(1) as f64;
         left + (right - left) * part
@@ -68,7 +69,8 @@ impl<'a> Scale<'a> {
     /// Returns the position at a place; near a moment, that moment's.
     pub(super) fn position(self, place: f64) -> u64 {
         let n = (0..=self.moments.len()).rfind(|n| self.stop(*n).1 <= place).unwrap_or(0);
-        let ((before, left), (after, right)) = (self.stop(n), self.stop(n + 1));
+        let (before, left) = self.stop(n);
+        let (after, right) = self.stop(n + 1);
         match (place - left, right - place) {
             (behind, ahead) if behind <= SNAP && behind < ahead => before,
             (_, ahead) if ahead <= SNAP => after,
@@ -98,7 +100,8 @@ impl<'a> Scale<'a> {
         let mut taken: Vec<(f64, f64)> = Vec::new();
         let mut events = Vec::new();
         for index in marked {
-            let (moment, (position, place)) = (&self.moments[index], self.stop(index + 1));
+            let moment = &self.moments[index];
+            let (position, place) = self.stop(index + 1);
             let story = moment.story.as_ref().filter(|_| position <= seen);
             let half =
                 (moment.label().chars().count() as f64 * LETTER + GAP) / 2.0 / width.max(1.0);
@@ -112,7 +115,7 @@ impl<'a> Scale<'a> {
             events.push(TimelineEvent {
                 place,
                 position,
-                label: fits.then(|| (moment.label().to_owned(), middle)),
+                label: fits.then(|| TimelineLabel { text: moment.label().to_owned(), middle }),
                 caption: story.map(|story| story.caption.text()),
                 fault: story.is_some() && moment.is_fault(),
                 past: index < passed,
@@ -160,7 +163,7 @@ mod tests {
             assert!(events.len() <= MOST_MARKS + LATEST);
             assert!(events.iter().any(|event| event.now && event.label.is_some()));
             let labels: Vec<f64> =
-                events.iter().filter_map(|event| Some(event.label.as_ref()?.1)).collect();
+                events.iter().filter_map(|event| Some(event.label.as_ref()?.middle)).collect();
             assert!(labels.len() >= least, "{labels:?}");
             assert!(labels.windows(2).all(|pair| (pair[1] - pair[0]) * width >= 10.0 * LETTER));
         }

@@ -246,7 +246,8 @@ impl Found<'_> {
     }
 
     fn replicas(&mut self, stream: &StreamView<'_>) {
-        let (Some(best), name) = (stream.best(), called(stream.name)) else { return };
+        let Some(best) = stream.best() else { return };
+        let name = called(stream.name);
         let up = || stream.replicas.iter().filter(|replica| replica.state == ProcState::Up);
         let running = up().count();
         let all = stream.replicas.len();

@@ -22,11 +22,31 @@ pub struct FilePanel {
     /// True if the store is sealed.
     pub sealed: bool,
     /// The application that uploads and downloads here; none if there is none.
-    pub client: Option<(ProcId, String)>,
+    pub client: Option<FileClient>,
     /// The uploads and downloads under way.
     pub transfers: Vec<Transfer>,
-    /// The objects that can be downloaded, with their size in bytes and in words.
-    pub objects: Vec<(String, u64, String)>,
+    /// The objects that can be downloaded.
+    pub objects: Vec<ListedObject>,
+}
+
+/// The application through which the page uploads and downloads.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FileClient {
+    /// Its ID in the simulation.
+    pub process: ProcId,
+    /// Its name, as inputs give it.
+    pub name: String,
+}
+
+/// An object that is neither deleted nor a link.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ListedObject {
+    /// Its name in the store.
+    pub name: String,
+    /// Its size, according to its meta message.
+    pub bytes: u64,
+    /// The same size, formatted with a unit.
+    pub size: String,
 }
 
 /// An upload to an object store, or a download.
@@ -54,7 +74,7 @@ pub fn panel(world: &World, selection: Option<&Entity>) -> Option<FilePanel> {
         let meta = store.last_of(subject)?;
         let info = ObjectInfo::read(&meta.payload, Dialect::Python).ok()?;
         let whole = !info.deleted && info.link().is_none();
-        whole.then(|| (info.name, info.size, size(info.size)))
+        whole.then(|| ListedObject { name: info.name, bytes: info.size, size: size(info.size) })
     };
     let transfers = |process: ProcId| {
         let open = world.client(process)?.ops().filter(|(_, record)| record.outcome.is_none());
@@ -66,7 +86,7 @@ pub fn panel(world: &World, selection: Option<&Entity>) -> Option<FilePanel> {
     };
     Some(FilePanel {
         sealed: view.config().is_some_and(|config| config.sealed),
-        transfers: client.as_ref().and_then(|c| transfers(c.0)).unwrap_or_default(),
+        transfers: client.as_ref().and_then(|client| transfers(client.process)).unwrap_or_default(),
         objects: store.subjects(&all).filter_map(|(subject, _)| object(subject)).collect(),
         bucket: bucket.to_owned(),
         client,
@@ -74,7 +94,7 @@ pub fn panel(world: &World, selection: Option<&Entity>) -> Option<FilePanel> {
 }
 
 /// Returns the client for uploads and downloads: the console's if it exists, else any other in that cluster.
-pub(crate) fn client_of(world: &World, cluster: usize) -> Option<(ProcId, String)> {
+pub(crate) fn client_of(world: &World, cluster: usize) -> Option<FileClient> {
     let name = &world.topology().clusters.get(cluster)?.name;
     let clients = &world.topology().clients;
     let here = |role: Option<Role>| {
@@ -87,7 +107,7 @@ pub(crate) fn client_of(world: &World, cluster: usize) -> Option<(ProcId, String
         clients.iter().find(fits)
     };
     let spec = here(Some(Role::Console)).or_else(|| here(None))?;
-    Some((world.process(&spec.name)?, spec.name.clone()))
+    Some(FileClient { process: world.process(&spec.name)?, name: spec.name.clone() })
 }
 
 /// Returns the progress of an upload or a download; none for other operations.
@@ -210,7 +230,7 @@ mod tests {
         let before = panel(&world, Some(&store)).expect("a store");
         assert_eq!(before.bucket, "assets");
         assert!(panel(&world, None).is_none());
-        let (process, client) = before.client.expect("a client");
+        let FileClient { process, name: client } = before.client.expect("a client");
         let content = Content::file("photo.png", vec![9u8; 400_000]);
         world.try_apply_input(&put(&client, "assets", content, "photo.png")).expect("a good input");
         let mut seen = Vec::new();
@@ -222,7 +242,11 @@ mod tests {
         assert!(seen.ends_with(&[(1, 4), (2, 4), (3, 4)]) || seen.contains(&(3, 4)), "{seen:?}");
         let after = panel(&world, Some(&store)).expect("a store");
         assert!(after.transfers.is_empty());
-        assert!(after.objects.contains(&("photo.png".to_owned(), 400_000, size(400_000))));
+        assert!(after.objects.contains(&ListedObject {
+            name: "photo.png".to_owned(),
+            bytes: 400_000,
+            size: size(400_000)
+        }));
         let op = world.client(process).expect("a client").next_op();
         world.try_apply_input(&get(&client, "assets", "photo.png")).expect("a good input");
         assert!(download(&world, process, op).is_none());

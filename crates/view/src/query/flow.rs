@@ -213,9 +213,13 @@ impl<'a> Flow<'a> {
         origin(self.source)
     }
 
+    pub const fn is_mirror(&self) -> bool {
+        matches!(self.kind, Kind::Mirror)
+    }
+
     /// Returns "mirror" or "source".
     pub const fn word(&self) -> &'static str {
-        if matches!(self.kind, Kind::Mirror) { "mirror" } else { "source" }
+        if self.is_mirror() { "mirror" } else { "source" }
     }
 
     /// Describes the filter and the subject transforms, if there are any: "orders.us.>", "orders.> →

@@ -14,8 +14,10 @@ pub struct TimeAxis {
     from: Time,
     to: Time,
     tick: Span,
-    /// The unit of the labels, and its symbol.
-    unit: (Span, &'static str),
+    /// The unit of the labels.
+    unit: Span,
+    /// The symbol of that unit.
+    symbol: &'static str,
 }
 
 /// Returns the least of 1, 2 or 5 times a power of ten that is not below a value; 1 for zero.
@@ -35,14 +37,16 @@ impl TimeAxis {
     /// Returns an axis that covers a time. It ends at a tick, so it seldom changes during playback.
     pub(super) fn new(from: Time, to: Time) -> Self {
         let length = to.since(from).max(Span::secs(1));
-        let unit = if length < LONG { (Span::secs(1), "s") } else { (Span::secs(60), "min") };
-        let units = round_up(length.0 as f64 / unit.0.0 as f64 / TICKS);
-        let tick = Span((units * unit.0.0 as f64).round() as u64);
+        let (unit, symbol) =
+            if length < LONG { (Span::secs(1), "s") } else { (Span::secs(60), "min") };
+        let units = round_up(length.0 as f64 / unit.0 as f64 / TICKS);
+        let tick = Span((units * unit.0 as f64).round() as u64);
         Self {
             from,
             to: Time((from + length).0.div_ceil(tick.0).saturating_mul(tick.0)),
             tick,
             unit,
+            symbol,
         }
     }
 
@@ -62,7 +66,7 @@ impl TimeAxis {
             let at = Time(number * self.tick.0);
             (
                 self.place(at),
-                format!("{} {}", rounded(at.0 as f64 / self.unit.0.0 as f64, 1), self.unit.1),
+                format!("{} {}", rounded(at.0 as f64 / self.unit.0 as f64, 1), self.symbol),
             )
         })
     }

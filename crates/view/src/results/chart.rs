@@ -7,6 +7,7 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use crate::base::format::{rounded, short};
+use crate::model::Point;
 use crate::shapes::Shape;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::results::Measure;
@@ -85,6 +86,14 @@ pub(super) struct Line {
     pub values: Vec<Option<f64>>,
 }
 
+/// The time for which a fault lasted, shaded behind the lines.
+#[derive(Debug, Clone, PartialEq)]
+struct FaultBand {
+    from: Time,
+    to: Time,
+    what: Arc<str>,
+}
+
 /// A chart with its data.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Chart {
@@ -97,8 +106,8 @@ pub struct Chart {
     start: Time,
     interval: Span,
     peak: f64,
-    /// The faults of the run on the stage: beginning, end and description.
-    faults: Vec<(Time, Time, Arc<str>)>,
+    /// The faults of the run on the stage.
+    faults: Vec<FaultBand>,
     cursor: Time,
 }
 
@@ -133,8 +142,11 @@ impl Chart {
         let faults = shown.faults.iter().filter(|fault| {
             fault.to != Some(start) || original.faults.iter().any(|one| one.text == fault.text)
         });
-        let faults = faults
-            .map(|fault| (fault.from, fault.to.unwrap_or(shown.end.at), Arc::clone(&fault.text)));
+        let faults = faults.map(|fault| FaultBand {
+            from: fault.from,
+            to: fault.to.unwrap_or(shown.end.at),
+            what: Arc::clone(&fault.text),
+        });
         let faults = faults.collect();
         let cursor = runs.cursor;
         (peak > 0.0).then_some(Self { kind, axis, lines, start, interval, peak, faults, cursor })
@@ -166,9 +178,11 @@ impl Chart {
         (0..count).map(|number| {
             let from = self.start + self.interval * number as u64;
             let value = |line: &Line| Some(rounded((*line.values.get(number)?)?, 3).to_string());
-            let begun =
-                self.faults.iter().filter(|(at, ..)| (from..from + self.interval).contains(at));
-            let faults: Vec<&str> = begun.map(|(_, _, text)| &**text).collect();
+            let begun = self
+                .faults
+                .iter()
+                .filter(|fault| (from..from + self.interval).contains(&fault.from));
+            let faults: Vec<&str> = begun.map(|fault| &*fault.what).collect();
             (
                 from,
                 self.lines.iter().map(|line| value(line).unwrap_or_default()).collect(),
@@ -204,23 +218,23 @@ impl Chart {
             .attr("viewBox", format!("0 0 {BOX} {BOX}"))
             .attr("preserveAspectRatio", "none");
         let values = [(0.0, 1.0), (top, 0.0)].into_iter().flat_map(|(value, y)| {
-            let label = text("chart-value", (0.0, y), rounded(value, 3).to_string());
+            let label = text("chart-value", Point::new(0.0, y), rounded(value, 3).to_string());
             [
-                rule("chart-grid", (0.0, y), (1.0, y)),
+                rule("chart-grid", Point::new(0.0, y), Point::new(1.0, y)),
                 label.attr("dx", "-0.5em").attr("dy", "0.35em"),
             ]
         });
         let times = self
             .axis
             .ticks()
-            .map(|(x, label)| text("chart-time", (x, 1.0), label).attr("dy", "1.35em"));
+            .map(|(x, label)| text("chart-time", Point::new(x, 1.0), label).attr("dy", "1.35em"));
         let cursor = self.axis.place(self.cursor);
         vec![
             Shape::group("chart-faults").children(self.fault_marks()),
             Shape::group("chart-axes").children(values).children(times),
             plot.children(lines),
             Shape::group("chart-fault-labels").children(self.fault_labels()),
-            rule("chart-cursor", (cursor, 0.0), (cursor, 1.0)),
+            rule("chart-cursor", Point::new(cursor, 0.0), Point::new(cursor, 1.0)),
         ]
     }
 
@@ -249,7 +263,7 @@ impl Chart {
     }
 
     fn fault_marks(&self) -> impl Iterator<Item = Shape> {
-        self.faults.iter().map(|(from, to, what)| {
+        self.faults.iter().map(|FaultBand { from, to, what }| {
             let from = self.axis.place(*from);
             let to = self.axis.place(*to);
             let band =
@@ -257,8 +271,8 @@ impl Chart {
             let parts = [Shape::new("title").text(&**what), band.attr("height", "100%")];
             Shape::group("chart-fault").children(parts).child(rule(
                 "chart-fault-start",
-                (from, 0.0),
-                (from, 1.0),
+                Point::new(from, 0.0),
+                Point::new(from, 1.0),
             ))
         })
     }
@@ -268,7 +282,7 @@ impl Chart {
         let (length, room) = FAULT_LABEL;
         let mut labels = Vec::new();
         let mut free = 0.0;
-        for (from, _, what) in &self.faults {
+        for FaultBand { from, what, .. } in &self.faults {
             let x = self.axis.place(*from);
             let lines = wrapped(what);
             let longest = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
@@ -279,7 +293,9 @@ impl Chart {
                 labels.extend(lines.into_iter().zip(LABEL_LINES.into_iter().enumerate()).map(
                     |(line, (above, class))| {
                         let dy = format!("{}em", rounded(-0.4 - 1.15 * above as f64, 2));
-                        text(class, (x, 0.0), line).attr("text-anchor", anchor).attr("dy", dy)
+                        text(class, Point::new(x, 0.0), line)
+                            .attr("text-anchor", anchor)
+                            .attr("dy", dy)
                     },
                 ));
                 free = left + width;
@@ -309,14 +325,14 @@ fn percent(place: f64) -> String {
     format!("{}%", rounded(100.0 * place, 1))
 }
 
-fn rule(class: &'static str, from: (f64, f64), to: (f64, f64)) -> Shape {
+fn rule(class: &'static str, from: Point, to: Point) -> Shape {
     let line = Shape::new("line")
         .attr("class", class)
-        .attr("x1", percent(from.0))
-        .attr("y1", percent(from.1));
-    line.attr("x2", percent(to.0)).attr("y2", percent(to.1))
+        .attr("x1", percent(from.x))
+        .attr("y1", percent(from.y));
+    line.attr("x2", percent(to.x)).attr("y2", percent(to.y))
 }
 
-fn text(class: &'static str, (x, y): (f64, f64), words: String) -> Shape {
+fn text(class: &'static str, Point { x, y }: Point, words: String) -> Shape {
     Shape::new("text").attr("class", class).attr("x", percent(x)).attr("y", percent(y)).text(words)
 }

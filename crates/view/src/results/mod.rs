@@ -154,7 +154,8 @@ impl Runs {
     pub fn headline_note(&self) -> Option<String> {
         let has_outage = self.row(Count::LongestOutage).cells.iter().any(|cell| cell.is_trouble);
         let notes = [(self.has_bucket, LOST_UPDATE), (self.has_program && has_outage, BUFFERED)];
-        let notes: Vec<&str> = notes.iter().filter(|it| it.0).map(|(_, note)| *note).collect();
+        let notes: Vec<&str> =
+            notes.iter().filter(|(applies, _)| *applies).map(|(_, note)| *note).collect();
         self.headline().filter(|_| !notes.is_empty()).map(|_| notes.join(" "))
     }
 

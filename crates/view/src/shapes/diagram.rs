@@ -1,5 +1,7 @@
 //! The sequence diagram: lanes, arrows between them, and marks on them.
 
+use std::ops::Range;
+
 use crate::base::format::px;
 use crate::model::{Arrow, ArrowState, Diagram, Lane, Mark, MarkKind, Point, Rect};
 use crate::{Entity, Token};
@@ -49,7 +51,7 @@ fn lane(picture: &Diagram, lane: &Lane) -> Shape {
     let y = lane.y;
     let a = Point::new(picture.lanes_x, y);
     let b = Point::new(picture.view.w, y);
-    let down = lane.down.iter().map(|(from, to)| {
+    let down = lane.down.iter().map(|Range { start: from, end: to }| {
         Shape::rect("diagram__down", Rect::new(*from, y - 3.0, to - from, 6.0), 0.0)
     });
     Shape::entity(&lane.entity, classes("diagram__lane", &[("hot", lane.highlighted)]))

@@ -67,7 +67,7 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
     let state = up_state(world.sim().state(process));
     placer.take(rect);
     let mut button = spec.and_then(|spec| button(spec, rect, state == UpState::Up));
-    if let (Some(button), true) = (&mut button, folded) {
+    if folded && let Some(button) = &mut button {
         button.rect = Rect::new(rect.right() - 25.0, rect.y + 1.0, 24.0, 24.0);
     }
     let work = client.filter(|_| !folded).and_then(|client| work(client, world.now(), rect));

@@ -1,5 +1,6 @@
 //! Buckets and object stores on the stage: cards with a row for each key or object.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::base::entity::Entity;
@@ -21,7 +22,7 @@ use windtunnel_engine::world::bucket::{Bucket, BucketKind, Key, ObjectStore, Sub
 use windtunnel_engine::world::results::Outcome;
 use windtunnel_engine::world::{StreamView, World};
 
-use super::StageContext;
+use super::{StageContext, StreamPlace};
 
 /// The largest width of a row if one column is enough. It ends before the inspector begins.
 const ONE_COLUMN: f64 = 560.0;
@@ -47,12 +48,34 @@ pub(super) struct CardDrawing {
 
 /// The keys of a bucket or the objects of a store, with their rows.
 pub(super) struct Contents {
-    /// The stream's cluster, and its place there.
-    pub(super) place: (usize, usize),
+    pub(super) cluster: usize,
+    /// The stream's slot in its cluster.
+    pub(super) slot: usize,
     /// True if there are more rows than its card had room for.
     pub(super) is_crowded: bool,
     drafts: Vec<Draft>,
     order: Vec<Row>,
+}
+
+/// A cell to be placed.
+struct DraftCell {
+    seq: u64,
+    kind: CellKind,
+    text: String,
+}
+
+impl DraftCell {
+    fn numbered(seq: u64, kind: CellKind) -> Self {
+        Self { seq, kind, text: seq.to_string() }
+    }
+}
+
+/// An [`Expiry`] to be placed.
+#[derive(Clone, Copy)]
+struct DraftExpiry {
+    seq: u64,
+    at: Time,
+    span: Span,
 }
 
 /// A row to be placed.
@@ -61,8 +84,8 @@ struct Draft {
     /// A unique name.
     id: String,
     name: String,
-    /// Its cells, in order: sequence, kind, and text.
-    cells: Vec<(u64, CellKind, String)>,
+    /// Its cells, in order.
+    cells: Vec<DraftCell>,
     /// True if the last cells are more important than the first when not all fit.
     newest: bool,
     /// The value, or a description.
@@ -72,7 +95,7 @@ struct Draft {
     meta: Option<u64>,
     /// The applications whose updates of it were refused.
     lost: Option<String>,
-    expires: Option<(u64, Time, Span)>,
+    expires: Option<DraftExpiry>,
 }
 
 /// Returns the places of the rows, in two columns if the card is wide. If one column is enough, rows are
@@ -95,22 +118,27 @@ fn slots(rect: Rect, wanted: usize) -> Vec<Rect> {
 pub(super) fn contents(
     names: Names<'_>,
     streams: &[StreamView<'_>],
-    placed: &[(usize, Arc<str>, usize)],
+    placed: &[StreamPlace],
     layout: &Layout,
     places: &mut Slots,
 ) -> Vec<Contents> {
-    let of = |(cluster, name, place): &(usize, Arc<str>, usize)| {
-        let rect = *layout.clusters.get(*cluster).filter(|c| !c.folded)?.tapes.get(*place)?;
+    let of = |StreamPlace { cluster, name, slot }: &StreamPlace| {
+        let rect = *layout.clusters.get(*cluster).filter(|c| !c.folded)?.tapes.get(*slot)?;
         let owner = streams.iter().find(|s| s.cluster == *cluster && s.name == name)?;
         let drafts = match BucketKind::of(owner.config()?)? {
             BucketKind::Bucket(_) => bucket(names, owner, owner.best()?.stream),
             BucketKind::Store(_) => store(names, owner.best()?.stream),
         };
         let ids: Vec<&str> = drafts.iter().map(|draft| draft.id.as_str()).collect();
-        let place = (*cluster, *place);
         let room = slots(rect, usize::MAX).len();
-        let order = places.rows(place, room, &ids, names.trace().len()).to_vec();
-        Some(Contents { place, is_crowded: order.len() > room, drafts, order })
+        let order = places.rows(*cluster, *slot, room, &ids, names.trace().len()).to_vec();
+        Some(Contents {
+            cluster: *cluster,
+            slot: *slot,
+            is_crowded: order.len() > room,
+            drafts,
+            order,
+        })
     };
     placed.iter().filter_map(of).collect()
 }
@@ -150,11 +178,13 @@ pub(super) fn draw(
         };
         let gone = row.was_there(events).then_some(&gone);
         if let Some(draft) = known(row).or(gone) {
-            place(view, owner, (*slot, longest), draft, &mut drawn);
+            place(view, owner, *slot, longest, draft, &mut drawn);
         }
     }
     let visible = order.iter().take(shown).filter(|row| known(row).is_some()).count();
-    if let (true, Some(slot)) = (visible < drafts.len(), slots.get(shown)) {
+    if visible < drafts.len()
+        && let Some(slot) = slots.get(shown)
+    {
         let more = format!("+{}", count((drafts.len() - visible) as u64, &format!("more {noun}")));
         drawn.said.push_str(&format!("; {more}"));
         drawn.card.more = Some(words(&more, *slot, slot.x, Anchor::Start, Token::Muted));
@@ -178,7 +208,8 @@ fn bucket(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draf
                 _ => CellKind::Tombstone,
             };
             let text = told::word(revision).map(str::to_owned);
-            (revision.number(), kind, text.unwrap_or_else(|| revision.number().to_string()))
+            let seq = revision.number();
+            DraftCell { seq, kind, text: text.unwrap_or_else(|| seq.to_string()) }
         });
         let last = key.last();
         let lost: Vec<String> = losses
@@ -200,7 +231,7 @@ fn bucket(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draf
             lost: (!lost.is_empty()).then(|| format!("{} too late", lost.join(", "))),
             expires: last.and_then(|last| {
                 let (at, span) = last.expires(stream.config())?;
-                Some((last.number(), at, span))
+                Some(DraftExpiry { seq: last.number(), at, span })
             }),
         }
     };
@@ -216,13 +247,13 @@ fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
     let began = upload_began(names);
     let store = ObjectStore::of(stream);
     let objects = store.objects.iter().map(|object| {
-        let mut cells: Vec<(u64, CellKind, String)> = Vec::new();
-        cells.extend(object.chunks.iter().map(|seq| (*seq, CellKind::Live, seq.to_string())));
+        let mut cells: Vec<DraftCell> = Vec::new();
+        cells.extend(object.chunks.iter().map(|seq| DraftCell::numbered(*seq, CellKind::Live)));
         let (kind, word) = match object.info.deleted {
             true => (CellKind::Tombstone, "DEL"),
             false => (CellKind::Old, "meta"),
         };
-        cells.push((object.meta.seq, kind, word.to_owned()));
+        cells.push(DraftCell { seq: object.meta.seq, kind, text: word.to_owned() });
         Draft {
             id: object.name.clone(),
             name: object.name.clone(),
@@ -249,7 +280,7 @@ fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
         Draft {
             id: upload.nuid.clone(),
             name: name.to_owned(),
-            cells: upload.chunks.iter().map(|seq| (*seq, kind, seq.to_string())).collect(),
+            cells: upload.chunks.iter().map(|seq| DraftCell::numbered(*seq, kind)).collect(),
             note: format!("{} {what}", size(upload.bytes)),
             quiet: !grows,
             ..Draft::default()
@@ -305,7 +336,8 @@ fn words(text: &str, slot: Rect, x: f64, anchor: Anchor, tone: Token) -> Label {
 fn place(
     view: StageContext<'_>,
     owner: &StreamView<'_>,
-    (slot, longest): (Rect, f64),
+    slot: Rect,
+    longest: f64,
     draft: &Draft,
     drawn: &mut CardDrawing,
 ) {
@@ -315,7 +347,7 @@ fn place(
     let tone = if draft.cells.is_empty() { Token::Faint } else { Token::Text };
     row.words.push(words(&fit_name(&draft.name, style, name_w), slot, slot.x, Anchor::Start, tone));
     let mut right = slot.right();
-    if let Some((seq, at, span)) = draft.expires {
+    if let Some(DraftExpiry { seq, at, span }) = draft.expires {
         let bar = Rect::new(right - TIME - BAR, slot.centre().y - 1.5, BAR, 3.0);
         row.expiry = Some(Expiry { message: message(owner, seq), bar, at, span });
         right = bar.x - 6.0;
@@ -335,26 +367,29 @@ fn place(
         say("rev", &mut x, &mut row);
         room -= spaced("rev") + spaced("value");
     }
-    let (from, to) = fitting(&draft.cells, room, draft.newest, width);
-    let is_end_shown = !draft.newest && to < draft.cells.len();
-    let left_out = draft.cells.len() - (to - from) - usize::from(is_end_shown);
+    let shown = fitting(&draft.cells, room, draft.newest, width);
+    let is_end_shown = !draft.newest && shown.end < draft.cells.len();
+    let left_out = draft.cells.len() - shown.len() - usize::from(is_end_shown);
     let say_left_out = |x: &mut f64, row: &mut CardRow| say(&format!("+{left_out}"), x, row);
     if left_out > 0 && draft.newest {
         say_left_out(&mut x, &mut row);
     }
-    for (n, (seq, kind, text)) in draft.cells.iter().enumerate() {
+    for (n, DraftCell { seq, kind, text }) in draft.cells.iter().enumerate() {
         // If chunks are left out, the meta message at the end stays.
         let is_end = n + 1 == draft.cells.len() && !draft.newest;
         if is_end && left_out > 0 {
             say_left_out(&mut x, &mut row);
         }
-        if (from..to).contains(&n) || is_end {
+        if shown.contains(&n) || is_end {
             let rect = Rect::new(x, slot.y + 1.5, width(text), ROW - 3.0);
-            drawn.cells.push(cell(view, owner, *seq, *kind, text, rect));
+            let is_meta = draft.meta == Some(*seq);
+            drawn.cells.push(cell(view, owner, *seq, *kind, text, is_meta, rect));
             x = rect.right() + 3.0;
         }
     }
-    if let (Some(lost), true) = (&draft.lost, drawn.cells.len() > first) {
+    if drawn.cells.len() > first
+        && let Some(lost) = &draft.lost
+    {
         row.lost = Some(Point::new(x + 5.0, slot.centre().y));
         x += 12.0;
         if right - x - VALUE - spaced("value") > style.width(lost) {
@@ -378,15 +413,15 @@ fn place(
 
 /// Returns the range of cells that fit.
 fn fitting(
-    cells: &[(u64, CellKind, String)],
+    cells: &[DraftCell],
     room: f64,
     newest: bool,
     width: impl Fn(&str) -> f64,
-) -> (usize, usize) {
-    let wide = |n: usize| cells.get(n).map_or(0.0, |(_, _, text)| width(text) + 3.0);
+) -> Range<usize> {
+    let wide = |n: usize| cells.get(n).map_or(0.0, |cell| width(&cell.text) + 3.0);
     let all: f64 = (0..cells.len()).map(wide).sum();
     if all <= room {
-        return (0, cells.len());
+        return 0..cells.len();
     }
     // Room for "+12", and for the meta message of an object.
     let end = if newest { 0.0 } else { wide(cells.len().saturating_sub(1)) };
@@ -402,8 +437,8 @@ fn fitting(
     }
     match newest {
         // The newest cell matters most: it is there whatever its width.
-        true => (cells.len() - fit.max(1), cells.len()),
-        false => (0, fit),
+        true => cells.len() - fit.max(1)..cells.len(),
+        false => 0..fit,
     }
 }
 
@@ -417,13 +452,14 @@ fn cell(
     seq: u64,
     kind: CellKind,
     text: &str,
+    is_meta: bool,
     rect: Rect,
 ) -> Cell {
     let entity = message(owner, seq);
     let tone = owner.config().map_or(Token::Ack, |config| super::stream_tone(config));
     let word = match kind {
         CellKind::Tombstone => format!("{text} marker, "),
-        CellKind::Old if text == "meta" => "meta message, ".to_owned(),
+        CellKind::Old if is_meta => "meta message, ".to_owned(),
         CellKind::Old => "earlier value, ".to_owned(),
         CellKind::Orphan => "orphaned chunk, ".to_owned(),
         CellKind::Live

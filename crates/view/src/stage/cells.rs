@@ -35,7 +35,7 @@ pub(super) fn draw(
     let mut unstored = 0_u64;
     for replica in &owner.replicas {
         let held = stream_content::held_until(replica);
-        let leads = rivals.iter().any(|(server, _)| *server == replica.server);
+        let leads = rivals.iter().any(|rival| rival.server == replica.server);
         if leads && !std::ptr::eq(replica.stream, stream) {
             // Of two leaders, one has messages that the stream will never get.
             unstored = unstored.saturating_add(held.saturating_sub(last_seq(replica.stream)));

@@ -19,7 +19,8 @@ pub(super) type Pairs<'a> = BTreeMap<(usize, usize), [Vec<&'a Flow<'a>>; 2]>;
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
-    (ways, walls): (&EdgeRouter<'_>, &[Rect]),
+    ways: &EdgeRouter<'_>,
+    walls: &[Rect],
     pairs: &Pairs<'_>,
     over: &[FlowLine],
 ) -> Vec<FlowLine> {

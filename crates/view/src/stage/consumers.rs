@@ -21,6 +21,13 @@ const CLOSE: f64 = 40.0;
 /// The distance from the tip of a caret to the baseline of the text below it.
 const BELOW: f64 = 21.0;
 
+/// A consumer's mark that has yet to get its label.
+struct Caret {
+    mark: ConsumerMark,
+    /// The label in full and in short.
+    texts: [String; 2],
+}
+
 /// Draws the consumers of a stream whose cells are drawn.
 pub(super) fn draw(
     view: StageContext<'_>,
@@ -38,12 +45,12 @@ pub(super) fn draw(
     };
     let selected = consumers.iter().position(|c| view.selected.is_focus(&entity(c)));
     let counts = selected.unwrap_or(0);
-    let mut marks: Vec<(ConsumerMark, [String; 2])> = Vec::new();
+    let mut marks: Vec<Caret> = Vec::new();
     for (n, consumer) in consumers.iter().enumerate() {
         let Some(best) = consumer.best() else { continue };
         let info = world.consumer_info(stream.cluster, stream.name, consumer.name);
         let mut x = place(rect, cells, best.consumer.next_sequence());
-        while marks.iter().any(|(mark, _)| (mark.at.x - x).abs() < APART) {
+        while marks.iter().any(|caret| (caret.mark.at.x - x).abs() < APART) {
             x += APART;
         }
         let at = Point::new(x, rect.bottom() + 2.0);
@@ -71,16 +78,16 @@ pub(super) fn draw(
             Some(takes) => [format!("{short}: {takes}"), takes],
             None => [words(&name, &mark, info.as_ref()), short.to_owned()],
         };
-        marks.push((mark, texts));
+        marks.push(Caret { mark, texts });
         placer.take(Rect::new(x - 5.0, at.y, 10.0, 10.0));
     }
     // All carets take their places before the first label looks for one.
-    let mut order: Vec<&mut (ConsumerMark, [String; 2])> = marks.iter_mut().collect();
-    order.sort_by_key(|(mark, _)| mark.at.x as i64);
-    for group in order.chunk_by_mut(|(a, _), (b, _)| b.at.x - a.at.x <= CLOSE) {
+    let mut order: Vec<&mut Caret> = marks.iter_mut().collect();
+    order.sort_by_key(|caret| caret.mark.at.x as i64);
+    for group in order.chunk_by_mut(|a, b| b.mark.at.x - a.mark.at.x <= CLOSE) {
         labels(placer, rect, group);
     }
-    marks.into_iter().map(|(mark, _)| mark).collect()
+    marks.into_iter().map(|caret| caret.mark).collect()
 }
 
 /// Returns the consumers of a stream, without those that a mirror or source has replaced. After an outage it
@@ -104,24 +111,27 @@ fn in_use<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> Vec<ConsumerVi
 
 /// Labels consumers that are at the same message: each has its own label or, if these do not all fit, one
 /// label names them all from left to right.
-fn labels(placer: &mut LabelPlacer, tape: Rect, group: &mut [&mut (ConsumerMark, [String; 2])]) {
+fn labels(placer: &mut LabelPlacer, tape: Rect, group: &mut [&mut Caret]) {
     let mut trial = placer.clone();
-    for (mark, texts) in group.iter_mut().map(|caret| &mut **caret) {
-        mark.label = label(&mut trial, tape, (mark.at, mark.at), mark.led, texts);
+    for Caret { mark, texts } in group.iter_mut().map(|caret| &mut **caret) {
+        mark.label = label(&mut trial, tape, mark.at, mark.at, mark.led, texts);
     }
-    if group.iter().all(|(mark, _)| mark.label.is_some()) {
+    if group.iter().all(|caret| caret.mark.label.is_some()) {
         *placer = trial;
         return;
     }
-    let names: Vec<&str> = group.iter().map(|(_, [_, name])| name.as_str()).collect();
+    let names: Vec<&str> =
+        group.iter().map(|Caret { texts: [_, name], .. }| name.as_str()).collect();
     let all = names.join(", ");
-    let led = group.iter().all(|(mark, _)| mark.led);
-    let ends = group.first().zip(group.last()).map(|(first, last)| (first.0.at, last.0.at));
-    for (mark, _) in group.iter_mut().map(|caret| &mut **caret) {
-        mark.label = None;
+    let led = group.iter().all(|caret| caret.mark.led);
+    let first = group.first().map(|caret| caret.mark.at);
+    for caret in group.iter_mut() {
+        caret.mark.label = None;
     }
-    if let (Some(ends), Some((last, _))) = (ends, group.last_mut().map(|caret| &mut **caret)) {
-        last.label = label(placer, tape, ends, led, &[all]);
+    if let Some(first) = first
+        && let Some(last) = group.last_mut()
+    {
+        last.mark.label = label(placer, tape, first, last.mark.at, led, &[all]);
     }
 }
 
@@ -252,7 +262,8 @@ fn words(name: &str, mark: &ConsumerMark, info: Option<&ConsumerInfo>) -> String
 fn label(
     placer: &mut LabelPlacer,
     tape: Rect,
-    (first, last): (Point, Point),
+    first: Point,
+    last: Point,
     led: bool,
     texts: &[String],
 ) -> Option<Label> {

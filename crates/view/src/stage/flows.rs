@@ -17,7 +17,7 @@ use crate::query::stream_move::Move;
 use windtunnel_engine::world::StreamView;
 
 use super::stream_health::stream_health;
-use super::{StageContext, cluster_flows};
+use super::{StageContext, StreamPlace, cluster_flows};
 
 /// The distance between lines at one tape, and the distance of their ends from it.
 const APART: f64 = 5.0;
@@ -26,21 +26,32 @@ const OFF: f64 = 3.0;
 const FEW: usize = 3;
 
 /// One end of a line: a cluster, and its tape if that is drawn.
-type End = (usize, Option<usize>);
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct End {
+    cluster: usize,
+    tape: Option<usize>,
+}
+
+/// The number of lines that leave an end, or that arrive at it.
+#[derive(Default)]
+struct LineCount {
+    all: usize,
+    drawn: usize,
+}
 
 /// Draws the lines. Flows between the same two ends are one line. If a stream is in a summary and not
 /// selected, the end is its cluster: see [`cluster_flows`].
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
-    placed: &[(usize, Arc<str>, usize)],
+    placed: &[StreamPlace],
 ) -> Vec<FlowLine> {
     let end = |cluster: usize, stream: &str, near: bool| -> End {
-        let place = placed.iter().find(|(c, name, _)| *c == cluster && **name == *stream);
+        let place = placed.iter().find(|place| place.cluster == cluster && *place.name == *stream);
         let layout = view.layout.clusters.get(cluster);
         let drawn =
             layout.map_or(0, |layout| if layout.folded && !near { 0 } else { layout.tapes.len() });
-        (cluster, place.map(|(.., place)| *place).filter(|place| *place < drawn))
+        End { cluster, tape: place.map(|place| place.slot).filter(|slot| *slot < drawn) }
     };
     let mut bundles: BTreeMap<(End, End), Vec<&Flow<'_>>> = BTreeMap::new();
     let mut pairs: cluster_flows::Pairs<'_> = BTreeMap::new();
@@ -52,7 +63,7 @@ pub(super) fn draw(
         match ends {
             // A flow within a cluster whose streams are not drawn has no line.
             (a, b) if a == b => {}
-            ((a, None), (b, None)) => {
+            (End { cluster: a, tape: None }, End { cluster: b, tape: None }) => {
                 let both = pairs.entry((a.min(b), a.max(b))).or_default();
                 let way = if a < b { &mut both[0] } else { &mut both[1] };
                 way.push(flow);
@@ -62,22 +73,21 @@ pub(super) fn draw(
     }
     let walls: Vec<Rect> = view.layout.clusters.iter().map(wall).collect();
     let ways = EdgeRouter::new(view.layout.view, &walls);
-    // The number of lines at each end, and of those already drawn.
-    let mut at: BTreeMap<(End, bool), (usize, usize)> = BTreeMap::new();
+    let mut at: BTreeMap<(End, bool), LineCount> = BTreeMap::new();
     for (from, to) in bundles.keys() {
-        at.entry((*from, false)).or_default().0 += 1;
-        at.entry((*to, true)).or_default().0 += 1;
+        at.entry((*from, false)).or_default().all += 1;
+        at.entry((*to, true)).or_default().all += 1;
     }
     let mut stop = |end: End, arrives: bool| {
-        let (all, before) = at.get_mut(&(end, arrives))?;
-        let aside = (*before as f64 - (*all as f64 - 1.0) / 2.0) * APART;
-        *before += 1;
+        let LineCount { all, drawn } = at.get_mut(&(end, arrives))?;
+        let aside = (*drawn as f64 - (*all as f64 - 1.0) / 2.0) * APART;
+        *drawn += 1;
         stop_at(view, end, aside.clamp(-TAPE / 2.0, TAPE / 2.0))
     };
     let mut lines: Vec<FlowLine> = Vec::new();
     let mut pointed = Vec::new();
     for (n, ((from, to), flows)) in bundles.iter().enumerate() {
-        let to_is_drawn = to.1.is_some();
+        let to_is_drawn = to.tape.is_some();
         let (Some(from), Some(to)) = (stop(*from, false), stop(*to, true)) else { continue };
         let points = across_columns(view, from, to).unwrap_or_else(|| ways.between(from, to, n));
         let Some(mut line) = line(view, flows, points) else { continue };
@@ -97,7 +107,7 @@ pub(super) fn draw(
         line.plate.iter().for_each(|plate| placer.take(plate.rect));
     }
     // Lines between whole clusters lie under the others.
-    let mut all = cluster_flows::draw(view, placer, (&ways, &walls), &pairs, &lines);
+    let mut all = cluster_flows::draw(view, placer, &ways, &walls, &pairs, &lines);
     all.append(&mut lines);
     all
 }
@@ -120,7 +130,7 @@ fn across_columns(view: StageContext<'_>, from: Endpoint, to: Endpoint) -> Optio
     Some(vec![a, beside(a, a.y), beside(a, top), beside(b, top), beside(b, b.y), b])
 }
 
-fn stop_at(view: StageContext<'_>, (cluster, tape): End, aside: f64) -> Option<Endpoint> {
+fn stop_at(view: StageContext<'_>, End { cluster, tape }: End, aside: f64) -> Option<Endpoint> {
     let layout = view.layout.clusters.get(cluster)?;
     let panel = layout.panel;
     let (left, right, y) = match tape.and_then(|place| layout.tapes.get(place)) {
@@ -245,7 +255,8 @@ pub(super) fn plate(
             }
         }
         // If the selected line has no room on it, its plate is beside it.
-        if let (true, Some((a, b))) = (line.selected, legs.first())
+        if line.selected
+            && let Some((a, b)) = legs.first()
             && let Some(pill) = placer.plate(a.lerp(*b, 0.5), text, tone)
         {
             return Some(pill);

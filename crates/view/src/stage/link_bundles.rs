@@ -90,7 +90,8 @@ fn bundle(
     let control = Point::new(middle.x, middle.y - bend);
     let way = [rim(from, control), control, rim(to, control)];
     let (drawn, partly) = bundled(view, pairs, way)?;
-    let ([a, b], told) = (drawn.ends, drawn.state);
+    let [a, b] = drawn.ends;
+    let told = drawn.state;
     let connected = pairs.iter().filter(|[a, b]| {
         world.server(*a).is_some_and(|server| server.router().leafs().any(|leaf| leaf.peer == *b))
     });
@@ -99,7 +100,7 @@ fn bundle(
     let drawn = LinkLine { kind: LinkKind::Leaf, connected: connected > 0, ..drawn };
     let spec = link.map(|link| link.spec).or_else(|| Some(world.cluster_link(a, b)?.link));
     let usual = if first_line { None } else { spec };
-    let mut drawn = with_label(view, placer, drawn, (link, usual), partly.as_deref());
+    let mut drawn = with_label(view, placer, drawn, link, usual, partly.as_deref());
     let [one, other] = ends.map(|end| name(view, end));
     let how = partly.unwrap_or_else(|| words(told, spec));
     let links = count(pairs.len() as u64, "leaf link");

@@ -27,7 +27,7 @@ pub(super) fn draw(
     let mut joined = BTreeMap::new();
     for (n, a) in servers.iter().enumerate() {
         for b in servers.iter().skip(n + 1) {
-            let line = between_servers(view, placer, servers, (a, b), &joined);
+            let line = between_servers(view, placer, servers, a, b, &joined);
             let cluster = |hex: &ServerHex| view.names.world().cluster_of(hex.process);
             if let (Some(_), Some(a_in), Some(b_in)) = (&line, cluster(a), cluster(b)) {
                 let link = view.names.world().sim().link(a.process, b.process);
@@ -70,7 +70,8 @@ fn between_servers(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
     servers: &[ServerHex],
-    (a, b): (&ServerHex, &ServerHex),
+    a: &ServerHex,
+    b: &ServerHex,
     joined: &BTreeMap<(usize, usize), Option<LinkSpec>>,
 ) -> Option<LinkLine> {
     let world = view.names.world();
@@ -114,7 +115,7 @@ fn between_servers(
         None => world.topology().clusters.get(cluster_a).map(|cluster| cluster.route),
     };
     let line = LinkLine { connected: connected && up(a) && up(b), ..line };
-    Some(with_label(view, placer, line, (link, usual), None))
+    Some(with_label(view, placer, line, link, usual, None))
 }
 
 /// Returns whether there is a line between two servers of different clusters: for their leaf connection or,
@@ -187,7 +188,7 @@ fn access(
     let world = view.names.world();
     let cluster = world.cluster_of(server.process);
     let usual = cluster.and_then(|n| world.topology().clusters.get(n)).map(|c| c.access);
-    with_label(view, placer, line, (link, usual), None)
+    with_label(view, placer, line, link, usual, None)
 }
 
 pub(super) fn line(
@@ -236,7 +237,8 @@ pub(super) fn with_label(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
     mut line: LinkLine,
-    (link, usual): (Option<&Link>, Option<LinkSpec>),
+    link: Option<&Link>,
+    usual: Option<LinkSpec>,
     instead: Option<&str>,
 ) -> LinkLine {
     let spec = link.map(|link| link.spec).or(usual);

@@ -24,6 +24,8 @@ mod tests;
 
 use std::sync::Arc;
 
+use std::sync::Arc;
+
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::results::{Divergence, Duplicate};
 use windtunnel_engine::world::{Fault, StreamView, World};
@@ -41,7 +43,15 @@ use super::model::{
 };
 use super::query::flow::Flow;
 
-pub(super) use tapes::{kind as stream_kind, tone as stream_tone};
+pub(super) use tapes::{kind_words, tone as stream_tone};
+
+/// The slot that a stream has in its cluster.
+struct StreamPlace {
+    cluster: usize,
+    name: Arc<str>,
+    /// An index into the tapes of the cluster's layout.
+    slot: usize,
+}
 
 /// The input of the stage.
 #[derive(Debug, Clone, Copy)]
@@ -105,24 +115,18 @@ pub fn build(
     let selected = Related::new(world, selection);
     let mut pointed = Related::new(world, hover);
     pointed.add_traced(names);
-    let faults = &*world.faults();
-    let acked = &*stream_health::acked(world);
-    let selected = &selected;
-    let pointed = &pointed;
-    let streams = &streams[..];
-    let flows = &flows[..];
     let view = StageContext {
         names,
         layout: &layout,
-        selected,
-        pointed,
+        selected: &selected,
+        pointed: &pointed,
         plain,
-        streams,
-        flows,
-        faults,
+        streams: &streams,
+        flows: &flows,
+        faults: &world.faults(),
         duplicates: &world.duplicates(),
         divergences: &world.divergences(),
-        acked,
+        acked: &stream_health::acked(world),
     };
 
     let mut placer = LabelPlacer::new(layout.view);
@@ -148,11 +152,9 @@ pub fn build(
     let flows = flows::draw(view, &mut placer, &placed);
     links::label_pointed(view, &mut placer, &mut links);
     let vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
-    let view = layout.view;
-    let window = layout.window;
     let mut stage = Stage {
-        view,
-        window,
+        view: layout.view,
+        window: layout.window,
         clusters,
         links,
         flows,

@@ -7,7 +7,7 @@ use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::World;
 
 use crate::base::format::short;
-use crate::base::names::Names;
+use crate::base::names::{Names, SentFrame};
 use crate::base::pace::ease;
 use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
@@ -76,7 +76,7 @@ pub fn packets(
     let mut packets: Vec<Packet> = Vec::new();
     let mut tags = Vec::new();
     for flight in order {
-        let Some((event, to, frame)) = names.sent(flight.sent) else { continue };
+        let Some(SentFrame { event, to, frame }) = names.sent(flight.sent) else { continue };
         let from = event.place;
         let Some(line) = line(stage, from, to) else { continue };
         let held = flight.arrives == Time::MAX;
@@ -89,8 +89,8 @@ pub fn packets(
             (false, true) => 0.62,
             (false, false) => ease(progress),
         };
-        let on_way = |t: f64| on_way(stage, line, [from, to], t);
-        let (at, heading) = on_way(place);
+        let on_way = |t: f64| on_way(stage, line, from, to, t);
+        let Pose { at, heading } = on_way(place);
         let highlighted =
             is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
         let tail = if held { 0 } else { TAIL };
@@ -103,7 +103,7 @@ pub fn packets(
             trail: (1..=tail)
                 .map(|n| place - TAIL_STEP * n as f64)
                 .take_while(|t| *t > 0.0)
-                .map(|t| on_way(t).0)
+                .map(|t| on_way(t).at)
                 .collect(),
             progress,
             tag: None,
@@ -136,42 +136,56 @@ fn progress(flight: &Flight, now: Time) -> f64 {
     (now.since(flight.leaves).0 as f64 / whole).clamp(0.0, 1.0)
 }
 
+/// A link's line, and the direction in which a packet travels on it.
+#[derive(Clone, Copy)]
+struct DirectedLine<'a> {
+    line: &'a LinkLine,
+    forward: bool,
+}
+
+/// Where a packet is, and where it points.
+struct Pose {
+    at: Point,
+    /// A unit vector.
+    heading: Point,
+}
+
 /// Returns the place and direction of a packet between two processes. The line of a gateway joins panels, so
 /// a packet goes from its server to that line first, and from there to the other server last.
-fn on_way(
-    stage: &Stage,
-    line: (&LinkLine, bool),
-    [from, to]: [ProcId; 2],
-    t: f64,
-) -> (Point, Point) {
+fn on_way(stage: &Stage, line: DirectedLine<'_>, from: ProcId, to: ProcId, t: f64) -> Pose {
     let centre = |server: ProcId| {
         let hex = stage.servers.iter().find(|hex| hex.process == server);
-        hex.filter(|_| line.0.kind == LinkKind::Gateway).map(|hex| hex.centre)
+        hex.filter(|_| line.line.kind == LinkKind::Gateway).map(|hex| hex.centre)
     };
     let (Some(start), Some(end)) = (centre(from), centre(to)) else { return on_line(line, t) };
-    let straight =
-        |a: Point, b: Point, t: f64| (a.lerp(b, t), Point::new(b.x - a.x, b.y - a.y).unit());
+    let straight = |a: Point, b: Point, t: f64| Pose {
+        at: a.lerp(b, t),
+        heading: Point::new(b.x - a.x, b.y - a.y).unit(),
+    };
     if t < IN_PANEL {
-        straight(start, on_line(line, 0.0).0, t / IN_PANEL)
+        straight(start, on_line(line, 0.0).at, t / IN_PANEL)
     } else if t > 1.0 - IN_PANEL {
-        straight(on_line(line, 1.0).0, end, (t - 1.0 + IN_PANEL) / IN_PANEL)
+        straight(on_line(line, 1.0).at, end, (t - 1.0 + IN_PANEL) / IN_PANEL)
     } else {
         on_line(line, (t - IN_PANEL) / (1.0 - 2.0 * IN_PANEL))
     }
 }
 
 /// Returns the place and direction of a packet, to the right of its link.
-fn on_line((line, forward): (&LinkLine, bool), t: f64) -> (Point, Point) {
+fn on_line(DirectedLine { line, forward }: DirectedLine<'_>, t: f64) -> Pose {
     let (t, sign) = if forward { (t, 1.0) } else { (1.0 - t, -1.0) };
     let way = line.direction(t);
     let heading = Point::new(sign * way.x, sign * way.y);
     let at = line.point(t);
-    (Point::new(at.x - KEEP_RIGHT * heading.y, at.y + KEEP_RIGHT * heading.x), heading)
+    Pose { at: Point::new(at.x - KEEP_RIGHT * heading.y, at.y + KEEP_RIGHT * heading.x), heading }
 }
 
-/// Returns the line between two processes, and whether the way from the first to the second is forward on it.
-fn line(stage: &Stage, from: ProcId, to: ProcId) -> Option<(&LinkLine, bool)> {
-    stage.links.iter().find_map(|line| Some((line, line.carries(from, to)?)))
+/// Returns the line that leads from one process to another.
+fn line(stage: &Stage, from: ProcId, to: ProcId) -> Option<DirectedLine<'_>> {
+    stage
+        .links
+        .iter()
+        .find_map(|line| Some(DirectedLine { line, forward: line.carries(from, to)? }))
 }
 
 /// Returns the room for tags: not over servers, apps, their faults, names and tapes.
@@ -241,11 +255,11 @@ pub(crate) fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> O
     let tone = match appearance {
         Appearance::Arrives(class) => class.token(),
         Appearance::Lost(_) => Token::Fault,
-        Appearance::Mark(kind, _) => kind.tone(),
+        Appearance::Mark { kind, .. } => kind.tone(),
         Appearance::Leaves(_) => return None,
     };
     if let EventKind::Dropped { sent, .. } = &event.kind {
-        let (sending, to, _) = names.sent(*sent)?;
+        let SentFrame { event: sending, to, .. } = names.sent(*sent)?;
         let (line, _) = line(stage, sending.place, to)?;
         let at = line.point(0.5);
         return Some(Pulse { event: event.id, at, radius: 8.0, pill: None, tone, age });

@@ -65,9 +65,9 @@ pub(super) fn draw(
             ));
             let entity = Entity::Server(process);
             let leads = if layout.folded { summary::leads(streams, process) } else { 0 };
-            let rival = rivals.iter().find(|(server, _)| !layout.folded && *server == process);
+            let rival = rivals.iter().find(|rival| !layout.folded && rival.server == process);
             let said = match rival {
-                Some((_, term)) => Some(format!("term {term}")),
+                Some(rival) => Some(format!("term {}", rival.term)),
                 None => (leads > 0).then(|| leads.to_string()),
             };
             let crowned = match layout.folded {
@@ -89,7 +89,7 @@ pub(super) fn draw(
                 meta_leader,
                 in_super_cluster: world.is_in_super_cluster(n),
                 cross: (state == UpState::Down).then(|| crown(*centre, radius)),
-                mark: wrong(view, (process, state), (*centre, radius), beside(layout, *centre)),
+                mark: wrong(view, process, state, *centre, radius, beside(layout, *centre)),
                 bars: match layout.folded {
                     true => Vec::new(),
                     false => bars(streams, process, *centre, radius),
@@ -119,8 +119,10 @@ pub(super) fn draw(
 /// if the server does not run, which is visible anyway.
 fn wrong(
     view: StageContext<'_>,
-    (process, state): (ProcId, UpState),
-    (centre, radius): (Point, f64),
+    process: ProcId,
+    state: UpState,
+    centre: Point,
+    radius: f64,
     width: f64,
 ) -> Option<Pill> {
     let text = mark(view.names, view.faults, process, width)?;
@@ -166,7 +168,8 @@ fn crown_label(
 ) -> Option<Label> {
     let is_covered = |rect: &Rect| {
         all.iter().filter(|other| other.process != hex.process).any(|other| {
-            let (Point { x, y }, r) = (other.centre, other.radius);
+            let Point { x, y } = other.centre;
+            let r = other.radius;
             let with_bars = Rect::new(x - r, y - r, 2.0 * r, 2.0 * r + 24.0);
             with_bars.overlaps(rect) || other.cross.is_some_and(|cross| cross.overlaps(rect))
         })
@@ -211,7 +214,7 @@ fn rivals(
     streams: &[StreamView<'_>],
     cluster: usize,
     selection: Option<&Entity>,
-) -> Vec<(ProcId, u64)> {
+) -> Vec<stream_health::RivalLeader> {
     let wanted = match selection {
         Some(Entity::Stream { name, .. } | Entity::Message { stream: name, .. }) => Some(name),
         _ => None,

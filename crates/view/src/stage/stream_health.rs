@@ -74,11 +74,19 @@ pub(super) fn acked(world: &World) -> Vec<Acked> {
     found
 }
 
+/// One of several servers that believe that they lead a stream.
+pub(super) struct RivalLeader {
+    pub(super) server: ProcId,
+    pub(super) term: u64,
+}
+
 /// Returns the servers that believe that they lead a stream, with their terms, if there are several.
-pub(super) fn rivals(stream: &StreamView<'_>) -> Vec<(ProcId, u64)> {
+pub(super) fn rivals(stream: &StreamView<'_>) -> Vec<RivalLeader> {
     let mut found = Vec::new();
     for replica in stream.replicas.iter().filter(|replica| replica.is_leader && !is_down(replica)) {
-        found.extend(replica.raft.map(|raft| (replica.server, raft.term())));
+        found.extend(
+            replica.raft.map(|raft| RivalLeader { server: replica.server, term: raft.term() }),
+        );
     }
     if found.len() < 2 { Vec::new() } else { found }
 }
@@ -97,7 +105,8 @@ pub(super) fn stream_health(
     let (down, up): (Vec<&Replica<'_>>, Vec<&Replica<'_>>) =
         stream.replicas.iter().partition(|replica| is_down(replica));
     let lost = lost(stream, acked);
-    let said = |words: Vec<String>| StreamHealth { words, dark: up.is_empty(), lost: lost.1 };
+    let said =
+        |words: Vec<String>| StreamHealth { words, dark: up.is_empty(), lost: lost.after_last };
     if up.is_empty() {
         return said(match down.as_slice() {
             [only] => vec![
@@ -121,7 +130,7 @@ pub(super) fn stream_health(
         0 => return said(vec![leaderless()]),
         leaders => return said(vec![format!("{leaders} leaders")]),
     }
-    match lost.0 {
+    match lost.all {
         0 => StreamHealth::default(),
         n => said(vec![
             format!("{} lost", count(n, "acknowledged message")),
@@ -130,10 +139,16 @@ pub(super) fn stream_health(
     }
 }
 
-/// Returns the number of acknowledged messages that no server has any longer, and how many of them would
-/// follow the stream's last message.
-fn lost(stream: &StreamView<'_>, acked: &[Acked]) -> (u64, u64) {
-    let Some(best) = stream.best() else { return (0, 0) };
+/// The number of acknowledged messages that no server has any longer.
+#[derive(Default)]
+struct LostMessages {
+    all: u64,
+    /// Those that would follow the stream's last message.
+    after_last: u64,
+}
+
+fn lost(stream: &StreamView<'_>, acked: &[Acked]) -> LostMessages {
+    let Some(best) = stream.best() else { return LostMessages::default() };
     let created = best.stream.created();
     let own = acked.iter().filter(|ack| {
         ack.cluster == stream.jetstream && ack.stream == **stream.name && ack.since >= created
@@ -147,5 +162,5 @@ fn lost(stream: &StreamView<'_>, acked: &[Acked]) -> (u64, u64) {
     seqs.dedup();
     let gone = seqs.iter().filter(|seq| **seq > held).count() as u64;
     let end = seqs.last().filter(|_| gone > 0).map_or(0, |seq| seq - last_seq(best.stream));
-    (again + gone, end)
+    LostMessages { all: again + gone, after_last: end }
 }

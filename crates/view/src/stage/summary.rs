@@ -66,7 +66,8 @@ pub(super) fn panel(
     let leads = spread(streams, cluster)
         .into_iter()
         .map(|(server, leads)| format!("{} leads {}", world.short_name(server), leads));
-    let (name, leads): (_, Vec<String>) = (view.names.cluster(cluster), leads.collect());
+    let name = view.names.cluster(cluster);
+    let leads: Vec<String> = leads.collect();
     let held = streams.iter().filter(own).count();
     let mut said = vec![words.join(", "), count(held as u64, "stream"), count(apps as u64, "app")];
     if !leads.is_empty() {

@@ -17,26 +17,23 @@ use windtunnel_engine::world::bucket::BucketKind;
 
 use super::fullness::Usage;
 use super::stream_health::{StreamHealth, stream_health};
-use super::{StageContext, cards, cells, consumers, divergence, flows, summary};
+use super::{StageContext, StreamPlace, cards, cells, consumers, divergence, flows, summary};
 
 /// The room above a tape that is always kept for the sign of a badge.
 const SIGN: f64 = 30.0;
 /// The space between two things above a tape.
 const APART: f64 = 8.0;
 
-/// Assigns places to streams, and returns them: cluster, name, place.
-pub(super) fn places(
-    streams: &[StreamView<'_>],
-    places: &mut Slots,
-) -> Vec<(usize, Arc<str>, usize)> {
+/// Assigns places to streams, and returns them.
+pub(super) fn places(streams: &[StreamView<'_>], places: &mut Slots) -> Vec<StreamPlace> {
     // Among new ones, buckets and stores come after the plain streams.
     let more = |stream: &&StreamView<'_>| BucketKind::of_name(stream.name).is_some();
     let plain = streams.iter().filter(|stream| !more(stream));
     plain
         .chain(streams.iter().filter(more))
         .filter_map(|stream| {
-            let place = places.stream(stream.cluster, stream.name)?;
-            Some((stream.cluster, Arc::clone(stream.name), place))
+            let slot = places.stream(stream.cluster, stream.name)?;
+            Some(StreamPlace { cluster: stream.cluster, name: Arc::clone(stream.name), slot })
         })
         .collect()
 }
@@ -45,15 +42,16 @@ pub(super) fn places(
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
-    placed: &[(usize, Arc<str>, usize)],
+    placed: &[StreamPlace],
     contents: &[cards::Contents],
 ) -> Vec<Tape> {
     let found: Vec<PlacedStream<'_>> = placed
         .iter()
-        .filter_map(|(cluster, name, place)| {
-            let rect = *view.layout.clusters.get(*cluster)?.tapes.get(*place)?;
+        .filter_map(|StreamPlace { cluster, name, slot }| {
+            let rect = *view.layout.clusters.get(*cluster)?.tapes.get(*slot)?;
             let stream = view.streams.iter().find(|s| s.cluster == *cluster && s.name == name)?;
-            let contents = contents.iter().find(|card| card.place == (*cluster, *place));
+            let contents =
+                contents.iter().find(|card| card.cluster == *cluster && card.slot == *slot);
             Some(found(view, stream, rect, contents))
         })
         .collect();
@@ -269,6 +267,11 @@ fn card_kind(of: BucketKind<'_>, config: &StreamConfig, usage: Option<&Usage>) -
 
 /// Describes a stream: "limits · R3 · orders.>".
 pub(crate) fn kind(config: &StreamConfig) -> String {
+    kind_words(config).join(" · ")
+}
+
+/// Returns the parts of [`kind`], the most important first.
+pub(crate) fn kind_words(config: &StreamConfig) -> Vec<String> {
     let follows = match (&config.mirror, config.sources.len()) {
         (Some(_), _) => Some("mirror".to_owned()),
         (None, 0) => None,
@@ -290,5 +293,5 @@ pub(crate) fn kind(config: &StreamConfig) -> String {
     if !config.subjects.is_empty() {
         words.push(config.subjects.join(", "));
     }
-    words.join(" · ")
+    words
 }

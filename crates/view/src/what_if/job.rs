@@ -33,10 +33,18 @@ pub(super) struct Job {
     phase: Phase,
 }
 
+/// A repeated run, with what is needed to show it or to repeat it again.
+pub(super) struct FinishedJob {
+    pub(super) source: Source,
+    pub(super) goal: Goal,
+    pub(super) script: Arc<Script>,
+    pub(super) repeated: Repeated,
+}
+
 /// The state of a job after a slice.
 pub(super) enum Outcome {
     Working(Box<Job>),
-    Done(Box<(Source, Goal, Arc<Script>, Repeated)>),
+    Done(Box<FinishedJob>),
 }
 
 impl Job {
@@ -80,9 +88,12 @@ impl Job {
                 let job = Self::repeating(source, goal, Arc::new(analysis.finish()), &change)?;
                 Ok(Outcome::Working(Box::new(job)))
             }
-            Phase::Repeat(script, repeat) => {
-                Ok(Outcome::Done(Box::new((source, goal, script, repeat.finish()))))
-            }
+            Phase::Repeat(script, repeat) => Ok(Outcome::Done(Box::new(FinishedJob {
+                source,
+                goal,
+                script,
+                repeated: repeat.finish(),
+            }))),
         }
     }
 

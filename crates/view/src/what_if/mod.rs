@@ -63,7 +63,8 @@ impl WhatIf {
     pub fn choose_typed(
         &mut self,
         stage: &mut OnStage<'_>,
-        (kind, target): (&str, &str),
+        kind: &str,
+        target: &str,
         text: &str,
     ) -> Result<(), String> {
         let kind = CHANGES.iter().find(|row| row.name == kind).ok_or("Choose a kind of change.")?;
@@ -235,7 +236,7 @@ impl WhatIf {
     ) -> Result<(), String> {
         let next_seed = self.tally.as_ref().and_then(Tally::next_change);
         let outcome = job.work(stage.player.workers_mut(), steps, next_seed.as_ref())?;
-        let (source, goal, script, repeated) = match outcome {
+        let job::FinishedJob { source, goal, script, repeated } = match outcome {
             job::Outcome::Working(job) => {
                 self.job = Some(*job);
                 return Ok(());
@@ -243,7 +244,7 @@ impl WhatIf {
             job::Outcome::Done(done) => *done,
         };
         if goal != Goal::Seeds {
-            return self.show_pair(stage, source, goal, (&script, repeated));
+            return self.show_pair(stage, source, goal, &script, repeated);
         }
         let Some(tally) = &mut self.tally else { return Ok(()) };
         tally.add(&repeated);
@@ -258,7 +259,8 @@ impl WhatIf {
         stage: &mut OnStage<'_>,
         source: Source,
         goal: Goal,
-        (script, repeated): (&Arc<Script>, Repeated),
+        script: &Arc<Script>,
+        repeated: Repeated,
     ) -> Result<(), String> {
         let Goal::Compare { change, shows_changed, position } = goal else { return Ok(()) };
         self.end_pair(stage);

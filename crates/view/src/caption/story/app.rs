@@ -204,7 +204,7 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
     let me = Word::Me;
     let arrived = cx.step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        cx.names().sent(*sent)?.2.message()
+        cx.names().sent(*sent)?.frame.message()
     });
     let whole = app_call.outermost().op;
     match &*whole.call {

@@ -11,7 +11,7 @@ use windtunnel_engine::server::{ConsumerNote, Note, Redelivery, SourcingNote};
 use windtunnel_engine::world;
 
 use super::call::{AppCall, is_routine};
-use super::nouns::noun;
+use super::nouns::is_chunk;
 use super::words::Word;
 use super::{Context, Template, template, warning};
 
@@ -30,7 +30,7 @@ pub(super) fn consumer<'a>(
     match what {
         // An object is read in chunks: only the end is told.
         ConsumerNote::Delivered(delivery)
-            if noun(&delivery.subject) == "chunk" || is_routine(cx, Some(true)) =>
+            if is_chunk(&delivery.subject) || is_routine(cx, Some(true)) =>
         {
             None
         }
@@ -195,7 +195,7 @@ pub(super) fn sourcing<'a>(
 /// Returns the subject of the message that arrived in this step, and the one it is stored under.
 fn subjects<'a>(cx: &Context<'a>) -> Option<(&'a str, &'a str)> {
     let arrived = cx.step.events().find_map(|event| match &event.kind {
-        EventKind::Arrived { sent, .. } => cx.names().sent(*sent)?.2.message(),
+        EventKind::Arrived { sent, .. } => cx.names().sent(*sent)?.frame.message(),
         _ => None,
     });
     let stored = cx.step.events().find_map(|event| match &event.kind {

@@ -1,6 +1,7 @@
 //! Stories about messages in flight: forwarded between servers, late, or lost.
 
 use crate::base::entity::Entity;
+use crate::base::names::SentFrame;
 use crate::base::traffic_class::Class;
 use crate::caption::reply::{Reply, kind_of_reply};
 use windtunnel_engine::client::{self, Outcome};
@@ -10,19 +11,19 @@ use windtunnel_engine::server::{Account, Frame, LeafOp, RouteOp};
 use windtunnel_engine::world::{Event, Note};
 
 use super::call::is_routine;
-use super::nouns::noun;
+use super::nouns::is_chunk;
 use super::words::Word;
 use super::{Context, Template, gateway, template, unanswered, warning};
 
 /// Returns the story of an arrival if the message is forwarded to its stream, or if it has no subscriber.
 pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
-    let (_, _, frame) = cx.names().sent(sent)?;
+    let frame = cx.names().sent(sent)?.frame;
     let message = frame.message()?;
     if let Frame::Server(_) = frame {
         return comes_late(cx, message);
     }
     // Only the progress of an upload is told.
-    if noun(&message.subject) == "chunk" || is_routine(cx, None) {
+    if is_chunk(&message.subject) || is_routine(cx, None) {
         return None;
     }
     // Nothing follows from it: it has no subscriber, and its publisher expects no answer.
@@ -87,7 +88,7 @@ fn comes_late<'a>(cx: &Context<'a>, message: &Message) -> Option<Template<'a>> {
 
 /// Returns the story of a lost message, if a client waits for it.
 pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
-    let (_, to, frame) = cx.names().sent(sent)?;
+    let SentFrame { to, frame, .. } = cx.names().sent(sent)?;
     let message = frame.message()?;
     match Class::of_frame(frame) {
         Class::Publish => warning(84, "lost|{} is lost on its way", &[Word::The(&message.subject)]),
@@ -105,7 +106,7 @@ pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
 
 /// Returns the story of a lost packet that TCP sends again.
 pub(super) fn late<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
-    let (_, _, frame) = cx.names().sent(sent)?;
+    let frame = cx.names().sent(sent)?.frame;
     let what = match Class::of_frame(frame) {
         Class::Publish | Class::Deliver => Word::The(&frame.message()?.subject),
         Class::Ack => Word::Said("the ack"),

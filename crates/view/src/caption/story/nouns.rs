@@ -19,6 +19,11 @@ pub(super) fn noun(subject: &str) -> &'static str {
     }
 }
 
+/// Returns whether a message with this subject is a chunk of an object.
+pub(super) fn is_chunk(subject: &str) -> bool {
+    matches!(SubjectKind::of(subject), Some(SubjectKind::Chunk { .. }))
+}
+
 /// Returns the name of a message with its number: "task 3", "revision 3", "message 3".
 pub(super) fn numbered(subject: &str, seq: u64) -> String {
     let noun = match noun(subject) {

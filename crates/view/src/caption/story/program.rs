@@ -58,7 +58,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             template(44, "subscribes|{} subscribes to {}", &words)
                 .filter(|_| inbox(subject).is_none())
         }
-        EventKind::Arrived { sent, .. } => match cx.names().sent(*sent)?.2 {
+        EventKind::Arrived { sent, .. } => match cx.names().sent(*sent)?.frame {
             Frame::Server(ServerOp::Msg { message, .. }) => receives(cx, *sent, message),
             _ => None,
         },
@@ -172,6 +172,6 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
 /// Returns the program's request that a frame to this inbox answers.
 fn request<'a>(cx: &Context<'a>, sent: EventId, inbox: &str) -> Option<&'a Message> {
     let own = causes(cx.names(), sent).take(CAUSES).filter(|event| event.place == cx.event.place);
-    let mut messages = own.filter_map(|event| cx.names().sent(event.id)?.2.message());
+    let mut messages = own.filter_map(|event| cx.names().sent(event.id)?.frame.message());
     messages.find(|message| message.reply.as_deref() == Some(inbox))
 }

@@ -16,7 +16,7 @@ use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 
 use super::call::{AppCall, is_routine};
 use super::election::{elects, stream_of};
-use super::nouns::noun;
+use super::nouns::is_chunk;
 use super::unanswered::written;
 use super::words::Word;
 use super::{
@@ -369,7 +369,7 @@ fn copied<'a>(cx: &Context<'a>) -> Option<&'a str> {
         EventKind::Sent { frame, .. } => frame.copied_subject(),
         _ => None,
     });
-    subject.filter(|subject| noun(subject) != "chunk")
+    subject.filter(|subject| !is_chunk(subject))
 }
 
 /// Returns the subject of the message that a follower receives in this step, and whether it was committed
@@ -377,8 +377,8 @@ fn copied<'a>(cx: &Context<'a>) -> Option<&'a str> {
 fn arrived<'a>(cx: &Context<'a>) -> Option<(&'a str, bool)> {
     cx.step.events().find_map(|event| {
         let EventKind::Arrived { sent, .. } = &event.kind else { return None };
-        let (.., frame) = cx.names().sent(*sent)?;
-        let subject = frame.copied_subject().filter(|subject| noun(subject) != "chunk")?;
+        let frame = cx.names().sent(*sent)?.frame;
+        let subject = frame.copied_subject().filter(|subject| !is_chunk(subject))?;
         let raft = frame.raft()?;
         let raft::Message::Append { entries, commit, .. } = &raft.message else { return None };
         Some((subject, entries.last()?.index <= *commit))

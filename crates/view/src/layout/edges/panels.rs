@@ -2,6 +2,7 @@
 //! side, or share the room between panels, are parallel.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use super::{EdgeRouter, straightened};
 use crate::model::Point;
@@ -12,7 +13,7 @@ const BESIDE: f64 = 8.0;
 const CORNER: f64 = 24.0;
 /// The height at which lines leave at the left and the right: beside the name and the servers, not the
 /// streams.
-const HEAD: (f64, f64) = (16.0, 74.0);
+const HEAD: Range<f64> = 16.0..74.0;
 
 /// A side of a panel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,13 +27,17 @@ enum Side {
 impl Side {
     const ALL: [Self; 4] = [Self::Left, Self::Right, Self::Top, Self::Bottom];
 
-    const fn is_caught_up(self) -> bool {
+    const fn is_left_or_right(self) -> bool {
         matches!(self, Self::Left | Self::Right)
     }
 }
 
 /// A side of one of the panels.
-type End = (usize, Side);
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct End {
+    panel: usize,
+    side: Side,
+}
 
 /// The ends of a line, and the room through which it leads if it has two bends.
 #[derive(Debug, Clone, Copy)]
@@ -43,7 +48,7 @@ struct Plan {
 
 impl Plan {
     fn sides(&self) -> [Side; 2] {
-        self.ends.map(|(_, side)| side)
+        self.ends.map(|end| end.side)
     }
 }
 
@@ -72,8 +77,8 @@ impl EdgeRouter<'_> {
         let mut best: Option<(f64, Plan)> = None;
         for one in Side::ALL {
             for other in Side::ALL {
-                let ends = [(a, one), (b, other)];
-                let rooms = if one.is_caught_up() == other.is_caught_up() {
+                let ends = [End { panel: a, side: one }, End { panel: b, side: other }];
+                let rooms = if one.is_left_or_right() == other.is_left_or_right() {
                     self.walls.len() * 2
                 } else {
                     1
@@ -90,31 +95,30 @@ impl EdgeRouter<'_> {
                 }
             }
         }
-        best.map_or(Plan { ends: [(a, Side::Right), (b, Side::Left)], room: None }, |(_, plan)| {
-            plan
-        })
+        let ends = [End { panel: a, side: Side::Right }, End { panel: b, side: Side::Left }];
+        best.map_or(Plan { ends, room: None }, |(_, plan)| plan)
     }
 
     /// Returns the range in which lines can leave at a side: of heights, or from left to right.
-    fn range(&self, (panel, side): End) -> (f64, f64) {
-        let Some(wall) = self.walls.get(panel) else { return (0.0, 0.0) };
-        match side.is_caught_up() {
-            true => (wall.y + HEAD.0, (wall.y + HEAD.1).min(wall.bottom() - 8.0)),
-            false => (wall.x + CORNER, wall.right() - CORNER),
+    fn range(&self, End { panel, side }: End) -> Range<f64> {
+        let Some(wall) = self.walls.get(panel) else { return 0.0..0.0 };
+        match side.is_left_or_right() {
+            true => wall.y + HEAD.start..(wall.y + HEAD.end).min(wall.bottom() - 8.0),
+            false => wall.x + CORNER..wall.right() - CORNER,
         }
     }
 
     /// Returns the common range of both ends, if they face the same way: a straight line fits there.
-    fn common(&self, plan: &Plan) -> Option<(f64, f64)> {
+    fn common(&self, plan: &Plan) -> Option<Range<f64>> {
         let [one, other] = plan.sides();
         let [a, b] = plan.ends.map(|end| self.range(end));
-        let common = (a.0.max(b.0), a.1.min(b.1));
-        (one.is_caught_up() == other.is_caught_up() && common.0 < common.1).then_some(common)
+        let common = a.start.max(b.start)..a.end.min(b.end);
+        (one.is_left_or_right() == other.is_left_or_right() && !common.is_empty()).then_some(common)
     }
 
     /// Returns the ends that a line would have if it were alone.
     fn middles(&self, plan: &Plan) -> [f64; 2] {
-        let middle = |(low, high): (f64, f64)| (low + high) / 2.0;
+        let middle = |range: Range<f64>| (range.start + range.end) / 2.0;
         match self.common(plan) {
             Some(common) => [middle(common); 2],
             None => plan.ends.map(|end| middle(self.range(end))),
@@ -127,31 +131,31 @@ impl EdgeRouter<'_> {
         let mut sides: BTreeMap<End, Vec<(i64, usize, usize)>> = BTreeMap::new();
         for (n, plan) in plans.iter().enumerate() {
             for end in 0..2 {
-                let (Some(here), Some((there, _))) = (plan.ends.get(end), plan.ends.get(1 - end))
-                else {
+                let (Some(here), Some(there)) = (plan.ends.get(end), plan.ends.get(1 - end)) else {
                     continue;
                 };
-                let centre = self.walls.get(*there).map_or(Point::default(), |wall| wall.centre());
-                let towards = if here.1.is_caught_up() { centre.y } else { centre.x } as i64;
+                let centre =
+                    self.walls.get(there.panel).map_or(Point::default(), |wall| wall.centre());
+                let towards = if here.side.is_left_or_right() { centre.y } else { centre.x } as i64;
                 sides.entry(*here).or_default().push((towards, n, end));
             }
         }
         let mut places = vec![[0.0; 2]; plans.len()];
-        for (side, ends) in sides.iter_mut() {
+        for (shared, ends) in sides.iter_mut() {
             ends.sort();
-            let (low, high) = self.range(*side);
-            let share = (high - low) / (ends.len() as f64 + 1.0);
+            let range = self.range(*shared);
+            let share = (range.end - range.start) / (ends.len() as f64 + 1.0);
             // Opposite sides differ, so that crossing lines do not meet.
-            let first = if matches!(side.1, Side::Left | Side::Top) { 0.45 } else { 0.7 };
+            let first = if matches!(shared.side, Side::Left | Side::Top) { 0.45 } else { 0.7 };
             for (k, (_, n, end)) in ends.iter().enumerate() {
                 if let Some(place) = places.get_mut(*n).and_then(|place| place.get_mut(*end)) {
-                    *place = low + share * (k as f64 + first);
+                    *place = range.start + share * (k as f64 + first);
                 }
             }
         }
         for (plan, place) in plans.iter().zip(&mut places) {
-            if let (Some((low, high)), None) = (self.common(plan), plan.room) {
-                *place = [((place[0] + place[1]) / 2.0).max(low).min(high); 2];
+            if let (Some(common), None) = (self.common(plan), plan.room) {
+                *place = [((place[0] + place[1]) / 2.0).max(common.start).min(common.end); 2];
             }
         }
         places
@@ -159,7 +163,7 @@ impl EdgeRouter<'_> {
 
     /// Returns a key that is equal for all lines through the same room.
     fn room_key(&self, plan: &Plan) -> (bool, i64) {
-        let level = plan.sides()[0].is_caught_up();
+        let level = plan.sides()[0].is_left_or_right();
         let at = plan.room.and_then(|room| self.room(level, room, 0.0));
         (level, at.map_or(i64::MIN, |at| at as i64))
     }
@@ -173,7 +177,7 @@ impl EdgeRouter<'_> {
         }
     }
 
-    fn point(&self, (panel, side): End, at: f64) -> Option<Point> {
+    fn point(&self, End { panel, side }: End, at: f64) -> Option<Point> {
         let wall = self.walls.get(panel)?;
         Some(match side {
             Side::Left => Point::new(wall.x, at),
@@ -184,11 +188,12 @@ impl EdgeRouter<'_> {
     }
 
     fn way(&self, plan: &Plan, at: [f64; 2], aside: f64) -> Option<Vec<Point>> {
-        let ([one, other], [first, last]) = (plan.sides(), plan.ends);
+        let [one, other] = plan.sides();
+        let [first, last] = plan.ends;
         let a = self.point(first, at[0])?;
         let b = self.point(last, at[1])?;
         let through = |level| self.room(level, plan.room?, aside);
-        let way = match (one.is_caught_up(), other.is_caught_up()) {
+        let way = match (one.is_left_or_right(), other.is_left_or_right()) {
             (true, false) => vec![a, Point::new(b.x, a.y), b],
             (false, true) => vec![a, Point::new(a.x, b.y), b],
             (true, true) => match through(true) {

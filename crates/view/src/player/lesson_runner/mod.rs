@@ -213,10 +213,12 @@ impl LessonRunner {
                 view.test = percent.map_or(TestState::None, TestState::Running);
             }
         }
-        let has_tried = active.tried == Some(active.play.log().len());
-        let changed_world = active.changed_world.clone();
-        let has_learner_acted = active.learner_acted;
-        Some(Arc::new(LessonView { changed_world, has_tried, has_learner_acted, ..view }))
+        Some(Arc::new(LessonView {
+            changed_world: active.changed_world.clone(),
+            has_tried: active.tried == Some(active.play.log().len()),
+            has_learner_acted: active.learner_acted,
+            ..view
+        }))
     }
 
     /// Returns a copy of the lesson's state for [`Self::restore`].

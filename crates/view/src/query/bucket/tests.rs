@@ -253,9 +253,10 @@ fn the_inspector_lists_keys_with_their_cells_and_objects_with_their_copies() {
     let rows = holdings(&mut store, "OBJ_assets");
     let names: Vec<_> = rows.iter().map(|row| row.name.as_str()).collect();
     assert_eq!(names, ["logo.svg", "motd.txt", "no meta message"]);
-    let servers: Vec<_> = rows[0].copies.iter().map(|(name, has)| (&name[..], has.len())).collect();
+    let servers: Vec<_> =
+        rows[0].copies.iter().map(|copy| (&copy.server[..], copy.has.len())).collect();
     assert_eq!(servers, [("n1", 4), ("n2", 4), ("n3", 4)]);
-    assert!(rows[0].copies.iter().all(|(_, has)| has.iter().all(|has| *has)));
+    assert!(rows[0].copies.iter().all(|copy| copy.has.iter().all(|has| *has)));
 }
 
 #[test]

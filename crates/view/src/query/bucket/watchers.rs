@@ -26,7 +26,7 @@ impl Watcher {
             consumer.config().filter(|config| !config.is_durable() && !config.sourcing)?;
         let reader = names.reader(&config.deliver_subject);
         let mut does =
-            if reader.is_some_and(|(_, goes_on)| !goes_on) { "reads" } else { "watches" };
+            if reader.is_some_and(|reader| !reader.keeps_reading) { "reads" } else { "watches" };
         let mut what: Vec<String> = Vec::new();
         for filter in config.filters() {
             what.push(match SubjectKind::of(filter) {
@@ -40,7 +40,7 @@ impl Watcher {
             });
         }
         let what = if what.is_empty() { ">".to_owned() } else { what.join(", ") };
-        Some(Self { app: reader.map(|(app, _)| app), does, what })
+        Some(Self { app: reader.map(|reader| reader.app), does, what })
     }
 
     /// Returns a short text: "api watches db.*".

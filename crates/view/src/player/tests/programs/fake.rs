@@ -182,10 +182,11 @@ impl Page {
 
     /// Runs code in a new program.
     pub(crate) fn start(&mut self, code: &str) {
-        let language = Language::Python;
-        let region = "us-east".to_owned();
-        let code = code.to_owned();
-        self.command(ProgramCommand::New { language, region, code });
+        self.command(ProgramCommand::New {
+            language: Language::Python,
+            region: "us-east".to_owned(),
+            code: code.to_owned(),
+        });
     }
 
     pub(crate) fn command(&mut self, command: ProgramCommand) {
