@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_view::actions::add_menu::{AddEntry, Adds, GROUPS, cluster_action};
+use windtunnel_view::actions::add_menu::{AddMenuItem, AddTarget, GROUPS, cluster_action};
 use windtunnel_view::{Entity, PlayerCommand};
 
 use crate::state::handle::PlayerHandle;
@@ -17,19 +17,19 @@ pub(crate) fn AddMenu() -> impl IntoView {
     let overlays = expect_context::<Overlays>();
     let regions = Memo::new(move |_| player.model.read().stage.clusters.len());
     let done = Trigger::new();
-    let add = move |adds: Adds| {
+    let add = move |adds: AddTarget| {
         done.notify();
         match adds {
-            Adds::App(kind) => player.dispatch(PlayerCommand::AddApp(kind)),
+            AddTarget::App(kind) => player.dispatch(PlayerCommand::AddApp(kind)),
             // The menu takes the focus to its button first, then the form takes it from there.
-            Adds::Action(label) => request_animation_frame(move || {
+            AddTarget::Action(label) => request_animation_frame(move || {
                 if let Some(action) = cluster_action(label) {
                     overlays.start_action(player, action, &Entity::Cluster(0));
                 }
             }),
         }
     };
-    let item = move |&AddEntry { name, about, icon, adds }: &AddEntry| {
+    let item = move |&AddMenuItem { name, about, icon, adds }: &AddMenuItem| {
         view! {
             <button type="button" class="add__item" on:click=move |_| add(adds)>
                 {icon.view()}
@@ -39,7 +39,7 @@ pub(crate) fn AddMenu() -> impl IntoView {
             </button>
         }
     };
-    let group = move |(title, entries): (&'static str, &'static [AddEntry])| {
+    let group = move |(title, entries): (&'static str, &'static [AddMenuItem])| {
         view! {
             <div role="group" aria-label=title>
                 <p class="kick" aria-hidden="true">{title}</p>

@@ -31,7 +31,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let link = expect_context::<PlayerHandle>().share_link();
     let loader = expect_context::<LessonLoader>();
     let own = untrack(|| loader.shown_third_party()).map(|own| Subject::third_party(&own.text));
-    let subject = RwSignal::new(own.clone().unwrap_or_else(|| Subject::likeliest(&link)));
+    let subject = RwSignal::new(own.clone().unwrap_or_else(|| Subject::default_for(&link)));
     let cut =
         Link::decode(&link).is_ok_and(|link| link.has_only_code).then(|| Subject::moment(&link));
     let is_cut = move || subject.with(|subject| cut.as_ref() == Some(subject));

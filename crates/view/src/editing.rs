@@ -75,13 +75,13 @@ for (const host of ["db-1", "db-2", "db-3"]) {
 "#;
 
 /// The signs of a language in a line of code.
-struct Signs {
+struct LanguageHints {
     starts: &'static [&'static str],
     ends: &'static [&'static str],
     parts: &'static [&'static str],
 }
 
-const PYTHON: Signs = Signs {
+const PYTHON: LanguageHints = LanguageHints {
     starts: &[
         "#",
         "def ",
@@ -97,7 +97,7 @@ const PYTHON: Signs = Signs {
     parts: &["import nats", "asyncio", "(b\"", "(b'", " b\"", " b'", "True", "False", "None"],
 };
 
-const JAVASCRIPT: Signs = Signs {
+const JAVASCRIPT: LanguageHints = LanguageHints {
     starts: &[
         "//",
         "/*",
@@ -113,7 +113,7 @@ const JAVASCRIPT: Signs = Signs {
     parts: &["console.log", "=>", "@nats-io", "require(", "===", "= new ", "await new "],
 };
 
-impl Signs {
+impl LanguageHints {
     /// Returns the number of lines that have a sign.
     fn count(&self, code: &str) -> usize {
         let has_sign = |line: &&str| {

@@ -39,7 +39,7 @@ impl Subject {
 
     /// Returns what a user at the moment of a share link most likely wants to embed: the lesson, the scene if
     /// nothing was done in it, or else that moment.
-    pub fn likeliest(link: &str) -> Self {
+    pub fn default_for(link: &str) -> Self {
         let is_untouched = Link::decode(link).is_ok_and(|link| link.inputs().is_empty());
         let origin =
             Self::origin(link).filter(|origin| is_untouched || matches!(origin, Self::Lesson(_)));
@@ -208,15 +208,15 @@ mod tests {
         let inputs = [LoggedInput { position: 1, at: Time::ZERO, input }];
         let named = SceneRef::Named("one-order".to_owned());
         let untouched = Link::up_to(named.clone(), &[], 5).encode();
-        assert_eq!(Subject::likeliest(&untouched), Subject::Scene("one-order".to_owned()));
+        assert_eq!(Subject::default_for(&untouched), Subject::Scene("one-order".to_owned()));
         let touched = Link::up_to(named, &inputs, 5);
-        let address = Embed::new(Subject::likeliest(&touched.encode()), "").address("");
+        let address = Embed::new(Subject::default_for(&touched.encode()), "").address("");
         assert_eq!(address, format!("scene-one-order.html?embed=1#s={}", touched.encode()));
         let place = LessonPosition { file: "2-work-queue.md".to_owned(), marks: 1, left: None };
         let in_lesson = touched.in_lesson(Some(place)).encode();
-        assert_eq!(Subject::likeliest(&in_lesson), Subject::Lesson("2-work-queue.md".to_owned()));
+        assert_eq!(Subject::default_for(&in_lesson), Subject::Lesson("2-work-queue.md".to_owned()));
         assert_eq!(Subject::moment(&in_lesson).page(), "lesson-2-work-queue.html");
         let own = Link::up_to(SceneRef::Own(Box::new(scenes::one_order())), &[], 5).encode();
-        assert_eq!(Subject::likeliest(&own).page(), page::EMBED);
+        assert_eq!(Subject::default_for(&own).page(), page::EMBED);
     }
 }

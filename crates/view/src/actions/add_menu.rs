@@ -5,7 +5,7 @@ use crate::shapes::Icon;
 
 /// An entry of the menu.
 #[derive(Debug, Clone, Copy)]
-pub struct AddEntry {
+pub struct AddMenuItem {
     /// The text in the menu.
     pub name: &'static str,
     /// Its description, in a few words.
@@ -13,12 +13,12 @@ pub struct AddEntry {
     /// Shown beside the name.
     pub icon: Icon,
     /// The thing that it adds.
-    pub adds: Adds,
+    pub adds: AddTarget,
 }
 
 /// The thing that an entry adds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Adds {
+pub enum AddTarget {
     /// What the action of a cluster with this label creates.
     Action(&'static str),
     /// An application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]).
@@ -28,10 +28,10 @@ pub enum Adds {
 /// The label of the action that links two regions.
 const ADD_LINK: &str = "Add link{regions}";
 
-impl AddEntry {
+impl AddMenuItem {
     /// Returns whether it makes sense in a world with this many regions.
     pub fn fits(&self, regions: usize) -> bool {
-        regions > 1 || self.adds != Adds::Action(ADD_LINK)
+        regions > 1 || self.adds != AddTarget::Action(ADD_LINK)
     }
 }
 
@@ -45,18 +45,23 @@ const fn form(
     label: &'static str,
     icon: Icon,
     about: &'static str,
-) -> AddEntry {
-    AddEntry { name, about, icon, adds: Adds::Action(label) }
+) -> AddMenuItem {
+    AddMenuItem { name, about, icon, adds: AddTarget::Action(label) }
 }
 
-const fn app(name: &'static str, kind: &'static str, icon: Icon, about: &'static str) -> AddEntry {
-    AddEntry { name, about, icon, adds: Adds::App(kind) }
+const fn app(
+    name: &'static str,
+    kind: &'static str,
+    icon: Icon,
+    about: &'static str,
+) -> AddMenuItem {
+    AddMenuItem { name, about, icon, adds: AddTarget::App(kind) }
 }
 
 /// The groups of the menu, with their titles.
-pub const GROUPS: [(&str, &[AddEntry]); 2] = [("On the servers", ON_SERVERS), ("Apps", APPS)];
+pub const GROUPS: [(&str, &[AddMenuItem]); 2] = [("On the servers", ON_SERVERS), ("Apps", APPS)];
 
-const ON_SERVERS: &[AddEntry] = &[
+const ON_SERVERS: &[AddMenuItem] = &[
     form("Stream", "Create stream", Icon::Stream, "Stores messages in order"),
     form("Work queue", "Create work queue", Icon::Queue, "Keeps each task until a worker acks it"),
     form("Key-value bucket", "Create bucket", Icon::Key, "Keys with values, history and a TTL"),
@@ -67,7 +72,7 @@ const ON_SERVERS: &[AddEntry] = &[
     form("Link", ADD_LINK, Icon::Plug, "Connects two regions"),
 ];
 
-const APPS: &[AddEntry] = &[
+const APPS: &[AddMenuItem] = &[
     app("Publisher", "publisher", Icon::Cart, "Publishes a message again and again"),
     app("Worker", "worker", Icon::Cog, "Takes a task, works on it, then acks it"),
     app("Subscriber", "subscriber", Icon::Chart, "Gets every message on a subject"),
@@ -84,11 +89,12 @@ mod tests {
 
     #[test]
     fn the_menu_has_every_kind_of_app_and_every_action_of_a_cluster() {
-        let listed: Vec<Adds> =
+        let listed: Vec<AddTarget> =
             GROUPS.iter().flat_map(|(_, entries)| *entries).map(|entry| entry.adds).collect();
         let actions = ACTIONS.iter().filter(|action| action.on == AppliesTo::Cluster);
-        let mut expected: Vec<Adds> = actions.map(|action| Adds::Action(action.label)).collect();
-        expected.extend(Behaviour::KINDS.map(Adds::App));
+        let mut expected: Vec<AddTarget> =
+            actions.map(|action| AddTarget::Action(action.label)).collect();
+        expected.extend(Behaviour::KINDS.map(AddTarget::App));
         assert_eq!(listed.len(), expected.len());
         assert!(expected.iter().all(|adds| listed.contains(adds)), "{listed:?}");
     }

@@ -18,7 +18,7 @@ use windtunnel_engine::world::{StreamView, World};
 
 use super::add_app::{cluster_of, stream_of};
 use super::growth;
-use super::moves;
+use super::move_app;
 use crate::base::entity::Entity;
 use crate::query::promotion::{is_same, origin_of};
 use crate::query::stream_content::{StoredMessage, get, newest};
@@ -66,7 +66,7 @@ impl<'a> Selection<'a> {
             return self.setting(field);
         }
         if let Some(name) = hole.strip_prefix("new:") {
-            return Some(self.free(name));
+            return Some(self.unused_name(name));
         }
         let name = match (hole, self.entity) {
             ("stream", _) => stream_of(self.entity)?,
@@ -101,13 +101,13 @@ impl<'a> Selection<'a> {
                 }
                 let plain = || format!("{stream}-COPY");
                 let copy = BucketKind::of_name(stream).map(|kind| format!("{}-copy", kind.name()));
-                self.free(&copy.unwrap_or_else(plain))
+                self.unused_name(&copy.unwrap_or_else(plain))
             }
             "seq" => match self.entity {
                 Entity::Message { seq, .. } => seq.to_string(),
                 _ => return None,
             },
-            "old" => self.older()?.to_string(),
+            "old" => self.revision_to_restore()?.to_string(),
             "key" => match (self.entity, SubjectKind::of(&self.subject()?)?) {
                 (Entity::Message { .. }, SubjectKind::Key { key, .. }) => key.to_owned(),
                 _ => return None,
@@ -138,17 +138,17 @@ impl<'a> Selection<'a> {
             }
             "domain" if shares_jetstream(self.world, self.place(), self.target) => String::new(),
             "domain" => domain(self.world, self.place()),
-            "away" | "spare" => moves::region(self.world, self.entity, hole == "spare")?,
+            "away" | "spare" => move_app::region(self.world, self.entity, hole == "spare")?,
             "movable" => self.text_for("away").map(|_| String::new())?,
             "spares" => self.text_for("spare").map(|_| String::new())?,
-            "worker" => moves::worker(self.world, self.entity)?,
+            "worker" => move_app::worker(self.world, self.entity)?,
             "workers" => self.text_for("worker").map(|_| String::new())?,
             "placement" if self.peers(self.target).is_empty() => String::new(),
             "placement" => self.world.topology().clusters.get(self.target)?.name.clone(),
             "peers" => self.peers(self.place()).first().map(|_| String::new())?,
             "aggregate" => match self.aggregate().filter(|view| view.cluster == self.target) {
                 Some(view) => view.name.to_string(),
-                None => self.free("ALL"),
+                None => self.unused_name("ALL"),
             },
             // Copies from several regions are told apart by their subjects.
             "prefix" if self.world.topology().clusters.len() == 1 || self.has_unique_subjects() => {
@@ -229,7 +229,7 @@ impl<'a> Selection<'a> {
 
     /// Returns the revision that a key can be put back to: the selected one. If that has no value, or is the
     /// current one, it is the one before.
-    fn older(&self) -> Option<u64> {
+    fn revision_to_restore(&self) -> Option<u64> {
         let Entity::Message { cluster, stream, seq } = self.entity else { return None };
         let view = self.world.stream(*cluster, stream)?;
         let stream = view.best()?.stream;
@@ -291,7 +291,7 @@ impl<'a> Selection<'a> {
     }
 
     /// Returns this name, with a number if it is taken.
-    fn free(&self, name: &str) -> String {
+    fn unused_name(&self, name: &str) -> String {
         let is_taken = |name: &str| {
             let streams = self.world.streams();
             let own = |stream: &str| {

@@ -64,7 +64,7 @@ pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
         };
         there.then(|| slot.name.to_string())
     });
-    let mut more = selection.map_or_else(Vec::new, |entity| more(names, entity));
+    let mut more = selection.map_or_else(Vec::new, |entity| more_actions(names, entity));
     more.retain(|action| world.check(&action.input).is_ok());
     let levels = selection.map_or_else(Vec::new, |entity| fault_levels::levels(world, entity));
     Faults { active: active.collect(), more, levels, parties: parties.collect() }
@@ -130,7 +130,7 @@ pub fn mark(names: Names<'_>, faults: &[Fault], process: ProcId, width: f64) -> 
 }
 
 /// Returns the less usual actions for a thing.
-fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
+fn more_actions(names: Names<'_>, entity: &Entity) -> Vec<Action> {
     let world = names.world();
     let name = |id: &ProcId| world.name(*id).to_owned();
     match entity {
@@ -145,16 +145,16 @@ fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
                 (MenuTarget::Member, is_member),
                 (MenuTarget::Leader, runs && leads),
             ];
-            offered(&menus, &[name(id)], None)
+            offered_faults(&menus, &[name(id)], None)
         }
         Entity::App(id) => {
             let is_app = world.client(*id).is_some() || world.program(*id).is_some();
-            offered(&[(MenuTarget::App, is_app)], &[name(id)], None)
+            offered_faults(&[(MenuTarget::App, is_app)], &[name(id)], None)
         }
         Entity::Stream { cluster, name } => {
             let replicated = world.stream(*cluster, name).is_some_and(|view| view.group.is_some());
             let place = [names.cluster(*cluster).to_owned()];
-            offered(&[(MenuTarget::Stream, replicated)], &place, Some(name))
+            offered_faults(&[(MenuTarget::Stream, replicated)], &place, Some(name))
         }
         Entity::Cluster(cluster) => of_cluster(names, *cluster),
         Entity::Link(a, b) => {
@@ -162,13 +162,14 @@ fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
                 Some(clusters) => clusters.map(|cluster| names.cluster(cluster).to_owned()),
                 None => [name(a), name(b)],
             };
-            let mut all = offered(&[(MenuTarget::Link, true)], &[low.clone(), high.clone()], None);
-            all.extend(offered(
+            let mut all =
+                offered_faults(&[(MenuTarget::Link, true)], &[low.clone(), high.clone()], None);
+            all.extend(offered_faults(
                 &[(MenuTarget::Direction, true)],
                 &[high.clone(), low.clone()],
                 None,
             ));
-            all.extend(offered(&[(MenuTarget::Direction, true)], &[low, high], None));
+            all.extend(offered_faults(&[(MenuTarget::Direction, true)], &[low, high], None));
             all
         }
         _ => Vec::new(),
@@ -176,7 +177,11 @@ fn more(names: Names<'_>, entity: &Entity) -> Vec<Action> {
 }
 
 /// Returns the faults that the table offers in these menus, as far as they are possible.
-fn offered(menus: &[(MenuTarget, bool)], at: &[String], stream: Option<&str>) -> Vec<Action> {
+fn offered_faults(
+    menus: &[(MenuTarget, bool)],
+    at: &[String],
+    stream: Option<&str>,
+) -> Vec<Action> {
     let mut all = Vec::new();
     for kind in FAULTS {
         let offers = kind.menu_entries.iter().filter(|offer| menus.contains(&(offer.on, true)));
@@ -203,7 +208,7 @@ fn of_cluster(names: Names<'_>, cluster: usize) -> Vec<Action> {
     let any = |wanted| own().any(|(_, state, _)| state == wanted);
     let runs = own().any(|(_, state, _)| state != ProcState::Down);
     let menus = [(MenuTarget::Cluster, runs), (MenuTarget::Voters, own().count() > 1)];
-    let mut all = offered(&menus, &[process()], None);
+    let mut all = offered_faults(&menus, &[process()], None);
     let mut heal = |is_possible: bool, label: &str, kind, input| {
         if is_possible {
             all.push(Action { label: label.to_owned(), fault: false, kind, input });

@@ -49,7 +49,7 @@ fn place(stage: &Stage, line: &LinkLine) -> Point {
         for y in [OFF, -OFF - h, 3.0 * OFF, -3.0 * OFF - h].map(|off| at.y + off) {
             let x = (at.x - w / 2.0).min(stage.view.w - w - 6.0).max(6.0);
             let rect = Rect::new(x.round(), y.min(stage.view.h - h - 6.0).max(6.0).round(), w, h);
-            let over = covered(stage, rect);
+            let over = covered_area(stage, rect);
             if best.is_none_or(|(least, _)| over < least) {
                 best = Some((over, Point::new(rect.x, rect.y)));
             }
@@ -59,7 +59,7 @@ fn place(stage: &Stage, line: &LinkLine) -> Point {
 }
 
 /// Returns the area of selectable things under a rectangle. Servers count more, because they are small.
-fn covered(stage: &Stage, rect: Rect) -> f64 {
+fn covered_area(stage: &Stage, rect: Rect) -> f64 {
     let hex = |server: &ServerHex| {
         Rect::new(server.centre.x, server.centre.y, 0.0, 0.0).grow(server.radius + 10.0)
     };

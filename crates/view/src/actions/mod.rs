@@ -10,7 +10,7 @@ pub(crate) mod fault_levels;
 pub mod faults;
 mod growth;
 pub(crate) mod link_sliders;
-mod moves;
+mod move_app;
 pub mod quick_faults;
 pub mod run_until;
 pub mod table;

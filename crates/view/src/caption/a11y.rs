@@ -44,7 +44,7 @@ pub fn summary(names: Names<'_>, stage: &Stage) -> String {
         .servers
         .iter()
         .filter(|server| server.state != UpState::Up)
-        .map(|server| format!("{} is {}", names.name(server.process), up(server.state)))
+        .map(|server| format!("{} is {}", names.name(server.process), state_word(server.state)))
         .collect();
     troubles
         .extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
@@ -62,7 +62,7 @@ pub fn server(
     faults: &[Fault],
     hex: &ServerHex,
 ) -> String {
-    let state = up(hex.state);
+    let state = state_word(hex.state);
     let mut parts = vec![format!("server {}", names.name(hex.process)), state.to_owned()];
     let leads: Vec<String> = streams
         .iter()
@@ -134,7 +134,7 @@ pub fn consumer(
 pub fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
     let mut parts = vec![format!("app {}", names.name(pill.process)), does.to_owned()];
     if pill.state != UpState::Up {
-        parts.push(up(pill.state).to_owned());
+        parts.push(state_word(pill.state).to_owned());
     } else {
         parts.extend(pill.mark.iter().map(|mark| mark.label.text.clone()));
     }
@@ -170,7 +170,7 @@ pub fn event(names: Names<'_>, event: &Event) -> String {
 }
 
 /// Returns a process's state in a word.
-pub const fn up(state: UpState) -> &'static str {
+pub const fn state_word(state: UpState) -> &'static str {
     match state {
         UpState::Up => "up",
         UpState::Paused => "paused",

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::base::format::{count, size};
 use crate::base::names::Names;
 use crate::model::caption_builder::CaptionBuilder;
-use crate::query::bucket as told;
+use crate::query::bucket;
 use crate::query::bucket::Loss;
 use crate::query::stream_content;
 use windtunnel_engine::client::Dialect;
@@ -58,7 +58,7 @@ pub(super) fn publishes(
             match info.link() {
                 _ if info.deleted => out.text(" deletes ").code(&name),
                 Some(to) => {
-                    out.text(" makes ").code(&name).text(" a link to ").code(&told::link(to))
+                    out.text(" makes ").code(&name).text(" a link to ").code(&bucket::link(to))
                 }
                 None => {
                     let chunks = count(info.chunks, "chunk");

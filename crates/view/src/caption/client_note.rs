@@ -17,7 +17,7 @@ use windtunnel_engine::world::{Event, Note};
 use super::before;
 use super::input::describe_call;
 use super::note::stream_name;
-use super::reply::{error_text, has};
+use super::reply::{error_text, has_or_already_has};
 
 /// The number of characters shown of a printed text.
 const PRINTED: usize = 60;
@@ -92,9 +92,11 @@ pub(super) fn caption(names: Names<'_>, event: &Event, note: &client::Note) -> C
             .class(Class::Deliver)
             .process(names, me)
             .text(" has all existing messages. Whatever follows is new"),
-        Note::KvAppEvent { event, text } => super::kv::turn(out.process(names, me), *event, text),
+        Note::KvAppEvent { event, text } => {
+            super::kv::app_event(out.process(names, me), *event, text)
+        }
         Note::BehaviourChanged { behaviour, changes } => {
-            behaves(out.process(names, me), behaviour, changes)
+            describe_behaviour(out.process(names, me), behaviour, changes)
         }
         Note::WorkStarted { task, takes } => {
             let takes = brief(*takes);
@@ -165,7 +167,7 @@ fn was_connected(names: Names<'_>, event: &Event) -> bool {
 }
 
 /// Describes an application's new behaviour, or the changed knobs.
-fn behaves(
+fn describe_behaviour(
     out: CaptionBuilder,
     behaviour: &Behaviour,
     turned: &[(&str, String)],
@@ -214,7 +216,7 @@ pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
                 Some(Ok(ack)) => out
                     .text(" gets the ack: ")
                     .code(&ack.stream)
-                    .text(&format!(" {} the message as sequence {}", has(&ack), ack.seq)),
+                    .text(&format!(" {} the message as sequence {}", has_or_already_has(&ack), ack.seq)),
                 _ => out.text(" gets its answer"),
             }
         }

@@ -14,7 +14,7 @@ use windtunnel_engine::server::{Account, GatewayOp, LeafOp, RaftFrame, RouteOp};
 use super::api_name::api_name;
 use super::bucket;
 use super::pulls_and_acks::{AckMessage, Pull};
-use super::reply::{Reply, error_text, has, kind_of_reply};
+use super::reply::{Reply, error_text, has_or_already_has, kind_of_reply};
 
 pub(super) fn client_op(
     names: Names<'_>,
@@ -72,12 +72,11 @@ pub(super) fn server_op(
 ) -> CaptionBuilder {
     match op {
         ServerOp::Msg { message, .. } => match kind_of_reply(message) {
-            Reply::Stored(ack) => out
-                .text(" sends ")
-                .process(names, to)
-                .text(" the ack: ")
-                .code(&ack.stream)
-                .text(&format!(" {} the message as sequence {}", has(&ack), ack.seq)),
+            Reply::Stored(ack) => {
+                out.text(" sends ").process(names, to).text(" the ack: ").code(&ack.stream).text(
+                    &format!(" {} the message as sequence {}", has_or_already_has(&ack), ack.seq),
+                )
+            }
             Reply::Refused => {
                 let out = out.text(" tells ").process(names, to);
                 error_text(out.text(" that the stream rejected the message"), message)

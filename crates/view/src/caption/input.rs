@@ -26,7 +26,7 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
         EventKind::Started => out.process(names, me).text(" starts"),
         EventKind::Crashed { loss } => {
             let out = out.fault().process(names, me).text(" crashes");
-            match (held_at_death(names, me).as_slice(), loss) {
+            match (held_at_crash(names, me).as_slice(), loss) {
                 ([], Loss::Memory) => out.text(". Everything in its memory is lost"),
                 ([], Loss::Disk) => out.text(". Its memory and its disk are lost"),
                 ([], Loss::Unsynced) => {
@@ -108,7 +108,7 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
             let sentence = new.growth.sentence();
             out.text(&if sentence.starts_with("the ") { capitalized(&sentence) } else { sentence })
         }
-        EventKind::Input(NodeInput::Program(input)) => out.process(names, me).text(program_does(input)),
+        EventKind::Input(NodeInput::Program(input)) => out.process(names, me).text(describe_program_input(input)),
         EventKind::Input(_) => out.process(names, me).text(" gets a command"),
         EventKind::Dialled { to, .. } => out.process(names, me).text(" connects to ").process(names, *to),
         EventKind::Opened { peer, .. } => {
@@ -128,7 +128,7 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
 }
 
 /// Returns the description of an input for a program, to follow its name.
-pub(super) const fn program_does(input: &ProgramInput) -> &'static str {
+pub(super) const fn describe_program_input(input: &ProgramInput) -> &'static str {
     match input {
         ProgramInput::Run { .. } => " runs code",
         ProgramInput::Interrupt => " is interrupted",
@@ -181,7 +181,7 @@ fn condition(
 }
 
 /// Returns the messages an application was working on when it crashed.
-fn held_at_death(names: Names<'_>, process: ProcId) -> Vec<Arc<Task>> {
+fn held_at_crash(names: Names<'_>, process: ProcId) -> Vec<Arc<Task>> {
     match names.world().client(process).and_then(Client::activity) {
         Some(Activity::Crashed { tasks }) => tasks,
         _ => Vec::new(),

@@ -6,7 +6,7 @@ use windtunnel_engine::client::app_config::describe_changes;
 use windtunnel_engine::world::Input;
 
 use super::describe_call;
-use super::input::program_does;
+use super::input::describe_program_input;
 
 /// Returns an input in a few words: "checkout publishes orders.new".
 pub(crate) fn describe_input(input: &Input) -> String {
@@ -30,7 +30,7 @@ pub(crate) fn describe_input(input: &Input) -> String {
         }
         Input::Bytes { client, .. } => format!("{client} sends bytes"),
         Input::Read { client, .. } => format!("{client} reads"),
-        Input::Program { client, does } => format!("{client}{}", program_does(does)),
+        Input::Program { client, does } => format!("{client}{}", describe_program_input(does)),
         Input::Grow(growth) => growth.sentence(),
         Input::Fault(fault) => fault.sentence(),
         Input::Restart { process } => format!("{process} restarts"),

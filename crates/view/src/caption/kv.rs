@@ -72,7 +72,7 @@ pub(super) fn kind(kind: &str) -> String {
 }
 
 /// Adds an event that matters to an application with a bucket, to follow its name.
-pub(super) fn turn(out: CaptionBuilder, turn: KvAppEvent, text: &str) -> CaptionBuilder {
+pub(super) fn app_event(out: CaptionBuilder, turn: KvAppEvent, text: &str) -> CaptionBuilder {
     let (out, what) = match turn {
         KvAppEvent::Leads => (out, " is the leader now: "),
         KvAppEvent::StepsDown => (out.fault(), " is no longer the leader: "),

@@ -101,7 +101,7 @@ pub fn event(names: Names<'_>, event: &Event) -> Caption {
         EventKind::Sent { .. } => traffic::sent(names, event),
         EventKind::Arrived { sent, .. } => traffic::arrives(names, event, *sent),
         EventKind::Dropped { sent, reason } => traffic::lost(names, event, *sent, *reason),
-        EventKind::Retransmitted { times, .. } => traffic::again(names, event, *times),
+        EventKind::Retransmitted { times, .. } => traffic::retransmission(names, event, *times),
         EventKind::Note(Note::Server(note)) => note::server(step, event, note),
         EventKind::Note(Note::Client(note)) => client_note::caption(names, event, note),
         _ => input::fault_or_input(names, event),

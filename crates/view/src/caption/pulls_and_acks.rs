@@ -52,7 +52,7 @@ impl Pull {
     ) -> CaptionBuilder {
         let out = out.text(" passes the request for ").text(&count(self.batch, "message"));
         let out = consumer(names, out, to, &self.stream, &self.consumer);
-        leads_it(names, out.text(" to ").process(names, to), to, &self.stream, &self.consumer)
+        mention_leader(names, out.text(" to ").process(names, to), to, &self.stream, &self.consumer)
     }
 }
 
@@ -129,7 +129,7 @@ impl AckMessage {
         let Delivery { stream, consumer: name, .. } = &self.delivery;
         let out = out.text(" passes ").text(&self.words());
         let out = consumer(names, out, to, stream, name).text(" to ").process(names, to);
-        leads_it(names, out, to, stream, name)
+        mention_leader(names, out, to, stream, name)
     }
 }
 
@@ -152,7 +152,7 @@ fn consumer(
     }
 }
 
-fn leads_it(
+fn mention_leader(
     names: Names<'_>,
     out: CaptionBuilder,
     to: ProcId,

@@ -55,7 +55,7 @@ pub(super) fn error_text(out: CaptionBuilder, message: &Message) -> CaptionBuild
 }
 
 /// Returns "has", or "already has" for a message that was not stored again.
-pub(super) const fn has(ack: &PubAck) -> &'static str {
+pub(super) const fn has_or_already_has(ack: &PubAck) -> &'static str {
     if ack.duplicate { "already has" } else { "has" }
 }
 
@@ -64,7 +64,7 @@ pub(super) fn reply(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
     match kind_of_reply(message) {
         Reply::Stored(ack) => out.text(" gets the ack: ").code(&ack.stream).text(&format!(
             " {} it as sequence {}",
-            has(&ack),
+            has_or_already_has(&ack),
             ack.seq
         )),
         Reply::Refused => {

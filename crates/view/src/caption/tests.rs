@@ -4,7 +4,7 @@
 use super::client_note::ended;
 use super::frames::{raft_message, server_op};
 use super::reply::reply;
-use super::traffic::{contents, what};
+use super::traffic::{contents, frame_name};
 use crate::base::names::Names;
 use crate::events::kinds::went_wrong;
 use crate::model::caption_builder::CaptionBuilder;
@@ -40,7 +40,7 @@ fn raft(
     let sent =
         raft_message(Names::new(&world), CaptionBuilder::default().text("n3"), &raft, ProcId(0));
     let frame = Frame::Route(RouteOp::Raft(raft.into()));
-    (sent.build().text(), format!("{}{}", what(&frame), contents(&frame)))
+    (sent.build().text(), format!("{}{}", frame_name(&frame), contents(&frame)))
 }
 
 #[test]
@@ -67,7 +67,11 @@ fn an_answer_is_named_by_what_it_says() {
         let op = ServerOp::Msg { sid: "1".into(), message: message.clone() };
         let sent =
             server_op(Names::new(&world), CaptionBuilder::default(), &op, ProcId(0)).build().text();
-        (sent, reply(CaptionBuilder::default(), message).build().text(), what(&Frame::Server(op)))
+        (
+            sent,
+            reply(CaptionBuilder::default(), message).build().text(),
+            frame_name(&Frame::Server(op)),
+        )
     };
     let cases = [
         (answer(ACK), "has the message as", "ORDERS has it as sequence 3", "the ack"),

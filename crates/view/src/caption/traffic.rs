@@ -27,7 +27,7 @@ pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
         Frame::Client(op) => client_op(names, out, op, to),
         Frame::Server(op) => server_op(names, out, op, to),
         Frame::Route(RouteOp::Relayed(relayed)) => out
-            .text(&format!(" passes {} from ", what(frame)))
+            .text(&format!(" passes {} from ", frame_name(frame)))
             .process(names, relayed.from)
             .text(" on to ")
             .process(names, to)
@@ -54,7 +54,7 @@ pub(super) fn arrives(names: Names<'_>, event: &Event, sent: EventId) -> Caption
     let out = out.process(names, event.place).text(" gets ");
     let out = match subject(frame) {
         Some(subject) => out.message(&subject),
-        None => out.text(&what(frame)),
+        None => out.text(&frame_name(frame)),
     };
     out.text(" from ").process(names, from).text(contents(frame)).build()
 }
@@ -84,7 +84,7 @@ pub(super) fn lost(names: Names<'_>, event: &Event, sent: EventId, reason: DropR
     let out = out.process(names, event.place).text(" never gets ");
     let out = match subject(frame) {
         Some(subject) => out.message(&subject),
-        None => out.text(&what(frame)),
+        None => out.text(&frame_name(frame)),
     };
     out.text(" from ")
         .process(names, sending.place)
@@ -98,7 +98,7 @@ pub(super) fn lost(names: Names<'_>, event: &Event, sent: EventId, reason: DropR
 }
 
 /// Returns the caption for a retransmission: "A packet is lost and sent again …".
-pub(super) fn again(names: Names<'_>, event: &Event, times: u32) -> Caption {
+pub(super) fn retransmission(names: Names<'_>, event: &Event, times: u32) -> Caption {
     let times = if times == 1 { String::new() } else { format!(" {times} times") };
     CaptionBuilder::about(event.id)
         .text("A packet from ")
@@ -139,7 +139,7 @@ pub(super) fn contents(frame: &Frame) -> &'static str {
 }
 
 /// Returns the name of any other frame.
-pub(super) fn what(frame: &Frame) -> String {
+pub(super) fn frame_name(frame: &Frame) -> String {
     let message = frame.message();
     if let Some(answered) = message.and_then(AckMessage::of) {
         return answered.words();

@@ -45,7 +45,7 @@ impl Axis {
         for (n, &at) in times.iter().enumerate() {
             if let Some(&(before, _)) = axis.knots.last() {
                 let gap = at.since(before);
-                let wide = natural(gap);
+                let wide = busy_width(gap);
                 if idle(n - 1) && gap >= STRETCH && wide > SQUEEZED {
                     idle_gaps.push(IdleStretch { x, w: SQUEEZED, span: gap });
                     x += SQUEEZED;
@@ -60,7 +60,7 @@ impl Axis {
             && cursor > last
         {
             let gap = cursor.since(last);
-            let wide = natural(cursor.since(last)).min(SQUEEZED);
+            let wide = busy_width(cursor.since(last)).min(SQUEEZED);
             if gap >= STRETCH && wide >= SQUEEZED {
                 idle_gaps.push(IdleStretch { x: end, w: wide, span: gap });
             }
@@ -115,7 +115,7 @@ impl Axis {
 }
 
 /// Returns the width of a stretch that is not idle: it grows with the logarithm of the time.
-fn natural(gap: Span) -> f64 {
+fn busy_width(gap: Span) -> f64 {
     if gap == Span::ZERO {
         return 0.0;
     }

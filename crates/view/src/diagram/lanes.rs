@@ -184,7 +184,7 @@ impl Lanes {
         step_index: &StepIndex,
         axis: &Axis,
     ) {
-        let mut downs = downs(step_index, axis);
+        let mut downs = downtimes(step_index, axis);
         for (process, n) in self.index.iter() {
             let Some(lane) = self.lanes.get_mut(*n) else { continue };
             lane.highlighted |= hot(*process);
@@ -212,7 +212,7 @@ fn order(names: Names<'_>) -> Vec<LaneOrder> {
 }
 
 /// Returns the times within the window in which processes were down.
-fn downs(step_index: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<Range<f64>>> {
+fn downtimes(step_index: &StepIndex, axis: &Axis) -> BTreeMap<ProcId, Vec<Range<f64>>> {
     let mut downs: BTreeMap<ProcId, Vec<Range<f64>>> = BTreeMap::new();
     let (from, to) = axis.window();
     let mut since: BTreeMap<ProcId, Time> = BTreeMap::new();

@@ -222,8 +222,12 @@ impl StepIndex {
                 && self.lifecycle.last().is_none_or(|last| last.event < event.id)
             {
                 let up = matches!(event.kind, EventKind::Started);
-                let (event, process, at) = (event.id, event.place, event.at);
-                self.lifecycle.push(LifecycleEvent { event, process, at, up });
+                self.lifecycle.push(LifecycleEvent {
+                    event: event.id,
+                    process: event.place,
+                    at: event.at,
+                    up,
+                });
             }
             let Some(appearance) =
                 Appearance::of(trace, event).filter(|appearance| appearance.is_shown(filter))

@@ -172,13 +172,18 @@ fn behaviour(names: Names<'_>, process: ProcId, client: &Client) -> Option<Tab> 
         sections.push(facts("", list));
     }
     if let (Some(known), Behaviour::Kv(app)) = (program.kv_data(), &**program.behaviour()) {
-        sections.extend(knows(names, cluster, app, known));
+        sections.extend(bucket_as_seen(names, cluster, app, known));
     }
     Some(Tab { name: "Now", sections })
 }
 
 /// Returns the application's view of its bucket, which may be out of date.
-fn knows(names: Names<'_>, cluster: usize, app: &KvApp, known: KvAppData<'_>) -> Vec<Section> {
+fn bucket_as_seen(
+    names: Names<'_>,
+    cluster: usize,
+    app: &KvApp,
+    known: KvAppData<'_>,
+) -> Vec<Section> {
     let now = names.world().now();
     let name: Arc<str> = format!("KV_{}", app.bucket).into();
     let there = names.world().stream(cluster, &name).is_some();

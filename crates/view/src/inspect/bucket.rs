@@ -5,7 +5,7 @@ use crate::base::format::{age, brief, escaped, grouped, size, time_left};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::{CellKind, EntryCell, Row, Section, Stat, StoredEntry, TimeLeft};
-use crate::query::bucket as told;
+use crate::query::bucket;
 use crate::query::bucket::Loss;
 use crate::query::stream_content::{self, Stream};
 use windtunnel_engine::client::kv::Operation;
@@ -37,7 +37,7 @@ pub(super) fn sections(
     most: usize,
 ) -> Vec<Section> {
     let bucket = Bucket::of(best.stream);
-    let keys = bucket.keys.iter().take(most).map(|key| holding(names, view, best.stream, key));
+    let keys = bucket.keys.iter().take(most).map(|key| key_entry(names, view, best.stream, key));
     let holdings = Section::Entries {
         objects: false,
         rows: keys.collect(),
@@ -49,7 +49,7 @@ pub(super) fn sections(
     entries::sections(names, view, holdings, lost, bucket.left_out)
 }
 
-fn holding(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) -> StoredEntry {
+fn key_entry(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) -> StoredEntry {
     let now = names.world().now();
     let count = key.revisions.len();
     let cells = key.revisions.iter().enumerate().map(|(n, revision)| {
@@ -57,9 +57,9 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) 
         let (kind, what) = match revision.operation {
             Operation::Put if n + 1 < count => (CellKind::Old, "an earlier value".to_owned()),
             Operation::Put => (CellKind::Live, "the value".to_owned()),
-            _ => (CellKind::Tombstone, format!("a marker: {}", told::state(revision))),
+            _ => (CellKind::Tombstone, format!("a marker: {}", bucket::state(revision))),
         };
-        let word = told::word(revision);
+        let word = bucket::word(revision);
         EntryCell {
             entity: entries::message(view, number),
             text: word.map_or_else(|| number.to_string(), |word| format!("{word} {number}")),
@@ -74,7 +74,7 @@ fn holding(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) 
     let marker = last.filter(|last| last.operation != Operation::Put);
     StoredEntry {
         name: key.name.clone(),
-        state: marker.map(|last| badge(told::state(last), Token::Muted)),
+        state: marker.map(|last| badge(bucket::state(last), Token::Muted)),
         value: last
             .filter(|last| last.operation == Operation::Put)
             .map(|last| escaped(&last.message.payload, VALUE)),

@@ -31,7 +31,7 @@ pub(super) fn inspect(names: Names<'_>, id: EventId) -> Option<Inspection> {
     let class = sending.and_then(|sent| Class::of(names.trace(), sent.event));
     let tone = class.map_or(Token::Muted, Class::token);
     let mut tabs = Vec::new();
-    let mut about = about(names, event);
+    let mut about = overview(names, event);
     about.extend(sending.and_then(|sent| link(sent.frame)).map(|link| fact("link", link)));
     let mut sections = vec![facts("", about)];
     let mut stats = vec![stat("event", id.0)];
@@ -84,7 +84,7 @@ fn title(names: Names<'_>, event: &Event, class: Option<Class>) -> String {
     }
 }
 
-fn about(names: Names<'_>, event: &Event) -> Vec<Fact> {
+fn overview(names: Names<'_>, event: &Event) -> Vec<Fact> {
     let who =
         |name: &str, process: ProcId| fact_of(name, names.name(process), names.entity(process));
     let past = names.world().now().since(event.at);

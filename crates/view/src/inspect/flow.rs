@@ -27,11 +27,11 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
         vec![badge(flow.word(), Token::Mirror), badge(flow.state.word(), flow.state.tone())];
     badges.extend(flow.takes().map(|takes| badge(takes, Token::Muted)));
     let mut first = vec![Section::Note(flow.state.means().to_owned())];
-    first.push(facts("", about(names, &flow)));
+    first.push(facts("", overview(names, &flow)));
     first.extend(transforms(&flow));
     first.push(facts("Internal consumer at the origin", consumer(names, &flow)));
     first.push(removed_at_origin(names, &flow));
-    first.extend(companions(names, &flow));
+    first.extend(parallel_flows(names, &flow));
     let mut tabs = vec![Tab { name: "Status", sections: first }];
     tabs.extend(api(names, &flow));
     let copied = flow.view.map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
@@ -62,7 +62,7 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
 
 /// Returns all flows between the same two clusters: if the clusters are summaries, one line stands for them
 /// all.
-fn companions(names: Names<'_>, flow: &Flow<'_>) -> Option<Section> {
+fn parallel_flows(names: Names<'_>, flow: &Flow<'_>) -> Option<Section> {
     let ends = |flow: &Flow<'_>| {
         let origin = flow.origin_cluster?;
         (origin != flow.cluster).then_some((origin.min(flow.cluster), origin.max(flow.cluster)))
@@ -90,7 +90,7 @@ pub(super) fn time_since_heard(flow: &Flow<'_>) -> String {
     flow.silent.map_or_else(|| "never".to_owned(), age)
 }
 
-fn about(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
+fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
     let origin = flow.origin();
     let stream = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
     let mut list = vec![
@@ -200,7 +200,7 @@ pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
             escaped(&message.payload, DATA),
         ])
     };
-    let rows = kept.iter().map(|message| about(message)).collect();
+    let rows = kept.iter().map(|message| overview(message)).collect();
     let title = format!("Removed in {}, still kept here", flow.origin());
     table(&title, vec!["Seq", "Subject", "Data"], rows, "")
 }

@@ -8,7 +8,7 @@ use crate::base::format::{age, escaped, size};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::{Inspection, Section, Tab};
-use crate::query::bucket as told;
+use crate::query::bucket;
 use crate::query::stream_content::{self, is_tombstone};
 use windtunnel_engine::nats::time::rfc3339;
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
@@ -51,7 +51,7 @@ pub(super) fn inspect(
                     list.push(fact("key", key));
                     list.push(fact("revision", seq));
                     list.push(fact("bucket", bucket));
-                    list.push(fact("operation", told::state(&revision)));
+                    list.push(fact("operation", bucket::state(&revision)));
                 }
                 Some(SubjectKind::Meta { object, .. }) => {
                     sections.extend(objects::of_message(best.stream, seq));

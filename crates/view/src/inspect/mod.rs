@@ -45,8 +45,10 @@ pub fn inspect(
     let entity = &names.placed(entity);
     match entity {
         Entity::Cluster(cluster) => cluster::inspect(names, *cluster),
-        Entity::Server(process) => ailing(world, *process, server::inspect(names, *process)),
-        Entity::App(process) => ailing(world, *process, app::inspect(names, *process)),
+        Entity::Server(process) => {
+            with_fault_badges(world, *process, server::inspect(names, *process))
+        }
+        Entity::App(process) => with_fault_badges(world, *process, app::inspect(names, *process)),
         Entity::Stream { cluster, name } => {
             stream::inspect(names, *cluster, name, rows, plain.contains(entity))
         }
@@ -63,7 +65,11 @@ pub fn inspect(
 }
 
 /// Adds a process's faults as badges.
-fn ailing(world: &World, process: ProcId, inspection: Option<Inspection>) -> Option<Inspection> {
+fn with_fault_badges(
+    world: &World,
+    process: ProcId,
+    inspection: Option<Inspection>,
+) -> Option<Inspection> {
     let mut inspection = inspection?;
     for text in words(Names::new(world), &world.faults(), process) {
         // There is a badge for its state already.

@@ -5,7 +5,7 @@ use crate::base::format::{age, count, size};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::{CellKind, EntryCell, Fact, ReplicaCells, Section, Stat, StoredEntry};
-use crate::query::bucket as told;
+use crate::query::bucket;
 use crate::query::stream_content::{self, Stream};
 use windtunnel_engine::world::bucket::{Object, ObjectStore, Upload};
 use windtunnel_engine::world::{Replica, StreamView};
@@ -36,7 +36,7 @@ pub(super) fn sections(
     most: usize,
 ) -> Vec<Section> {
     let store = ObjectStore::of(best.stream);
-    let objects = store.objects.iter().map(|object| holding(names, view, object));
+    let objects = store.objects.iter().map(|object| object_entry(names, view, object));
     let orphans = store.orphans.iter().map(|upload| orphan(names, view, upload));
     let all = store.objects.len() + store.orphans.len();
     let holdings = Section::Entries {
@@ -48,7 +48,7 @@ pub(super) fn sections(
     entries::sections(names, view, holdings, None, store.left_out)
 }
 
-fn holding(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEntry {
+fn object_entry(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEntry {
     let now = names.world().now();
     let mut cells = chunk_cells(view, &object.name, &object.chunks, CellKind::Live);
     let (kind, text, what) = match object.info.deleted {
@@ -95,11 +95,11 @@ pub(super) fn of_message(stream: &Stream, seq: u64) -> Option<Section> {
 fn object_facts(object: &Object) -> Vec<Fact> {
     let info = &object.info;
     let mut facts: Vec<Fact> =
-        told::metadata(info).iter().map(|(name, value)| fact(name, value)).collect();
+        bucket::metadata(info).iter().map(|(name, value)| fact(name, value)).collect();
     if info.deleted {
         facts.push(fact("upload", &info.nuid));
     } else if let Some(to) = info.link() {
-        facts.push(fact("link to", told::link(to)));
+        facts.push(fact("link to", bucket::link(to)));
     } else {
         let chunks = count(object.chunks.len() as u64, "chunk");
         facts.push(fact("size", format!("{} in {chunks}", size(info.size))));

@@ -49,7 +49,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
         tabs: vec![
             Tab {
                 name: "State",
-                sections: vec![about(names, server), streams(names, server, cluster)],
+                sections: vec![overview(names, server), streams(names, server, cluster)],
             },
             Tab { name: "Raft", sections: vec![groups(names, server, process)] },
             Tab { name: "Connections", sections: connections },
@@ -60,7 +60,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     })
 }
 
-fn about(names: Names<'_>, server: &Server) -> Section {
+fn overview(names: Names<'_>, server: &Server) -> Section {
     let mut list = vec![
         fact("name", &server.config().name),
         fact("id", server.router().id()),

@@ -71,11 +71,11 @@ pub(super) fn grid(
     let mut y = area.y + EDGE;
     let mut placed = Vec::new();
     for members in order(clusters, columns).chunks(columns) {
-        let places: Vec<(&ClusterSlots, Streams)> = members
+        let places: Vec<(&ClusterSlots, StreamArea)> = members
             .iter()
             .filter_map(|n| clusters.get(*n))
             .map(|cluster| {
-                (*cluster, Streams::new(cluster, cell_w - aside - 2.0 * INNER, stream_columns))
+                (*cluster, StreamArea::new(cluster, cell_w - aside - 2.0 * INNER, stream_columns))
             })
             .collect();
         let pills = |cluster: &ClusterSlots| apps::place(cluster, cell_w, is_small);
@@ -142,7 +142,7 @@ pub(super) fn grid(
 }
 
 /// The streams of a panel, measured from the upper left corner of their room.
-struct Streams {
+struct StreamArea {
     tapes: Vec<Rect>,
     /// The place of one more tape.
     next: Rect,
@@ -151,7 +151,7 @@ struct Streams {
     with_empty_cards: Option<f64>,
 }
 
-impl Streams {
+impl StreamArea {
     /// Places each stream in the column that is shortest so far.
     fn new(cluster: &ClusterSlots, width: f64, columns: usize) -> Self {
         let columns = columns.min(((width + GUTTER) / (COLUMN + GUTTER)) as usize).max(1);

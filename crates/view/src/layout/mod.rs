@@ -107,7 +107,7 @@ impl Layout {
             // Four in a row hide the links of a hub: it is better to draw everything smaller.
             _ if !folded.contains(&false) && scale > 1.0 => (&[3], summary::grid),
             _ if !folded.contains(&false) => (&[3, 4], summary::grid),
-            _ => return Self::around(mixed(all, folded, window), window),
+            _ => return Self::around(full_and_folded(all, folded, window), window),
         };
         let ways = columns.iter().map(|columns| Self::around(place(all, window, *columns), window));
         ways.min_by(|a, b| a.view.h.total_cmp(&b.view.h)).unwrap_or_default()
@@ -184,7 +184,7 @@ fn extent(clusters: &[ClusterLayout]) -> (f64, f64) {
 }
 
 /// Places some clusters in full and some as summaries. Full ones get most of the room.
-fn mixed(all: &[&ClusterSlots], folded: &[bool], room: Rect) -> Vec<ClusterLayout> {
+fn full_and_folded(all: &[&ClusterSlots], folded: &[bool], room: Rect) -> Vec<ClusterLayout> {
     let of = |wanted: bool| -> Vec<&ClusterSlots> {
         let both = all.iter().zip(folded);
         both.filter(|(_, folded)| **folded == wanted).map(|(cluster, _)| *cluster).collect()

@@ -51,7 +51,11 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         changed_world: None,
         has_tried: false,
         miss: None,
-        panels: needed(&lesson.panels(here), lesson.requested_panels(here), exercise.is_some()),
+        panels: needed_panels(
+            &lesson.panels(here),
+            lesson.requested_panels(here),
+            exercise.is_some(),
+        ),
         exercise,
         test: TestState::None,
         line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
@@ -89,7 +93,7 @@ pub(super) fn test_result(play: &Playthrough, world: &World, judgement: &Judgeme
 }
 
 /// Returns the panels that a step needs; `shown` are those it asks for explicitly.
-fn needed(panels: &[Panel], shown: &[Panel], program: bool) -> Panels {
+fn needed_panels(panels: &[Panel], shown: &[Panel], program: bool) -> Panels {
     Panels {
         console: panels.contains(&Panel::Console),
         output: shown.contains(&Panel::Console),
@@ -194,7 +198,7 @@ impl PanelContext<'_> {
                 emphasis: words.emphasis,
                 code: words.code,
                 entity: match &words.target {
-                    Some(Target::Entity(thing, name)) => self.thing(*thing, name),
+                    Some(Target::Entity(thing, name)) => self.linked_entity(*thing, name),
                     Some(Target::Page(_)) => None,
                     None if words.code => self.named(&words.text),
                     None => None,
@@ -212,7 +216,7 @@ impl PanelContext<'_> {
     }
 
     /// Returns the thing that a link names, if it exists now.
-    fn thing(&self, thing: EntityKind, name: &str) -> Option<Entity> {
+    fn linked_entity(&self, thing: EntityKind, name: &str) -> Option<Entity> {
         let world = self.world;
         let name = &thing.full_name(name, world).ok()?;
         let mut parts = name.split('/');

@@ -19,7 +19,7 @@ const LETTER_MS: f64 = 55.0;
 /// The duration of a worker's work, in screen milliseconds: long enough to kill the worker meanwhile.
 pub(super) const WORK_MS: f64 = 5_000.0;
 /// The shortest stretch whose length is shown.
-const WORTH_TELLING: Span = Span::secs(1);
+const WORTH_A_CAPTION: Span = Span::secs(1);
 
 /// A place on a branch: a position, and a time at or after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,9 +86,9 @@ pub(super) fn reading_ms(story: &Story) -> f64 {
     (story.caption.text().len() as f64 * LETTER_MS).clamp(READ_MS.0, READ_MS.1)
 }
 
-/// A corner of the line that leads from screen time to virtual time.
+/// A keyframe of the line that leads from screen time to virtual time.
 #[derive(Debug, Clone, Copy, PartialEq)]
-struct Corner {
+struct Keyframe {
     ms: f64,
     at: Time,
     /// True if the stretch up to it passes quickly.
@@ -100,7 +100,7 @@ struct Corner {
 pub(crate) struct Highlights {
     from: Cursor,
     to: Cursor,
-    corners: Vec<Corner>,
+    keyframes: Vec<Keyframe>,
     /// The screen time and the position of each moment.
     landings: Vec<(f64, u64)>,
     /// The screen time at which a worker first begins to work.
@@ -112,9 +112,9 @@ pub(crate) struct Highlights {
 impl Highlights {
     /// Creates highlights of these moments.
     pub(super) fn new(from: Cursor, to: Cursor, moments: &[Moment], timing: Timing) -> Self {
-        let corners = vec![Corner { ms: 0.0, at: from.at, is_fast: false }];
+        let keyframes = vec![Keyframe { ms: 0.0, at: from.at, is_fast: false }];
         let mut new =
-            Self { from, to, corners, landings: Vec::new(), work_ms: None, clock_ms: 0.0 };
+            Self { from, to, keyframes, landings: Vec::new(), work_ms: None, clock_ms: 0.0 };
         let share = timing.share(moments);
         let mut read_ms = timing.first_ms;
         for (n, moment) in moments.iter().enumerate() {
@@ -155,11 +155,11 @@ impl Highlights {
     /// Adds a stretch of this duration that leads to a time.
     fn add(&mut self, ms: f64, at: Time, is_fast: bool) {
         let last = self.last();
-        self.corners.push(Corner { ms: last.ms + ms.max(0.0), at: at.max(last.at), is_fast });
+        self.keyframes.push(Keyframe { ms: last.ms + ms.max(0.0), at: at.max(last.at), is_fast });
     }
 
-    fn last(&self) -> Corner {
-        self.corners[self.corners.len() - 1]
+    fn last(&self) -> Keyframe {
+        self.keyframes[self.keyframes.len() - 1]
     }
 
     /// Returns the moment at which they end.
@@ -184,8 +184,8 @@ impl Highlights {
 
     /// Returns the place at which the cursor must be now.
     pub(super) fn target(&self) -> Target {
-        let next = self.corners.partition_point(|corner| corner.ms <= self.clock_ms);
-        let Some([before, after]) = self.corners.get(next.saturating_sub(1)..=next) else {
+        let next = self.keyframes.partition_point(|keyframe| keyframe.ms <= self.clock_ms);
+        let Some([before, after]) = self.keyframes.get(next.saturating_sub(1)..=next) else {
             let Cursor { position, at } = self.to;
             return Target { floor: position, ceiling: position, at, passing: None };
         };
@@ -198,7 +198,7 @@ impl Highlights {
             floor,
             ceiling: next.unwrap_or(self.to.position).max(floor),
             at: before.at + Span((span.0 as f64 * part) as u64),
-            passing: Some(span).filter(|span| after.is_fast && *span >= WORTH_TELLING),
+            passing: Some(span).filter(|span| after.is_fast && *span >= WORTH_A_CAPTION),
         }
     }
 }

@@ -44,7 +44,7 @@ impl Player {
             self.notice = None;
             self.playback.prepare_for_input();
             self.echo_and_apply(input);
-            self.playback.file_moments();
+            self.playback.flush_moments();
         }
         if let Some(op) = op {
             self.playback.run_operation(client, op);
@@ -64,7 +64,7 @@ impl Player {
             action(player);
             // The routine of an application is the effect of starting it.
             let starts_app = busy_apps(player.world()).count() > apps;
-            player.playback.tell_routine(starts_app);
+            player.playback.set_captions_routine(starts_app);
             player.playback.keep_playing(is_free && (was_playing || starts_app && !is_still));
         };
         if !by_clock || self.playback.is_stepping() {
@@ -76,7 +76,7 @@ impl Player {
             self.await_answer();
         } else {
             action(self);
-            self.playback.file_moments();
+            self.playback.flush_moments();
         }
         self.playback.play_by_clock();
     }

@@ -82,7 +82,7 @@ impl Player {
         match command {
             LessonCommand::Next if step < furthest => self.playback.go_to_step(step + 1),
             LessonCommand::Next => {
-                self.playback.get_ready_for(step + 1);
+                self.playback.prepare_for_step(step + 1);
                 if self.playback.enter_next_step() {
                     self.continue_lesson();
                 }
@@ -96,14 +96,14 @@ impl Player {
                 }
             }
             LessonCommand::Choose(item, choice) => {
-                self.playback.get_ready_for(step);
+                self.playback.prepare_for_step(step);
                 self.look_ahead(Until::LessonWaits, |player| {
                     player.playback.lesson_mut().choose(item, choice);
                     player.playback.poll_lesson();
                 });
             }
             LessonCommand::DoIt => {
-                self.playback.get_ready_for(step);
+                self.playback.prepare_for_step(step);
                 self.do_task();
             }
             LessonCommand::Again if self.playback.restart_step() => self.continue_lesson(),

@@ -15,7 +15,7 @@ use windtunnel_engine::world::{Input, World};
 use super::highlights::Cursor;
 use super::lesson_runner::Divergence;
 use super::moments::{Moment, Reason};
-use super::pick::{self, SLIGHT};
+use super::pick_moments::{self, SLIGHT};
 use super::playback::Playback;
 use super::under_way::{self, Due, SOON, is_obstructed, is_spreading, under_way};
 
@@ -222,7 +222,7 @@ impl Lookahead {
         let moments = if playback.lesson().is_on_branch(playback.timeline()) {
             // After a call, what happens by itself would only replace its caption.
             moments.retain(|moment| !self.is_call || moment.matters(false));
-            pick::for_lesson(moments)
+            pick_moments::for_lesson(moments)
         } else {
             playback.pick(&moments, self.busy)
         };
@@ -247,7 +247,7 @@ impl Lookahead {
             return now > from + LESSON_LIMIT;
         }
         let goes_on = lesson.log_len() > self.log_len;
-        if (self.until == Until::LessonWaits || goes_on) && playback.is_told_by_lesson() {
+        if (self.until == Until::LessonWaits || goes_on) && playback.is_explained_by_lesson() {
             return true;
         }
         if timeline.inputs().len().saturating_sub(self.inputs) >= MOST_TURNS {

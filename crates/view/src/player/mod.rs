@@ -23,16 +23,16 @@ mod lookahead;
 mod moments;
 mod navigate;
 mod pacing;
-mod pick;
+mod pick_moments;
 mod playback;
 mod programs;
 mod queries;
-mod reach;
+mod reachability;
 mod replay;
-mod scale;
 mod session;
 mod terminal;
 mod timeline;
+mod timeline_scale;
 mod under_way;
 mod view_state;
 
@@ -301,7 +301,7 @@ impl Player {
     /// happens by itself may take long, and is given up. A lookahead that waits for a worker ends
     /// where it is.
     fn finish_pending_work(&mut self) {
-        self.playback.file_moments();
+        self.playback.flush_moments();
         self.playback.forget_condition();
         while self.is_restoring() {
             self.continue_restore();

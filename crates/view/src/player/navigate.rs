@@ -16,7 +16,7 @@ impl Player {
     /// Plays on from here: what is known again, then what happens next. If nothing does, shows the last part
     /// again.
     pub(super) fn play(&mut self) {
-        self.playback.tell_routine(true);
+        self.playback.set_captions_routine(true);
         if matches!(self.playback.pace(), Pace::Clock { .. }) {
             self.playback.leave_waiting_lesson();
             return self.playback.play_by_clock();
@@ -36,7 +36,7 @@ impl Player {
     /// Goes to the next moment.
     pub(super) fn step_forward(&mut self) {
         if !self.playback.step_forward() && !self.playback.is_at_rest() {
-            self.playback.tell_routine(true);
+            self.playback.set_captions_routine(true);
             self.stops_at_first = true;
             self.look_ahead(Until::Next, |_| {});
         }

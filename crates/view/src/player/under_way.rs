@@ -17,7 +17,7 @@ use windtunnel_engine::server::GroupRaft;
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::{ConsumerView, StreamView, World};
 
-use super::reach::{are_joined, describe_broken_gateway, describe_cut, is_cut_off};
+use super::reachability::{are_joined, describe_broken_gateway, describe_cut, is_cut_off};
 
 /// The longest wait that counts as soon.
 pub(super) const SOON: Span = Span::secs(60);
@@ -49,8 +49,8 @@ pub(super) struct UnderWay {
 
 /// Returns everything that is under way, the earliest first.
 pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
-    let mut found = Found { world, busy: is_busy(world), all: Vec::new() };
-    found.rivals();
+    let mut found = Collector { world, busy: is_busy(world), all: Vec::new() };
+    found.unfenced_origins();
     found.clients();
     found.programs();
     for stream in world.streams() {
@@ -63,7 +63,7 @@ pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
     }
     found.clusters();
     found.super_clusters();
-    found.sleepers();
+    found.sleeping_programs();
     found.all.sort_by_key(|one| one.due);
     found.all
 }
@@ -111,7 +111,7 @@ pub(super) fn is_obstructed(world: &World) -> bool {
 
 /// Returns whether every mirror and source is up to date, or cannot be because of a fault.
 pub(super) fn are_sourcings_settled(world: &World) -> bool {
-    let mut found = Found { world, busy: false, all: Vec::new() };
+    let mut found = Collector { world, busy: false, all: Vec::new() };
     found.sourcings();
     is_obstructed(world) || found.all.iter().all(|one| one.due != Due::Soon)
 }
@@ -124,14 +124,14 @@ pub(super) fn are_programs_at_work(world: &World) -> bool {
 }
 
 /// The things under way that were found so far.
-struct Found<'a> {
+struct Collector<'a> {
     world: &'a World,
     /// True if applications run by themselves.
     busy: bool,
     all: Vec<UnderWay>,
 }
 
-impl Found<'_> {
+impl Collector<'_> {
     fn add(&mut self, due: Due, what: String) {
         self.all.push(UnderWay { due, what });
     }
@@ -142,10 +142,10 @@ impl Found<'_> {
     }
 
     /// Adds the former origins that work, and are not fenced.
-    fn rivals(&mut self) {
+    fn unfenced_origins(&mut self) {
         let world = self.world;
         let named = |it: &StreamView<'_>| {
-            format!("{} in {}", called(it.name), Names::new(world).cluster(it.cluster))
+            format!("{} in {}", display_name(it.name), Names::new(world).cluster(it.cluster))
         };
         for pair in Promoted::all(world, &world.streams()) {
             let rival =
@@ -211,7 +211,7 @@ impl Found<'_> {
 
     /// Adds the programs that only wait, if nothing else lets time pass. A distant timer may be the end of a
     /// long sleep or just the next ping, so the user decides.
-    fn sleepers(&mut self) {
+    fn sleeping_programs(&mut self) {
         let world = self.world;
         if self.busy || self.all.iter().any(|one| one.due != Due::Blocked) {
             return;
@@ -247,7 +247,7 @@ impl Found<'_> {
 
     fn replicas(&mut self, stream: &StreamView<'_>) {
         let Some(best) = stream.best() else { return };
-        let name = called(stream.name);
+        let name = display_name(stream.name);
         let up = || stream.replicas.iter().filter(|replica| replica.state == ProcState::Up);
         let running = up().count();
         let all = stream.replicas.len();
@@ -295,7 +295,7 @@ impl Found<'_> {
         let what = match SubjectKind::of(&message.subject) {
             Some(SubjectKind::Key { bucket, key }) if is_counted(self.world, bucket, key) => return,
             Some(SubjectKind::Key { key, .. }) => format!("the key {key}"),
-            _ => format!("message {} of {}", message.seq, called(stream.name)),
+            _ => format!("message {} of {}", message.seq, display_name(stream.name)),
         };
         let left = time_left(at.since(self.world.now()));
         self.add(Due::At(at), format!("{what} expires in {left}"));
@@ -304,8 +304,8 @@ impl Found<'_> {
     fn sourcings(&mut self) {
         let world = self.world;
         for one in world.sourcings() {
-            let name = called(one.stream);
-            let origin = called(&one.sourcing.source().name);
+            let name = display_name(one.stream);
+            let origin = display_name(&one.sourcing.source().name);
             let is_heard = one.silent_for(world).is_some_and(|silent| silent <= RECENT);
             let source =
                 one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
@@ -359,7 +359,7 @@ impl Found<'_> {
         let Some(first) = pending.iter().min_by_key(|one| (one.queued, one.deadline)) else {
             return;
         };
-        let what = format!("message {} of {}", first.sseq, called(consumer.stream));
+        let what = format!("message {} of {}", first.sseq, display_name(consumer.stream));
         let Some(at) = first.deadline.filter(|_| !first.queued) else {
             let what =
                 format!("The consumer {name} delivers {what} again when a worker asks for more");
@@ -448,6 +448,6 @@ fn is_counted(world: &World, bucket: &str, key: &str) -> bool {
 }
 
 /// Returns the name of a stream; that of its bucket or object store, if it is one.
-fn called(stream: &str) -> &str {
+fn display_name(stream: &str) -> &str {
     BucketKind::of_name(stream).map_or(stream, BucketKind::name)
 }

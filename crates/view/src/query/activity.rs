@@ -26,7 +26,7 @@ pub(crate) fn few_words(client: &Client, room: usize) -> Option<String> {
             Some(values)
                 if values.len() > 1 || what.len() > SHORT_SETTING && !values.is_empty() =>
             {
-                several(values, room)
+                settings_summary(values, room)
             }
             // The important part first: the rest may be cut off.
             _ => what.replace("leader, revision ", "leads, rev. "),
@@ -37,7 +37,7 @@ pub(crate) fn few_words(client: &Client, room: usize) -> Option<String> {
 
 /// Returns the settings that an app has read, each by the last word of its key. The longest values are
 /// shortened if then all fit: "host=db-1.…, port=5432".
-fn several(values: &BTreeMap<String, String>, room: usize) -> String {
+fn settings_summary(values: &BTreeMap<String, String>, room: usize) -> String {
     let text = |longest: usize| {
         let one = |(key, value): (&String, &String)| {
             let key = key.rsplit('.').next().unwrap_or(key);
@@ -154,8 +154,8 @@ mod tests {
     fn a_long_value_is_shortened_and_never_left_out() {
         let pairs = [("db.host", "db-1.internal"), ("db.port", "5432")];
         let values = pairs.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
-        assert_eq!(several(&values, 30), "host=db-1.internal, port=5432");
-        assert_eq!(several(&values, 22), "host=db-1.…, port=5432");
-        assert!(several(&values, 14).starts_with("host=db-1.internal"));
+        assert_eq!(settings_summary(&values, 30), "host=db-1.internal, port=5432");
+        assert_eq!(settings_summary(&values, 22), "host=db-1.…, port=5432");
+        assert!(settings_summary(&values, 14).starts_with("host=db-1.internal"));
     }
 }

@@ -211,7 +211,7 @@ pub fn missing<'a>(inputs: impl Iterator<Item = &'a Input>) -> Option<String> {
     ))
 }
 
-fn described(file: &File) -> String {
+fn describe_file(file: &File) -> String {
     let File { name, size: bytes, digest, .. } = file;
     format!("{name} ({}, {digest})", size(*bytes))
 }

@@ -29,7 +29,7 @@ pub(crate) fn overlaps_of<'a>(
         let both = pairs.filter(|(a, b)| overlaps(a, b));
         let narrower = both.map(|(a, b)| if is_subset(b, a) { b } else { a });
         narrower.filter(|subject| !is_subset(subject, LOCAL)).find_map(|subject| {
-            let link = carrier(world, subject, [stream.cluster, other.cluster])?;
+            let link = shared_leaf_link(world, subject, [stream.cluster, other.cluster])?;
             Some(Overlap { other: other.clone(), subject, link })
         })
     };
@@ -37,7 +37,11 @@ pub(crate) fn overlaps_of<'a>(
 }
 
 /// Returns a leaf link over which a publish in any cluster gets to both of these.
-fn carrier<'a>(world: &'a World, subject: &str, ends: [usize; 2]) -> Option<&'a ClusterLink> {
+fn shared_leaf_link<'a>(
+    world: &'a World,
+    subject: &str,
+    ends: [usize; 2],
+) -> Option<&'a ClusterLink> {
     let clusters = 0..world.topology().clusters.len();
     ends.into_iter().chain(clusters).find_map(|from| {
         let reached = reach(world, subject, from);

@@ -171,7 +171,7 @@ impl Runs {
 
 /// Returns the length of an outage, without digits that nobody cares about: "5.2 s", or "≥ 5 s" if its end
 /// is not known.
-fn length(outage: &Outage) -> String {
+fn outage_length(outage: &Outage) -> String {
     let length = brief(Span::millis(outage.length().as_millis().max(1)));
     if outage.is_over { length } else { format!("≥ {length}") }
 }

@@ -31,7 +31,7 @@ pub(super) fn app(app: &AppPill, focusable: impl Fn(Shape) -> Shape) -> Shape {
         .child(Shape::label(&app.name))
         .children(app.does.as_ref().map(Shape::label))
         .children(app.work.iter().flat_map(ring))
-        .children(press(app))
+        .children(app_button(app))
         .children(app.mark.as_ref().map(|mark| Shape::pill("wrong", mark)))
 }
 
@@ -50,7 +50,7 @@ fn ring(work: &WorkRing) -> [Shape; 3] {
 }
 
 /// Draws the button of an application.
-fn press(app: &AppPill) -> Option<Shape> {
+fn app_button(app: &AppPill) -> Option<Shape> {
     let button = app.button.as_ref()?;
     let rect = button.rect;
     let middle = rect.centre();

@@ -85,11 +85,11 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         .children(strike)
         .child(Shape::label(&cell.label))
         .children(cell.note.as_ref().map(Shape::label))
-        .children(cell.differs.then(|| unequal(cell.rect)))
+        .children(cell.differs.then(|| divergence_sign(cell.rect)))
 }
 
 /// Draws the sign ≠ on the upper edge of a cell, at its right end. The next cell does not cover it.
-fn unequal(cell: Rect) -> Shape {
+fn divergence_sign(cell: Rect) -> Shape {
     let x = cell.right() - 4.0;
     let y = cell.y - 1.0;
     let sign = format!("M{} {}h7m-7 3h7m-1.7-5.2l-3.6 7.4", px(x - 3.5), px(y - 1.5));

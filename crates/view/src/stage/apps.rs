@@ -90,12 +90,12 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
         tone,
     };
     let room = ((right - left) / TextStyle::SmallMono.width("0")) as usize;
-    let does = program_does(world, process)
-        .unwrap_or_else(|| does(spec, role(view.names, process), client, room));
+    let does = program_state_text(world, process)
+        .unwrap_or_else(|| activity_text(spec, role(view.names, process), client, room));
     // The end of a subject tells more than its beginning.
     let published =
         spec.and_then(|spec| spec.publishes.as_ref()).filter(|(subject, _)| *subject == does);
-    let does = published.map_or(does.clone(), |_| end_of(&does, right - left));
+    let does = published.map_or(does.clone(), |_| subject_tail(&does, right - left));
     let entity = Entity::App(process);
     let leads = client.and_then(|client| client.app()?.kv_data()?.leads).is_some();
     let mut pill = AppPill {
@@ -216,7 +216,7 @@ fn role(names: Names<'_>, process: ProcId) -> Role {
 }
 
 /// Returns as many of a subject's last tokens as fit.
-fn end_of(subject: &str, width: f64) -> String {
+fn subject_tail(subject: &str, width: f64) -> String {
     let mut rest = subject;
     let mut text = subject.to_owned();
     while TextStyle::SmallMono.width(&text) > width
@@ -229,7 +229,12 @@ fn end_of(subject: &str, width: f64) -> String {
 }
 
 /// Returns an app's activity in a few words; its pill has room for this many characters.
-fn does(spec: Option<&ClientSpec>, role: Role, client: Option<&Client>, room: usize) -> String {
+fn activity_text(
+    spec: Option<&ClientSpec>,
+    role: Role,
+    client: Option<&Client>,
+    room: usize,
+) -> String {
     if let Some(words) = client.and_then(|client| activity::few_words(client, room)) {
         return words;
     }
@@ -258,7 +263,7 @@ fn does(spec: Option<&ClientSpec>, role: Role, client: Option<&Client>, room: us
 }
 
 /// Returns the state of a user's program in a few words.
-fn program_does(world: &World, process: ProcId) -> Option<String> {
+fn program_state_text(world: &World, process: ProcId) -> Option<String> {
     let program = world.program(process)?;
     Some(match (ProgramState::of(program, world.sim().state(process)?), program.waits()) {
         (ProgramState::Running, _) if program.is_stalled(world.now()) => {

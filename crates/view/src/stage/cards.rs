@@ -12,7 +12,7 @@ use crate::layout::{CARD_PAD as PAD, CARD_ROW as ROW, Layout, Row, Slots, TWO_CO
 use crate::model::{
     Anchor, Card, CardRow, Cell, CellKind, Expiry, Label, Point, Rect, TextStyle, ViewSwitch,
 };
-use crate::query::bucket as told;
+use crate::query::bucket;
 use crate::query::bucket::Loss;
 use crate::query::stream_content::{Stream, get};
 use windtunnel_engine::client::kv::Operation;
@@ -53,7 +53,7 @@ pub(super) struct Contents {
     pub(super) slot: usize,
     /// True if there are more rows than its card had room for.
     pub(super) is_crowded: bool,
-    drafts: Vec<Draft>,
+    drafts: Vec<DraftRow>,
     order: Vec<Row>,
 }
 
@@ -80,7 +80,7 @@ struct DraftExpiry {
 
 /// A row to be placed.
 #[derive(Default)]
-struct Draft {
+struct DraftRow {
     /// A unique name.
     id: String,
     name: String,
@@ -170,11 +170,11 @@ pub(super) fn draw(
     let names = drafts.iter().map(|draft| TextStyle::SmallMono.width(&draft.name));
     let longest = names.fold(0.0, f64::max);
     for (slot, row) in slots.iter().zip(&order).take(shown) {
-        let gone = Draft {
+        let gone = DraftRow {
             name: row.id.clone(),
             note: "gone".to_owned(),
             quiet: true,
-            ..Draft::default()
+            ..DraftRow::default()
         };
         let gone = row.was_there(events).then_some(&gone);
         if let Some(draft) = known(row).or(gone) {
@@ -197,7 +197,7 @@ pub(super) fn draw(
     drawn
 }
 
-fn bucket(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draft> {
+fn bucket(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<DraftRow> {
     let bucket = Bucket::of(stream);
     let losses = Loss::all(names, owner.name, &bucket);
     let row = |key: &Key| {
@@ -207,7 +207,7 @@ fn bucket(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draf
                 Operation::Put => CellKind::Live,
                 _ => CellKind::Tombstone,
             };
-            let text = told::word(revision).map(str::to_owned);
+            let text = bucket::word(revision).map(str::to_owned);
             let seq = revision.number();
             DraftCell { seq, kind, text: text.unwrap_or_else(|| seq.to_string()) }
         });
@@ -217,14 +217,14 @@ fn bucket(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Draf
             .filter(|(of, _)| *of == key.name)
             .map(|(_, loss)| names.name(loss.by))
             .collect();
-        Draft {
+        DraftRow {
             id: key.name.clone(),
             name: key.name.clone(),
             cells: cells.collect(),
             newest: true,
             note: last.map_or_else(String::new, |last| match last.operation {
                 Operation::Put => escaped(&last.message.payload, 60),
-                _ => told::state(last).to_owned(),
+                _ => bucket::state(last).to_owned(),
             }),
             quiet: !key.is_live(),
             meta: None,
@@ -243,7 +243,7 @@ fn is_nuid(id: &str) -> bool {
     id.len() == NUID && id.bytes().all(|letter| letter.is_ascii_alphanumeric())
 }
 
-fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
+fn store(names: Names<'_>, stream: &Stream) -> Vec<DraftRow> {
     let began = upload_began(names);
     let store = ObjectStore::of(stream);
     let objects = store.objects.iter().map(|object| {
@@ -254,19 +254,19 @@ fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
             false => (CellKind::Old, "meta"),
         };
         cells.push(DraftCell { seq: object.meta.seq, kind, text: word.to_owned() });
-        Draft {
+        DraftRow {
             id: object.name.clone(),
             name: object.name.clone(),
             cells,
             note: match (object.info.link(), object.info.deleted) {
                 (_, true) => "deleted".to_owned(),
-                (Some(to), _) => format!("→ {}", told::link(to)),
+                (Some(to), _) => format!("→ {}", bucket::link(to)),
                 _ if object.is_broken() => "damaged".to_owned(),
                 _ => size_and_metadata(&object.info),
             },
             meta: Some(object.meta.seq),
             quiet: object.info.deleted,
-            ..Draft::default()
+            ..DraftRow::default()
         }
     });
     let orphans = store.orphans.iter().map(|upload| {
@@ -277,24 +277,24 @@ fn store(names: Names<'_>, stream: &Stream) -> Vec<Draft> {
             true => ("upload", CellKind::Live, "so far"),
             false => ("no meta", CellKind::Orphan, "orphaned"),
         };
-        Draft {
+        DraftRow {
             id: upload.nuid.clone(),
             name: name.to_owned(),
             cells: upload.chunks.iter().map(|seq| DraftCell::numbered(*seq, kind)).collect(),
             note: format!("{} {what}", size(upload.bytes)),
             quiet: !grows,
-            ..Draft::default()
+            ..DraftRow::default()
         }
     });
     // Orphaned chunks, which may have to be deleted, come first, so that they always have a row.
-    let (orphans, uploads): (Vec<Draft>, Vec<Draft>) = orphans.partition(|draft| draft.quiet);
+    let (orphans, uploads): (Vec<DraftRow>, Vec<DraftRow>) = orphans.partition(|draft| draft.quiet);
     orphans.into_iter().chain(objects).chain(uploads).collect()
 }
 
 /// Returns an object's note: "512.0 KiB · owner=ana".
 fn size_and_metadata(info: &object::ObjectInfo) -> String {
     let pair = |(name, value)| escaped(format!("{name}={value}").as_bytes(), 60);
-    let pairs = told::metadata(info).into_iter().map(pair);
+    let pairs = bucket::metadata(info).into_iter().map(pair);
     std::iter::once(size(info.size)).chain(pairs).collect::<Vec<_>>().join(" · ")
 }
 
@@ -338,7 +338,7 @@ fn place(
     owner: &StreamView<'_>,
     slot: Rect,
     longest: f64,
-    draft: &Draft,
+    draft: &DraftRow,
     drawn: &mut CardDrawing,
 ) {
     let mut row = CardRow { meta: draft.meta.map(|seq| message(owner, seq)), ..CardRow::default() };

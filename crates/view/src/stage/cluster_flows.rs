@@ -10,7 +10,7 @@ use crate::model::{FlowLine, Rect};
 use crate::query::flow::Flow;
 
 use super::StageContext;
-use super::flows::{line, plate, together, words};
+use super::flows::{common_status, line, plate, words};
 
 /// The flows between two clusters: first those from the first to the second.
 pub(super) type Pairs<'a> = BTreeMap<(usize, usize), [Vec<&'a Flow<'a>>; 2]>;
@@ -38,7 +38,7 @@ pub(super) fn draw(
         if flows.len() > 1 {
             let [a, b] = [*a, *b].map(|cluster| view.names.cluster(cluster));
             let all = count(flows.len() as u64, "stream");
-            let (said, _) = together(&flows);
+            let (said, _) = common_status(&flows);
             let said = said.first().map_or("", String::as_str);
             line.a11y = format!("{all} copied between {a} and {b}, {said}: {}", line.a11y);
         }

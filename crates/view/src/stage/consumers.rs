@@ -59,7 +59,7 @@ pub(super) fn draw(
         let mark = ConsumerMark {
             at,
             label: None,
-            floor: (n == counts).then(|| under(rect, cells, floor)).flatten(),
+            floor: (n == counts).then(|| underline(rect, cells, floor)).flatten(),
             pending: info.as_ref().is_some_and(|info| info.num_ack_pending > 0),
             paused: info.as_ref().is_some_and(|info| info.paused),
             led: consumer.leader().is_some(),
@@ -71,10 +71,11 @@ pub(super) fn draw(
         // The names of the consumers of watches, mirrors and sources are random.
         let watcher = Watcher::of(view.names, consumer).filter(|watcher| watcher.app.is_some());
         let watcher = watcher.map(|watcher| watcher.text(view.names));
-        let name =
-            watcher.or_else(|| feeds(view, consumer)).unwrap_or_else(|| consumer.name.to_string());
+        let name = watcher
+            .or_else(|| sourcing_name(view, consumer))
+            .unwrap_or_else(|| consumer.name.to_string());
         let short = name.split_once(" in ").map_or(name.as_str(), |(short, _)| short);
-        let texts = match takes(view, consumer) {
+        let texts = match sourcing_filter(view, consumer) {
             Some(takes) => [format!("{short}: {takes}"), takes],
             None => [words(&name, &mark, info.as_ref()), short.to_owned()],
         };
@@ -163,7 +164,7 @@ pub(super) fn watchers(
         let label = placer.label(Label {
             text: match watcher {
                 Some(watcher) => watcher.text(view.names),
-                None => feeds(view, consumer).unwrap_or_else(|| consumer.name.to_string()),
+                None => sourcing_name(view, consumer).unwrap_or_else(|| consumer.name.to_string()),
             },
             at: Point::new(at.x + 8.0, at.y + 10.0),
             anchor: Anchor::Start,
@@ -194,7 +195,7 @@ pub(super) fn watchers(
 
 /// Describes the consumer of a mirror or source: "feeds GLOBAL in analytics". It outlives a mirror that is
 /// promoted or a source that is removed, until it expires.
-fn feeds(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
+fn sourcing_name(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
     let served = consumer.serves()?;
     let topology = view.names.world().topology();
     let is_used = view.flows.iter().any(|flow| {
@@ -208,7 +209,7 @@ fn feeds(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> 
 
 /// Returns the filter and the transforms of the mirror or source that a consumer serves, if it has any. The
 /// line between the streams seldom has room for them.
-fn takes(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
+fn sourcing_filter(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
     let served = consumer.serves()?;
     let mut flows = view.flows.iter().filter(|flow| {
         flow.origin_cluster == Some(consumer.cluster)
@@ -229,7 +230,7 @@ fn place(rect: Rect, cells: &[Cell], next: u64) -> f64 {
 }
 
 /// Returns the line below the cells up to a sequence.
-fn under(rect: Rect, cells: &[Cell], floor: u64) -> Option<Rect> {
+fn underline(rect: Rect, cells: &[Cell], floor: u64) -> Option<Rect> {
     let first = cells.first().filter(|first| first.seq <= floor)?;
     let last = cells.iter().rfind(|cell| cell.seq <= floor)?;
     let x = first.rect.x;

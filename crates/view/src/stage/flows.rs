@@ -188,7 +188,7 @@ pub(super) fn words(line: &FlowLine, flows: &[&Flow<'_>], few: bool, on_tape: bo
         if line.state.is_bad() {
             let bad = flows.iter().filter(|flow| flow.state == line.state).count();
             let some = if bad < flows.len() { format!("{bad} of ") } else { String::new() };
-            words.push(format!("{some}{all} {} {}", has(bad), line.state.word()));
+            words.push(format!("{some}{all} {} {}", has_or_have(bad), line.state.word()));
             words.push(line.state.word().to_owned());
         }
         words.push(all);
@@ -213,7 +213,7 @@ pub(super) fn words(line: &FlowLine, flows: &[&Flow<'_>], few: bool, on_tape: bo
 }
 
 /// Returns the verb for this many things.
-const fn has(things: usize) -> &'static str {
+const fn has_or_have(things: usize) -> &'static str {
     if things == 1 { "has" } else { "have" }
 }
 
@@ -304,11 +304,11 @@ pub(super) fn status_texts(
         return Some((vec![format!("moving to {to}"), "moving".to_owned()], Token::Deliver));
     }
     let flows: Vec<&Flow<'_>> = of(view, stream).collect();
-    (!flows.is_empty()).then(|| together(&flows))
+    (!flows.is_empty()).then(|| common_status(&flows))
 }
 
 /// Returns the common state of some flows in texts of several lengths, and its colour.
-pub(super) fn together(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
+pub(super) fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
     let worst = flows.iter().map(|flow| flow.state).max().unwrap_or(FlowState::InStep);
     let all = flows.len();
     let bad = flows.iter().filter(|flow| flow.state == worst).count();
@@ -318,7 +318,7 @@ pub(super) fn together(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
             let word = worst.word();
             let origins = flows.iter().filter(|flow| flow.state == worst).map(|flow| flow.origin());
             let named = format!("{word}: {}", origins.collect::<Vec<_>>().join(", "));
-            vec![named, format!("{bad} of {all} {} {word}", has(bad)), word.to_owned()]
+            vec![named, format!("{bad} of {all} {} {word}", has_or_have(bad)), word.to_owned()]
         }
         _ => {
             let behind = flows.iter().map(|flow| flow.behind()).sum();

@@ -88,7 +88,7 @@ fn bundle(
     let middle = from.centre().lerp(to.centre(), 0.5);
     let bend = 0.06 * from.centre().distance(to.centre()).min(300.0);
     let control = Point::new(middle.x, middle.y - bend);
-    let way = [rim(from, control), control, rim(to, control)];
+    let way = [border_point(from, control), control, border_point(to, control)];
     let (drawn, partly) = bundled(view, pairs, way)?;
     let [a, b] = drawn.ends;
     let told = drawn.state;
@@ -159,7 +159,7 @@ fn name(view: StageContext<'_>, end: End) -> String {
 }
 
 /// Returns the point at which a line from the centre of a box towards a point leaves it.
-fn rim(rect: Rect, towards: Point) -> Point {
+fn border_point(rect: Rect, towards: Point) -> Point {
     let centre = rect.centre();
     let dx = towards.x - centre.x;
     let dy = towards.y - centre.y;

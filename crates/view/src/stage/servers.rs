@@ -34,7 +34,7 @@ pub(super) fn draw(
     for (n, (cluster, layout)) in
         world.topology().clusters.iter().zip(&view.layout.clusters).enumerate()
     {
-        let crowned = crowned(world, streams, n, selection);
+        let crowned = crowned_server(world, streams, n, selection);
         let rivals = rivals(streams, n, selection);
         // With several streams, the crown alone does not say whose it is.
         let is_ambiguous = streams.iter().filter(|stream| stream.cluster == n).nth(1).is_some();
@@ -64,7 +64,7 @@ pub(super) fn draw(
                 2.0 * radius + 38.0,
             ));
             let entity = Entity::Server(process);
-            let leads = if layout.folded { summary::leads(streams, process) } else { 0 };
+            let leads = if layout.folded { summary::led_streams(streams, process) } else { 0 };
             let rival = rivals.iter().find(|rival| !layout.folded && rival.server == process);
             let said = match rival {
                 Some(rival) => Some(format!("term {}", rival.term)),
@@ -85,11 +85,18 @@ pub(super) fn draw(
                 name,
                 state,
                 crowned: crowned && state == UpState::Up,
-                leads: said.map(|text| spread(text, *centre, radius)),
+                leads: said.map(|text| crown_text(text, *centre, radius)),
                 meta_leader,
                 in_super_cluster: world.is_in_super_cluster(n),
                 cross: (state == UpState::Down).then(|| crown(*centre, radius)),
-                mark: wrong(view, process, state, *centre, radius, beside(layout, *centre)),
+                mark: fault_plate(
+                    view,
+                    process,
+                    state,
+                    *centre,
+                    radius,
+                    max_plate_width(layout, *centre),
+                ),
                 bars: match layout.folded {
                     true => Vec::new(),
                     false => bars(streams, process, *centre, radius),
@@ -98,7 +105,7 @@ pub(super) fn draw(
                 a11y: String::new(),
             };
             if !layout.folded {
-                hex.in_log = in_log(streams, &hex);
+                hex.in_log = pending_cell(streams, &hex);
             }
             hex.a11y = a11y::server(view.names, streams, view.faults, &hex);
             drawn.push(hex);
@@ -117,7 +124,7 @@ pub(super) fn draw(
 
 /// Returns a plate with a server's faults, for its lower edge. On a small server it is only a sign, and none
 /// if the server does not run, which is visible anyway.
-fn wrong(
+fn fault_plate(
     view: StageContext<'_>,
     process: ProcId,
     state: UpState,
@@ -135,7 +142,7 @@ fn wrong(
 }
 
 /// Returns the largest width of a server's plate, so that it does not reach that of the next.
-fn beside(layout: &ClusterLayout, centre: Point) -> f64 {
+fn max_plate_width(layout: &ClusterLayout, centre: Point) -> f64 {
     let level = layout.servers.iter().filter(|other| (other.y - centre.y).abs() < 24.0);
     let away = level.map(|other| (other.x - centre.x).abs()).filter(|away| *away > 1.0);
     away.fold(WIDE, f64::min) - 6.0
@@ -148,7 +155,7 @@ fn crown(centre: Point, radius: f64) -> Rect {
 }
 
 /// Returns the text beside a server's crown.
-fn spread(text: String, centre: Point, radius: f64) -> Label {
+fn crown_text(text: String, centre: Point, radius: f64) -> Label {
     Label {
         text,
         at: Point::new(centre.x + 9.0, centre.y - radius - 4.0),
@@ -175,7 +182,7 @@ fn crown_label(
         })
     };
     let sides = |width: f64| {
-        let right = spread(fit(name, TextStyle::SmallMono, width), hex.centre, hex.radius);
+        let right = crown_text(fit(name, TextStyle::SmallMono, width), hex.centre, hex.radius);
         let at = Point::new(hex.centre.x - 9.0, right.at.y);
         [right.clone(), Label { at, anchor: Anchor::End, ..right }]
     };
@@ -187,7 +194,7 @@ fn crown_label(
 
 /// Returns the server with the crown, and the name of what it leads: the selected stream of this cluster, or
 /// else its first stream that has a leader.
-fn crowned<'a>(
+fn crowned_server<'a>(
     world: &World,
     streams: &[StreamView<'a>],
     cluster: usize,
@@ -227,7 +234,7 @@ fn rivals(
 
 /// Returns a cell with the messages that a server has copied and that are not stored yet, for the first
 /// stream that has any.
-fn in_log(streams: &[StreamView<'_>], hex: &ServerHex) -> Option<Pill> {
+fn pending_cell(streams: &[StreamView<'_>], hex: &ServerHex) -> Option<Pill> {
     let text = streams.iter().find_map(|stream| {
         let replica = stream.replicas.iter().find(|replica| replica.server == hex.process)?;
         let next = stream_content::last_seq(stream.best()?.stream).checked_add(1)?;

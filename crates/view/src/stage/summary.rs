@@ -63,7 +63,7 @@ pub(super) fn panel(
         _ => Health::Well,
     });
     let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
-    let leads = spread(streams, cluster)
+    let leads = streams_per_leader(streams, cluster)
         .into_iter()
         .map(|(server, leads)| format!("{} leads {}", world.short_name(server), leads));
     let name = view.names.cluster(cluster);
@@ -98,7 +98,7 @@ pub(super) fn panel(
 }
 
 /// Returns the servers that lead streams of a cluster, each with their number.
-fn spread(streams: &[StreamView<'_>], cluster: usize) -> Vec<(ProcId, usize)> {
+fn streams_per_leader(streams: &[StreamView<'_>], cluster: usize) -> Vec<(ProcId, usize)> {
     let mut spread: Vec<(ProcId, usize)> = Vec::new();
     for leader in streams.iter().filter(|s| s.cluster == cluster).filter_map(StreamView::leader) {
         match spread.iter_mut().find(|(server, _)| *server == leader) {
@@ -111,7 +111,7 @@ fn spread(streams: &[StreamView<'_>], cluster: usize) -> Vec<(ProcId, usize)> {
 }
 
 /// Returns the number of streams that a server leads.
-pub(super) fn leads(streams: &[StreamView<'_>], server: ProcId) -> usize {
+pub(super) fn led_streams(streams: &[StreamView<'_>], server: ProcId) -> usize {
     streams.iter().filter(|stream| stream.leader() == Some(server)).count()
 }
 
@@ -178,7 +178,7 @@ pub(super) fn line(
         messages,
         leader: stream.leader(),
         consumers: Vec::new(),
-        takes: tapes::takes(view, stream, rect),
+        takes: tapes::drop_hint(view, stream, rect),
         a11y: String::new(),
     };
     tape.a11y = a11y::stream(view.names, stream, &tape);

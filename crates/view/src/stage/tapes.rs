@@ -52,7 +52,7 @@ pub(super) fn draw(
             let stream = view.streams.iter().find(|s| s.cluster == *cluster && s.name == name)?;
             let contents =
                 contents.iter().find(|card| card.cluster == *cluster && card.slot == *slot);
-            Some(found(view, stream, rect, contents))
+            Some(place_stream(view, stream, rect, contents))
         })
         .collect();
     // All names take their places before the first consumer's label looks for one.
@@ -83,7 +83,7 @@ struct PlacedStream<'a> {
     switch: Option<ViewSwitch>,
 }
 
-fn found<'a>(
+fn place_stream<'a>(
     view: StageContext<'_>,
     stream: &'a StreamView<'a>,
     rect: Rect,
@@ -197,7 +197,7 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         messages: state.as_ref().map_or(0, |state| state.messages),
         leader: stream.leader(),
         consumers,
-        takes: takes(view, stream, rect),
+        takes: drop_hint(view, stream, rect),
         a11y: String::new(),
     };
     tape.a11y = a11y::stream(view.names, stream, &tape);
@@ -217,7 +217,11 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
 }
 
 /// Returns the text on a store while files are dragged over the page, if it accepts them.
-pub(super) fn takes(view: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Option<Pill> {
+pub(super) fn drop_hint(
+    view: StageContext<'_>,
+    stream: &StreamView<'_>,
+    rect: Rect,
+) -> Option<Pill> {
     if !files::takes_files(view.names.world(), stream.cluster, stream.config()?) {
         return None;
     }

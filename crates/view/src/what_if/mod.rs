@@ -22,7 +22,7 @@ use super::player::Player;
 use super::player::command::PlayerCommand;
 use job::{Goal, Job};
 use pair::{Pair, Parked};
-use seeds::Tally;
+use seeds::SeedRuns;
 use source::Source;
 
 pub use menu::{MenuChoice, MenuRow, MenuTarget, WhatIfMenu};
@@ -40,7 +40,7 @@ const NOT_APPROVED: &str = "It has a program that you have not run on this page.
 pub struct WhatIf {
     job: Option<Job>,
     pair: Option<Pair>,
-    tally: Option<Tally>,
+    seed_runs: Option<SeedRuns>,
     /// The user's own session, while another one has taken its place.
     home: Option<Parked>,
 }
@@ -50,7 +50,7 @@ impl WhatIf {
     /// Begins to repeat the run with a change. While two runs are compared, it is the original one again.
     pub fn choose(&mut self, stage: &mut OnStage<'_>, change: Change) {
         stage.player.dispatch(PlayerCommand::Pause);
-        self.tally = None;
+        self.seed_runs = None;
         let source = self.original(stage.scene, stage.player);
         let goal = Goal::Compare { change, shows_changed: true, position: u64::MAX };
         self.start(stage, source, goal);
@@ -88,16 +88,16 @@ impl WhatIf {
             Some(pair) if pair.shows_changed && !pair.change.is_seed() => Ok(pair.changed.clone()),
             _ => self.original(stage.scene, stage.player),
         };
-        self.tally = source.clone().ok().map(Tally::new);
+        self.seed_runs = source.clone().ok().map(SeedRuns::new);
         self.start(stage, source, Goal::Seeds);
     }
 
     /// Begins to compare the run whose seeds were tried with one of those.
     pub fn open_seed(&mut self, stage: &mut OnStage<'_>, seed: u64) {
-        let Some(tally) = &self.tally else { return };
+        let Some(seed_runs) = &self.seed_runs else { return };
         let change = Change::seed(seed);
         let goal = Goal::Compare { change, shows_changed: true, position: u64::MAX };
-        self.start(stage, Ok(tally.source.clone()), goal);
+        self.start(stage, Ok(seed_runs.source.clone()), goal);
     }
 
     /// Stops the work. The seeds that were tried stay.
@@ -150,14 +150,14 @@ impl WhatIf {
         let sources = [
             self.pair.as_ref().map(Pair::shown),
             self.job.as_ref().map(|job| &job.source),
-            self.tally.as_ref().map(|tally| &tally.source),
+            self.seed_runs.as_ref().map(|seed_runs| &seed_runs.source),
         ];
         let Some(source) = sources.into_iter().flatten().next() else { return };
         let player = &*stage.player;
         if player.is_restoring() || player.playthrough().is_some() || source.is_played_by(player) {
             return;
         }
-        (self.job, self.tally) = (None, None);
+        (self.job, self.seed_runs) = (None, None);
         if let Some(pair) = self.pair.take() {
             if pair.shows_changed {
                 self.home.get_or_insert(pair.hidden);
@@ -176,11 +176,11 @@ impl WhatIf {
 
     /// Returns what the page shows of it.
     pub fn model(&self) -> WhatIfModel {
-        let tried = self.tally.as_ref().map_or(0, Tally::tried);
+        let tried = self.seed_runs.as_ref().map_or(0, SeedRuns::tried);
         WhatIfModel {
             progress: self.job.as_ref().map(|job| job.progress(tried)),
             pair: self.pair.as_ref().map(Pair::model),
-            seeds: self.tally.as_ref().filter(|_| tried > 0).map(Tally::model),
+            seeds: self.seed_runs.as_ref().filter(|_| tried > 0).map(SeedRuns::model),
             is_away: self.pair.is_none() && self.home.is_some(),
         }
     }
@@ -234,7 +234,7 @@ impl WhatIf {
         job: Job,
         steps: u32,
     ) -> Result<(), String> {
-        let next_seed = self.tally.as_ref().and_then(Tally::next_change);
+        let next_seed = self.seed_runs.as_ref().and_then(SeedRuns::next_change);
         let outcome = job.work(stage.player.workers_mut(), steps, next_seed.as_ref())?;
         let job::FinishedJob { source, goal, script, repeated } = match outcome {
             job::Outcome::Working(job) => {
@@ -246,9 +246,9 @@ impl WhatIf {
         if goal != Goal::Seeds {
             return self.show_pair(stage, source, goal, &script, repeated);
         }
-        let Some(tally) = &mut self.tally else { return Ok(()) };
-        tally.add(&repeated);
-        if let Some(change) = tally.next_change() {
+        let Some(seed_runs) = &mut self.seed_runs else { return Ok(()) };
+        seed_runs.add(&repeated);
+        if let Some(change) = seed_runs.next_change() {
             self.job = Some(Job::repeating(source, goal, script, &change)?);
         }
         Ok(())

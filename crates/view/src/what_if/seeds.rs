@@ -12,7 +12,7 @@ pub const SEEDS: u64 = 100;
 
 /// What is kept of a run with another seed.
 #[derive(Debug)]
-struct Trial {
+struct SeedRun {
     seed: u64,
     /// The outcomes that it had.
     outcomes: Vec<&'static str>,
@@ -28,12 +28,12 @@ const FINE: &str = "Nothing went wrong";
 
 /// The runs with other seeds so far.
 #[derive(Debug)]
-pub(super) struct Tally {
+pub(super) struct SeedRuns {
     pub(super) source: Source,
-    trials: Vec<Trial>,
+    trials: Vec<SeedRun>,
 }
 
-impl Tally {
+impl SeedRuns {
     pub(super) const fn new(source: Source) -> Self {
         Self { source, trials: Vec::new() }
     }
@@ -63,7 +63,7 @@ impl Tally {
         let outage = results.longest_outage();
         let is_open = !results.leaderless.is_empty()
             || results.outages.first().is_some_and(|one| !one.is_over);
-        self.trials.push(Trial { seed, outcomes, outage, is_open });
+        self.trials.push(SeedRun { seed, outcomes, outage, is_open });
     }
 
     pub(super) fn model(&self) -> SeedsModel {

@@ -34,7 +34,7 @@ pub(super) fn advise(
     let Some(source) = mirror.config().and_then(|config| config.mirror.as_ref()) else { return };
     let origin = origin_of(world, streams, mirror.cluster, source);
     let open = origin.filter(|origin| !is_fenced(world, origin));
-    let mut note = lack(world, mirror, source, origin);
+    let mut note = describe_missing(world, mirror, source, origin);
     let (step, rest) = promotion(mirror, source, origin);
     note.push_str(&rest);
     let blocking = open.filter(|origin| {
@@ -55,7 +55,7 @@ pub(super) fn advise(
 }
 
 /// Returns the sentences on the messages that a mirror lacks.
-fn lack(
+fn describe_missing(
     world: &World,
     mirror: &StreamView<'_>,
     source: &StreamSource,

@@ -29,7 +29,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             if let (None, Call::JsPublish { message, .. }) =
                 (client.connection().connected_to(), &**call)
                 // A publisher that has just started is about to connect.
-                && (!app_call.op.own || earlier(cx, |note| matches!(note, Note::Disconnected { .. })))
+                && (!app_call.op.own || has_happened_before(cx, |note| matches!(note, Note::Disconnected { .. })))
             {
                 let text =
                     "no connection|{} is not connected to any server, so it cannot publish {} yet";
@@ -39,7 +39,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                 return retries(call);
             }
             // Whatever the user does has a caption, if only its exact sentence.
-            begins(call).or_else(|| template(8, "request", &[]).filter(|_| !app_call.op.own))
+            call_started(call).or_else(|| template(8, "request", &[]).filter(|_| !app_call.op.own))
         }
         Note::OpEnded { op, outcome } => {
             let app_call = AppCall::by(cx, by, *op)?;
@@ -54,7 +54,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             warning(43, "disconnected|{} loses its connection to {}", &[me, Word::Who(*server)])
         }
         Note::Connected { server } if is_app(cx) => reconnects(cx, *server),
-        Note::KvAppEvent { event, text } => turns(cx, *event, text),
+        Note::KvAppEvent { event, text } => kv_app_event(cx, *event, text),
         Note::WorkStarted { task, .. } => {
             let words = [me, Word::Task(task), Word::Number(task.deliveries)];
             match task.deliveries {
@@ -70,11 +70,11 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                 }
             }
         }
-        Note::WorkEnded { task, answer } => works(cx, task, answer),
+        Note::WorkEnded { task, answer } => task_ended(cx, task, answer),
         Note::StillWorking { task } => {
             let text = "still working|{} reports that it is still working on {}. The ack wait starts \
                         again";
-            let again = earlier(cx, |note| match note {
+            let again = has_happened_before(cx, |note| match note {
                 Note::StillWorking { task: other } => other == task,
                 _ => false,
             });
@@ -104,7 +104,7 @@ pub(super) fn is_app(cx: &Context<'_>) -> bool {
 }
 
 /// Returns whether any application of the same cluster has had such a note before.
-fn earlier(cx: &Context<'_>, is: impl Fn(&Note) -> bool) -> bool {
+fn has_happened_before(cx: &Context<'_>, is: impl Fn(&Note) -> bool) -> bool {
     let is = |event: &world::Event| match &event.kind {
         EventKind::Note(world::Note::Client(note)) => {
             is(note) && cx.names().world().cluster_of(event.place) == Some(cx.cluster())
@@ -115,7 +115,7 @@ fn earlier(cx: &Context<'_>, is: impl Fn(&Note) -> bool) -> bool {
 }
 
 /// Returns the story of a worker that finishes or gives up a task.
-fn works<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<Template<'a>> {
+fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<Template<'a>> {
     let words = [Word::Me, Word::Task(task)];
     match answer {
         Answer::Nak { delay: None | Some(Span::ZERO) } => warning(
@@ -248,7 +248,7 @@ fn watched(message: &Message) -> Option<Template<'_>> {
 }
 
 /// Returns the story of a call that begins something.
-fn begins(call: &Call) -> Option<Template<'_>> {
+fn call_started(call: &Call) -> Option<Template<'_>> {
     let me = Word::Me;
     match call {
         Call::Publish { message, count }
@@ -284,7 +284,7 @@ fn begins(call: &Call) -> Option<Template<'_>> {
 }
 
 /// Returns the story of an event that matters to an application with a bucket.
-fn turns<'a>(cx: &Context<'a>, turn: KvAppEvent, text: &'a str) -> Option<Template<'a>> {
+fn kv_app_event<'a>(cx: &Context<'a>, turn: KvAppEvent, text: &'a str) -> Option<Template<'a>> {
     let me = Word::Me;
     match turn {
         KvAppEvent::Leads => template(92, "{} leads|{} is the leader now", &[me]),

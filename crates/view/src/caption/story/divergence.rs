@@ -27,7 +27,7 @@ pub(super) fn stored<'a>(
 
 /// Returns the story of a former origin that works again, if it is not fenced or some of its sequences
 /// differ.
-pub(super) fn returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Template<'a>> {
+pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Template<'a>> {
     let world = cx.names().world();
     world.divergences().iter().find_map(|divergence| {
         let origin = &divergence.origin;

@@ -19,7 +19,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         && let Some(story) = server
             .streams()
             .filter(|(_, hosted)| hosted.group.is_none())
-            .find_map(|(name, _)| divergence::returns(cx, name))
+            .find_map(|(name, _)| divergence::origin_returns(cx, name))
     {
         return Some(story);
     }

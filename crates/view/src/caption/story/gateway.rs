@@ -31,15 +31,15 @@ pub(super) fn routes<'a>(cx: &Context<'a>, frame: &'a Frame) -> Option<Template<
     match (leaves, frame) {
         (Some((to, Frame::Gateway(GatewayOp::Message { queues, plain, .. }))), _) => {
             let queue = queues.first().filter(|_| !*plain).map(|queue| &**queue);
-            crosses(cx, message, cx.names().world().cluster_of(to)?, queue)
+            crosses_gateway(cx, message, cx.names().world().cluster_of(to)?, queue)
         }
-        (None, Frame::Client(_)) => stays(cx, message),
+        (None, Frame::Client(_)) => stays_in_cluster(cx, message),
         _ => None,
     }
 }
 
 /// Returns the story of a message that is sent to another cluster, perhaps only for a queue group.
-fn crosses<'a>(
+fn crosses_gateway<'a>(
     cx: &Context<'a>,
     message: &'a Message,
     to: usize,
@@ -72,7 +72,7 @@ fn crosses<'a>(
 }
 
 /// Returns the story of a message from a client that no other cluster gets.
-fn stays<'a>(cx: &Context<'a>, message: &'a Message) -> Option<Template<'a>> {
+fn stays_in_cluster<'a>(cx: &Context<'a>, message: &'a Message) -> Option<Template<'a>> {
     let world = cx.names().world();
     let place = cx.event.place;
     let afar = world.servers().filter(|(id, ..)| world.gateway_between(place, *id).is_some());

@@ -32,7 +32,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             consumer::sourcing(cx, stream, origin, *kind, what)
         }
         Note::Elected { group, .. } => stream_of(cx, group)
-            .and_then(|stream| divergence::returns(cx, stream))
+            .and_then(|stream| divergence::origin_returns(cx, stream))
             .or_else(|| elects(cx, note)),
         Note::Campaigned { .. }
         | Note::Voted { .. }
@@ -41,7 +41,9 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::StreamCreated { stream } if is_only_copy(cx, stream) => {
             template(72, "ready|{} is ready", &[cx.stream(stream)])
         }
-        Note::StreamUpdated { stream } if leads(cx, stream) => reconfigured::stream(cx, stream),
+        Note::StreamUpdated { stream } if is_at_leader(cx, stream) => {
+            reconfigured::stream(cx, stream)
+        }
         Note::Orphaned { .. } => warning(97, "stream lost", &[]),
         Note::MembersChanged { group, members } if **group == *META => {
             cx.names().world().server(cx.event.place)?.meta().filter(|meta| meta.is_leader())?;
@@ -53,7 +55,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             )
         }
         Note::MembersChanged { group, members } => {
-            let stream = stream_of(cx, group).filter(|stream| leads(cx, stream))?;
+            let stream = stream_of(cx, group).filter(|stream| is_at_leader(cx, stream))?;
             let words =
                 [cx.stream(stream), Word::Spelled(members.len() as u64), Word::All(members)];
             match members.len() {
@@ -127,7 +129,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                 warning(86, "rejected|{} rejects the message: {}", &words)
             }
         },
-        Note::Removed { stream, first_seq, count, reason, .. } if leads(cx, stream) => {
+        Note::Removed { stream, first_seq, count, reason, .. } if is_at_leader(cx, stream) => {
             removed(cx, stream, *first_seq, *count, *reason)
         }
         _ => None,
@@ -386,7 +388,7 @@ fn arrived<'a>(cx: &Context<'a>) -> Option<(&'a str, bool)> {
 }
 
 /// Returns whether this happened at the leader of a stream: the same event at a follower is no news.
-fn leads(cx: &Context<'_>, stream: &str) -> bool {
+fn is_at_leader(cx: &Context<'_>, stream: &str) -> bool {
     cx.view(stream).and_then(|view| view.leader()) == Some(cx.event.place)
 }
 

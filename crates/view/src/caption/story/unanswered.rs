@@ -22,10 +22,10 @@ const RECENT: usize = 50;
 pub(super) fn stored<'a>(cx: &Context<'a>, op: &OpRecord) -> Option<&'a Arc<StoredMessage>> {
     let streams = cx.names().world().streams();
     let mut all = streams.iter().filter_map(|view| Some(newest(view.best()?.stream).take(RECENT)));
-    all.find_map(|mut newest| newest.find(|stored| is(op, stored)))
+    all.find_map(|mut newest| newest.find(|stored| has_written(op, stored)))
 }
 
-fn is(op: &OpRecord, stored: &StoredMessage) -> bool {
+fn has_written(op: &OpRecord, stored: &StoredMessage) -> bool {
     let Call::JsPublish { message, .. } = &*op.call else { return false };
     // The text may contain the message's number, so only the parts around it are compared.
     let mut text = message.text.split("{{Count}}").map(str::as_bytes);
@@ -55,7 +55,7 @@ pub(super) fn unanswered<'a>(cx: &Context<'a>) -> Option<(&'a Arc<StoredMessage>
 pub(super) fn is_latest(cx: &Context<'_>, by: ProcId, stored: &StoredMessage) -> bool {
     let mut ops = cx.names().world().client(by).into_iter().flat_map(|client| client.ops().rev());
     let latest = ops.find(|(_, op)| matches!(*op.call, Call::JsPublish { .. }));
-    latest.is_some_and(|(_, op)| is(op, stored))
+    latest.is_some_and(|(_, op)| has_written(op, stored))
 }
 
 /// Returns the story of a message that is stored although its sender has given up.

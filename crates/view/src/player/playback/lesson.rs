@@ -47,7 +47,7 @@ impl Playback {
 
     /// Enters the next step. Returns false if this one is not over yet.
     pub(crate) fn enter_next_step(&mut self) -> bool {
-        self.file_moments();
+        self.flush_moments();
         self.lesson.enter_next_step(self.timeline.world())
     }
 
@@ -66,7 +66,7 @@ impl Playback {
     }
 
     /// Returns whether the current branch is that of a lesson, or of the test of its exercise.
-    pub(crate) fn is_told_by_lesson(&self) -> bool {
+    pub(crate) fn is_explained_by_lesson(&self) -> bool {
         self.is_in_lesson() || self.lesson.test_here(&self.timeline).is_some()
     }
 
@@ -121,7 +121,7 @@ impl Playback {
     }
 
     /// Goes to the place where the lesson continues, in a world in which it works up to this step.
-    pub(crate) fn get_ready_for(&mut self, step: usize) {
+    pub(crate) fn prepare_for_step(&mut self, step: usize) {
         self.go_to_lesson_head();
         self.switch_world_if_failing(step);
     }
@@ -139,7 +139,7 @@ impl Playback {
     /// Goes to the moment after an event of a step, as if the lesson had done everything before by itself.
     /// Returns false if there is no such event.
     pub(crate) fn skip_to(&mut self, step: usize, event: &LessonEvent) -> bool {
-        self.file_moments();
+        self.flush_moments();
         let skipped = self.lesson.skip_to(&mut self.timeline, step, event);
         if skipped {
             self.mode = Mode::Paused;
@@ -193,7 +193,7 @@ impl Playback {
     /// Continues in the world of the reference run, from the point where the learner's log had this length.
     /// Undo restores the learner's world at `left`. Returns false if that is impossible.
     pub(crate) fn switch_world(&mut self, log_len: usize, left: Cursor) -> bool {
-        self.file_moments();
+        self.flush_moments();
         let branch = self.timeline.branch();
         let switched = self.lesson.switch_world(&mut self.timeline, log_len);
         if switched {

@@ -83,7 +83,7 @@ pub(crate) struct Playback {
     /// True if more highlights follow those.
     keeps_playing: bool,
     /// True if the routine of applications has captions.
-    tells_routine: bool,
+    captions_routine: bool,
     /// True while the user goes from hop to hop: then their clicks are not played.
     is_stepping: bool,
     /// The branch whose end was run ahead last, and the furthest position of it that the user has seen.
@@ -124,7 +124,7 @@ impl Playback {
             pace: Pace::default(),
             shown: None,
             keeps_playing: false,
-            tells_routine: true,
+            captions_routine: true,
             is_stepping: false,
             unseen: None,
             announced: None,
@@ -282,9 +282,9 @@ impl Playback {
         };
         let continues = has_same_caller && logged.at <= self.timeline.world().now();
         if !continues && !logged.input.is_reply() {
-            self.file_moments();
+            self.flush_moments();
         }
-        self.tells_routine = false;
+        self.captions_routine = false;
         self.timeline.idle_until(logged.at);
         if self.timeline.is_on_talk() {
             self.echo(&logged.input);

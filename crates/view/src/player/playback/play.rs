@@ -47,7 +47,7 @@ impl Playback {
     }
 
     pub(crate) fn pause(&mut self) {
-        self.file_moments();
+        self.flush_moments();
         self.mode = Mode::Paused;
         self.jump = None;
         self.keeps_playing = false;
@@ -77,7 +77,7 @@ impl Playback {
         self.recording_ms += ms;
         if self.recording_ms >= ROUTINE_MS || self.caption_ms >= NEWS_MS && self.has_news() {
             self.recording_ms = 0.0;
-            self.file_moments();
+            self.flush_moments();
         }
     }
 

@@ -7,7 +7,7 @@ use crate::events::routine::{is_busy, is_retry, is_routine};
 use crate::events::step_index::Hop;
 use crate::player::highlights::Cursor;
 use crate::player::moments::{Moment, Reason};
-use crate::player::pick;
+use crate::player::pick_moments;
 use crate::query::causes::causes;
 use windtunnel_engine::client;
 use windtunnel_engine::client::user_program::ProgramInput;
@@ -40,7 +40,7 @@ pub(super) struct Recording {
 impl Playback {
     /// Begins a lookahead: from now on, moments are recorded without being shown.
     pub(crate) fn start_recording(&mut self) {
-        self.file_moments();
+        self.flush_moments();
         self.mode = Mode::Lookahead;
     }
 
@@ -68,18 +68,18 @@ impl Playback {
     }
 
     /// Sets whether the user watches the applications: then their routine has captions.
-    pub(crate) const fn tell_routine(&mut self, tells: bool) {
-        self.tells_routine = tells;
+    pub(crate) const fn set_captions_routine(&mut self, tells: bool) {
+        self.captions_routine = tells;
     }
 
     /// Returns those of these moments that are shown. `busy`: applications run by themselves.
     pub(crate) fn pick(&self, moments: &[Moment], busy: bool) -> Vec<Moment> {
-        let effects = pick::effects(moments, busy, self.follows_run());
+        let effects = pick_moments::effects(moments, busy, self.follows_run());
         if !effects.is_empty() || !busy {
             return effects;
         }
-        let mut routine = pick::routine(moments, self.timeline.moments().parts().len());
-        if !self.tells_routine {
+        let mut routine = pick_moments::routine(moments, self.timeline.moments().parts().len());
+        if !self.captions_routine {
             routine.iter_mut().for_each(|moment| moment.story = None);
         }
         routine
@@ -87,7 +87,7 @@ impl Playback {
 
     /// Makes a part of what was recorded outside a lookahead. It must be called before the cursor leaves the
     /// end of its branch.
-    pub(crate) fn file_moments(&mut self) {
+    pub(crate) fn flush_moments(&mut self) {
         let mode = self.mode;
         let Some(mut recording) = self.recording.take_if(|_| mode != Mode::Lookahead) else {
             return;
@@ -120,7 +120,7 @@ impl Playback {
         let is_full = recording.moments.len() >= MOST_ROUTINE;
         let is_long = world.now() > recording.from.at + LONGEST;
         // A lesson or a condition may be about any of them.
-        let skips = busy && is_full && !self.is_told_by_lesson() && self.awaited.is_none();
+        let skips = busy && is_full && !self.is_explained_by_lesson() && self.awaited.is_none();
         let names = Names::new(world);
         if !(skips && events(names, step).all(|event| is_routine(world, event)))
             && let Some(story) = caption::story(names, &step)
@@ -130,7 +130,7 @@ impl Playback {
                 recording.moments.push(moment);
             }
             if is_long {
-                self.file_moments();
+                self.flush_moments();
             }
         }
     }
@@ -157,7 +157,7 @@ impl Playback {
             reason,
             root: chain.last().map_or(event, |root| root.id),
             works_until,
-            wanted: self.is_told_by_lesson() && self.lesson.is_about(&self.timeline, step),
+            wanted: self.is_explained_by_lesson() && self.lesson.is_about(&self.timeline, step),
         }
     }
 

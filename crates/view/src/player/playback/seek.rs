@@ -3,8 +3,8 @@
 use crate::caption::describe_input;
 use crate::player::highlights::Cursor;
 use crate::player::lesson_runner::ActiveLesson;
-use crate::player::scale::Scale;
 use crate::player::timeline::Destination;
+use crate::player::timeline_scale::Scale;
 use windtunnel_engine::kernel::{BranchId, EventId, LoggedInput, Span, Time};
 use windtunnel_engine::world::Input;
 
@@ -76,7 +76,7 @@ impl Playback {
 
     /// Goes to a position of this branch, exactly as it was when it was first reached.
     pub(crate) fn seek(&mut self, position: u64) {
-        self.file_moments();
+        self.flush_moments();
         let history = self.timeline.history();
         let start = history.start_position();
         let end = history.end_position();
@@ -98,7 +98,7 @@ impl Playback {
 
     /// Goes to a position of this branch without any feedback.
     pub(crate) fn seek_silently(&mut self, position: u64) {
-        self.file_moments();
+        self.flush_moments();
         self.timeline.seek(position);
         self.flights = None;
     }

@@ -29,8 +29,8 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::Topology;
 
 use super::playback::{Mode, Playback, Standstill};
-use super::scale::Scale;
 use super::timeline::Timeline;
+use super::timeline_scale::Scale;
 use cache::{Cache, Cached, Key, Moment};
 
 /// The number of lines in the wire view.
