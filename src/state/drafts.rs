@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_view::PlayerCommand;
+use windtunnel_view::ProgramCommand;
 use windtunnel_view::model::lesson::ExerciseView;
 use windtunnel_view::model::{ProgramState, ProgramView, Programs};
-use windtunnel_view::player::command::ProgramCommand;
 
 use super::handle::PlayerHandle;
 use crate::browser::url_options::{is_framed, path_and_query};

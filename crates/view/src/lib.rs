@@ -1,9 +1,10 @@
 //! The pure presentation model: everything the page shows, computed as plain data.
 //!
 //! A [`Player`] owns the history of a world and decides which moment is shown; [`ViewModel`] is that moment,
-//! ready to be drawn: shapes with coordinates, words, states, no engine types beyond identities. Nothing here
-//! touches a browser, so all of it is tested natively. Floats are fine in this layer: nothing computed here
-//! ever flows back into the engine.
+//! ready to be drawn: shapes with coordinates, words, states, no engine types beyond identities.
+//!
+//! This crate must not know Leptos, the DOM or the wall clock: the page passes in sizes and elapsed time, so
+//! all of it is tested natively. Floats are fine here, because none of them flows back into the engine.
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
 //! `camera`, `editing`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
@@ -13,7 +14,7 @@ pub mod actions;
 pub mod base;
 pub mod camera;
 pub mod caption;
-pub mod diagram;
+mod diagram;
 pub mod drawer;
 pub mod editing;
 pub mod embed;
@@ -23,7 +24,7 @@ pub mod inspect;
 mod layout;
 mod lesson_panel;
 pub mod model;
-pub mod player;
+mod player;
 pub mod query;
 pub mod results;
 #[cfg(test)]
@@ -31,7 +32,7 @@ mod sample_lesson;
 pub mod saved;
 pub mod shapes;
 pub mod side_panel;
-pub mod stage;
+mod stage;
 pub mod what_if;
 pub mod write;
 

@@ -16,7 +16,7 @@ use crate::model::{Action, ActionKind, ActiveFault, Faults, Point};
 use crate::query::partition::partitions;
 
 /// Returns everything about faults, with the actions for the selected thing.
-pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
+pub(crate) fn build(world: &World, selection: Option<&Entity>) -> Faults {
     let names = Names::new(world);
     let faults = world.faults();
     let apart = clusters_apart(names, &faults);
@@ -108,7 +108,7 @@ fn entity(names: Names<'_>, fault: &Fault) -> Option<Entity> {
 }
 
 /// Returns the faults of a process, each in a word or two and with its value: "disk 50 ms".
-pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
+pub(crate) fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
     let name = names.world().name(process);
     let own = faults.iter().filter(|fault| fault.at.len() == 1 && fault.target_name() == name);
     let badges = own.filter(|fault| !fault.kind.badge.is_empty());
@@ -117,7 +117,12 @@ pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String>
 
 /// Returns the faults of a process as the text of one plate; their number if they are wider than the plate
 /// may be.
-pub fn mark(names: Names<'_>, faults: &[Fault], process: ProcId, width: f64) -> Option<String> {
+pub(crate) fn mark(
+    names: Names<'_>,
+    faults: &[Fault],
+    process: ProcId,
+    width: f64,
+) -> Option<String> {
     let words = words(names, faults, process);
     let all = words.join(" · ");
     match words.len() {

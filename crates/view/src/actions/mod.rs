@@ -7,7 +7,7 @@ pub(crate) mod arguments;
 pub(crate) mod buttons;
 pub mod cut;
 pub(crate) mod fault_levels;
-pub mod faults;
+pub(crate) mod faults;
 mod growth;
 pub(crate) mod link_sliders;
 mod move_app;

@@ -295,7 +295,7 @@ fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {
 }
 
 /// Returns the actions that a thing offers now, with their labels.
-pub fn menu_actions(
+pub(crate) fn menu_actions(
     world: &World,
     entity: &Entity,
     console_client: &str,
@@ -315,7 +315,7 @@ pub fn menu_actions(
 }
 
 /// Returns the form of an action. `other` is a second thing that it concerns.
-pub fn form(
+pub(crate) fn form(
     world: &World,
     action: MenuAction,
     entity: &Entity,
@@ -404,7 +404,12 @@ fn regions(
 
 /// Returns the form that copies one stream or bucket to the place of another thing: to a stream, as a further
 /// source, or to a cluster or one of its servers, as a new mirror.
-pub fn copy(world: &World, from: &Entity, to: &Entity, console_client: &str) -> Option<Form> {
+pub(crate) fn copy(
+    world: &World,
+    from: &Entity,
+    to: &Entity,
+    console_client: &str,
+) -> Option<Form> {
     let (on, label, other) = match to {
         _ if from == to => return None,
         Entity::Stream { .. } => (to, "Add source{others}", from),

@@ -25,7 +25,7 @@ pub fn seconds(at: Time, fine: bool) -> String {
 }
 
 /// Returns a length of time: `0.4 s`, `12 s`, `3 min 5 s`, `just now`.
-pub fn age(span: Span) -> String {
+pub(crate) fn age(span: Span) -> String {
     let millis = span.as_millis();
     match millis {
         0 => "just now".to_owned(),
@@ -38,7 +38,7 @@ pub fn age(span: Span) -> String {
 }
 
 /// Returns a length of time without units that are zero: `250 µs`, `500 ms`, `30 s`, `5 min`, `2 h`.
-pub fn brief(span: Span) -> String {
+pub(crate) fn brief(span: Span) -> String {
     if span < Span::secs(1) {
         return span.to_string();
     }
@@ -66,7 +66,7 @@ pub fn grouped(number: u64) -> String {
 }
 
 /// Returns a number of bytes: `12 B`, `1.5 KiB`.
-pub fn size(bytes: u64) -> String {
+pub(crate) fn size(bytes: u64) -> String {
     const UNITS: [(u64, &str); 3] = [(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
     for (unit, name) in UNITS {
         if bytes >= unit {
@@ -131,7 +131,7 @@ const NO_TEXT: usize = 120;
 
 /// Returns bytes as text with control characters escaped, and at most `most` characters of it. Binary data is
 /// shown byte by byte, and only its beginning. Of many bytes, only the first are read.
-pub fn escaped(bytes: &[u8], most: usize) -> String {
+pub(crate) fn escaped(bytes: &[u8], most: usize) -> String {
     // A character has at most four bytes; one more tells that something is left out.
     let head = &bytes[..bytes.len().min(most.saturating_mul(4).saturating_add(4))];
     let cut = |error: &Utf8Error| error.error_len().is_none() && head.len() < bytes.len();
@@ -181,7 +181,7 @@ pub(crate) fn spelled(number: u64) -> String {
 }
 
 /// Returns a list of words: `a`, `a and b`, `a, b and c`.
-pub fn list(words: &[String]) -> String {
+pub(crate) fn list(words: &[String]) -> String {
     match words {
         [] => String::new(),
         [one] => one.clone(),
@@ -190,7 +190,7 @@ pub fn list(words: &[String]) -> String {
 }
 
 /// Returns at most `most` characters of a text, with an ellipsis if something is missing.
-pub fn short(text: &str, most: usize) -> String {
+pub(crate) fn short(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();
     }
@@ -215,7 +215,7 @@ pub(crate) fn link_properties(spec: &LinkSpec) -> String {
 }
 
 /// Returns the part of its packets that a link loses: "20 %", "0.5 %".
-pub fn loss(spec: &LinkSpec) -> String {
+pub(crate) fn loss(spec: &LinkSpec) -> String {
     let part = f64::from(spec.loss.numerator) / f64::from(spec.loss.denominator.max(1)) * 100.0;
     if part >= 1.0 || part == 0.0 {
         format!("{} %", rounded(part, 0))

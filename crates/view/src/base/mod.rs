@@ -1,6 +1,6 @@
 //! The vocabulary of this layer: entities, names, colours, classes of traffic, number formats.
 
-pub mod entity;
+pub(crate) mod entity;
 mod entity_id;
 pub mod format;
 pub mod names;

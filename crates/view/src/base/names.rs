@@ -191,7 +191,7 @@ impl<'a> Names<'a> {
 
     /// Returns a thing with the cluster in which its stream is now. In a super-cluster, it may have been
     /// named in another one, or have moved.
-    pub fn placed(&self, entity: &Entity) -> Entity {
+    pub(crate) fn placed(&self, entity: &Entity) -> Entity {
         let mut entity = entity.clone();
         if let Entity::Stream { cluster, name: stream }
         | Entity::Message { cluster, stream, .. }

@@ -47,32 +47,16 @@ pub enum Token {
 /// The number of tints for subjects.
 pub(crate) const TINTS: u8 = 6;
 
-/// The contrast that a token needs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum MinContrast {
-    /// A background: it lies under everything else.
-    Surface,
-    /// Decoration without a meaning.
-    Decoration,
-    /// A mark, visible on every surface: 3:1.
-    Mark,
-    /// Text, readable on every surface: 4.5:1.
-    Text,
-    /// Text, readable on every coloured mark: 4.5:1.
-    OnMark,
-}
-
 /// A row of the palette.
 struct Definition {
     css: &'static str,
-    min_contrast: MinContrast,
     dark: u32,
     light: u32,
 }
 
 impl Definition {
-    const fn new(css: &'static str, min_contrast: MinContrast, dark: u32, light: u32) -> Self {
-        Self { css, min_contrast, dark, light }
+    const fn new(css: &'static str, dark: u32, light: u32) -> Self {
+        Self { css, dark, light }
     }
 }
 
@@ -108,35 +92,31 @@ impl Token {
     /// Returns name, duty, and the colour in the dark and the light theme as `0xRRGGBB`.
     const fn row(self) -> Definition {
         match self {
-            Self::Bg => Definition::new("--bg", MinContrast::Surface, 0x0a_0f1c, 0xf4_f6fb),
-            Self::Panel => Definition::new("--panel", MinContrast::Surface, 0x11_1930, 0xff_ffff),
-            Self::Panel2 => Definition::new("--panel2", MinContrast::Surface, 0x0e_1528, 0xfa_fbfe),
-            Self::Raise => Definition::new("--raise", MinContrast::Surface, 0x18_223d, 0xee_f2fb),
-            Self::Line => Definition::new("--line", MinContrast::Decoration, 0x23_3054, 0xdd_e4f2),
-            Self::Line2 => {
-                Definition::new("--line2", MinContrast::Decoration, 0x2f_3f6b, 0xc3_cee5)
-            }
-            Self::Edge => Definition::new("--edge", MinContrast::Mark, 0x68_7bb0, 0x71_81a6),
-            Self::Text => Definition::new("--text", MinContrast::Text, 0xe8_eeff, 0x13_1b30),
-            Self::Muted => Definition::new("--muted", MinContrast::Text, 0x9f_aed2, 0x4d_5c82),
-            Self::Faint => Definition::new("--faint", MinContrast::Text, 0x82_93bf, 0x5c_6b92),
-            Self::Publish => Definition::new("--publish", MinContrast::Text, 0x5a_a9ff, 0x15_62c9),
-            Self::Ack => Definition::new("--ack", MinContrast::Text, 0x3d_dc97, 0x07_734a),
-            Self::Replicate => {
-                Definition::new("--replicate", MinContrast::Text, 0xb4_8cff, 0x74_3fd0)
-            }
-            Self::Deliver => Definition::new("--deliver", MinContrast::Text, 0xff_c857, 0x8a_5700),
-            Self::Mirror => Definition::new("--mirror", MinContrast::Text, 0xff_8fb1, 0xc2_275a),
-            Self::Control => Definition::new("--control", MinContrast::Text, 0x8f_a3c7, 0x52_6287),
-            Self::Fault => Definition::new("--fault", MinContrast::Text, 0xff_6b6b, 0xc6_2424),
-            Self::OnMark => Definition::new("--on-mark", MinContrast::OnMark, 0x06_0c18, 0xff_ffff),
-            Self::Tint(0) => Definition::new("--tint-0", MinContrast::Mark, 0x5a_a9ff, 0x15_62c9),
+            Self::Bg => Definition::new("--bg", 0x0a_0f1c, 0xf4_f6fb),
+            Self::Panel => Definition::new("--panel", 0x11_1930, 0xff_ffff),
+            Self::Panel2 => Definition::new("--panel2", 0x0e_1528, 0xfa_fbfe),
+            Self::Raise => Definition::new("--raise", 0x18_223d, 0xee_f2fb),
+            Self::Line => Definition::new("--line", 0x23_3054, 0xdd_e4f2),
+            Self::Line2 => Definition::new("--line2", 0x2f_3f6b, 0xc3_cee5),
+            Self::Edge => Definition::new("--edge", 0x68_7bb0, 0x71_81a6),
+            Self::Text => Definition::new("--text", 0xe8_eeff, 0x13_1b30),
+            Self::Muted => Definition::new("--muted", 0x9f_aed2, 0x4d_5c82),
+            Self::Faint => Definition::new("--faint", 0x82_93bf, 0x5c_6b92),
+            Self::Publish => Definition::new("--publish", 0x5a_a9ff, 0x15_62c9),
+            Self::Ack => Definition::new("--ack", 0x3d_dc97, 0x07_734a),
+            Self::Replicate => Definition::new("--replicate", 0xb4_8cff, 0x74_3fd0),
+            Self::Deliver => Definition::new("--deliver", 0xff_c857, 0x8a_5700),
+            Self::Mirror => Definition::new("--mirror", 0xff_8fb1, 0xc2_275a),
+            Self::Control => Definition::new("--control", 0x8f_a3c7, 0x52_6287),
+            Self::Fault => Definition::new("--fault", 0xff_6b6b, 0xc6_2424),
+            Self::OnMark => Definition::new("--on-mark", 0x06_0c18, 0xff_ffff),
+            Self::Tint(0) => Definition::new("--tint-0", 0x5a_a9ff, 0x15_62c9),
             // No tint is green: a green message would look acknowledged.
-            Self::Tint(1) => Definition::new("--tint-1", MinContrast::Mark, 0xc9_d3f0, 0x2e_3a66),
-            Self::Tint(2) => Definition::new("--tint-2", MinContrast::Mark, 0xff_c857, 0x8a_5700),
-            Self::Tint(3) => Definition::new("--tint-3", MinContrast::Mark, 0xff_8fb1, 0xc2_275a),
-            Self::Tint(4) => Definition::new("--tint-4", MinContrast::Mark, 0xb4_8cff, 0x74_3fd0),
-            Self::Tint(_) => Definition::new("--tint-5", MinContrast::Mark, 0x4f_d6e8, 0x0b_6e80),
+            Self::Tint(1) => Definition::new("--tint-1", 0xc9_d3f0, 0x2e_3a66),
+            Self::Tint(2) => Definition::new("--tint-2", 0xff_c857, 0x8a_5700),
+            Self::Tint(3) => Definition::new("--tint-3", 0xff_8fb1, 0xc2_275a),
+            Self::Tint(4) => Definition::new("--tint-4", 0xb4_8cff, 0x74_3fd0),
+            Self::Tint(_) => Definition::new("--tint-5", 0x4f_d6e8, 0x0b_6e80),
         }
     }
 
@@ -145,13 +125,8 @@ impl Token {
         self.row().css
     }
 
-    /// Returns the contrast that it needs.
-    pub(crate) const fn min_contrast(self) -> MinContrast {
-        self.row().min_contrast
-    }
-
     /// Returns its colour in the dark theme, `0xRRGGBB`.
-    pub const fn dark(self) -> u32 {
+    pub(crate) const fn dark(self) -> u32 {
         self.row().dark
     }
 
@@ -178,37 +153,71 @@ impl Token {
     }
 }
 
-/// Returns the contrast between two colours as WCAG 2 defines it, 1 to 21.
-pub(crate) fn contrast(a: u32, b: u32) -> f64 {
-    let a = luminance(a);
-    let b = luminance(b);
-    (a.max(b) + 0.05) / (a.min(b) + 0.05)
-}
-
-/// Returns the relative luminance, 0 to 1.
-fn luminance(colour: u32) -> f64 {
-    let channel = |shift: u32| {
-        let c = f64::from(colour >> shift & 0xff) / 255.0;
-        if c <= 0.040_45 { c / 12.92 } else { ((c + 0.055) / 1.055).powf(2.4) }
-    };
-    0.2126 * channel(16) + 0.7152 * channel(8) + 0.0722 * channel(0)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// The contrast that a token needs.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+    enum MinContrast {
+        /// A background: it lies under everything else.
+        Surface,
+        /// Decoration without a meaning.
+        Decoration,
+        /// A mark, visible on every surface: 3:1.
+        Mark,
+        /// Text, readable on every surface: 4.5:1.
+        Text,
+        /// Text, readable on every coloured mark: 4.5:1.
+        OnMark,
+    }
+
+    /// Returns the contrast between two colours as WCAG 2 defines it, 1 to 21.
+    fn contrast(a: u32, b: u32) -> f64 {
+        let a = luminance(a);
+        let b = luminance(b);
+        (a.max(b) + 0.05) / (a.min(b) + 0.05)
+    }
+
+    /// Returns the relative luminance, 0 to 1.
+    fn luminance(colour: u32) -> f64 {
+        let channel = |shift: u32| {
+            let c = f64::from(colour >> shift & 0xff) / 255.0;
+            if c <= 0.040_45 { c / 12.92 } else { ((c + 0.055) / 1.055).powf(2.4) }
+        };
+        0.2126 * channel(16) + 0.7152 * channel(8) + 0.0722 * channel(0)
+    }
+
+    fn min_contrast(token: Token) -> MinContrast {
+        match token {
+            Token::Bg | Token::Panel | Token::Panel2 | Token::Raise => MinContrast::Surface,
+            Token::Line | Token::Line2 => MinContrast::Decoration,
+            Token::Edge => MinContrast::Mark,
+            Token::Text
+            | Token::Muted
+            | Token::Faint
+            | Token::Publish
+            | Token::Ack
+            | Token::Replicate
+            | Token::Deliver
+            | Token::Mirror
+            | Token::Control
+            | Token::Fault => MinContrast::Text,
+            Token::OnMark => MinContrast::OnMark,
+        }
+    }
 
     #[test]
     fn text_and_marks_are_seen_on_every_surface() {
         for theme in [Token::dark, Token::light] {
             for token in Token::ALL {
-                let least = match token.min_contrast() {
+                let least = match min_contrast(token) {
                     MinContrast::Mark => 3.0,
                     MinContrast::Text => 4.5,
                     _ => continue,
                 };
                 for under in
-                    Token::ALL.into_iter().filter(|t| t.min_contrast() == MinContrast::Surface)
+                    Token::ALL.into_iter().filter(|t| min_contrast(*t) == MinContrast::Surface)
                 {
                     let ratio = contrast(theme(token), theme(under));
                     assert!(ratio >= least, "{token:?} on {under:?}: {ratio:.2}");

@@ -13,7 +13,7 @@ use crate::model::{AppPill, LinkLine, LinkState, ServerHex, Stage, Tape, UpState
 use windtunnel_engine::world::Event;
 
 /// Describes the scene in a few sentences: its parts and their state.
-pub fn summary(names: Names<'_>, stage: &Stage) -> String {
+pub(crate) fn summary(names: Names<'_>, stage: &Stage) -> String {
     let world = names.world();
     let clusters: Vec<String> = world
         .topology()
@@ -56,7 +56,7 @@ pub fn summary(names: Names<'_>, stage: &Stage) -> String {
 }
 
 /// Describes a server and its state.
-pub fn server(
+pub(crate) fn server(
     names: Names<'_>,
     streams: &[StreamView<'_>],
     faults: &[Fault],
@@ -83,7 +83,7 @@ pub fn server(
 }
 
 /// Describes a stream and its state.
-pub fn stream(names: Names<'_>, stream: &StreamView<'_>, tape: &Tape) -> String {
+pub(crate) fn stream(names: Names<'_>, stream: &StreamView<'_>, tape: &Tape) -> String {
     let mut text = format!("stream {}, {}", stream.name, count(tape.messages, "message"));
     if tape.messages > 0 {
         text.push_str(&format!(", sequences {} to {}", tape.first_seq, tape.last_seq));
@@ -99,7 +99,7 @@ pub fn stream(names: Names<'_>, stream: &StreamView<'_>, tape: &Tape) -> String 
 }
 
 /// Describes a consumer and its state.
-pub fn consumer(
+pub(crate) fn consumer(
     names: Names<'_>,
     consumer: &ConsumerView<'_>,
     info: Option<&ConsumerInfo>,
@@ -131,7 +131,7 @@ pub fn consumer(
 }
 
 /// Describes an application and its state.
-pub fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
+pub(crate) fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
     let mut parts = vec![format!("app {}", names.name(pill.process)), does.to_owned()];
     if pill.state != UpState::Up {
         parts.push(state_word(pill.state).to_owned());
@@ -149,7 +149,7 @@ pub fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
 }
 
 /// Describes a link and its state.
-pub fn link(names: Names<'_>, line: &LinkLine, spec: Option<LinkSpec>) -> String {
+pub(crate) fn link(names: Names<'_>, line: &LinkLine, spec: Option<LinkSpec>) -> String {
     let [a, b] = line.ends.map(|end| names.name(end));
     let state = match line.state {
         LinkState::Ok | LinkState::Lossy => match spec {
@@ -165,12 +165,12 @@ pub fn link(names: Names<'_>, line: &LinkLine, spec: Option<LinkSpec>) -> String
 }
 
 /// Describes a packet or an arrow.
-pub fn event(names: Names<'_>, event: &Event) -> String {
+pub(crate) fn event(names: Names<'_>, event: &Event) -> String {
     caption::event(names, event).text()
 }
 
 /// Returns a process's state in a word.
-pub const fn state_word(state: UpState) -> &'static str {
+pub(crate) const fn state_word(state: UpState) -> &'static str {
     match state {
         UpState::Up => "up",
         UpState::Paused => "paused",

@@ -83,7 +83,7 @@ pub(super) fn app_event(out: CaptionBuilder, turn: KvAppEvent, text: &str) -> Ca
 }
 
 /// Returns the result of a call in a few words.
-pub fn outcome(result: &Result<KvResult, KvError>) -> String {
+pub(crate) fn outcome(result: &Result<KvResult, KvError>) -> String {
     match result {
         Ok(got) => text(got),
         Err(why) => why.to_string(),

@@ -3,18 +3,18 @@
 //! [`event`] describes a single event; [`hop`] picks the most important event of a step and describes it
 //! together with the others.
 
-pub mod a11y;
+pub(crate) mod a11y;
 mod api_name;
 mod bucket;
 pub(crate) mod cause_chain;
 mod client_note;
-pub mod consumer;
+pub(crate) mod consumer;
 mod frames;
 mod input;
 mod input_summary;
-pub mod kv;
+pub(crate) mod kv;
 mod note;
-pub mod object;
+pub(crate) mod object;
 mod pulls_and_acks;
 mod reply;
 pub(crate) mod sourcing;
@@ -38,9 +38,8 @@ use super::model::caption_builder::CaptionBuilder;
 pub(crate) use api_name::api_name;
 pub(crate) use input::describe_call;
 pub(crate) use input_summary::describe_input;
-pub(crate) use pulls_and_acks::AckMessage;
-pub use pulls_and_acks::Pull;
-pub use story::{Story, story};
+pub(crate) use pulls_and_acks::{AckMessage, Pull};
+pub(crate) use story::{Story, story};
 
 /// The number of earlier events that are searched for a similar one.
 const RECENT: usize = 20_000;
@@ -74,7 +73,7 @@ impl<'a> HopEvents<'a> {
 }
 
 /// Returns the caption for a hop.
-pub fn hop(names: Names<'_>, hop: &Hop) -> Caption {
+pub(crate) fn hop(names: Names<'_>, hop: &Hop) -> Caption {
     let step = HopEvents { names, first: hop.first, end: hop.end };
     let mut best: Option<(u8, &Event)> = None;
     for event in step.events() {
@@ -109,7 +108,7 @@ pub fn event(names: Names<'_>, event: &Event) -> Caption {
 }
 
 /// Returns the caption for the beginning, before anything has happened. `invites`: it says what to do next.
-pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
+pub(crate) fn beginning(names: Names<'_>, invites: bool) -> Caption {
     let streams = names.world().streams();
     let Some(stream) = streams.first() else {
         let text = "Everything is at rest. Create a stream to begin.";

@@ -75,7 +75,7 @@ pub(super) fn ended(
 }
 
 /// Returns the result of a call in a few words.
-pub fn outcome(result: &Result<ObjectResult, ObjectError>) -> String {
+pub(crate) fn outcome(result: &Result<ObjectResult, ObjectError>) -> String {
     match result {
         Ok(done) => text(done),
         Err(why) => why.to_string(),

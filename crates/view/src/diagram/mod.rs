@@ -3,7 +3,7 @@
 //! It reads the trace of a later world of the branch, so that events after the current moment are there as
 //! well, and draws only what is in the window.
 
-pub mod axis;
+mod axis;
 pub(crate) mod lanes;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -57,7 +57,7 @@ pub struct DiagramInput<'a> {
 }
 
 /// Draws the diagram.
-pub fn build(input: DiagramInput<'_>) -> Diagram {
+pub(crate) fn build(input: DiagramInput<'_>) -> Diagram {
     let w = input.hints.diagram_width;
     let h = input.hints.diagram_height;
     if w < 200.0 || h < 60.0 {

@@ -1,6 +1,6 @@
 //! The events of the trace as the page sees them: their kinds, their filters, and those that count as steps.
 
-pub mod filter;
+pub(crate) mod filter;
 mod gateway_reply;
 pub(crate) mod kinds;
 pub(crate) mod message_trace;

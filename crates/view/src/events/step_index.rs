@@ -34,7 +34,7 @@ impl Hop {
     }
 
     /// Returns the latest step of a world, which began with this event and shows nothing.
-    pub fn hidden(world: &World, first: EventId) -> Self {
+    pub(crate) fn hidden(world: &World, first: EventId) -> Self {
         Self {
             position: world.position(),
             at: world.now(),

@@ -57,7 +57,7 @@ impl WireText {
 }
 
 /// Returns the frame that was sent with an event, as a line of the wire view; none for other events.
-pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLine> {
+pub(crate) fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLine> {
     let EventKind::Sent { to, frame, .. } = &event.kind else { return None };
     let text = sent_text(names, event, frame);
     let (verb, rest) = text.line.split_once(' ').unwrap_or((&text.line, ""));
@@ -83,7 +83,7 @@ pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLi
 }
 
 /// Returns the kind of link between servers that a frame takes; none for the connection of an app.
-pub const fn link(frame: &Frame) -> Option<&'static str> {
+pub(crate) const fn link(frame: &Frame) -> Option<&'static str> {
     match frame {
         Frame::Client(_) | Frame::Server(_) => None,
         Frame::Route(_) => Some("route"),

@@ -15,7 +15,6 @@ use super::player::Player;
 use super::player::command::{LessonCommand, PlayerCommand};
 
 pub use reporter::Reporter;
-pub(crate) use state::MAX_STATE_CHARS;
 
 /// A message from the host.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

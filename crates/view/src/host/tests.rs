@@ -5,6 +5,7 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use serde_json::json;
 
+use super::state::MAX_STATE_CHARS;
 use super::*;
 use crate::sample_lesson::small_lesson;
 use LessonCommand::{Again, Back, Choose, DoIt, GoTo, Next};

@@ -100,7 +100,7 @@ impl LinkLine {
     }
 
     /// Returns a point at a distance to the side of it.
-    pub fn beside(&self, t: f64, by: f64) -> Point {
+    pub(crate) fn beside(&self, t: f64, by: f64) -> Point {
         let at = self.point(t);
         let way = self.direction(t);
         // A plate is wider than high: beside a steep line it must keep further away.

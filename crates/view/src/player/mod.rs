@@ -14,7 +14,7 @@
 //! - `SessionReplay`: applies recorded inputs again.
 //! - `ViewState`: selection, folds and size; builds the view model.
 
-pub mod command;
+pub(crate) mod command;
 mod highlights;
 mod input;
 mod lesson_commands;

@@ -55,7 +55,7 @@ impl FlowState {
     }
 
     /// Explains it in a sentence.
-    pub const fn means(self) -> &'static str {
+    pub(crate) const fn means(self) -> &'static str {
         match self {
             Self::InStep => "It has every message of its origin.",
             Self::CatchingUp => "More messages are on their way from its origin.",
@@ -224,7 +224,7 @@ impl<'a> Flow<'a> {
 
     /// Describes the filter and the subject transforms, if there are any: "orders.us.>", "orders.> →
     /// us.orders.>".
-    pub fn takes(&self) -> Option<String> {
+    pub(crate) fn takes(&self) -> Option<String> {
         let transforms = self.source.subject_transforms.iter().map(|transform| {
             let src = if transform.src.is_empty() { ">" } else { &transform.src };
             match transform.dest.as_str() {
@@ -340,7 +340,7 @@ fn state(world: &World, view: Option<&SourcingView<'_>>, led: bool) -> FlowState
 }
 
 /// Describes a state with the lag and the silence, in texts of several lengths, the longest first.
-pub fn lag(state: FlowState, behind: u64, silent: Option<Span>) -> Vec<String> {
+pub(crate) fn lag(state: FlowState, behind: u64, silent: Option<Span>) -> Vec<String> {
     let word = state.word().to_owned();
     let silent = silent.map(age);
     let lacks = (behind > 0).then(|| format!("{} behind", grouped(behind)));

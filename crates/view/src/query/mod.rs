@@ -1,12 +1,12 @@
 //! Read-only questions about a world, whose answers several parts of the picture need.
 
 pub(crate) mod activity;
-pub mod bucket;
+pub(crate) mod bucket;
 pub mod calls;
-pub mod causes;
+pub(crate) mod causes;
 pub(crate) mod fence;
 pub mod files;
-pub mod flow;
+pub(crate) mod flow;
 pub(crate) mod in_use;
 pub(crate) mod overlap;
 pub(crate) mod partition;

@@ -14,7 +14,7 @@ mod gateways;
 mod lesson_tests;
 mod link_bundles;
 mod links;
-pub mod motion;
+pub(crate) mod motion;
 mod servers;
 mod stream_health;
 mod summary;
@@ -77,7 +77,7 @@ pub(super) struct StageContext<'a> {
 
 /// Removes the places of streams and apps that neither of these worlds has: they belong to another branch of
 /// history.
-pub fn clear(places: &mut Slots, worlds: [&World; 2]) {
+pub(crate) fn clear(places: &mut Slots, worlds: [&World; 2]) {
     let mut streams = Vec::new();
     let mut apps = Vec::new();
     for world in worlds {
@@ -91,7 +91,7 @@ pub fn clear(places: &mut Slots, worlds: [&World; 2]) {
 
 /// Draws the stage, and assigns places to new streams and apps. Buckets and stores are shown as such, except
 /// those in `plain`.
-pub fn build(
+pub(crate) fn build(
     world: &World,
     places: &mut Slots,
     hints: LayoutHints,

@@ -58,7 +58,7 @@ pub(crate) fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
 }
 
 /// Draws the frames in flight. If `still` is true (reduced motion), packets do not move.
-pub fn packets(
+pub(crate) fn packets(
     world: &World,
     stage: &Stage,
     flights: &[Flight],

@@ -76,7 +76,7 @@ fn warning<'a>(weight: u8, text: &'static str, words: &[Word<'a>]) -> Option<Tem
 }
 
 /// Returns the story of a hop; none if the previous one still applies.
-pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
+pub(crate) fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
     let step = HopEvents { names, first: hop.first, end: hop.end };
     let mut best: Option<(Context<'_>, Template<'_>)> = None;
     for event in step.events() {

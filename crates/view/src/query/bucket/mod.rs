@@ -10,11 +10,11 @@ use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::object::{Link, ObjectInfo};
 use windtunnel_engine::world::bucket::Revision;
 
-pub use losses::Loss;
+pub(crate) use losses::Loss;
 pub(crate) use watchers::Watcher;
 
 /// Returns the word on the cell of a revision; none for a value.
-pub fn word(revision: &Revision) -> Option<&'static str> {
+pub(crate) fn word(revision: &Revision) -> Option<&'static str> {
     match (revision.operation, revision.reason().is_some()) {
         (Operation::Put, _) => None,
         (Operation::Delete, false) => Some("DEL"),
@@ -25,7 +25,7 @@ pub fn word(revision: &Revision) -> Option<&'static str> {
 }
 
 /// Returns what a revision did to its key, in a word.
-pub fn state(revision: &Revision) -> &'static str {
+pub(crate) fn state(revision: &Revision) -> &'static str {
     match (revision.operation, revision.reason().is_some()) {
         (Operation::Put, _) => "put",
         (Operation::Delete, false) => "deleted",
@@ -44,7 +44,7 @@ pub(crate) fn metadata(info: &ObjectInfo) -> Vec<(String, String)> {
 }
 
 /// Returns the target of a link: `store/object`, or a whole store.
-pub fn link(link: &Link) -> String {
+pub(crate) fn link(link: &Link) -> String {
     match link.name.as_str() {
         "" => link.bucket.clone(),
         name => format!("{}/{name}", link.bucket),
