@@ -89,8 +89,8 @@ impl Token {
         Self::Tint(5),
     ];
 
-    /// Returns name, duty, and the colour in the dark and the light theme as `0xRRGGBB`.
-    const fn row(self) -> Definition {
+    /// Returns the name, and the colour in the dark and the light theme as `0xRRGGBB`.
+    const fn definition(self) -> Definition {
         match self {
             Self::Bg => Definition::new("--bg", 0x0a_0f1c, 0xf4_f6fb),
             Self::Panel => Definition::new("--panel", 0x11_1930, 0xff_ffff),
@@ -122,17 +122,17 @@ impl Token {
 
     /// Returns the name of its custom property.
     pub const fn css(self) -> &'static str {
-        self.row().css
+        self.definition().css
     }
 
     /// Returns its colour in the dark theme, `0xRRGGBB`.
     pub(crate) const fn dark(self) -> u32 {
-        self.row().dark
+        self.definition().dark
     }
 
     /// Returns its colour in the light theme, `0xRRGGBB`.
     pub const fn light(self) -> u32 {
-        self.row().light
+        self.definition().light
     }
 
     /// Returns a reference to it in CSS or SVG: `var(--publish)`.
@@ -192,7 +192,7 @@ mod tests {
         match token {
             Token::Bg | Token::Panel | Token::Panel2 | Token::Raise => MinContrast::Surface,
             Token::Line | Token::Line2 => MinContrast::Decoration,
-            Token::Edge => MinContrast::Mark,
+            Token::Edge | Token::Tint(_) => MinContrast::Mark,
             Token::Text
             | Token::Muted
             | Token::Faint

@@ -12,10 +12,10 @@ use windtunnel_engine::server::{ConsumerNote, Delivery, Redelivery};
 /// The subject of a sentence: a consumer and the server it is on.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ConsumerContext<'a> {
-    pub names: Names<'a>,
-    pub me: ProcId,
-    pub stream: &'a Arc<str>,
-    pub consumer: &'a str,
+    pub(crate) names: Names<'a>,
+    pub(crate) me: ProcId,
+    pub(crate) stream: &'a Arc<str>,
+    pub(crate) consumer: &'a str,
 }
 
 impl ConsumerContext<'_> {

@@ -1,6 +1,6 @@
 //! Captions: one plain sentence in the present tense for each event, with names and reasons.
 //!
-//! [`event`] describes a single event; [`hop`] picks the most important event of a step and describes it
+//! [`event`] describes a single event; `hop` picks the most important event of a step and describes it
 //! together with the others.
 
 pub(crate) mod a11y;

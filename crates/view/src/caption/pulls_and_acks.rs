@@ -12,16 +12,16 @@ use windtunnel_engine::nats::Message;
 
 /// A pull request.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Pull {
-    pub stream: Arc<str>,
-    pub consumer: Arc<str>,
+pub(crate) struct Pull {
+    pub(crate) stream: Arc<str>,
+    pub(crate) consumer: Arc<str>,
     /// The number of messages it asks for.
-    pub batch: u64,
+    pub(crate) batch: u64,
 }
 
 impl Pull {
     /// Parses a pull request; none if the message is not one.
-    pub fn of(message: &Message) -> Option<Self> {
+    pub(crate) fn of(message: &Message) -> Option<Self> {
         let (_, rest) = message.subject.split_once(".API.CONSUMER.MSG.NEXT.")?;
         let (stream, consumer) = rest.split_once('.')?;
         let text = message.text();

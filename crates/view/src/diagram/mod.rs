@@ -39,21 +39,21 @@ const SAME: f64 = 3.0;
 
 /// Everything that the diagram is drawn from.
 #[derive(Debug, Clone, Copy)]
-pub struct DiagramInput<'a> {
+pub(crate) struct DiagramInput<'a> {
     /// The world at the current moment.
-    pub world: &'a World,
+    pub(crate) world: &'a World,
     /// The furthest world of the branch that knows the events around the current moment.
-    pub head: &'a World,
+    pub(crate) head: &'a World,
     /// The visible events of the branch.
-    pub step_index: &'a StepIndex,
+    pub(crate) step_index: &'a StepIndex,
     /// The size of the drawing area.
-    pub hints: LayoutHints,
+    pub(crate) hints: LayoutHints,
     /// The clusters that the user folded or unfolded.
-    pub folds: &'a Folds,
+    pub(crate) folds: &'a Folds,
     /// Everything related to the selected thing.
-    pub selected: &'a Related,
+    pub(crate) selected: &'a Related,
     /// Everything related to the thing under the pointer.
-    pub pointed: &'a Related,
+    pub(crate) pointed: &'a Related,
 }
 
 /// Draws the diagram.

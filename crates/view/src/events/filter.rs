@@ -11,7 +11,7 @@ use crate::model::MarkKind;
 
 /// The hidden classes of traffic. Hidden traffic is not drawn, and its arrival is no step.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Filter {
+pub(crate) struct Filter {
     hidden: BTreeSet<Class>,
 }
 
@@ -27,7 +27,7 @@ impl Filter {
     }
 
     /// Returns whether a class is shown.
-    pub fn shows(&self, class: Class) -> bool {
+    pub(crate) fn shows(&self, class: Class) -> bool {
         !self.hidden.contains(&class)
     }
 
@@ -37,14 +37,14 @@ impl Filter {
     }
 
     /// Shows or hides a class. Returns false if it was so already.
-    pub fn set(&mut self, class: Class, shown: bool) -> bool {
+    pub(crate) fn set(&mut self, class: Class, shown: bool) -> bool {
         if shown { self.hidden.remove(&class) } else { self.hidden.insert(class) }
     }
 }
 
 /// The visible side of an event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Appearance {
+pub(crate) enum Appearance {
     /// A frame leaves.
     Leaves(Class),
     /// A frame arrives.
@@ -58,7 +58,7 @@ pub enum Appearance {
 
 impl Appearance {
     /// Returns the visible side of an event, whether it is shown or not; none if there is nothing to see.
-    pub fn of(trace: &Trace<Node>, event: &Event) -> Option<Self> {
+    pub(crate) fn of(trace: &Trace<Node>, event: &Event) -> Option<Self> {
         let class = |sent| trace.get(sent).and_then(|sent| Class::of(trace, sent));
         match &event.kind {
             EventKind::Sent { .. } => Class::of(trace, event).map(Self::Leaves),
@@ -71,7 +71,7 @@ impl Appearance {
     }
 
     /// Returns whether it passes a filter.
-    pub fn is_shown(self, filter: &Filter) -> bool {
+    pub(crate) fn is_shown(self, filter: &Filter) -> bool {
         match self {
             Self::Leaves(class) | Self::Arrives(class) | Self::Lost(class) => filter.shows(class),
             Self::Mark { kind: MarkKind::Election | MarkKind::Committed, .. } => {
@@ -91,7 +91,7 @@ impl Appearance {
     }
 
     /// Returns the class, if it is traffic.
-    pub fn class(self) -> Option<Class> {
+    pub(crate) fn class(self) -> Option<Class> {
         match self {
             Self::Leaves(class) | Self::Arrives(class) | Self::Lost(class) => Some(class),
             Self::Mark { .. } => None,

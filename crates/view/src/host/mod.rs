@@ -89,7 +89,7 @@ pub enum Report {
     },
     /// The state, for [`Request::SetState`].
     State {
-        /// Up to [`MAX_STATE_CHARS`] characters that are safe in a URL.
+        /// Up to 4,096 characters that are safe in a URL.
         state: String,
     },
     /// Something was refused, and nothing has changed.

@@ -200,7 +200,7 @@ pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
             escaped(&message.payload, DATA),
         ])
     };
-    let rows = kept.iter().map(|message| overview(message)).collect();
+    let rows = kept.iter().map(|message| about(message)).collect();
     let title = format!("Removed in {}, still kept here", flow.origin());
     table(&title, vec!["Seq", "Subject", "Data"], rows, "")
 }

@@ -86,7 +86,7 @@ pub(super) fn reading_ms(story: &Story) -> f64 {
     (story.caption.text().len() as f64 * LETTER_MS).clamp(READ_MS.0, READ_MS.1)
 }
 
-/// A keyframe of the line that leads from screen time to virtual time.
+/// A corner of the line that leads from screen time to virtual time.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct Keyframe {
     ms: f64,

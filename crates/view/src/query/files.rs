@@ -201,7 +201,7 @@ pub(crate) fn missing<'a>(inputs: impl Iterator<Item = &'a Input>) -> Option<Str
         Input::Call { call: Call::Object(op), .. } => op.content.as_ref()?.missing(),
         _ => None,
     });
-    let told: Vec<String> = files.map(described).collect();
+    let told: Vec<String> = files.map(describe_file).collect();
     if told.is_empty() {
         return None;
     }

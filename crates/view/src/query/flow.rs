@@ -21,7 +21,7 @@ const LOOKED_AT: usize = 1_000;
 
 /// The state of a flow, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum FlowState {
+pub(crate) enum FlowState {
     /// It has every message of its origin.
     InStep,
     /// The origin has more messages.
@@ -42,7 +42,7 @@ pub enum FlowState {
 
 impl FlowState {
     /// Returns it in a word or two.
-    pub const fn word(self) -> &'static str {
+    pub(crate) const fn word(self) -> &'static str {
         match self {
             Self::InStep => "up to date",
             Self::CatchingUp => "catching up",
@@ -82,7 +82,7 @@ impl FlowState {
         !matches!(self, Self::InStep | Self::CatchingUp | Self::Starting)
     }
 
-    pub const fn tone(self) -> Token {
+    pub(crate) const fn tone(self) -> Token {
         match self {
             Self::InStep => Token::Ack,
             Self::CatchingUp | Self::Starting => Token::Deliver,
@@ -97,29 +97,29 @@ impl FlowState {
 
 /// A mirror or source, with its origin.
 #[derive(Debug, Clone)]
-pub struct Flow<'a> {
+pub(crate) struct Flow<'a> {
     /// The receiving stream's cluster.
-    pub cluster: usize,
+    pub(crate) cluster: usize,
     /// The receiving stream's name.
-    pub stream: &'a Arc<str>,
+    pub(crate) stream: &'a Arc<str>,
     /// The index of the source; 0 for a mirror.
-    pub number: usize,
+    pub(crate) number: usize,
     /// The kind: mirror or source.
-    pub kind: Kind,
+    pub(crate) kind: Kind,
     /// The origin in the configuration.
-    pub source: &'a StreamSource,
+    pub(crate) source: &'a StreamSource,
     /// The origin's cluster; none if no cluster has the domain.
-    pub origin_cluster: Option<usize>,
+    pub(crate) origin_cluster: Option<usize>,
     /// The state at the receiving stream's leader, if it has one.
-    pub view: Option<SourcingView<'a>>,
-    pub state: FlowState,
+    pub(crate) view: Option<SourcingView<'a>>,
+    pub(crate) state: FlowState,
     /// The time since the origin was last heard from.
-    pub silent: Option<Span>,
+    pub(crate) silent: Option<Span>,
 }
 
 impl<'a> Flow<'a> {
     /// Returns all flows, ordered by the receiving stream's cluster and name.
-    pub fn all(world: &'a World) -> Vec<Self> {
+    pub(crate) fn all(world: &'a World) -> Vec<Self> {
         Self::among(world, &world.streams())
     }
 
@@ -182,12 +182,12 @@ impl<'a> Flow<'a> {
     }
 
     /// Returns the flow of an entity.
-    pub fn find(world: &'a World, entity: &Entity) -> Option<Self> {
+    pub(crate) fn find(world: &'a World, entity: &Entity) -> Option<Self> {
         Self::all(world).into_iter().find(|flow| flow.entity() == *entity)
     }
 
     /// Returns its entity on the page.
-    pub fn entity(&self) -> Entity {
+    pub(crate) fn entity(&self) -> Entity {
         let cluster = self.cluster;
         let stream = Arc::clone(self.stream);
         Entity::Flow { cluster, stream, source: self.number }
@@ -209,16 +209,16 @@ impl<'a> Flow<'a> {
     }
 
     /// Describes the origin: its name, and its domain if that is another one.
-    pub fn origin(&self) -> String {
+    pub(crate) fn origin(&self) -> String {
         origin(self.source)
     }
 
-    pub const fn is_mirror(&self) -> bool {
+    pub(crate) const fn is_mirror(&self) -> bool {
         matches!(self.kind, Kind::Mirror)
     }
 
     /// Returns "mirror" or "source".
-    pub const fn word(&self) -> &'static str {
+    pub(crate) const fn word(&self) -> &'static str {
         if self.is_mirror() { "mirror" } else { "source" }
     }
 
@@ -238,17 +238,17 @@ impl<'a> Flow<'a> {
     }
 
     /// Returns the number of messages still to be copied.
-    pub fn behind(&self) -> u64 {
+    pub(crate) fn behind(&self) -> u64 {
         self.view.map_or(0, |view| view.behind)
     }
 
     /// Describes the state with the lag and the silence, in texts of several lengths, the longest first.
-    pub fn lag(&self) -> Vec<String> {
+    pub(crate) fn lag(&self) -> Vec<String> {
         lag(self.state, self.behind(), self.silent)
     }
 
     /// Describes the flow for screen readers.
-    pub fn a11y(&self, world: &World) -> String {
+    pub(crate) fn a11y(&self, world: &World) -> String {
         let clusters = &world.topology().clusters;
         let place = |cluster: usize| match clusters.get(cluster) {
             Some(cluster) if clusters.len() > 1 => format!(" in {}", cluster.name),
@@ -288,7 +288,7 @@ impl<'a> Flow<'a> {
     }
 
     /// Returns whether the origin once had a message that it has removed. `origin` is the replica to look at.
-    pub fn is_gone(&self, origin: &stream_content::Stream, message: &StoredMessage) -> bool {
+    pub(crate) fn is_gone(&self, origin: &stream_content::Stream, message: &StoredMessage) -> bool {
         self.origin_seq(message).is_some_and(|seq| stream_content::get(origin, seq).is_none())
     }
 

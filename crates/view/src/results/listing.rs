@@ -4,7 +4,7 @@ use crate::base::format::{clock, count, escaped, grouped, list};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::results::{Count, CountedMessage, Outage, Outcome, TrackedMessage};
 
-use super::{Chart, Runs, length};
+use super::{Chart, Runs, outage_length};
 
 /// The number of messages that are listed, at most.
 const LISTED: usize = 100;
@@ -94,7 +94,7 @@ impl Runs {
 }
 
 fn outage_row(outage: &Outage) -> ListingRow {
-    let what = format!("No answer from {} for {}.", outage.stream, length(outage));
+    let what = format!("No answer from {} for {}.", outage.stream, outage_length(outage));
     let time = clock(outage.from.at);
     let target = Target::Position(outage.from.position);
     ListingRow { time, target, cells: vec![outage.client.to_string(), what] }

@@ -110,7 +110,8 @@ impl Runs {
                 Count::LongestOutage => {
                     // A stream can be down for a while without a publisher that notices.
                     let none = if results.faults.is_empty() { "none" } else { "none seen" };
-                    let text = results.outages.first().map_or_else(|| none.to_owned(), length);
+                    let text =
+                        results.outages.first().map_or_else(|| none.to_owned(), outage_length);
                     CountCell { text, is_trouble }
                 }
                 _ => CountCell { text: grouped(value), is_trouble },

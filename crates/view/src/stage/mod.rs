@@ -24,8 +24,6 @@ mod tests;
 
 use std::sync::Arc;
 
-use std::sync::Arc;
-
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::results::{Divergence, Duplicate};
 use windtunnel_engine::world::{Fault, StreamView, World};

@@ -32,15 +32,15 @@ const IN_PANEL: f64 = 0.25;
 
 /// A visible frame in flight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Flight {
+pub(crate) struct Flight {
     /// The event of its sending.
-    pub sent: EventId,
+    pub(crate) sent: EventId,
     /// The time at which it was sent.
-    pub leaves: Time,
+    pub(crate) leaves: Time,
     /// The time at which it arrives; [`Time::MAX`] on a blocked link.
-    pub arrives: Time,
+    pub(crate) arrives: Time,
     /// The class of traffic.
-    pub class: Class,
+    pub(crate) class: Class,
 }
 
 /// Returns the visible frames in flight, in the order of their arrivals.
@@ -260,8 +260,7 @@ pub(crate) fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> O
     };
     if let EventKind::Dropped { sent, .. } = &event.kind {
         let SentFrame { event: sending, to, .. } = names.sent(*sent)?;
-        let (line, _) = line(stage, sending.place, to)?;
-        let at = line.point(0.5);
+        let at = line(stage, sending.place, to)?.line.point(0.5);
         return Some(Pulse { event: event.id, at, radius: 8.0, pill: None, tone, age });
     }
     let place = event.place;

@@ -12,10 +12,10 @@ use super::Context;
 /// A call of an application.
 #[derive(Clone, Copy)]
 pub(super) struct AppCall<'a> {
-    pub by: ProcId,
+    pub(crate) by: ProcId,
     client: &'a Client,
     id: OpId,
-    pub op: &'a OpRecord,
+    pub(crate) op: &'a OpRecord,
 }
 
 impl<'a> AppCall<'a> {

@@ -11,7 +11,7 @@ use super::{Template, template};
 /// A read or write of a key by an application.
 #[derive(Clone, Copy)]
 pub(super) struct KeyChange<'a> {
-    pub act: OpKind,
+    pub(crate) act: OpKind,
     key: Word<'a>,
     value: Word<'a>,
     /// The expected revision.

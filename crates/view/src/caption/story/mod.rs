@@ -45,13 +45,13 @@ use words::Word;
 
 /// The meaning of a hop for a reader who follows the order, not the packets.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Story {
+pub(crate) struct Story {
     /// One or two short sentences.
-    pub caption: Caption,
+    pub(crate) caption: Caption,
     /// The importance of the moment, from 1 to 100.
-    pub weight: u8,
+    pub(crate) weight: u8,
     /// One to three words, for a timeline.
-    pub label: String,
+    pub(crate) label: String,
 }
 
 /// A story whose words are not filled in yet.

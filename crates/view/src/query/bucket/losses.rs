@@ -19,24 +19,24 @@ const SOON: Span = Span::millis(250);
 
 /// A refused update.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Loss {
+pub(crate) struct Loss {
     /// The event of the refusal.
-    pub event: EventId,
+    pub(crate) event: EventId,
     /// The time of the refusal.
-    pub at: Time,
+    pub(crate) at: Time,
     /// The application that sent the update.
-    pub by: ProcId,
+    pub(crate) by: ProcId,
     /// The update's subject.
-    pub subject: String,
+    pub(crate) subject: String,
     /// The expected revision; 0 for a key that does not exist.
-    pub expected: u64,
+    pub(crate) expected: u64,
     /// The key's actual revision; none if another update of the key was just under way.
-    pub found: Option<u64>,
+    pub(crate) found: Option<u64>,
 }
 
 impl Loss {
     /// Reads a refusal. Returns none for other events and for other reasons.
-    pub fn of(names: Names<'_>, event: &Event) -> Option<Self> {
+    pub(crate) fn of(names: Names<'_>, event: &Event) -> Option<Self> {
         let EventKind::Note(Note::Server(server::Note::Rejected { err_code, description, .. })) =
             &event.kind
         else {
@@ -64,7 +64,7 @@ impl Loss {
 
     /// Returns the refused updates of a bucket whose key has not changed since: at most one for each key and
     /// application, the latest last.
-    pub fn all(names: Names<'_>, stream: &Arc<str>, bucket: &Bucket) -> Vec<(String, Self)> {
+    pub(crate) fn all(names: Names<'_>, stream: &Arc<str>, bucket: &Bucket) -> Vec<(String, Self)> {
         let trace = names.trace();
         let from = EventId(trace.len().saturating_sub(RECENT));
         let mut losses: Vec<(String, Self)> = Vec::new();
