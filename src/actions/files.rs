@@ -12,7 +12,7 @@ use windtunnel_engine::client::{Call, OpId};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Input;
 use windtunnel_view::PlayerCommand;
-use windtunnel_view::query::files::{FileClient, ListedObject, get, put};
+use windtunnel_view::query::files::{FileClient, FilePanel, ListedObject, get, put};
 
 use crate::browser::download::save;
 use crate::browser::read_file::read_file;
@@ -89,7 +89,7 @@ pub(crate) fn Files() -> impl IntoView {
         let Some((store, list)) = player.dropped_files.get() else { return };
         player.dropped_files.set(None);
         if let Some(panel) = player.files_of(&store)
-            && let Some(client) = FileClient::of(&panel)
+            && let Some(client) = panel.client
         {
             player.select(Some(store));
             files.upload(Some(list), &panel.bucket, &client);

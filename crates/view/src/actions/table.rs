@@ -19,7 +19,7 @@ mod tests;
 
 /// A kind of thing that offers actions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum AppliesTo {
+pub(crate) enum AppliesTo {
     Cluster,
     Server,
     LeafLink,
@@ -43,8 +43,7 @@ pub enum AppliesTo {
 /// An action that a kind of thing offers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MenuAction {
-    /// The kind of thing.
-    pub on: AppliesTo,
+    pub(crate) on: AppliesTo,
     /// The text of the button. It may have holes, and is offered only if all of them have a value.
     pub label: &'static str,
     /// The line that does it.

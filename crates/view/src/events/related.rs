@@ -14,7 +14,7 @@ use crate::query::flow::Flow;
 
 /// Everything related to one or two things.
 #[derive(Debug, Clone, Default)]
-pub struct Related {
+pub(crate) struct Related {
     focus: Vec<Entity>,
     processes: BTreeSet<ProcId>,
     links: BTreeSet<(ProcId, ProcId)>,
@@ -24,7 +24,7 @@ pub struct Related {
 
 impl Related {
     /// Finds everything related to these things.
-    pub fn new<'a>(world: &World, things: impl IntoIterator<Item = &'a Entity>) -> Self {
+    pub(crate) fn new<'a>(world: &World, things: impl IntoIterator<Item = &'a Entity>) -> Self {
         let mut related = Self::default();
         let names = Names::new(world);
         for thing in things {
@@ -114,22 +114,22 @@ impl Related {
     }
 
     /// Returns whether a process is related to them.
-    pub fn process(&self, process: ProcId) -> bool {
+    pub(crate) fn process(&self, process: ProcId) -> bool {
         self.processes.contains(&process)
     }
 
     /// Returns whether a link is related to them.
-    pub fn link(&self, a: ProcId, b: ProcId) -> bool {
+    pub(crate) fn link(&self, a: ProcId, b: ProcId) -> bool {
         self.links.contains(&(a.min(b), a.max(b)))
     }
 
     /// Returns whether a stream is related to them.
-    pub fn stream(&self, cluster: usize, name: &Arc<str>) -> bool {
+    pub(crate) fn stream(&self, cluster: usize, name: &Arc<str>) -> bool {
         self.streams.iter().any(|(c, n)| *c == cluster && n == name)
     }
 
     /// Returns whether an event is related to them: it is one of them, or began with the same input.
-    pub fn event(&self, names: Names<'_>, event: EventId) -> bool {
+    pub(crate) fn event(&self, names: Names<'_>, event: EventId) -> bool {
         !self.roots.is_empty() && self.roots.contains(&root(names, event))
     }
 }

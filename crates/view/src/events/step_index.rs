@@ -12,19 +12,19 @@ use crate::base::traffic_class::Class;
 
 /// A step of the player.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Hop {
+pub(crate) struct Hop {
     /// The position just after it.
-    pub position: u64,
-    pub at: Time,
-    pub first: EventId,
+    pub(crate) position: u64,
+    pub(crate) at: Time,
+    pub(crate) first: EventId,
     /// The event after its last one.
-    pub end: EventId,
+    pub(crate) end: EventId,
     /// Its most interesting class of traffic.
-    pub class: Option<Class>,
+    pub(crate) class: Option<Class>,
     /// True if it is an input from outside.
-    pub input: bool,
+    pub(crate) input: bool,
     /// True if it is a fault or the end of one.
-    pub fault: bool,
+    pub(crate) fault: bool,
 }
 
 impl Hop {
@@ -49,11 +49,11 @@ impl Hop {
 
 /// A visible event in the diagram.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct VisibleEvent {
-    pub event: EventId,
-    pub at: Time,
+pub(crate) struct VisibleEvent {
+    pub(crate) event: EventId,
+    pub(crate) at: Time,
     /// The visible side of the event.
-    pub appearance: Appearance,
+    pub(crate) appearance: Appearance,
 }
 
 /// The stop or start of a process.
@@ -68,7 +68,7 @@ pub(crate) struct LifecycleEvent {
 
 /// The index of a branch.
 #[derive(Debug, Clone)]
-pub struct StepIndex {
+pub(crate) struct StepIndex {
     /// The position at which the remembered stretch begins.
     start: u64,
     /// The number of events at each position from `start` on.
@@ -80,7 +80,7 @@ pub struct StepIndex {
 
 impl StepIndex {
     /// Creates the index of a branch that begins here.
-    pub fn new(world: &World) -> Self {
+    pub(crate) fn new(world: &World) -> Self {
         Self {
             start: world.position(),
             events: vec![world.sim().trace().len()],
@@ -92,7 +92,7 @@ impl StepIndex {
 
     /// Records the current position of a world, if it is not recorded yet. Returns the hop at this position,
     /// if it is one.
-    pub fn record(&mut self, world: &World, filter: &Filter) -> Option<Hop> {
+    pub(crate) fn record(&mut self, world: &World, filter: &Filter) -> Option<Hop> {
         let place = usize::try_from(world.position().checked_sub(self.start)?).ok()?;
         if place < self.events.len() {
             return None;
@@ -127,7 +127,7 @@ impl StepIndex {
     }
 
     /// Returns the index of a branch that leaves this one at a position.
-    pub fn fork(&self, position: u64) -> Self {
+    pub(crate) fn fork(&self, position: u64) -> Self {
         let mut fork = self.clone();
         let known = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
         fork.events.truncate(known.saturating_add(1));
@@ -151,7 +151,7 @@ impl StepIndex {
     }
 
     /// Makes a stretch that was recorded again the remembered one.
-    pub fn restore(&mut self, stretch: Self) {
+    pub(crate) fn restore(&mut self, stretch: Self) {
         let start = stretch.start;
         let end = stretch.remembered_end();
         self.hops.retain(Hop::is_lasting);
@@ -160,7 +160,7 @@ impl StepIndex {
     }
 
     /// Returns the hops, in order.
-    pub fn hops(&self) -> &[Hop] {
+    pub(crate) fn hops(&self) -> &[Hop] {
         &self.hops
     }
 
@@ -170,12 +170,12 @@ impl StepIndex {
     }
 
     /// Returns the visible events, in order.
-    pub fn items(&self) -> &[VisibleEvent] {
+    pub(crate) fn items(&self) -> &[VisibleEvent] {
         &self.items
     }
 
     /// Returns the number of visible events among the first `events` events.
-    pub fn seen(&self, events: u64) -> usize {
+    pub(crate) fn seen(&self, events: u64) -> usize {
         self.items.partition_point(|item| item.event.0 < events)
     }
 

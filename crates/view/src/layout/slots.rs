@@ -7,7 +7,7 @@ use windtunnel_engine::world::bucket::BucketKind;
 
 /// The side of its cluster on which an app stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Side {
+pub(crate) enum Side {
     /// The side of publishers.
     Left,
     /// The place of apps that belong to neither side.
@@ -18,7 +18,7 @@ pub enum Side {
 
 /// The places of all streams and apps, in the order of first appearance.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Slots {
+pub(crate) struct Slots {
     pub(super) clusters: Vec<ClusterSlots>,
 }
 
@@ -38,9 +38,9 @@ pub(super) struct ClusterSlots {
 
 /// A row of a card: the place of a key or an object.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Row {
+pub(crate) struct Row {
     /// The name of the key or object.
-    pub id: String,
+    pub(crate) id: String,
     /// The earliest number of events at which it was seen. None if it was seen only on another branch.
     since: Option<u64>,
 }
@@ -69,7 +69,8 @@ impl StreamSlot {
 
 impl Slots {
     /// Creates places for clusters with these numbers of servers.
-    pub fn new(servers: impl IntoIterator<Item = usize>) -> Self {
+    #[cfg(test)]
+    pub(crate) fn new(servers: impl IntoIterator<Item = usize>) -> Self {
         let cluster = |servers| ClusterSlots { servers, ..ClusterSlots::default() };
         Self { clusters: servers.into_iter().map(cluster).collect() }
     }
@@ -98,14 +99,14 @@ impl Slots {
     }
 
     /// Folds or unfolds a cluster, whatever room there is.
-    pub fn fold(&mut self, cluster: usize, folded: bool) {
+    pub(crate) fn fold(&mut self, cluster: usize, folded: bool) {
         if let Some(cluster) = self.clusters.get_mut(cluster) {
             cluster.folded = Some(folded);
         }
     }
 
     /// Returns the place of a stream among the tapes of its cluster, and assigns one if it has none.
-    pub fn stream(&mut self, cluster: usize, name: &Arc<str>) -> Option<usize> {
+    pub(crate) fn stream(&mut self, cluster: usize, name: &Arc<str>) -> Option<usize> {
         let streams = &mut self.clusters.get_mut(cluster)?.streams;
         Some(streams.iter().position(|known| known.name == *name).unwrap_or_else(|| {
             streams.push(StreamSlot { name: Arc::clone(name), rows: Vec::new() });
@@ -115,7 +116,7 @@ impl Slots {
 
     /// Returns the rows of a card that has `room` rows, after this number of events. A name keeps its row; a
     /// new one gets a free row or, if there is none, that of a name that no longer exists.
-    pub fn rows(
+    pub(crate) fn rows(
         &mut self,
         cluster: usize,
         stream: usize,
@@ -144,7 +145,7 @@ impl Slots {
 
     /// Removes the places of all other streams and apps: another branch of history may never have had them.
     /// Those that stay keep their place or move up.
-    pub fn retain(&mut self, streams: &[(usize, Arc<str>)], apps: &[(usize, Arc<str>)]) {
+    pub(crate) fn retain(&mut self, streams: &[(usize, Arc<str>)], apps: &[(usize, Arc<str>)]) {
         for (n, places) in self.clusters.iter_mut().enumerate() {
             let stays = |all: &[(usize, Arc<str>)], name: &Arc<str>| {
                 all.iter().any(|(cluster, known)| *cluster == n && known == name)
@@ -158,7 +159,7 @@ impl Slots {
     }
 
     /// Returns the place of an app among those of its cluster, and assigns one if it has none.
-    pub fn app(&mut self, cluster: usize, name: &Arc<str>, side: Side) -> Option<usize> {
+    pub(crate) fn app(&mut self, cluster: usize, name: &Arc<str>, side: Side) -> Option<usize> {
         let apps = &mut self.clusters.get_mut(cluster)?.apps;
         Some(apps.iter().position(|(known, _)| known == name).unwrap_or_else(|| {
             apps.push((Arc::clone(name), side));

@@ -21,7 +21,7 @@ const LOOKED_AT: usize = 1_000;
 
 /// The state of a flow, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum FlowState {
+pub enum FlowState {
     /// It has every message of its origin.
     InStep,
     /// The origin has more messages.
