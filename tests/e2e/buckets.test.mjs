@@ -64,7 +64,9 @@ test("the switch shows the same bucket as a stream, by keyboard as well", async 
   expect(await accessibilityFindings(page)).toEqual([]);
 });
 
-test("deleting leaves a marker and the history, purging leaves a marker only", async ({ page }) => {
+test("deleting leaves a marker and the history, purging leaves a marker only", { tag: "@full" }, async ({
+  page,
+}) => {
   await open(page, "scene-config-bucket.html");
   await enterAndLeave(page, "kv del config db.host -f");
   expect((await written(page, "tombstone"))[0]).toMatch(/DEL/);
@@ -143,7 +145,7 @@ test("a server that was away lacks chunks until it has caught up", async ({ page
   expect((await caption(page).innerText()).length).toBeGreaterThan(0);
 });
 
-test("an application that watches knows what it has read", async ({ page }) => {
+test("an application that watches knows what it has read", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-config-bucket.html");
   await enterAndLeave(page, "kv put config db.host db9");
   await expect(page.locator(".app", { hasText: "host=db9" })).toBeVisible();
@@ -152,7 +154,7 @@ test("an application that watches knows what it has read", async ({ page }) => {
   await expect(inspector(page).getByLabel("Keys to watch")).toHaveValue("db.>");
 });
 
-test("who is elected wears a crown, and the other does not", async ({ page }) => {
+test("who is elected wears a crown, and the other does not", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-config-bucket.html");
   for (let n = 0; n < 2; n += 1) {
     await add(page, "Elector");
@@ -163,7 +165,7 @@ test("who is elected wears a crown, and the other does not", async ({ page }) =>
   expect(await accessibilityFindings(page)).toEqual([]);
 });
 
-test("a phone shows the same card, and its switch", async ({ page }) => {
+test("a phone shows the same card, and its switch", { tag: "@full" }, async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await open(page, "scene-config-bucket.html");
   await expect(page.getByRole("button", { name: "KV_config: show the plain stream" })).toBeVisible();

@@ -65,7 +65,9 @@ test("a mirror is a labelled flow: keys select it, and it tells of its consumer"
   await stepUntil(page, /leader of ORDERS_MIRROR, adds orders\.new to its log/);
 });
 
-test("what is deleted at the origin stays in the mirror, and both are seen to differ", async ({ page }) => {
+test("what is deleted at the origin stays in the mirror, and both are seen to differ", {
+  tag: "@full",
+}, async ({ page }) => {
   await open(page, "scene-two-regions.html");
   await mirrored(page);
   await expect(page.locator(".cell.kept")).toHaveCount(0);
@@ -174,7 +176,7 @@ test("a single cluster shows its Raft traffic, and the switch adds the heartbeat
   await expect(heartbeats).toBeChecked();
 });
 
-test("a world grows to many clusters, and works", async ({ page }) => {
+test("a world grows to many clusters, and works", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-two-regions.html");
   await add(page, "Region");
   const form = page.getByTestId("form");

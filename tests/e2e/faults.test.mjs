@@ -50,7 +50,7 @@ test("the leader dies: an election, told step by step, and why it came to that",
   expect(chain.at(-1)).toMatch(/has not heard from the leader|timer|too long/);
 });
 
-test("a server that comes back catches up", async ({ page }) => {
+test("a server that comes back catches up", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await select(page, '.server:has-text("n3") [data-stop]', "n3");

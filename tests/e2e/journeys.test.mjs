@@ -80,7 +80,7 @@ test("the same by typing, with the real CLI's words", async ({ page }) => {
   await expect(text).toHaveText(/Stored in Stream: ORDERS/, AS_SHOWN);
 });
 
-test("steps back and forth land on the same moments", async ({ page }) => {
+test("steps back and forth land on the same moments", { tag: "@full" }, async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
@@ -114,7 +114,7 @@ test("scrubs to the beginning and the end", async ({ page }) => {
   await expect(timeline(page)).toHaveAttribute("aria-valuetext", result);
 });
 
-test("acting in the past keeps both futures", async ({ page }) => {
+test("acting in the past keeps both futures", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await publishAndRest(page);
@@ -131,7 +131,7 @@ test("acting in the past keeps both futures", async ({ page }) => {
   await expect(cells(page)).toHaveCount(2);
 });
 
-test("the inspector shows a stream as it is", async ({ page }) => {
+test("the inspector shows a stream as it is", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await page.locator(".tape__row").first().click();
@@ -160,7 +160,7 @@ test("everything on the stage can be inspected", async ({ page }) => {
   }
 });
 
-test("a killed leader is replaced, and why is told", async ({ page }) => {
+test("a killed leader is replaced, and why is told", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await fault(page, /^Kill leader/);
@@ -178,7 +178,7 @@ test("a killed leader is replaced, and why is told", async ({ page }) => {
   await expect.poll(() => page.getByTestId("why").locator("li").count()).toBeGreaterThanOrEqual(1);
 });
 
-test("a link is cut and healed", async ({ page }) => {
+test("a link is cut and healed", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-one-order.html");
   await fault(page, "Cut n1–n2");
   await expect(page.locator(".link.cut")).toBeVisible();
@@ -376,7 +376,9 @@ test("asks for no animation frame while it rests", async ({ page }) => {
   await expect.poll(asked).toBe(0);
 });
 
-test("with less motion wanted, an order is stored at once, or followed hop by hop", async ({ page }) => {
+test("with less motion wanted, an order is stored at once, or followed hop by hop", { tag: "@full" }, async ({
+  page,
+}) => {
   await open(page, "scene-one-order.html");
   await publish(page);
   await rest(page);

@@ -206,7 +206,7 @@ test("a link that is made in a lesson leads back into it, or beside it with the 
   }
 });
 
-test("each link opens its own moment, also in a tab with another one", async ({ page }) => {
+test("each link opens its own moment, also in a tab with another one", { tag: "@full" }, async ({ page }) => {
   await open(page, "lesson-2-work-queue.html");
   const shared = new Map();
   for (let n = 0; n < 20 && shared.size < 3; n += 1) {
@@ -225,39 +225,47 @@ test("each link opens its own moment, also in a tab with another one", async ({ 
   }
 });
 
-test("a lesson is the same after a reload", async ({ page }) => {
-  await open(page, "lesson-2-work-queue.html");
-  await expect(next(page)).toBeVisible();
-  /** What the learner sees: the step, its text with all answers and tasks, and the world. */
-  const seen = async () => [
-    await heading(page),
-    await page.locator(".part").allInnerTexts(),
-    await status(page),
-  ];
-  for (let n = 0; n < 40; n += 1) {
-    const what = await asked(page);
-    const before = await seen();
-    await page.reload();
-    await started(page);
-    expect(await asked(page)).toBe(what);
-    expect(await seen(), `after ${n} steps, at the ${what}`).toEqual(before);
-    if (what === "end") break;
-    await goOn(page, what);
-  }
-  await expect(end(page)).toBeVisible();
-  // The browser's way back from the next lesson leads to the end of this one.
-  const last = await seen();
-  await end(page).click();
-  await page.waitForURL(/lesson-3-/);
-  await started(page);
-  await page.goBack();
-  await started(page);
-  await expect(end(page)).toBeVisible();
-  expect(await seen()).toEqual(last);
-  // A link to a finished lesson leads to its beginning.
-  await visit(page, `lesson-2-work-queue.html`);
-  await expect(page.locator(".step.here[aria-label^='Step 1:']")).toBeVisible();
-});
+for (const every of [1, 4]) {
+  test(
+    `a lesson is the same after a reload at 1 in ${every} stops`,
+    fullUnless(every > 1),
+    async ({ page }) => {
+      await open(page, "lesson-2-work-queue.html");
+      await expect(next(page)).toBeVisible();
+      /** What the learner sees: the step, its text with all answers and tasks, and the world. */
+      const seen = async () => [
+        await heading(page),
+        await page.locator(".part").allInnerTexts(),
+        await status(page),
+      ];
+      for (let n = 0; n < 40; n += 1) {
+        const what = await asked(page);
+        if (n % every === 0 || what === "end") {
+          const before = await seen();
+          await page.reload();
+          await started(page);
+          expect(await asked(page)).toBe(what);
+          expect(await seen(), `after ${n} steps, at the ${what}`).toEqual(before);
+        }
+        if (what === "end") break;
+        await goOn(page, what);
+      }
+      await expect(end(page)).toBeVisible();
+      // The browser's way back from the next lesson leads to the end of this one.
+      const last = await seen();
+      await end(page).click();
+      await page.waitForURL(/lesson-3-/);
+      await started(page);
+      await page.goBack();
+      await started(page);
+      await expect(end(page)).toBeVisible();
+      expect(await seen()).toEqual(last);
+      // A link to a finished lesson leads to its beginning.
+      await visit(page, `lesson-2-work-queue.html`);
+      await expect(page.locator(".step.here[aria-label^='Step 1:']")).toBeVisible();
+    },
+  );
+}
 
 test("words light up what they stand for, and keep the focus while the text grows", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });

@@ -26,7 +26,7 @@ test("the timeline's keys go from moment to moment, and hops are in the menu", a
   expect(await accessibilityFindings(page)).toEqual([]);
 });
 
-test("an action in the past makes a second run, named after it", async ({ page }) => {
+test("an action in the past makes a second run, named after it", { tag: "@full" }, async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page, "scene-one-order.html");
   await publish(page);

@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
+import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 import { button, hopBack, openTab, pause, rest, select, status, toEnd, visit } from "./support/page.mjs";
 import { code, control, editor, ends, printed, runCode, state } from "./support/program.mjs";
@@ -117,31 +117,30 @@ async function checksumInFirefox(page, address, language, text) {
 }
 
 for (const [name, [language, text]] of Object.entries(COUNTING)) {
-  test(`a run of ${language} is the same again, after stepping back and in Firefox`, async ({
-    page,
-    site,
-    newVisitor,
-    firefoxPage,
-  }) => {
-    const runIn = async (page) => {
-      await visit(page, EMPTY);
-      await runCode(page, text);
-      await ends(page, `${name} has finished`);
-      return (await status(page)).checksum;
-    };
-    const checksum = await runIn(page);
-    await expect(printed(page)).toHaveText(/one\ntwo\n/);
-    for (let hops = 0; (await printed(page).textContent()).includes("two\n"); hops += 1) {
-      expect(hops, "the last line is a few hops back").toBeLessThan(30);
-      await hopBack(page);
-    }
-    await expect(printed(page)).toHaveText(/one\n/);
-    await expect(state(page)).toHaveText(new RegExp(`${name} is running`), AS_SHOWN);
-    await toEnd(page);
-    expect((await status(page)).checksum).toBe(checksum);
-    expect(await runIn(await newVisitor())).toBe(checksum);
-    expect(await checksumInFirefox(firefoxPage, site.url + EMPTY, language, text)).toBe(checksum);
-  });
+  test(
+    `a run of ${language} is the same again, after stepping back and in Firefox`,
+    fullUnless(language === "javascript"),
+    async ({ page, site, newVisitor, firefoxPage }) => {
+      const runIn = async (page) => {
+        await visit(page, EMPTY);
+        await runCode(page, text);
+        await ends(page, `${name} has finished`);
+        return (await status(page)).checksum;
+      };
+      const checksum = await runIn(page);
+      await expect(printed(page)).toHaveText(/one\ntwo\n/);
+      for (let hops = 0; (await printed(page).textContent()).includes("two\n"); hops += 1) {
+        expect(hops, "the last line is a few hops back").toBeLessThan(30);
+        await hopBack(page);
+      }
+      await expect(printed(page)).toHaveText(/one\n/);
+      await expect(state(page)).toHaveText(new RegExp(`${name} is running`), AS_SHOWN);
+      await toEnd(page);
+      expect((await status(page)).checksum).toBe(checksum);
+      expect(await runIn(await newVisitor())).toBe(checksum);
+      expect(await checksumInFirefox(firefoxPage, site.url + EMPTY, language, text)).toBe(checksum);
+    },
+  );
 }
 
 test("an endless loop is noticed and stopped, and its code outlives a reload", async ({ page }) => {

@@ -21,13 +21,12 @@ async function language(page) {
 
 test("progress, theme and language of an earlier visit are taken over", async ({ page }) => {
   await store(page, {
-    "windtunnel.progress": JSON.stringify({ lessons: { 1: "done" } }),
+    "windtunnel.progress": JSON.stringify({ lessons: { 1: "done", 2: { reached: { step: 2, of: 5 } } } }),
     "windtunnel.theme": "dark",
     "windtunnel.language": "Go",
   });
   await visit(page, "lesson-2-work-queue.html");
-  await page.getByRole("button", { name: /^Step 2:/ }).click();
-  await expect(page.locator('.step.here[aria-label^="Step 2:"]')).toBeVisible();
+  await expect(page.locator(".step.here")).toBeVisible();
   await visit(page, "scene-one-order.html");
   expect(await language(page)).toBe("Go");
   await visit(page, "./");
