@@ -69,6 +69,12 @@ pub struct ConsumerDraft {
     pub idle_heartbeat: Option<Span>,
 }
 
+/// A request to `$JS.API` that creates a consumer.
+pub(crate) struct CreateRequest {
+    pub(crate) subject: String,
+    pub(crate) body: String,
+}
+
 impl ConsumerDraft {
     /// Returns the fields of its configuration.
     pub(super) fn config(&self, ack_policy: &str) -> Map<String, Value> {
@@ -109,19 +115,19 @@ impl ConsumerDraft {
         config
     }
 
-    /// Returns the subject and body that create it as a durable pull consumer with this name.
-    pub fn pull(&self, stream: &str, name: &str) -> (String, String) {
+    /// Returns the request that creates it as a durable pull consumer with this name.
+    pub(crate) fn pull(&self, stream: &str, name: &str) -> CreateRequest {
         self.named(stream, name, self.config("explicit"))
     }
 
-    /// Returns the subject and body that create it as a durable push consumer with this name.
-    pub fn push(
+    /// Returns the request that creates it as a durable push consumer with this name.
+    pub(crate) fn push(
         &self,
         stream: &str,
         name: &str,
         deliver_subject: &str,
         group: Option<&str>,
-    ) -> (String, String) {
+    ) -> CreateRequest {
         let mut config = self.config("explicit");
         config.insert("deliver_subject".to_owned(), Value::from(deliver_subject));
         if let Some(group) = group {
@@ -130,17 +136,17 @@ impl ConsumerDraft {
         self.named(stream, name, config)
     }
 
-    /// Returns the subject and body that create it as an ephemeral push consumer, which ends with its
+    /// Returns the request that creates it as an ephemeral push consumer, which ends with its
     /// subscriber.
-    pub fn ephemeral(&self, stream: &str, deliver_subject: &str) -> (String, String) {
+    pub(crate) fn ephemeral(&self, stream: &str, deliver_subject: &str) -> CreateRequest {
         let mut config = self.config("explicit");
         config.insert("deliver_subject".to_owned(), Value::from(deliver_subject));
         Self::request(format!("$JS.API.CONSUMER.CREATE.{stream}"), stream, config)
     }
 
-    /// Returns the subject and body that create it as an ordered consumer, as ADR-17 and nats-py do: it needs
+    /// Returns the request that creates it as an ordered consumer, as ADR-17 and nats-py do: it needs
     /// no acknowledgements, lives in the memory of one server, and its client replaces it after a gap.
-    pub fn ordered(&self, stream: &str, deliver_subject: &str) -> (String, String) {
+    pub(crate) fn ordered(&self, stream: &str, deliver_subject: &str) -> CreateRequest {
         let mut config = self.config("none");
         config.insert("deliver_subject".to_owned(), Value::from(deliver_subject));
         config.insert("max_deliver".to_owned(), Value::from(1));
@@ -152,8 +158,8 @@ impl ConsumerDraft {
         Self::request(format!("$JS.API.CONSUMER.CREATE.{stream}"), stream, config)
     }
 
-    /// Returns the subject and body that create it as an ordered pull consumer, as nats.js and async-nats do.
-    pub(crate) fn ordered_pull(&self, stream: &str, name: &str) -> (String, String) {
+    /// Returns the request that creates it as an ordered pull consumer, as nats.js and async-nats do.
+    pub(crate) fn ordered_pull(&self, stream: &str, name: &str) -> CreateRequest {
         let mut config = self.config("none");
         config.insert("name".to_owned(), Value::from(name));
         config.insert("max_deliver".to_owned(), Value::from(1));
@@ -164,7 +170,7 @@ impl ConsumerDraft {
         Self::request(self.create_subject(stream, name), stream, config)
     }
 
-    fn named(&self, stream: &str, name: &str, mut config: Map<String, Value>) -> (String, String) {
+    fn named(&self, stream: &str, name: &str, mut config: Map<String, Value>) -> CreateRequest {
         config.insert("name".to_owned(), Value::from(name));
         config.insert("durable_name".to_owned(), Value::from(name));
         Self::request(self.create_subject(stream, name), stream, config)
@@ -179,10 +185,10 @@ impl ConsumerDraft {
         }
     }
 
-    fn request(subject: String, stream: &str, config: Map<String, Value>) -> (String, String) {
+    fn request(subject: String, stream: &str, config: Map<String, Value>) -> CreateRequest {
         // Create, don't update: the second client with another configuration gets an error.
         let body = json!({ "stream_name": stream, "config": config, "action": "create" });
-        (subject, body.to_string())
+        CreateRequest { subject, body: body.to_string() }
     }
 }
 
@@ -207,7 +213,7 @@ mod tests {
             max_deliver: Some(3),
             ..ConsumerDraft::default()
         };
-        let (subject, body) = draft.pull("TASKS", "workers");
+        let CreateRequest { subject, body } = draft.pull("TASKS", "workers");
         assert_eq!(subject, "$JS.API.CONSUMER.CREATE.TASKS.workers.tasks.>");
         let body = serde_json::from_str::<Value>(&body).expect("JSON");
         assert_eq!(

@@ -30,7 +30,7 @@ mod open_op;
 mod operations;
 mod outcome;
 mod publish;
-pub mod template;
+pub(crate) mod template;
 mod transfer;
 mod unanswered;
 mod upload;

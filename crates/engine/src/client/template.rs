@@ -9,7 +9,7 @@
 use crate::kernel::Rng;
 
 /// The values for the placeholders of a message.
-pub struct Values<'a> {
+pub(crate) struct Values<'a> {
     /// Its number, from 1.
     pub count: u64,
     /// The application's name.
@@ -43,7 +43,7 @@ impl<'a> Iterator for Scanner<'a> {
 ///
 /// # Errors
 /// The text names an unknown placeholder, and the valid ones.
-pub fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, String> {
+pub(crate) fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, String> {
     let mut filled = String::with_capacity(text.len());
     let mut scanner = Scanner { rest: text };
     for Placeholder { before, call } in &mut scanner {
@@ -60,7 +60,7 @@ pub fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, St
 ///
 /// # Errors
 /// As [`fill`].
-pub fn example(text: &str) -> Result<String, String> {
+pub(crate) fn example(text: &str) -> Result<String, String> {
     fill(text, &Values { count: 1, name: "app" }, &mut Rng::new(0))
 }
 

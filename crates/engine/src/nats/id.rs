@@ -6,7 +6,7 @@ use crate::kernel::Rng;
 
 /// Returns a random identifier of 22 characters of `0-9A-Za-z`, as the client libraries use for inboxes and
 /// the server for consumer names.
-pub fn nuid(rng: &mut Rng) -> String {
+pub(crate) fn nuid(rng: &mut Rng) -> String {
     rng.base62(22)
 }
 

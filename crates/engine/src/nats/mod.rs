@@ -9,7 +9,7 @@ mod delivery;
 pub mod go_json;
 mod headers;
 mod id;
-pub mod interest;
+pub(crate) mod interest;
 mod message;
 pub mod protocol;
 pub mod subject;
@@ -21,6 +21,7 @@ pub use headers::{
     Headers, LAST_SUBJECT_SEQUENCE, NO_RESPONDERS, TRACE_DEST, TRACE_DISABLED, TRACE_HOP,
     TRACE_ONLY,
 };
-pub use id::{hash_base62, hash8, nuid};
+pub(crate) use id::nuid;
+pub use id::{hash_base62, hash8};
 pub use message::Message;
 pub use subject::Subject;

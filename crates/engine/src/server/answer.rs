@@ -11,7 +11,7 @@ use crate::nats::api::response::{
 };
 use crate::nats::api::{
     ApiError, ClientTime, ConsumerConfig, ConsumerListResponse, ConsumerNamesResponse,
-    ConsumerPauseResponse, ConsumerResetResponse, Response,
+    ConsumerPauseResponse, Response,
 };
 use crate::nats::{Headers, Subject};
 
@@ -93,9 +93,6 @@ pub(super) fn refusal(endpoint: Endpoint<'_>, error: ApiError) -> Answer {
         }
         Endpoint::Consumer { call: ConsumerCall::Pause(_), .. } => {
             write::<ConsumerPauseResponse>(endpoint, error)
-        }
-        Endpoint::Consumer { call: ConsumerCall::Reset(_), .. } => {
-            write::<ConsumerResetResponse>(endpoint, error)
         }
         _ => write::<EmptyResponse>(endpoint, error),
     };

@@ -10,7 +10,7 @@ use windtunnel_engine::server::GroupRaft;
 use windtunnel_engine::world::World;
 
 /// An entry as it is compared: index, term, content.
-type Seen<E> = (u64, u64, E);
+type ComparedEntry<E> = (u64, u64, E);
 
 /// Compares the logs of the members of every group, as far as they are not compacted.
 ///
@@ -41,7 +41,10 @@ pub fn logs_match(world: &World) -> Result<(), Violation> {
 }
 
 /// Returns the entries of one log at the indexes that another one has as well.
-fn common<'a>(log: &'a GroupRaft, other: &GroupRaft) -> Vec<Seen<impl PartialEq + use<'a>>> {
+fn common<'a>(
+    log: &'a GroupRaft,
+    other: &GroupRaft,
+) -> Vec<ComparedEntry<impl PartialEq + use<'a>>> {
     let from = log.first_index().max(other.first_index());
     let to = log.last_index().min(other.last_index());
     (from..=to)
@@ -51,10 +54,10 @@ fn common<'a>(log: &'a GroupRaft, other: &GroupRaft) -> Vec<Seen<impl PartialEq 
 }
 
 /// Returns the first index at which two logs differ, before the last entry on whose term they agree.
-fn differ<E: PartialEq>(left: &[Seen<E>], right: &[Seen<E>]) -> Option<u64> {
+fn differ<E: PartialEq>(left: &[ComparedEntry<E>], right: &[ComparedEntry<E>]) -> Option<u64> {
     let pairs = || left.iter().zip(right);
-    let agreed = pairs().rposition(|(x, y)| x.1 == y.1)?;
-    pairs().take(agreed + 1).find(|(x, y)| x != y).map(|(x, _)| x.0)
+    let agreed = pairs().rposition(|((_, term, _), (_, other_term, _))| term == other_term)?;
+    pairs().take(agreed + 1).find(|(x, y)| x != y).map(|((index, ..), _)| *index)
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The replicas of a stream agree: if two servers have a message at the same sequence, it is the same. This
 //! is Raft's state machine safety, seen where it matters.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -34,13 +35,11 @@ pub fn replicas_agree(world: &World) -> Result<(), Violation> {
     Ok(())
 }
 
-/// First and last sequence.
-type Range = (u64, u64);
 /// The parts of a message that are compared.
 type Content<'a> = (&'a Subject, Option<&'a Headers>, &'a Bytes);
 
-fn range(replica: &Replica<'_>) -> Range {
-    (replica.stream.store().first_seq(), replica.stream.store().last_seq())
+fn range(replica: &Replica<'_>) -> RangeInclusive<u64> {
+    replica.stream.store().first_seq()..=replica.stream.store().last_seq()
 }
 
 fn message<'a>(replica: &Replica<'a>, seq: u64) -> Option<Content<'a>> {
@@ -49,8 +48,13 @@ fn message<'a>(replica: &Replica<'a>, seq: u64) -> Option<Content<'a>> {
 }
 
 /// Returns the first sequence in both ranges at which both have a message, but not the same.
-fn differ<M: PartialEq>(a: Range, b: Range, both: impl Fn(u64) -> Option<(M, M)>) -> Option<u64> {
-    (a.0.max(b.0)..=a.1.min(b.1)).find(|seq| both(*seq).is_some_and(|(a, b)| a != b))
+fn differ<M: PartialEq>(
+    a: RangeInclusive<u64>,
+    b: RangeInclusive<u64>,
+    both: impl Fn(u64) -> Option<(M, M)>,
+) -> Option<u64> {
+    (*a.start().max(b.start())..=*a.end().min(b.end()))
+        .find(|seq| both(*seq).is_some_and(|(a, b)| a != b))
 }
 
 #[cfg(test)]
@@ -61,13 +65,13 @@ mod tests {
     fn objects_to_different_messages_at_one_sequence() {
         let left = ["", "a", "b", "c"];
         let compare = |right: [&'static str; 4]| {
-            differ((1, 3), (1, 3), |seq| Some((left[seq as usize], right[seq as usize])))
+            differ(1..=3, 1..=3, |seq| Some((left[seq as usize], right[seq as usize])))
         };
         assert_eq!(compare(left), None);
         assert_eq!(compare(["", "a", "x", "c"]), Some(2));
         assert_eq!(compare(["", "a", "b", "x"]), Some(3));
         // Where one of them has nothing, or not yet, there is nothing to compare.
-        assert_eq!(differ((1, 3), (1, 3), |seq| (seq != 2).then_some((seq, seq))), None);
-        assert_eq!(differ((3, 9), (1, 2), |seq| Some((seq, seq + 1))), None);
+        assert_eq!(differ(1..=3, 1..=3, |seq| (seq != 2).then_some((seq, seq))), None);
+        assert_eq!(differ(3..=9, 1..=2, |seq| Some((seq, seq + 1))), None);
     }
 }

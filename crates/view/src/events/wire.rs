@@ -218,8 +218,8 @@ fn route_line(op: &RouteOp) -> String {
 }
 
 fn gateway_line(op: &GatewayOp) -> String {
-    let interest = |key: (&Subject, &Option<Subject>), weight| {
-        route_line(&RouteOp::interest((key.0.clone(), key.1.clone()), weight, None))
+    let interest = |subject: &Subject, queue: &Option<Subject>, weight| {
+        route_line(&RouteOp::interest(subject.clone(), queue.clone(), weight, None))
     };
     match op {
         GatewayOp::Info { name, cluster } => {
@@ -235,8 +235,8 @@ fn gateway_line(op: &GatewayOp) -> String {
                 stopped.len()
             )
         }
-        GatewayOp::Sub { subject, queue } => interest((subject, queue), 1),
-        GatewayOp::Unsub { subject, queue } => interest((subject, queue), 0),
+        GatewayOp::Sub { subject, queue } => interest(subject, queue, 1),
+        GatewayOp::Unsub { subject, queue } => interest(subject, queue, 0),
         GatewayOp::Ping => "PING".to_owned(),
         GatewayOp::Pong => "PONG".to_owned(),
         GatewayOp::Message { .. } | GatewayOp::Relayed(_) => String::new(),

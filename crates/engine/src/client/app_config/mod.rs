@@ -7,7 +7,7 @@
 mod activity;
 mod knobs;
 mod kv_app;
-pub mod publisher;
+pub(crate) mod publisher;
 mod subscriber;
 mod task;
 mod value;

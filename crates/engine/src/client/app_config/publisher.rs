@@ -13,7 +13,7 @@ use crate::nats::subject::is_valid_subject;
 pub struct Publisher {
     /// True if it is switched on.
     pub running: bool,
-    /// The subject it publishes to. See [`crate::client::template`] for `{{Count}}` and other placeholders.
+    /// The subject it publishes to. See `client::template` for `{{Count}}` and other placeholders.
     pub subject: String,
     /// The payload, with the same placeholders.
     pub text: String,

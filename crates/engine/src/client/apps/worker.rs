@@ -8,6 +8,7 @@ use serde_json::Map;
 
 use crate::client::app_config::{Activity, AppTimer, Behaviour, Task, Worker, WorkerMode};
 use crate::client::consume::{AGAIN, EXISTS, PULL_EXPIRES, PULL_HEARTBEAT};
+use crate::client::consumer::CreateRequest;
 use crate::client::{Answer, Call, Context, Note, OpId, Outcome};
 use crate::kernel::Time;
 use crate::nats::api::ApiError;
@@ -296,7 +297,8 @@ impl Worker {
 
     /// Returns the call that creates the consumer, if the worker may.
     fn create_consumer(&self) -> Option<Call> {
-        let (subject, body) = self.create.as_ref()?.pull(&self.stream, &self.consumer);
+        let CreateRequest { subject, body } =
+            self.create.as_ref()?.pull(&self.stream, &self.consumer);
         Some(Call::Api { subject, body })
     }
 

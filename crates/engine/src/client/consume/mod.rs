@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
+use crate::client::consumer::CreateRequest;
 use crate::kernel::Span;
 use crate::nats::api::ApiError;
 use crate::nats::{Message, Subject};
@@ -115,7 +116,7 @@ impl ConsumeState {
             Call::Consume { stream, create, .. } => {
                 let inbox = new_inbox(op.cx);
                 let draft = create.as_deref().cloned().unwrap_or_default();
-                self.create(op, draft.ephemeral(stream, &inbox), (inbox, None));
+                self.create(op, draft.ephemeral(stream, &inbox), inbox, None);
             }
             Call::Ordered { stream, filters, deliver, pull, how, .. } => {
                 let deliver = match self.stream_seq {
@@ -130,7 +131,7 @@ impl ConsumeState {
                     Some(how) => self.create_reader(op, stream, &draft, how),
                     None => {
                         let inbox = new_inbox(op.cx);
-                        self.create(op, draft.ordered(stream, &inbox), (inbox, None));
+                        self.create(op, draft.ordered(stream, &inbox), inbox, None);
                     }
                 }
             }
@@ -153,7 +154,7 @@ impl ConsumeState {
             let reply = new_inbox(op.cx);
             op.send_to_api(delete, reply);
         }
-        let (subject, body) = draft.ordered_pull(stream, &self.pull_name());
+        let CreateRequest { subject, body } = draft.ordered_pull(stream, &self.pull_name());
         op.request(Message::new(subject, body), API_TIMEOUT);
     }
 
@@ -161,14 +162,15 @@ impl ConsumeState {
     fn create(
         &mut self,
         op: &mut OpenOp<'_>,
-        (subject, body): (String, String),
-        deliver: (Subject, Option<Subject>),
+        request: CreateRequest,
+        inbox: Subject,
+        queue: Option<Subject>,
     ) {
         op.unsubscribe();
-        op.subscribe(&deliver.0, deliver.1.as_deref());
+        op.subscribe(&inbox, queue.as_deref());
         self.creating = true;
-        self.deliver = Some(deliver);
-        op.request(Message::new(subject, body), API_TIMEOUT);
+        self.deliver = Some((inbox, queue));
+        op.request(Message::new(request.subject, request.body), API_TIMEOUT);
     }
 
     /// Handles an answer of the API about the consumer.
@@ -194,7 +196,7 @@ impl ConsumeState {
                 let Some(draft) = create else { return Next::End(Outcome::Refused(answer)) };
                 let inbox = new_inbox(op.cx);
                 let request = draft.push(stream, name, &inbox, queue.as_deref());
-                self.create(op, request, (inbox, queue.as_deref().map(Into::into)));
+                self.create(op, request, inbox, queue.as_deref().map(Into::into));
                 Next::Wait
             }
             // When several members create the consumer at once, the first one succeeds, and the others use

@@ -4,7 +4,7 @@
 use serde_json::{Map, Value};
 
 use crate::client::connection::{Connection, new_inbox};
-use crate::client::consumer::{ORDERED_ACK_WAIT, ORDERED_HEARTBEAT};
+use crate::client::consumer::{CreateRequest, ORDERED_ACK_WAIT, ORDERED_HEARTBEAT};
 use crate::client::open_op::{Next, OpenOp};
 use crate::client::{
     API_TIMEOUT, Call, ConsumerDraft, Context, Deliver, Delivery, Dialect, OpRecord, Outcome,
@@ -23,7 +23,7 @@ impl ReadOptions {
         stream: &str,
         deliver_subject: &str,
         name: &str,
-    ) -> (String, String) {
+    ) -> CreateRequest {
         let mut config = draft.config("none");
         let mut set = |name: &str, value: Value| {
             config.insert(name.to_owned(), value);
@@ -52,7 +52,7 @@ impl ReadOptions {
         let mut body = Map::new();
         body.insert("stream_name".to_owned(), Value::from(stream));
         body.insert("config".to_owned(), Value::Object(config));
-        (subject, Value::from(body).to_string())
+        CreateRequest { subject, body: Value::from(body).to_string() }
     }
 }
 
@@ -83,9 +83,9 @@ impl ConsumeState {
         let name = op.cx.rng().base62(8);
         let request = how.request(draft, stream, &inbox, &name);
         if self.begin_creating() && how.dialect == Dialect::Python {
-            return op.request(Message::new(request.0, request.1), API_TIMEOUT);
+            return op.request(Message::new(request.subject, request.body), API_TIMEOUT);
         }
-        self.create(op, request, (inbox, None));
+        self.create(op, request, inbox, None);
     }
 
     /// Returns whether a reader still waits for its first consumer: without an answer it gives up.

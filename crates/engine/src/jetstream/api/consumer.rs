@@ -4,7 +4,7 @@ use super::Body;
 
 /// An API request about a stream's consumers. Names are those in the subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ConsumerCall<'a> {
+pub(crate) enum ConsumerCall<'a> {
     /// `CONSUMER.CREATE.<s>[.<c>[.<filter>]]`
     Create {
         /// The consumer's name, if the subject has one.
@@ -32,8 +32,6 @@ pub enum ConsumerCall<'a> {
     PeerRemove(&'a str),
     /// `CONSUMER.PEER.EVACUATE.<s>.<c>`
     PeerEvacuate(&'a str),
-    /// `CONSUMER.RESET.<s>.<c>`, which the consumer's leader listens to itself.
-    Reset(&'a str),
 }
 
 impl<'a> ConsumerCall<'a> {
@@ -62,7 +60,7 @@ impl<'a> ConsumerCall<'a> {
     }
 
     /// Returns the name of the consumer; none for lists, and if the server is to generate a name.
-    pub fn consumer(self) -> Option<&'a str> {
+    pub(crate) fn consumer(self) -> Option<&'a str> {
         match self {
             Self::Create { name, .. } => name,
             Self::Names | Self::List => None,
@@ -73,8 +71,7 @@ impl<'a> ConsumerCall<'a> {
             | Self::Unpin(name)
             | Self::LeaderStepDown(name)
             | Self::PeerRemove(name)
-            | Self::PeerEvacuate(name)
-            | Self::Reset(name) => Some(name),
+            | Self::PeerEvacuate(name) => Some(name),
         }
     }
 
@@ -90,7 +87,6 @@ impl<'a> ConsumerCall<'a> {
             Self::LeaderStepDown(_) => "consumer_leader_stepdown",
             Self::PeerRemove(_) => "consumer_remove_peer",
             Self::PeerEvacuate(_) => "consumer_evacuate_peer",
-            Self::Reset(_) => "consumer_reset",
         }
     }
 

@@ -4,7 +4,7 @@ use super::ConsumerCall;
 
 /// An API endpoint. Streams are named as in the subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Endpoint<'a> {
+pub(crate) enum Endpoint<'a> {
     /// `INFO`.
     AccountInfo,
     /// `STREAM.CREATE.<s>`
@@ -46,7 +46,7 @@ pub enum Endpoint<'a> {
 
 /// The way an endpoint treats the body of a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Body {
+pub(crate) enum Body {
     /// It reads the body if it looks like JSON, and ignores anything else.
     Optional,
     /// The body must be empty.
@@ -58,7 +58,7 @@ pub enum Body {
 impl<'a> Endpoint<'a> {
     /// Returns the endpoint of a subject, which begins with `$JS.API.`. None: there is no such endpoint, and
     /// nobody answers.
-    pub fn parse(subject: &'a str) -> Option<Self> {
+    pub(crate) fn parse(subject: &'a str) -> Option<Self> {
         let rest = subject.strip_prefix("$JS.API.")?;
         if let Some(rest) = rest.strip_prefix("CONSUMER.") {
             let tokens: Vec<&str> = rest.split('.').collect();
@@ -87,7 +87,7 @@ impl<'a> Endpoint<'a> {
     }
 
     /// Returns the name of the stream, if it is about one.
-    pub fn stream(self) -> Option<&'a str> {
+    pub(crate) fn stream(self) -> Option<&'a str> {
         match self {
             Self::AccountInfo | Self::StreamNames | Self::StreamList => None,
             Self::StreamCreate(stream)
@@ -107,7 +107,7 @@ impl<'a> Endpoint<'a> {
     }
 
     /// Returns the type of its responses, without the common prefix and `_response`.
-    pub fn kind(self) -> &'static str {
+    pub(crate) fn kind(self) -> &'static str {
         match self {
             Self::AccountInfo => "account_info",
             Self::StreamCreate(_) => "stream_create",
@@ -129,7 +129,7 @@ impl<'a> Endpoint<'a> {
     }
 
     /// Returns how it treats the body of a request.
-    pub fn body(self) -> Body {
+    pub(crate) fn body(self) -> Body {
         match self {
             Self::StreamDelete(_) => Body::Empty,
             Self::Consumer { call, .. } => call.body(),

@@ -4,8 +4,8 @@
 mod consumer;
 mod endpoint;
 
-pub use consumer::ConsumerCall;
-pub use endpoint::{Body, Endpoint};
+pub(crate) use consumer::ConsumerCall;
+pub(crate) use endpoint::{Body, Endpoint};
 
 use crate::nats::Headers;
 use crate::nats::api::{API_LEVEL, ApiError};

@@ -79,7 +79,7 @@ enum Operation {
 }
 
 /// Returns whether a reply subject belongs to a fast batch.
-pub fn is_fast(reply: &str) -> bool {
+pub(crate) fn is_fast(reply: &str) -> bool {
     reply.ends_with(MARK)
 }
 

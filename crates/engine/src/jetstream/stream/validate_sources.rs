@@ -100,8 +100,7 @@ pub(super) fn check_mirror(config: &StreamConfig) -> Result<(), ApiError> {
     if config.subject_delete_marker_ttl > 0 {
         return Err(ApiError::invalid_config("subject delete markers forbidden on mirrors"));
     }
-    let errors = [ApiError::mirror_transform_source, ApiError::mirror_transform];
-    check_source_transforms(mirror, errors)?;
+    check_source_transforms(mirror, ApiError::mirror_transform_source, ApiError::mirror_transform)?;
     if has_filters_that(overlaps, mirror) {
         return Err(ApiError::MIRROR_OVERLAPPING_FILTERS);
     }
@@ -126,8 +125,11 @@ pub(super) fn check_sources(config: &StreamConfig) -> Result<(), ApiError> {
         if !source.filter_subject.is_empty() && !source.subject_transforms.is_empty() {
             return Err(ApiError::SOURCE_MULTIPLE_FILTERS);
         }
-        let errors = [ApiError::source_transform_source, ApiError::source_transform];
-        check_source_transforms(source, errors)?;
+        check_source_transforms(
+            source,
+            ApiError::source_transform_source,
+            ApiError::source_transform,
+        )?;
         if has_filters_that(is_subset, source) {
             return Err(ApiError::SOURCE_OVERLAPPING_FILTERS);
         }
@@ -171,7 +173,8 @@ fn check_consumer(source: &StreamSource, invalid: ApiError) -> Result<(), ApiErr
 
 fn check_source_transforms(
     source: &StreamSource,
-    [bad_source, bad_transform]: [fn(String) -> ApiError; 2],
+    bad_source: fn(String) -> ApiError,
+    bad_transform: fn(String) -> ApiError,
 ) -> Result<(), ApiError> {
     for SubjectTransform { src, dest } in &source.subject_transforms {
         if !src.is_empty() && !is_valid_pattern(src) {

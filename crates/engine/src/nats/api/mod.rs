@@ -24,7 +24,8 @@ mod transfer_advisory;
 
 use std::collections::BTreeMap;
 
-pub use super::go_json::{to_json, to_json_text};
+pub(crate) use super::go_json::to_json;
+pub use super::go_json::to_json_text;
 pub(crate) use api_audit::{ApiAudit, AuditedClient};
 pub use config::{ConsumerLimits, Placement, Republish, StreamConfig, limit};
 pub use consumer_advisory::{AdvisorySource, ConsumerAdvisory};

@@ -33,7 +33,8 @@ use serde::{Deserialize, Deserializer};
 pub(crate) use de::from_slice_strict;
 pub use de::{Error, from_slice};
 pub(crate) use ser::serialize_unless_default;
-pub use ser::{is_default, to_json, to_json_pretty, to_json_text};
+pub(crate) use ser::to_json;
+pub use ser::{is_default, to_json_pretty, to_json_text};
 
 #[derive(Deserialize)]
 #[serde(rename = "int")]

@@ -43,7 +43,7 @@ pub fn to_json_text<T: Serialize + ?Sized>(value: &T) -> String {
 }
 
 /// Returns the same as [`to_json_text`], as a payload.
-pub fn to_json<T: Serialize + ?Sized>(value: &T) -> Bytes {
+pub(crate) fn to_json<T: Serialize + ?Sized>(value: &T) -> Bytes {
     to_json_text(value).into()
 }
 

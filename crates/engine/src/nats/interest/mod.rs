@@ -19,7 +19,7 @@ use super::subject::{has_empty_token, is_valid_pattern, tokens};
 
 /// The subscribers that match a subject.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Subscribers<T> {
+pub(crate) struct Subscribers<T> {
     /// Subscribers that each get the message. Sorted; a value is listed once per subscription.
     pub plain: Vec<T>,
     /// Queue groups of which one member each gets the message. Sorted by name, members sorted.
@@ -28,28 +28,27 @@ pub struct Subscribers<T> {
 
 impl<T> Subscribers<T> {
     /// Returns whether there are no subscribers.
-    pub const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.plain.is_empty() && self.queues.is_empty()
     }
 }
 
 /// The interest index. Its values identify subscribers; a value may be in it several times.
 #[derive(Debug, Clone)]
-pub struct Interest<T> {
+pub(crate) struct Interest<T> {
     root: Arc<Node<T>>,
-    len: usize,
     cache: Cache<T>,
 }
 
 impl<T> Default for Interest<T> {
     fn default() -> Self {
-        Self { root: Arc::default(), len: 0, cache: Cache::default() }
+        Self { root: Arc::default(), cache: Cache::default() }
     }
 }
 
 impl<T: Clone + Ord> Interest<T> {
     /// Adds a subscription. Returns false and does nothing if the pattern is not valid.
-    pub fn insert(&mut self, pattern: &str, queue: Option<&str>, value: T) -> bool {
+    pub(crate) fn insert(&mut self, pattern: &str, queue: Option<&str>, value: T) -> bool {
         if !is_valid_pattern(pattern) {
             return false;
         }
@@ -63,25 +62,23 @@ impl<T: Clone + Ord> Interest<T> {
         };
         let at = values.partition_point(|other| *other <= value);
         values.insert(at, value);
-        self.len += 1;
         self.cache.clear();
         true
     }
 
     /// Removes one such subscription. Returns false if there is none.
-    pub fn remove(&mut self, pattern: &str, queue: Option<&str>, value: &T) -> bool {
+    pub(crate) fn remove(&mut self, pattern: &str, queue: Option<&str>, value: &T) -> bool {
         // Looking first keeps a clone's trie shared when there is nothing to remove.
         if !self.contains(pattern, queue, value) {
             return false;
         }
         Arc::make_mut(&mut self.root).remove(Some(pattern), queue, value);
-        self.len -= 1;
         self.cache.clear();
         true
     }
 
     /// Changes the number of times that a value is in the index for this pattern and queue group.
-    pub fn change(
+    pub(crate) fn change(
         &mut self,
         pattern: &str,
         queue: Option<&str>,
@@ -98,7 +95,7 @@ impl<T: Clone + Ord> Interest<T> {
     }
 
     /// Returns whether the index has this value for this pattern and queue group.
-    pub fn contains(&self, pattern: &str, queue: Option<&str>, value: &T) -> bool {
+    pub(crate) fn contains(&self, pattern: &str, queue: Option<&str>, value: &T) -> bool {
         let mut node = &self.root;
         for token in tokens(pattern) {
             let Some(child) = node.child(token) else { return false };
@@ -113,7 +110,7 @@ impl<T: Clone + Ord> Interest<T> {
 
     /// Returns the subscribers for a message on this subject, which is taken literally. Caches the result
     /// until a subscription changes.
-    pub fn matches(&mut self, subject: &Subject) -> Arc<Subscribers<T>> {
+    pub(crate) fn matches(&mut self, subject: &Subject) -> Arc<Subscribers<T>> {
         let hash = Cache::<T>::hash(subject);
         if let Some(answer) = self.cache.get(hash, subject) {
             return Arc::clone(answer);
@@ -161,22 +158,25 @@ impl<T: Clone + Ord> Interest<T> {
             Some(queue) => node.queues.contains_key(queue),
         }
     }
+}
 
+#[cfg(test)]
+impl<T: Clone + Ord> Interest<T> {
     /// Returns all subscriptions as pattern, queue group and value, in a fixed order.
-    pub fn iter(&self) -> impl Iterator<Item = (Subject, Option<&Subject>, &T)> {
-        let mut entries = Vec::with_capacity(self.len);
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (Subject, Option<&Subject>, &T)> {
+        let mut entries = Vec::new();
         self.root.entries(&mut String::new(), &mut entries);
         entries.into_iter()
     }
 
     /// Returns the number of subscriptions.
-    pub const fn len(&self) -> usize {
-        self.len
+    pub(crate) fn len(&self) -> usize {
+        self.iter().count()
     }
 
     /// Returns whether there is no subscription at all.
-    pub const fn is_empty(&self) -> bool {
-        self.len == 0
+    pub(crate) fn is_empty(&self) -> bool {
+        self.len() == 0
     }
 }
 

@@ -99,6 +99,7 @@ impl<T: Clone + Ord> Node<T> {
     }
 
     /// Collects all subscriptions at and below this node, whose pattern is `path`.
+    #[cfg(test)]
     pub(super) fn entries<'a>(
         &'a self,
         path: &mut String,

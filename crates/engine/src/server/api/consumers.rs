@@ -65,7 +65,6 @@ impl Call<'_> {
                 )?;
                 Ok(vec![Effect::ProposeMeta(command), self.done()])
             }
-            ConsumerCall::Reset(_) => Ok(Effects::new()),
         };
         effects.map(Outcome::Effects)
     }

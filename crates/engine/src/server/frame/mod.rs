@@ -130,7 +130,8 @@ pub enum RouteOp {
 impl RouteOp {
     /// Returns the announcement of an interest; with weight 0, that of its end.
     pub fn interest(
-        (subject, queue): (Subject, Option<Subject>),
+        subject: Subject,
+        queue: Option<Subject>,
         weight: u32,
         origin: Option<Arc<str>>,
     ) -> Self {

@@ -12,7 +12,7 @@ use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
 use super::domain::domain_free;
 use super::stream_traces::TOO_LARGE;
-use super::{Change, Context, Target, Timer};
+use super::{Change, Context, InterestKey, Target, Timer};
 use crate::server::{Frame, Note, ServerConfig};
 
 /// The number of closed connections that a server remembers (nats-server: 10,000).
@@ -68,7 +68,7 @@ pub struct ClientSub {
 
 impl ClientSub {
     fn end(&self, conn: ConnId, sid: &Sid) -> Change {
-        let key = (Arc::clone(&self.subject), self.queue.clone());
+        let key = InterestKey { subject: Arc::clone(&self.subject), queue: self.queue.clone() };
         Change::Unsubscribe(key, Target::Client(conn, Arc::clone(sid)))
     }
 }
@@ -250,7 +250,7 @@ impl Clients {
                 if client.subs.contains_key(&sid) {
                     return Vec::new();
                 }
-                let key = (Arc::clone(&subject), queue.clone());
+                let key = InterestKey { subject: Arc::clone(&subject), queue: queue.clone() };
                 let sub = ClientSub { subject, queue, max: None, delivered: 0 };
                 client.subs.insert(Arc::clone(&sid), sub);
                 return vec![Change::Subscribe(key, Target::Client(conn, sid))];

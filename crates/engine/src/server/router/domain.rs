@@ -8,7 +8,7 @@ use crate::nats::Subject;
 use crate::nats::subject::{is_subset, matches};
 
 use super::leafs::Leaf;
-use super::{Key, Router};
+use super::{InterestKey, Router};
 
 /// The subjects that no link between two domains carries.
 const OTHER_DOMAIN: [&str; 3] = ["$JS.API.>", "$KV.>", "$OBJ.>"];
@@ -63,11 +63,12 @@ impl Leaf {
 impl Router {
     /// Returns the interest that this server itself has over leaf links: to detect loops, and to offer its
     /// domain's API.
-    pub(super) fn offers(&self) -> Vec<Key> {
-        let mut offers = vec![(self.loop_subject(), None)];
+    pub(super) fn offers(&self) -> Vec<InterestKey> {
+        let mut offers = vec![InterestKey { subject: self.loop_subject(), queue: None }];
         if let (Some(domain), true) = (&self.config.domain, self.config.has_jetstream()) {
-            offers.extend(OFFERED.iter().map(|what| {
-                (format!("$JS.{domain}.API.{what}").into(), Some(DOMAIN_QUEUE.into()))
+            offers.extend(OFFERED.iter().map(|what| InterestKey {
+                subject: format!("$JS.{domain}.API.{what}").into(),
+                queue: Some(DOMAIN_QUEUE.into()),
             }));
         }
         offers

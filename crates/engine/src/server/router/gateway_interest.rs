@@ -12,7 +12,7 @@ use crate::nats::subject::is_literal;
 use crate::nats::{Message, Subject};
 use crate::server::{Frame, GatewayOp};
 
-use super::{Change, Context, Key, Router, Target, Timer};
+use super::{Change, Context, InterestKey, Router, Target, Timer};
 
 /// The time for which a reply finds its way to another cluster whose interest is not known (nats-server: 2
 /// s).
@@ -20,20 +20,20 @@ const REPLY_WINDOW: Span = Span::secs(2);
 
 impl Router {
     /// Returns whether anybody in this cluster, or at one of its leaves, has this interest.
-    fn cluster_wants(&self, key: &Key) -> bool {
+    fn cluster_wants(&self, key: &InterestKey) -> bool {
         self.local.contains_key(key)
             || self.routes.all.values().any(|route| route.wants(key, "") > 0)
             || self.leafs.values().any(|leaf| leaf.interest.contains_key(key))
     }
 
     /// Sends a changed interest to all servers of other clusters for which it has changed.
-    pub(super) fn broadcast_gateway_interest(&mut self, cx: &mut Context<'_>, key: &Key) {
+    pub(super) fn broadcast_gateway_interest(&mut self, cx: &mut Context<'_>, key: &InterestKey) {
         if self.routes.gateways.inbound.is_empty() {
             return;
         }
         let is_wanted = self.cluster_wants(key);
         for (conn, inbound) in &mut self.routes.gateways.inbound {
-            let (subject, queue) = key.clone();
+            let InterestKey { subject, queue } = key.clone();
             if is_wanted && inbound.sent.insert(key.clone()) {
                 cx.send(*conn, Frame::Gateway(GatewayOp::Sub { subject, queue }));
             } else if !is_wanted && inbound.sent.remove(key) {
@@ -44,8 +44,8 @@ impl Router {
 
     /// Sends all interest of this cluster over a new inbound connection.
     pub(super) fn send_all_gateway_interest(&mut self, cx: &mut Context<'_>, conn: ConnId) {
-        let keys: BTreeSet<Key> = self.cluster_interest().cloned().collect();
-        for (subject, queue) in keys.iter().cloned() {
+        let keys: BTreeSet<InterestKey> = self.cluster_interest().cloned().collect();
+        for InterestKey { subject, queue } in keys.iter().cloned() {
             cx.send(conn, Frame::Gateway(GatewayOp::Sub { subject, queue }));
         }
         if let Some(inbound) = self.routes.gateways.inbound.get_mut(&conn) {
@@ -54,14 +54,14 @@ impl Router {
     }
 
     /// Returns all interest in this cluster and behind its leaf links; some of it more than once.
-    pub(super) fn cluster_interest(&self) -> impl Iterator<Item = &Key> {
+    pub(super) fn cluster_interest(&self) -> impl Iterator<Item = &InterestKey> {
         let of_routes = self.routes.all.values().flat_map(|route| route.wanted());
         let of_leafs = self.leafs.values().flat_map(|leaf| leaf.interest.keys());
         self.local.keys().chain(of_routes).chain(of_leafs)
     }
 
     /// Returns the number of other clusters that have an interest.
-    pub(super) fn clusters_wanting(&self, (subject, queue): &Key) -> u32 {
+    pub(super) fn clusters_wanting(&self, InterestKey { subject, queue }: &InterestKey) -> u32 {
         let all =
             self.config.gateways.iter().map(|remote| Target::Gateway(Arc::clone(&remote.cluster)));
         all.map(|target| u32::from(self.interest.contains(subject, queue.as_deref(), &target)))
@@ -91,12 +91,16 @@ impl Router {
         }
         self.routes.gateways.replies.push_back((Arc::clone(reply), Arc::clone(cluster)));
         cx.set_timer(REPLY_WINDOW, Timer::ReplyWindow);
-        Some(Change::Gateway((Arc::clone(reply), None), Arc::clone(cluster), true))
+        Some(Change::Gateway(
+            InterestKey { subject: Arc::clone(reply), queue: None },
+            Arc::clone(cluster),
+            true,
+        ))
     }
 
     /// Ends the oldest interest that [`Self::expect_reply`] began.
     pub(crate) fn end_reply_window(&mut self) -> Option<Change> {
         let (reply, cluster) = self.routes.gateways.replies.pop_front()?;
-        Some(Change::Gateway((reply, None), cluster, false))
+        Some(Change::Gateway(InterestKey { subject: reply, queue: None }, cluster, false))
     }
 }

@@ -10,7 +10,7 @@ use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::Subject;
 use crate::server::{Frame, GATEWAY_PORT, GatewayOp, Note, Relayed, RouteOp};
 
-use super::{Change, Context, GATEWAY_PING, Key, Router, Timer};
+use super::{Change, Context, GATEWAY_PING, InterestKey, Router, Timer};
 
 /// The delay before a cluster is dialled again (nats-server: 1 s).
 const GATEWAY_RETRY: Span = Span::secs(1);
@@ -24,7 +24,7 @@ pub(super) struct Outbound {
     pub(super) peer: ProcId,
     pings_out: u32,
     /// The interest of the whole other cluster.
-    pub(super) interest: BTreeSet<Key>,
+    pub(super) interest: BTreeSet<InterestKey>,
     /// The servers that are reached over it: its peer, and those that the peer has routes to.
     pub(super) reached: Vec<ProcId>,
 }
@@ -35,7 +35,7 @@ pub(super) struct Inbound {
     peer: ProcId,
     pings_out: u32,
     /// The interest sent to that server.
-    pub(super) sent: BTreeSet<Key>,
+    pub(super) sent: BTreeSet<InterestKey>,
 }
 
 /// The current dial to a cluster.
@@ -113,7 +113,7 @@ impl Gateways {
 impl Router {
     /// Returns the server's gateway connections that are up: the outbound ones, then the inbound ones.
     pub fn gateways(&self) -> impl Iterator<Item = GatewayView<'_>> {
-        let view = |peer, is_outbound, wanted: &BTreeSet<Key>| {
+        let view = |peer, is_outbound, wanted: &BTreeSet<InterestKey>| {
             let cluster = self.config.cluster_of(peer);
             GatewayView { peer, cluster, is_outbound, wanted: wanted.len() }
         };
@@ -242,13 +242,13 @@ impl Router {
         let cluster = Arc::clone(self.config.cluster_of(peer));
         match (op, self.routes.gateways.outbound.get_mut(&cluster)) {
             (GatewayOp::Sub { subject, queue }, Some(out)) => {
-                let key = (subject, queue);
+                let key = InterestKey { subject, queue };
                 if out.interest.insert(key.clone()) {
                     return vec![Change::Gateway(key, cluster, true)];
                 }
             }
             (GatewayOp::Unsub { subject, queue }, Some(out)) => {
-                let key = (subject, queue);
+                let key = InterestKey { subject, queue };
                 if out.interest.remove(&key) {
                     return vec![Change::Gateway(key, cluster, false)];
                 }

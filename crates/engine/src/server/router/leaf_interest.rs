@@ -12,13 +12,13 @@ use crate::server::{Frame, LeafOp, RouteOp};
 
 use super::domain::{DOMAIN_QUEUE, LOOP_PREFIX};
 use super::leafs::Leaf;
-use super::{Context, Key, Router, Target};
+use super::{Context, InterestKey, Router, Target};
 
 impl Router {
     /// Returns the weight of an interest for the other side of a leaf connection: the number of members of
     /// a queue group, or 1; 0 if the other side is not told.
-    fn leaf_weight(&self, conn: ConnId, leaf: &Leaf, key: &Key) -> u32 {
-        let (subject, queue) = key;
+    fn leaf_weight(&self, conn: ConnId, leaf: &Leaf, key: &InterestKey) -> u32 {
+        let InterestKey { subject, queue } = key;
         if leaf.hides_interest(subject) {
             return 0;
         }
@@ -46,7 +46,7 @@ impl Router {
     }
 
     /// Sends a changed interest to all leaf connections for which it has changed.
-    pub(super) fn broadcast_leaf_interest(&mut self, cx: &mut Context<'_>, key: &Key) {
+    pub(super) fn broadcast_leaf_interest(&mut self, cx: &mut Context<'_>, key: &InterestKey) {
         if self.leafs.is_empty() {
             return;
         }
@@ -56,14 +56,14 @@ impl Router {
         }
     }
 
-    fn send_leaf_interest(&mut self, cx: &mut Context<'_>, conn: ConnId, key: &Key) {
+    fn send_leaf_interest(&mut self, cx: &mut Context<'_>, conn: ConnId, key: &InterestKey) {
         let Some(leaf) = self.leafs.get(&conn).filter(|leaf| leaf.introduced) else { return };
         let weight = self.leaf_weight(conn, leaf, key);
         if leaf.sent.get(key).copied().unwrap_or(0) == weight {
             return;
         }
         let Some(leaf) = self.leafs.get_mut(&conn) else { return };
-        let (subject, queue) = key.clone();
+        let InterestKey { subject, queue } = key.clone();
         let op = if weight == 0 {
             leaf.sent.remove(key);
             LeafOp::Unsub { subject, queue }
@@ -76,7 +76,7 @@ impl Router {
 
     /// Sends all relevant interest over a new leaf connection.
     pub(super) fn send_all_leaf_interest(&mut self, cx: &mut Context<'_>, conn: ConnId) {
-        let mut keys: BTreeSet<Key> = self.offers().into_iter().collect();
+        let mut keys: BTreeSet<InterestKey> = self.offers().into_iter().collect();
         keys.extend(self.cluster_interest().cloned());
         for out in self.routes.gateways.outbound.values() {
             keys.extend(out.interest.iter().cloned());
@@ -92,7 +92,7 @@ impl Router {
         &mut self,
         cx: &mut Context<'_>,
         conn: ConnId,
-        key: &Key,
+        key: &InterestKey,
         weight: u32,
     ) -> Option<bool> {
         let leaf = self.leafs.get_mut(&conn)?;
@@ -103,7 +103,13 @@ impl Router {
         .unwrap_or(0);
         let cluster = Arc::clone(&leaf.cluster);
         let is_spoke = leaf.remote.is_some();
-        self.interest.change(&key.0, key.1.as_deref(), &Target::Leaf(conn), before, weight);
+        self.interest.change(
+            &key.subject,
+            key.queue.as_deref(),
+            &Target::Leaf(conn),
+            before,
+            weight,
+        );
         if !is_spoke {
             // The interest of another cluster's leaf nodes here concerns the other servers of this cluster.
             self.routes.broadcast(cx, &self.leafs_op(&cluster, key));
@@ -113,17 +119,22 @@ impl Router {
         Some(weight > before)
     }
 
-    fn leafs_op(&self, cluster: &Arc<str>, key: &Key) -> RouteOp {
+    fn leafs_op(&self, cluster: &Arc<str>, key: &InterestKey) -> RouteOp {
         let leafs = self.leafs.values();
         let of = leafs.filter(|leaf| leaf.remote.is_none() && leaf.cluster == *cluster);
         let sum: u32 = of.filter_map(|leaf| leaf.interest.get(key)).sum();
-        let weight = if key.1.is_none() { sum.min(1) } else { sum };
-        RouteOp::interest(key.clone(), weight, Some(Arc::clone(cluster)))
+        let weight = if key.queue.is_none() { sum.min(1) } else { sum };
+        RouteOp::interest(
+            Arc::clone(&key.subject),
+            key.queue.clone(),
+            weight,
+            Some(Arc::clone(cluster)),
+        )
     }
 
     /// Returns the interest of all leaf nodes connected here, as sent over a new route.
     pub(super) fn interest_of_leafs(&self) -> Vec<RouteOp> {
-        let mut wanted: BTreeSet<(Arc<str>, Key)> = BTreeSet::new();
+        let mut wanted: BTreeSet<(Arc<str>, InterestKey)> = BTreeSet::new();
         for leaf in self.leafs.values().filter(|leaf| leaf.remote.is_none()) {
             wanted.extend(leaf.interest.keys().map(|key| (Arc::clone(&leaf.cluster), key.clone())));
         }

@@ -10,7 +10,7 @@ use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::{Message, Subject};
 use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, LeafRemote, Note};
 
-use super::{Change, Context, Key, Router, Timer};
+use super::{Change, Context, InterestKey, Router, Timer};
 
 /// The delay before a lost leaf connection is dialled again.
 const LEAF_RETRY: Span = Span::secs(1);
@@ -36,9 +36,9 @@ pub(super) struct Leaf {
     pub(super) deny_in: Vec<Subject>,
     pub(super) pings_out: u32,
     /// The interest of the other side, as with routes.
-    pub(super) interest: BTreeMap<Key, u32>,
+    pub(super) interest: BTreeMap<InterestKey, u32>,
     /// The interest sent to the other side.
-    pub(super) sent: BTreeMap<Key, u32>,
+    pub(super) sent: BTreeMap<InterestKey, u32>,
 }
 
 /// A read-only view of a leaf connection.
@@ -204,9 +204,11 @@ impl Router {
                 self.loop_found(cx, conn)
             }
             LeafOp::Sub { subject, queue, weight } => {
-                vec![Change::Leaf(conn, (subject, queue), weight)]
+                vec![Change::Leaf(conn, InterestKey { subject, queue }, weight)]
             }
-            LeafOp::Unsub { subject, queue } => vec![Change::Leaf(conn, (subject, queue), 0)],
+            LeafOp::Unsub { subject, queue } => {
+                vec![Change::Leaf(conn, InterestKey { subject, queue }, 0)]
+            }
             LeafOp::Err(_) => self.close_leaf(cx, conn, LOOP_RETRY),
             LeafOp::Ping => {
                 cx.send(conn, Frame::Leaf(LeafOp::Pong));

@@ -51,7 +51,11 @@ const MAX_PINGS_OUT: u32 = 2;
 const LAME_DUCK_EVENT: &str = "LAMEDUCK";
 
 /// An interest: a subject, which may have wildcards, and a queue group.
-pub(super) type Key = (Subject, Option<Subject>);
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct InterestKey {
+    pub(crate) subject: Subject,
+    pub(crate) queue: Option<Subject>,
+}
 
 /// A recipient of messages.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -89,23 +93,23 @@ impl Target {
 #[derive(Debug, Clone)]
 pub(crate) enum Change {
     /// A recipient on this server subscribes.
-    Subscribe(Key, Target),
+    Subscribe(InterestKey, Target),
     /// A recipient on this server unsubscribes.
-    Unsubscribe(Key, Target),
+    Unsubscribe(InterestKey, Target),
     /// The weight of an interest behind a route changes from the first number to the second.
-    Route(Key, Target, u32, u32),
+    Route(InterestKey, Target, u32, u32),
     /// A route is ready for use.
     RouteReady(ConnId, ProcId),
     /// The interest behind a closed route is forgotten.
     RouteGone(ProcId),
     /// An interest behind a leaf connection gets this weight.
-    Leaf(ConnId, Key, u32),
+    Leaf(ConnId, InterestKey, u32),
     /// Both sides of a leaf connection know each other, and send their interest.
     LeafReady(ConnId),
     /// The interest behind a closed leaf connection is forgotten; a leaf dials again after this delay.
     LeafGone(ConnId, Span),
     /// An interest in another cluster of the super-cluster begins (true) or ends.
-    Gateway(Key, Arc<str>, bool),
+    Gateway(InterestKey, Arc<str>, bool),
 }
 
 /// Returns the changes that replace the subjects that a recipient on this server is subscribed to.
@@ -115,7 +119,8 @@ pub(super) fn resubscribe(
     queue: Option<&Subject>,
     target: &Target,
 ) -> Vec<Change> {
-    let key = |subject: &Subject| (Arc::clone(subject), queue.cloned());
+    let key =
+        |subject: &Subject| InterestKey { subject: Arc::clone(subject), queue: queue.cloned() };
     let gone = had.iter().filter(|subject| !wanted.contains(subject));
     let gone = gone.map(|subject| Change::Unsubscribe(key(subject), target.clone()));
     let new = wanted.iter().filter(|subject| !had.contains(subject));
@@ -135,7 +140,7 @@ pub struct Router {
     dialling: BTreeMap<usize, leafs::HubDial>,
     interest: Interest<Target>,
     /// The interest of this server's own clients and streams, as sent to the other servers.
-    local: BTreeMap<Key, u32>,
+    local: BTreeMap<InterestKey, u32>,
     /// Traces of messages that wait for streams.
     pub(super) traces: stream_traces::Traces,
     /// True if the server shuts down, and dials no longer.
@@ -204,7 +209,7 @@ impl Router {
     /// Returns the interest of the server's own clients and streams, as the other servers know it: subject,
     /// queue group and weight.
     pub fn local_interest(&self) -> impl Iterator<Item = (&Subject, Option<&Subject>, u32)> {
-        self.local.iter().map(|((subject, queue), n)| (subject, queue.as_ref(), *n))
+        self.local.iter().map(|(InterestKey { subject, queue }, n)| (subject, queue.as_ref(), *n))
     }
 
     /// Handles an opened connection.
@@ -322,7 +327,7 @@ impl Router {
                 (key, false)
             }
             Change::Route(key, target, before, weight) => {
-                self.interest.change(&key.0, key.1.as_deref(), &target, before, weight);
+                self.interest.change(&key.subject, key.queue.as_deref(), &target, before, weight);
                 self.broadcast_leaf_interest(cx, &key);
                 self.broadcast_gateway_interest(cx, &key);
                 (key, false)
@@ -331,8 +336,8 @@ impl Router {
                 let before = u32::from(!begins);
                 let after = u32::from(begins);
                 self.interest.change(
-                    &key.0,
-                    key.1.as_deref(),
+                    &key.subject,
+                    key.queue.as_deref(),
                     &Target::Gateway(cluster),
                     before,
                     after,
@@ -361,12 +366,12 @@ impl Router {
                 return None;
             }
         };
-        Some((key.0, grows))
+        Some((key.subject, grows))
     }
 
     /// Adds the interest of a recipient on this server.
-    fn subscribe(&mut self, cx: &mut Context<'_>, key: &Key, target: Target) {
-        let (subject, queue) = key;
+    fn subscribe(&mut self, cx: &mut Context<'_>, key: &InterestKey, target: Target) {
+        let InterestKey { subject, queue } = key;
         self.interest.insert(subject, queue.as_deref(), target);
         let count = self.local.entry(key.clone()).or_default();
         *count += 1;
@@ -378,8 +383,13 @@ impl Router {
     }
 
     /// Removes the interest of a recipient on this server.
-    fn unsubscribe(&mut self, cx: &mut Context<'_>, key: &Key, target: &Target) -> Option<()> {
-        let (subject, queue) = key;
+    fn unsubscribe(
+        &mut self,
+        cx: &mut Context<'_>,
+        key: &InterestKey,
+        target: &Target,
+    ) -> Option<()> {
+        let InterestKey { subject, queue } = key;
         if !self.interest.remove(subject, queue.as_deref(), target) {
             return None;
         }
@@ -396,8 +406,11 @@ impl Router {
     }
 
     /// Sends the interest of this server's own clients and streams to the other servers.
-    fn broadcast_interest(&mut self, cx: &mut Context<'_>, key: &Key, weight: u32) {
-        self.routes.broadcast(cx, &RouteOp::interest(key.clone(), weight, None));
+    fn broadcast_interest(&mut self, cx: &mut Context<'_>, key: &InterestKey, weight: u32) {
+        self.routes.broadcast(
+            cx,
+            &RouteOp::interest(Arc::clone(&key.subject), key.queue.clone(), weight, None),
+        );
         self.broadcast_leaf_interest(cx, key);
         self.broadcast_gateway_interest(cx, key);
     }

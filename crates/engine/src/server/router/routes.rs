@@ -12,7 +12,7 @@ use crate::server::{Frame, ROUTE_PORT, RouteOp};
 
 use super::gateways::Gateways;
 use super::peers::Disconnection;
-use super::{Change, Context, Key, ROUTE_PING, Router, Target, Timer};
+use super::{Change, Context, InterestKey, ROUTE_PING, Router, Target, Timer};
 
 /// The delay before a lost route is dialled again.
 const ROUTE_RETRY: Span = Span::secs(1);
@@ -23,14 +23,14 @@ pub(super) struct Route {
     pub(super) conn: ConnId,
     pub(super) pings_out: u32,
     /// The interest there: the number of members of each queue group, 1 for plain interest.
-    interest: BTreeMap<Key, u32>,
+    interest: BTreeMap<InterestKey, u32>,
     /// The interest of leaf nodes that are connected there, by their clusters.
-    leafs: BTreeMap<Arc<str>, BTreeMap<Key, u32>>,
+    leafs: BTreeMap<Arc<str>, BTreeMap<InterestKey, u32>>,
 }
 
 impl Route {
     /// Returns the weight of an interest there, without that of leaf nodes of the cluster `but`.
-    pub(super) fn wants(&self, key: &Key, but: &str) -> u32 {
+    pub(super) fn wants(&self, key: &InterestKey, but: &str) -> u32 {
         let leafs = self.leafs.iter().filter(|(cluster, _)| ***cluster != *but);
         let of_leafs: u32 = leafs.filter_map(|(_, interest)| interest.get(key)).sum();
         self.interest.get(key).copied().unwrap_or(0) + of_leafs
@@ -38,7 +38,11 @@ impl Route {
 
     /// Returns the interest of a server itself, or of a cluster's leaf nodes connected to it, and the
     /// target for that interest.
-    fn of(&mut self, peer: ProcId, origin: Option<Arc<str>>) -> (&mut BTreeMap<Key, u32>, Target) {
+    fn of(
+        &mut self,
+        peer: ProcId,
+        origin: Option<Arc<str>>,
+    ) -> (&mut BTreeMap<InterestKey, u32>, Target) {
         match origin {
             None => (&mut self.interest, Target::Route(peer)),
             Some(cluster) => {
@@ -49,7 +53,7 @@ impl Route {
     }
 
     /// Returns all interest there.
-    pub(super) fn wanted(&self) -> impl Iterator<Item = &Key> {
+    pub(super) fn wanted(&self) -> impl Iterator<Item = &InterestKey> {
         self.interest.keys().chain(self.leafs.values().flat_map(BTreeMap::keys))
     }
 }
@@ -139,9 +143,11 @@ impl Routes {
         let Some(route) = self.all.get_mut(&peer) else { return Vec::new() };
         let (key, origin, weight) = match op {
             RouteOp::Sub { subject, queue, weight, origin, .. } => {
-                ((subject, queue), origin, weight)
+                (InterestKey { subject, queue }, origin, weight)
             }
-            RouteOp::Unsub { subject, queue, origin, .. } => ((subject, queue), origin, 0),
+            RouteOp::Unsub { subject, queue, origin, .. } => {
+                (InterestKey { subject, queue }, origin, 0)
+            }
             RouteOp::Ping => {
                 cx.send(route.conn, Frame::Route(RouteOp::Pong));
                 return Vec::new();
@@ -186,7 +192,15 @@ impl Router {
         cx.set_timer(ROUTE_PING, Timer::Ping(conn));
         cx.send(conn, Frame::Route(RouteOp::Info { name: Arc::clone(&self.config.name) }));
         for (key, weight) in &self.local {
-            cx.send(conn, Frame::Route(RouteOp::interest(key.clone(), *weight, None)));
+            cx.send(
+                conn,
+                Frame::Route(RouteOp::interest(
+                    Arc::clone(&key.subject),
+                    key.queue.clone(),
+                    *weight,
+                    None,
+                )),
+            );
         }
         for op in self.interest_of_leafs() {
             cx.send(conn, Frame::Route(op));

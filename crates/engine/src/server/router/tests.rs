@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::InterestKey;
 use super::*;
 
 const FROM_ROUTE: Origin<'_> =
@@ -52,8 +53,8 @@ fn only_subjects_that_change_are_subscribed_again() {
     let target = Target::Stream("S".into());
     let changes = resubscribe(&subjects(&["a", "b"]), &subjects(&["b", "c"]), None, &target);
     let changes = changes.iter().map(|change| match change {
-        Change::Subscribe((subject, _), _) => format!("+{subject}"),
-        Change::Unsubscribe((subject, _), _) => format!("-{subject}"),
+        Change::Subscribe(InterestKey { subject, .. }, _) => format!("+{subject}"),
+        Change::Unsubscribe(InterestKey { subject, .. }, _) => format!("-{subject}"),
         _ => String::new(),
     });
     assert_eq!(changes.collect::<Vec<_>>(), ["-a", "+c"]);

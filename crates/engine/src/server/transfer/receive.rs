@@ -20,7 +20,7 @@ use crate::server::answer::answer;
 use crate::server::cluster::Placement;
 use crate::server::hosted::{Effect, ServerParts};
 use crate::server::meta::{Assignment, ConsumerAssignment, MetaCommand, Requester};
-use crate::server::router::{Change, Target};
+use crate::server::router::{Change, InterestKey, Target};
 
 use super::{SILENCE, Transfers};
 
@@ -60,7 +60,10 @@ impl Transfers {
         let answer = answer(Endpoint::StreamRestore(&name), body);
         let target = Target::Transfer(Arc::clone(&key));
         server.effects.push(Effect::AdviseTransfer(name, asker, TransferAdvisory::RestoreBegun));
-        server.effects.push(Effect::Interest(vec![Change::Subscribe((key, None), target)]));
+        server.effects.push(Effect::Interest(vec![Change::Subscribe(
+            InterestKey { subject: key, queue: None },
+            target,
+        )]));
         server.effects.push(Effect::Respond(requester.clone(), answer));
     }
 
@@ -97,7 +100,8 @@ impl Transfers {
         let receiving = self.receivings.remove(key)?;
         server.cx.cancel_timer(receiving.timer);
         let target = Target::Transfer(Arc::clone(key));
-        let unsubscribe = Change::Unsubscribe((Arc::clone(key), None), target);
+        let unsubscribe =
+            Change::Unsubscribe(InterestKey { subject: Arc::clone(key), queue: None }, target);
         server.effects.push(Effect::Interest(vec![unsubscribe]));
         Some(receiving)
     }

@@ -16,7 +16,7 @@ use crate::server::Timer;
 use crate::server::answer::answer;
 use crate::server::hosted::{Effect, HostedStream, ServerParts};
 use crate::server::meta::Requester;
-use crate::server::router::{Change, Target};
+use crate::server::router::{Change, InterestKey, Target};
 
 use super::{SILENCE, Transfers};
 
@@ -215,8 +215,8 @@ impl Transfers {
 }
 
 /// Returns the subjects on which chunks are acknowledged.
-fn acknowledgements(key: &Subject) -> (Subject, Option<Subject>) {
-    (format!("{key}.>").into(), None)
+fn acknowledgements(key: &Subject) -> InterestKey {
+    InterestKey { subject: format!("{key}.>").into(), queue: None }
 }
 
 fn target(key: &Subject) -> Target {

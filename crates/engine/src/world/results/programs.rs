@@ -25,8 +25,15 @@ pub(super) fn earliest_timeout(program: &UserProgram, now: Time) -> Option<Time>
 }
 
 impl Awaited {
-    pub(super) fn add(&mut self, key: (ProcId, Arc<str>, EventId), reply: Subject, sent: Time) {
-        self.0.insert(key, (reply, sent));
+    pub(super) fn add(
+        &mut self,
+        program: ProcId,
+        stream: &Arc<str>,
+        event: EventId,
+        reply: Subject,
+        sent: Time,
+    ) {
+        self.0.insert((program, Arc::clone(stream), event), (reply, sent));
     }
 
     pub(super) fn remove(&mut self, program: ProcId, stream: &Arc<str>, event: EventId) {

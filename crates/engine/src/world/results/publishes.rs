@@ -156,8 +156,7 @@ impl Publishes {
             (world.program(client), &link, attempt.is_awaited)
         {
             deadline = deadline.max(earliest_timeout(program, world.now()).unwrap_or(deadline));
-            let key = (client, Arc::clone(&attempt.stream), event);
-            self.awaited.add(key, Arc::clone(reply), world.now());
+            self.awaited.add(client, &attempt.stream, event, Arc::clone(reply), world.now());
         }
         self.deadlines.insert((deadline, event), link.clone());
         self.last.insert(client, (link.clone(), event));

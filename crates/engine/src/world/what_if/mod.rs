@@ -7,7 +7,7 @@
 //!    its servers were at that moment (`roles`). That needs nothing but the run, so it works from any link.
 //! 2. A [`Repeat`] replays the script in a world with a [`Change`]. Without one, it gives the same digest.
 
-pub mod changes;
+pub(crate) mod changes;
 mod repeat;
 mod roles;
 mod run;
