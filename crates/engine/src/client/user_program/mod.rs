@@ -77,7 +77,7 @@ struct VolatileState {
     cause: Option<EventId>,
     /// The user's last input: its event, its time, and the number of turns before it.
     prompt: Option<(EventId, Time, usize)>,
-    /// The time of its last activity: an input of the user, a message for it, or an effect other than waiting.
+    /// The time of its last activity: a user's input, a message for it, or an effect other than waiting.
     active_at: Time,
     is_interrupted: bool,
 }

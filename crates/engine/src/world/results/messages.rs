@@ -238,7 +238,7 @@ impl TrackedMessage {
         Some(first_repeated(self.acks.iter(), ConsumerAck::repeats)?.moment)
     }
 
-    /// Records that a consumer has passed over it, unless that one or another of its lineage got an ack for it.
+    /// Records that a consumer has passed over it, unless it or another of its lineage got an ack for it.
     pub(super) fn skip(&mut self, by: Membership, moment: Moment) {
         let mut done = self.acks.iter().filter_map(|ack| ack.membership);
         if !done.any(|done| done.lineage == by.lineage || done.consumer == by.consumer) {

@@ -1,6 +1,6 @@
 //! Replays a script in a changed world.
 //!
-//! Each action waits for its trigger. Whether that ever comes can only be found out by trying, so a copy of the
+//! Each action waits for its trigger. Whether that ever comes shows only by trying, so a copy of the
 //! world runs ahead. What does not come is not waited for; with nothing to wait for, the action comes after
 //! the same time as in the original.
 
