@@ -14,7 +14,7 @@ use crate::nats::api::{
 };
 use crate::server::answer::page;
 use crate::server::cluster::Placement;
-use crate::server::hosted::{ConsumerId, Effect, Effects, HostedConsumer, has_subscribers};
+use crate::server::hosted::{ConsumerId, Effect, HostedConsumer, has_subscribers};
 use crate::server::meta::{Assignment, ConsumerAssignment, MetaCommand};
 
 use super::{Call, Outcome, Result};
