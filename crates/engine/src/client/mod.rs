@@ -381,7 +381,7 @@ pub enum ClientStimulus {
     Call(Call),
     /// Its behaviour changes.
     Behave(Behaviour),
-    /// It has new servers, and connects to the first: see [`Client::set_servers`].
+    /// It has new servers, and connects to the first: see `Client::set_servers`.
     Reconnect,
 }
 

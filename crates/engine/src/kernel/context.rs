@@ -39,7 +39,7 @@ pub trait Process: ProcessTypes {
 pub trait Host<Frame, Timer, Note> {
     /// See [`Context::now`].
     fn now(&self) -> Time;
-    /// See [`Context::has_more_now`].
+    /// See `Context::has_more_now`.
     fn has_more_now(&self) -> bool;
     /// See [`Context::rng`].
     fn rng(&mut self) -> &mut Rng;
@@ -55,15 +55,15 @@ pub trait Host<Frame, Timer, Note> {
     fn dial(&mut self, to: ProcId, port: Port) -> ConnId;
     /// See [`Context::close`].
     fn close(&mut self, conn: ConnId);
-    /// See [`Context::set_timer`].
+    /// See `Context::set_timer`.
     fn set_timer(&mut self, after: Span, timer: Timer) -> TimerId;
-    /// See [`Context::cancel_timer`].
+    /// See `Context::cancel_timer`.
     fn cancel_timer(&mut self, id: TimerId);
     /// See [`Context::exit`].
     fn exit(&mut self);
-    /// See [`Context::crash_if_set`].
+    /// See `Context::crash_if_set`.
     fn crash_if_set(&mut self) -> bool;
-    /// See [`Context::exit_and_start_again`].
+    /// See `Context::exit_and_start_again`.
     fn exit_and_start_again(&mut self, after: Span);
 }
 

@@ -55,7 +55,7 @@ impl Digest {
     }
 }
 
-/// For [`Digest::variant`]: numbers are whole words, whatever their size on this machine.
+/// For `Digest::variant`: numbers are whole words, whatever their size on this machine.
 impl Hasher for Digest {
     fn finish(&self) -> u64 {
         self.0

@@ -79,7 +79,7 @@ pub struct ViewModel {
     pub playback: PlaybackView,
     /// The classes of traffic in this world, for legend and filter, and whether each is shown.
     pub classes: Vec<(Class, bool)>,
-    /// True if all of [`Class::INNER`] is shown.
+    /// True if all of `Class::INNER` is shown.
     pub inner: bool,
     /// The selected thing.
     pub selection: Option<Entity>,

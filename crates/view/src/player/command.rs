@@ -73,7 +73,7 @@ pub enum PlayerCommand {
     Lesson(LessonCommand),
     /// Shows or hides a class of traffic, on the stage, in the diagram and as steps.
     ShowClass(Class, bool),
-    /// Shows all of [`Class::INNER`], or only the usual part of it if all is shown.
+    /// Shows all of `Class::INNER`, or only the usual part of it if all is shown.
     ToggleInner,
     /// Folds the lanes of a cluster in the diagram into one, or unfolds them.
     FoldLanes(usize, bool),

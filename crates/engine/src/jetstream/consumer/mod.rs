@@ -5,7 +5,7 @@
 //! Every server with a replica of the consumer holds a [`Consumer`]. The leader's server calls
 //! [`Consumer::lead`] and from then on passes every event on: pull requests, acknowledgements, flow control
 //! responses, changes of interest, messages stored in and removed from the stream, time
-//! ([`Consumer::next_deadline`], one timer for everything; [`Consumer::tick`] when it is due). Each call adds
+//! (`Consumer::next_deadline`, one timer for everything; [`Consumer::tick`] when it is due). Each call adds
 //! [`Output`]s to [`ConsumerContext::out`], to be executed in order, and may change the next deadline.
 //!
 //! # What is replicated
@@ -25,9 +25,9 @@
 //! Without acknowledgements messages are sent at once.
 //!
 //! Configuration, pauses and deletion are not in the record: the meta group replicates them, and the host
-//! calls [`Consumer::reconfigure`] (also for a pause) on every replica.
+//! calls `Consumer::reconfigure` (also for a pause) on every replica.
 //!
-//! A clone of a consumer is its snapshot; call [`Consumer::stop_leading`] before installing it.
+//! A clone of a consumer is its snapshot; call `Consumer::stop_leading` before installing it.
 //!
 //! # The parts of a leader
 //!
@@ -137,7 +137,7 @@ impl Consumer {
     }
 
     /// Makes this server the leader. `active`: whether there is interest in the deliver subject of a push
-    /// consumer, see [`Consumer::interest_changed`]. The host subscribes to [`Consumer::subscriptions`]
+    /// consumer, see `Consumer::interest_changed`. The host subscribes to [`Consumer::subscriptions`]
     /// first. Returns the info as it is before the first delivery, which is the response to the creation; the
     /// host adds `cluster`.
     pub fn lead(

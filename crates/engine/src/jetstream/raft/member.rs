@@ -160,7 +160,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         }
     }
 
-    /// Does everything that is due at `now`. Must be called at [`Raft::next_deadline`] or later; an earlier
+    /// Does everything that is due at `now`. Must be called at `Raft::next_deadline` or later; an earlier
     /// call does nothing.
     pub fn tick(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
         match &self.volatile.state {

@@ -1,7 +1,7 @@
 //! The messages of a stream: stored in order, found by sequence, subject and time.
 //!
 //! One structure serves both kinds of storage; they differ in how they count bytes and in what is left after
-//! a crash. A store is cheap to clone, see [`super::cow`].
+//! a crash. A store is cheap to clone, see `super::cow`.
 
 mod damage;
 mod lookup;

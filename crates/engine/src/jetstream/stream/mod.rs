@@ -1,7 +1,7 @@
 //! A stream on one server: its configuration, its messages, and the rules for publishing.
 //!
 //! Every replica applies the same commands in the same order, with the same result. Decisions of the leader
-//! are made before it proposes a command ([`Stream::take`]).
+//! are made before it proposes a command (`Stream::check_publish`).
 
 mod atomic_batch;
 mod check;
@@ -204,7 +204,7 @@ pub struct Stream {
 }
 
 impl Stream {
-    /// Returns a new stream with a normalised configuration (see [`normalise`]).
+    /// Returns a new stream with a normalised configuration (see `normalise`).
     pub fn new(config: Arc<StreamConfig>, created: Time) -> Self {
         let store = MessageStore::new(config.storage, config.first_seq);
         let mut stream = Self {

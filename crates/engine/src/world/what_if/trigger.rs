@@ -200,7 +200,7 @@ impl TriggerFinder {
     fn count(&mut self, key_event: KeyEvent, at: Time) -> Occurrence {
         if let Some(seen) = self.seen.iter_mut().rev().find(|seen| seen.key_event == key_event) {
             if !key_event.is_per_replica() {
-                seen.times = seen.times + 1;
+                seen.times += 1;
                 seen.at = at;
             }
             return seen.clone();
