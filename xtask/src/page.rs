@@ -25,7 +25,7 @@ pub(crate) const WHOLE_SITE: &str = "WHOLE_SITE";
 
 /// Serves the page, and rebuilds it after every change.
 pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
-    if !target(sh).join(WASM_TARGET).join("debug").exists() {
+    if !target(sh).join(WASM_TARGET).join("page").exists() {
         println!("The first build takes about 6 minutes on two cores. Later ones take seconds.");
     }
     let open = open.then_some("--open");
@@ -33,13 +33,10 @@ pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
     Ok(())
 }
 
-/// Builds the whole site into [`TEST_SITE`], with a module that is quicker to compile than the published one.
+/// Builds the whole site into [`TEST_SITE`], with the module that [`serve`] shows.
 pub(crate) fn build_for_tests(sh: &Shell) -> Result<()> {
     sh.create_dir(TEST_SITE)?;
-    trunk(sh)?
-        .args(["build", "--locked", "--cargo-profile=e2e", "--dist", TEST_SITE])
-        .env(WHOLE_SITE, "1")
-        .run()?;
+    trunk(sh)?.args(["build", "--locked", "--dist", TEST_SITE]).env(WHOLE_SITE, "1").run()?;
     Ok(())
 }
 
@@ -73,7 +70,7 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// Returns a call of Trunk, with all that a debug build needs.
+/// Returns a call of Trunk, with the tools that every build needs.
 fn trunk(sh: &Shell) -> Result<Cmd<'_>> {
     require(sh, &[Requirement::WasmTarget])?;
     TRUNK.install(sh)?;
