@@ -87,7 +87,8 @@ fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
     Ok(())
 }
 
-/// Prints what each wrong answer of each task leads to. Returns whether none gets a tick and then a false text.
+/// Prints what each wrong answer of each task leads to. Returns whether none gets a tick and then a
+/// false text.
 fn print_wrong_answers(file: &str, author: &Playthrough) -> bool {
     let mut is_strict = true;
     for task in attempt::tasks(author) {

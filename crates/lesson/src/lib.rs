@@ -14,8 +14,8 @@
 //! * [`link`]: a session as a link.
 //! * `focus`: the events a step is about, and the panels it needs.
 //!
-//! This crate knows the engine and the console: nothing of drawing, playback or the browser. It gets texts from
-//! its caller, and opens no files.
+//! This crate knows the engine and the console: nothing of drawing, playback or the browser. It gets texts
+//! from its caller, and opens no files.
 //!
 //! `docs/lessons.md` is the guide for authors.
 

@@ -1,4 +1,5 @@
-//! Lessons are fair: a guess does not find the answer, a wrong answer gets no tick, and a miss gets its reason.
+//! Lessons are fair: a guess does not find the answer, a wrong answer gets no tick, and a miss gets its
+//! reason.
 
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::guessing::{self, GUESSES};

@@ -108,7 +108,9 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
             let sentence = new.growth.sentence();
             out.text(&if sentence.starts_with("the ") { capitalized(&sentence) } else { sentence })
         }
-        EventKind::Input(NodeInput::Program(input)) => out.process(names, me).text(describe_program_input(input)),
+        EventKind::Input(NodeInput::Program(input)) => {
+            out.process(names, me).text(describe_program_input(input))
+        }
         EventKind::Input(_) => out.process(names, me).text(" gets a command"),
         EventKind::Dialled { to, .. } => out.process(names, me).text(" connects to ").process(names, *to),
         EventKind::Opened { peer, .. } => {

@@ -29,7 +29,8 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             if let (None, Call::JsPublish { message, .. }) =
                 (client.connection().connected_to(), &**call)
                 // A publisher that has just started is about to connect.
-                && (!app_call.op.own || has_happened_before(cx, |note| matches!(note, Note::Disconnected { .. })))
+                && (!app_call.op.own
+                    || has_happened_before(cx, |note| matches!(note, Note::Disconnected { .. })))
             {
                 let text =
                     "no connection|{} is not connected to any server, so it cannot publish {} yet";
