@@ -127,6 +127,7 @@ test("a link is tuned on the stage as well, by the slider beside it and by keys"
     "aria-valuetext",
     "100.0 MiB/s",
   );
+  await drawn(page);
   // The link stays selected while it is tuned.
   await expect(page.locator(".link.selected")).toHaveCount(1);
 });

@@ -60,6 +60,7 @@ async function drag(page, from, to) {
   await page.mouse.down();
   for (const part of parts) await page.mouse.move(at(part).x, at(part).y);
   await page.mouse.up();
+  await drawn(page);
 }
 
 /** The middle of a thing on the stage. */
@@ -240,7 +241,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
         await page.waitForFunction(
           ([line, answer]) => {
             const entries = [...document.querySelectorAll(".console__entry")];
-            const last = entries.at(-1)?.textContent ?? "";
+            const last = entries.at(-1)?.innerText ?? "";
             return last.includes(line) && last.includes(answer) && !last.endsWith("…");
           },
           [line, answer],
@@ -262,6 +263,7 @@ test("a number is dragged back to where it was, and the button released outside"
   await expect(field).toHaveValue("8");
   await to(0);
   await page.mouse.up();
+  await drawn(page);
   await expect(field).toHaveValue("5");
   await to(60);
   await expect(field).toHaveValue("5");

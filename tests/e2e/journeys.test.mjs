@@ -251,9 +251,11 @@ test("the keyboard alone is enough", async ({ page }) => {
   await expect(cells(page)).toHaveCount(1);
   const end = await caption(page).innerText();
   await page.keyboard.press("ArrowLeft");
-  await expect(caption(page)).not.toHaveText(end, AS_SHOWN);
+  await drawn(page);
+  expect(await caption(page).innerText()).not.toBe(end);
   await page.keyboard.press("ArrowRight");
-  await expect(caption(page)).toHaveText(end, AS_SHOWN);
+  await drawn(page);
+  expect(await caption(page).innerText()).toBe(end);
   // By the clock, it plays until it is paused.
   await page.getByLabel("Speed").selectOption("clock-0.01");
   await drawn(page);
@@ -339,7 +341,7 @@ test("embedded, it shows the stage, the caption and the playback bar, and rests"
     await expect(page.locator(selector), selector).toHaveCount(0);
   }
   await expect(page.getByTestId("caption")).toBeVisible();
-  await expect(button(page, "Play")).toBeVisible();
+  expect(await button(page, "Play").isVisible(), "it does not play by itself").toBe(true);
   await appears(page, ".packet", () => page.locator(".press").first().click());
   // The way out leads to this very moment.
   await rest(page);

@@ -137,6 +137,7 @@ test("the moments of a step can be seen again, and the text stays", async ({ pag
   await labels.first().click();
   await expect(page.locator(".timeline__mark:not(.past, .now)").first()).toBeVisible();
   await expect(caption(page)).not.toHaveText(told, AS_SHOWN);
+  await drawn(page);
   await expect(page.locator(".part"), "what was read stays").toHaveCount(parts);
   await expect(page.locator(".part.here"), "the part of this moment is marked").toHaveCount(1);
   await labels.last().click();
@@ -147,6 +148,7 @@ test("the moments of a step can be seen again, and the text stays", async ({ pag
   const exact = await page.getByTestId("details").innerText();
   await button(page, "One hop back").click();
   await expect(page.getByTestId("details").filter({ hasNotText: exact })).toBeVisible();
+  await drawn(page);
   await expect(page.locator(".part"), "a hop back takes no text away").toHaveCount(parts);
 });
 

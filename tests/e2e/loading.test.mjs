@@ -228,7 +228,7 @@ for (const [what, reason, options, sandbox = ""] of [
     await expect(ours.locator("#panic, #no-script").filter({ hasText: reason })).toBeVisible();
     await expect(picture(ours)).toBeVisible();
     await expect(ours.getByRole("heading", { name: TITLE })).toBeVisible();
-    await expect(ours.getByRole("progressbar")).toHaveCount(0);
+    expect(await ours.getByRole("progressbar").count()).toBe(0);
   });
 }
 
@@ -264,7 +264,7 @@ test("a download that breaks off can be tried again, and one that stalls may sti
   await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 1e-6);
   await page.clock.fastForward("00:30");
   await expect(page.getByRole("alert").getByText(/The download has stalled/)).toBeVisible();
-  await expect(page.getByRole("progressbar")).toHaveCount(0);
+  expect(await page.getByRole("progressbar").count()).toBe(0);
   engine.open();
   await expect(page.locator("html[data-started]")).toBeVisible();
   await expect(page.locator("#panic")).toBeHidden();

@@ -129,7 +129,8 @@ for (const query of ["demo-worker-dies.html?present=1", "scene-one-order.html?pr
     await page.keyboard.press("f");
     await panel.getByRole("button", { name: /^Kill leader/ }).click();
     await expect(page.locator(".server.down")).toBeVisible();
-    await expect(panel, "it closes after use").toBeHidden();
+    await drawn(page);
+    expect(await panel.isVisible(), "it closes after use").toBe(false);
     // A click on a thing shows what can be done with it.
     await page.locator(".server:not(.down)").first().click();
     const menu = page.getByRole("menu");
@@ -208,7 +209,8 @@ test("the faults stay in the window, begin with the leader, and close after use"
   expect(right).toBeLessThanOrEqual(1280);
   await expect(first).toHaveText(/^Kill leader n\d$/, AS_SHOWN);
   await first.click();
-  await expect(panel).toBeHidden();
+  await drawn(page);
+  expect(await panel.isVisible()).toBe(false);
   await expect(page.locator(".server.down")).toBeVisible();
 });
 

@@ -43,7 +43,7 @@ test("a wrong value says what would be right, and seeds can be stopped and opene
   await expect(page.getByRole("alert").filter({ hasText: "such as 250 ms" })).toBeVisible();
   // In one go, because the last run may end between a look and a click.
   const stopped = page.waitForFunction(() => {
-    if (!/An acknowledged message was lost in \d+ of \d+ runs/.test(document.body.textContent)) return false;
+    if (!/An acknowledged message was lost in \d+ of \d+ runs/.test(document.body.innerText)) return false;
     document.querySelector(".what-if-summary__work button").click();
     return true;
   });

@@ -91,7 +91,6 @@ export async function learn(frame, { choice = 1, until } = {}) {
 }
 
 function buttonCalled(frame, name) {
-  const find = (name) =>
-    [...document.querySelectorAll("button")].find((it) => it.textContent.trim() === name);
+  const find = (name) => [...document.querySelectorAll("button")].find((it) => it.innerText.trim() === name);
   return frame.evaluateHandle(find, name);
 }
