@@ -189,6 +189,8 @@ fn unavailable_program(program: &str) -> Option<Plan> {
     let skip = |why: &str| Some(Plan::Print(vec![Line::hint(format!("Skipped: {why}"))]));
     let program = without_prefix(program);
     match program.split(' ').next()? {
+        // Python's usual name for a connection, and not netcat.
+        "nc" if program.starts_with("nc = ") => None,
         name if SERVERS.contains(&name) || program.starts_with("nats server run") => {
             skip("the servers on the stage are already running. `topology show` lists them.")
         }

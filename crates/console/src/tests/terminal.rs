@@ -310,8 +310,9 @@ fn what_needs_a_shell_is_explained_and_sends_nothing() {
 fn a_line_of_python_is_kept_for_the_tab_program() {
     let mut user = user();
     let python = r#"await kv.put("db.host", b"db-1")"#;
-    user.follows(&[(python, "not Python")]);
+    let connect = "nc = await nats.connect()";
+    user.follows(&[(connect, "not Python"), (python, "not Python")]);
     user.types("steam ls");
     let entries = user.session.entries().iter().filter(|entry| entry.is_python);
-    assert_eq!(entries.map(|entry| entry.line.as_str()).collect::<Vec<_>>(), [python]);
+    assert_eq!(entries.map(|entry| entry.line.as_str()).collect::<Vec<_>>(), [connect, python]);
 }
