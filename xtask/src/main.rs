@@ -101,6 +101,9 @@ enum LessonTask {
         /// The lessons' Markdown files
         #[arg(required = true)]
         files: Vec<PathBuf>,
+        /// Also try destructive and lazy answers to every task
+        #[arg(long)]
+        wrong_answers: bool,
     },
 }
 
@@ -134,10 +137,11 @@ fn run(task: Task) -> Result<()> {
         Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
         Task::Versus(args) => conformance::versus(sh, &args),
         Task::Bench(args) => bench::run(sh, &args),
-        Task::Lesson(LessonTask::Check { files }) => {
+        Task::Lesson(LessonTask::Check { files, wrong_answers }) => {
             let files = files.iter().map(path::absolute).collect::<Result<Vec<_>, _>>()?;
             let lesson = util::build_binary(sh, "lesson", "test")?;
-            Ok(cmd!(sh, "{lesson} check {files...}").quiet().run()?)
+            let flag = wrong_answers.then_some("--wrong-answers");
+            Ok(cmd!(sh, "{lesson} check {flag...} {files...}").quiet().run()?)
         }
         Task::Scorm(args) => scorm::run(&args),
         Task::Step { name } => {
