@@ -1,5 +1,5 @@
 //! The template functions of the `nats` CLI, for subjects, headers and bodies. Applications have
-//! [placeholders of their own](super::template).
+//! placeholders of their own, in `template`.
 
 use crate::kernel::{Rng, Time};
 use crate::nats::nuid;
