@@ -24,7 +24,7 @@ impl Autoplay {
     /// # Errors
     /// Why its world is invalid.
     pub fn new(lesson: &Arc<Lesson>) -> Result<Self, TopologyError> {
-        let world = World::new(lesson.initial_topology()?)?;
+        let world = lesson.initial_world()?;
         let play = Playthrough::new(Arc::clone(lesson), &world);
         Ok(Self::from(play, world))
     }

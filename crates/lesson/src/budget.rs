@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use windtunnel_console::{Output, Session};
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::{EventId, EventKind};
+use windtunnel_engine::kernel::{EventId, EventKind, Meter, Work};
 use windtunnel_engine::world::{Input, Topology, TopologyError, World};
 
 use super::autoplay::Autoplay;
@@ -103,12 +103,17 @@ impl Budget {
         }
     }
 
-    /// Does what [`World::new`] does, and counts the work.
-    pub(super) fn build(&mut self, topology: Topology) -> Result<World, TopologyError> {
-        let mut before = 0;
-        World::guarded(topology, &mut |world| {
-            self.spend(world, std::mem::replace(&mut before, world.sim().trace().len()))
-        })
+    /// Builds a world within the limits, and counts the work.
+    pub(super) async fn build(
+        &mut self,
+        topology: Topology,
+        meter: &Meter,
+    ) -> Result<World, TopologyError> {
+        let limit = Work { events: self.limits.events, bytes: self.limits.sent };
+        let world = World::build(topology, meter, limit).await?;
+        self.events += world.sim().work().events;
+        self.sent += world.sim().work().bytes;
+        Ok(world)
     }
 
     /// Does what [`Autoplay::answer`] does, and counts the work.

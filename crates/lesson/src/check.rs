@@ -91,7 +91,7 @@ pub fn play_with(
     lesson: &Arc<Lesson>,
     mut at: impl FnMut(&World, &LogEntry),
 ) -> Result<CheckedLesson, TopologyError> {
-    let world = World::new(lesson.initial_topology()?)?;
+    let world = lesson.initial_world()?;
     let mut checker = Checker::new(lesson, world, Budget::generous());
     loop {
         match checker.advance(&mut at) {

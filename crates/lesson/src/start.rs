@@ -1,7 +1,7 @@
 //! The world a lesson begins in.
 
 use windtunnel_console::{Session, State};
-use windtunnel_engine::kernel::Span;
+use windtunnel_engine::kernel::{Meter, Span, block_on};
 use windtunnel_engine::world::{Input, Setup, Topology, TopologyError, World};
 
 use super::budget::Budget;
@@ -22,20 +22,29 @@ pub(super) struct SetupRun {
 }
 
 impl Lesson {
-    /// Returns the topology with the setup in it, which together determine the beginning of the lesson.
+    /// Builds the world in which it begins. The topology of that world has the calls of the setup in it.
     ///
     /// # Errors
     /// Why the topology is invalid.
-    pub fn initial_topology(&self) -> Result<Topology, TopologyError> {
+    pub async fn build_world(&self, meter: &Meter) -> Result<World, TopologyError> {
+        let bare = World::build(self.topology.clone(), meter, World::MAX_SETUP).await?;
         if self.setup.is_empty() {
-            return Ok(self.topology.clone());
+            return Ok(bare);
         }
-        let world = World::new(self.topology.clone())?;
-        Ok(self.run_setup(world, &mut Budget::generous()).topology)
+        let setup = self.run_setup(bare, &mut Budget::generous()).await;
+        World::build(setup.topology, meter, World::MAX_SETUP).await
+    }
+
+    /// Does all of [`Self::build_world`] at once.
+    ///
+    /// # Errors
+    /// Why the topology is invalid.
+    pub fn initial_world(&self) -> Result<World, TopologyError> {
+        block_on(async |meter| self.build_world(meter).await)
     }
 
     /// Types the lines of the setup once, in a temporary world; the calls that they cause are plain data.
-    pub(super) fn run_setup(&self, mut world: World, budget: &mut Budget) -> SetupRun {
+    pub(super) async fn run_setup(&self, mut world: World, budget: &mut Budget) -> SetupRun {
         let mut run =
             SetupRun { topology: self.topology.clone(), failures: Vec::new(), overrun: None };
         let mut session = Session::new("cli");
@@ -49,7 +58,7 @@ impl Lesson {
                 }
             };
             let calls = &mut run.topology.setup;
-            if let Err(why) = complete(&mut session, submission.inputs, &mut world, budget, calls) {
+            if let Err(why) = complete(&mut session, submission.inputs, &mut world, budget, calls).await {
                 run.overrun = Some(Diagnostic::new(action.line, why));
                 break;
             }
@@ -68,7 +77,7 @@ impl Lesson {
 }
 
 /// Runs a typed line to its end, and appends its calls. Fails if that exceeds the budget.
-fn complete(
+async fn complete(
     session: &mut Session,
     mut inputs: Vec<Input>,
     world: &mut World,
@@ -77,6 +86,7 @@ fn complete(
 ) -> Result<(), String> {
     let end = world.now() + LIMIT;
     loop {
+        world.meter().pause().await;
         for input in inputs {
             if let Input::Call { client, call } = &input {
                 calls.push(Setup { client: client.clone(), call: call.clone() });

@@ -20,7 +20,7 @@ impl PlayerHandle {
         link: Option<Link>,
         progress: Option<LessonProgress>,
     ) -> Result<(), TopologyError> {
-        let scene = SceneRef::Own(Box::new(lesson.initial_topology()?));
+        let scene = SceneRef::Own(Box::new(lesson.initial_world()?.topology().clone()));
         let lesson = Arc::new(lesson);
         if let Some(player) = saved.and_then(|saved| Player::reopen(&lesson, &saved)) {
             self.replace_player(scene, player);

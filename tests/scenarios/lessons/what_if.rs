@@ -12,7 +12,7 @@ use super::{files_in, published, read};
 
 /// Chooses each ready value for the first thing of each row, at the beginning of a demonstration.
 fn answers(lesson: &Arc<Lesson>) -> Vec<PairModel> {
-    let mut scene = SceneRef::Own(Box::new(lesson.initial_topology().unwrap()));
+    let mut scene = SceneRef::Own(Box::new(lesson.initial_world().unwrap().topology().clone()));
     let mut player = Player::for_lesson(Arc::clone(lesson)).unwrap();
     let mut what_if = WhatIf::default();
     let rows = what_if.menu(&scene, &player).rows;

@@ -47,6 +47,8 @@ pub(super) struct ArmedFault {
 pub(super) struct Core<P: ProcessTypes> {
     pub(super) now: Time,
     pub(super) position: u64,
+    /// The bytes of all packets so far.
+    pub(super) sent_bytes: u64,
     pub(super) queue: Queue<QueueEntry<P>>,
     pub(super) net: Net<P>,
     pub(super) trace: Trace<P>,
@@ -65,6 +67,7 @@ impl<P: ProcessTypes> Core<P> {
         Self {
             now: Time::ZERO,
             position: 0,
+            sent_bytes: 0,
             queue: Queue::new(),
             net: Net::new(rng, link),
             trace: Trace::new(seed, keep_events),
@@ -107,6 +110,7 @@ impl<P: ProcessTypes> Core<P> {
         let Some(conn) = self.net.conns.get(&id) else { return false };
         let side = conn.side(from);
         let to = conn.peer(from);
+        self.sent_bytes += len;
         // Behind the packets held already, even if the link is not blocked any more.
         if self.net.is_blocked(from, to) {
             let packet = packet(self, Time::MAX, 0);

@@ -7,7 +7,7 @@
 //! anything but [`Rng`], or depends on the order of a hash map.
 //!
 //! Reading order: `time`, `rng`, `id`, `process`, `trace`, `digest`, `queue`, `net`, `core`, `sim`,
-//! `faults`, `context`, `history`.
+//! `faults`, `context`, `history`, `work`, `job`.
 
 mod context;
 mod core;
@@ -15,6 +15,7 @@ mod digest;
 mod faults;
 mod history;
 mod id;
+mod job;
 mod net;
 mod process;
 mod queue;
@@ -22,17 +23,20 @@ mod rng;
 mod sim;
 mod time;
 mod trace;
+mod work;
 
 pub use context::{Context, Host, Process};
 pub use digest::{Digest, Fold};
 pub use history::{Branch, BranchId, History, LoggedInput, Machine, Replay};
 pub use id::{ConnId, EventId, Port, ProcId, TimerId};
+pub use job::{Job, block_on};
 pub use net::{Conn, Link, LinkSpec};
 pub use process::{CloseReason, Loss, OneShotFault, ProcState, ProcessTypes, Stimulus};
 pub use rng::{Ratio, Rng};
 pub use sim::{Sim, Slot};
 pub use time::{Span, Time};
 pub use trace::{DropReason, Event, EventKind, Trace};
+pub use work::{Meter, Work};
 
 #[cfg(test)]
 mod tests;

@@ -7,7 +7,7 @@ use super::core::{Core, Exit, QueueEntry};
 use super::net::{Net, Packet};
 use super::{
     CloseReason, Conn, ConnId, Context, DropReason, EventId, EventKind, Link, LinkSpec, Loss,
-    OneShotFault, ProcId, ProcState, Process, Rng, Span, Stimulus, Time, TimerId, Trace,
+    OneShotFault, ProcId, ProcState, Process, Rng, Span, Stimulus, Time, TimerId, Trace, Work,
 };
 
 /// The time that passes when events cause each other in an endless loop: as if each had taken a real server
@@ -78,6 +78,11 @@ impl<P: Process> Sim<P> {
     /// history a simulation is.
     pub fn position(&self) -> u64 {
         self.core.position
+    }
+
+    /// Returns the work that has led from the beginning to this state.
+    pub fn work(&self) -> Work {
+        Work { events: self.core.trace.len(), bytes: self.core.sent_bytes }
     }
 
     /// Returns all events so far.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::client::user_program::UserProgram;
 use crate::client::{Behaviour, Client, ClientConfig, Wire};
-use crate::kernel::{EventId, LinkSpec, ProcId, Sim, Span, Time};
+use crate::kernel::{EventId, LinkSpec, Meter, ProcId, Sim, Span, Time, Work, block_on};
 use crate::server::Server;
 
 use super::{
@@ -18,11 +18,11 @@ const SETUP_LIMIT: Span = Span::secs(20);
 /// The time limit for all of them: a world that is never ready would never be shown.
 const SETUPS_LIMIT: Span = Span::secs(300);
 
-/// A function that looks at a world which is being built, and may give a reason to stop.
-type Guard<'a> = &'a mut dyn FnMut(&World) -> Result<(), String>;
-
 impl World {
-    /// Builds and starts a world, and runs it until the servers are connected and the setup is done.
+    /// The most work that building a world may take: ten times that of the largest scene.
+    pub const MAX_SETUP: Work = Work { events: 300_000, bytes: 128 << 20 };
+
+    /// Does all of [`Self::build`] at once.
     ///
     /// # Errors
     /// The reason why the topology is not possible.
@@ -39,22 +39,28 @@ impl World {
         topology: Topology,
         keep_events: Option<usize>,
     ) -> Result<Self, TopologyError> {
-        Self::build(topology, keep_events, &mut |_| Ok(()))
+        block_on(async |meter| {
+            Self::start(topology, keep_events, meter)?.set_up(Self::MAX_SETUP).await
+        })
     }
 
-    /// Builds the same world as [`Self::new`], and shows it to `guard` before every step: for
-    /// topologies that cannot be trusted.
+    /// Builds and starts a world, and runs it until the servers are connected and the setup is done.
     ///
     /// # Errors
-    /// The first error of the guard, or the reason why the topology is not possible.
-    pub fn guarded(topology: Topology, guard: Guard<'_>) -> Result<Self, TopologyError> {
-        Self::build(topology, None, guard)
+    /// The reason why the topology is not possible, or that this takes more work than `limit`.
+    pub async fn build(
+        topology: Topology,
+        meter: &Meter,
+        limit: Work,
+    ) -> Result<Self, TopologyError> {
+        Self::start(topology, None, meter)?.set_up(limit).await
     }
 
-    fn build(
+    /// Creates a world whose servers have just been started.
+    fn start(
         topology: Topology,
         keep_events: Option<usize>,
-        guard: Guard<'_>,
+        meter: &Meter,
     ) -> Result<Self, TopologyError> {
         topology.validate()?;
         let default = LinkSpec::latency(Span::micros(200));
@@ -70,49 +76,56 @@ impl World {
             retired: Arc::default(),
             next_restarts: Arc::default(),
             record: Some(Box::default()),
+            meter: meter.clone(),
         };
         world.sim.idle_until(topology.start);
         world.start_new_servers();
-        world.settle(SETTLE, guard)?;
+        Ok(world)
+    }
+
+    async fn set_up(mut self, limit: Work) -> Result<Self, TopologyError> {
+        let topology = Arc::clone(&self.topology);
+        self.settle(SETTLE, limit).await?;
         // The first campaign ends before distant clusters are connected, and the next takes seconds.
-        while !world.is_ready()
-            && world.has_gateways()
-            && world.now() < topology.start + SETUP_LIMIT
+        while !self.is_ready()
+            && self.has_gateways()
+            && self.now() < topology.start + SETUP_LIMIT
         {
-            world.settle(Span::millis(500), guard)?;
+            self.settle(Span::millis(500), limit).await?;
         }
         for client in &topology.clients {
-            world.add_client(client);
+            self.add_client(client);
         }
-        world.settle(Span::millis(500), guard)?;
-        let end = world.now() + SETUPS_LIMIT;
+        self.settle(Span::millis(500), limit).await?;
+        let end = self.now() + SETUPS_LIMIT;
         for setup in &topology.setup {
+            self.await_turn(limit).await?;
             let input = Input::Call { client: setup.client.clone(), call: setup.call.clone() };
-            if world.try_apply_input(&input).is_ok() {
-                let end = end.min(world.now() + SETUP_LIMIT);
-                while world.open_ops() > 0 && world.step_before(end, guard)? {}
+            if self.try_apply_input(&input).is_ok() {
+                let end = end.min(self.now() + SETUP_LIMIT);
+                while self.open_ops() > 0 && self.step_before(end, limit).await? {}
             }
         }
-        world.settle(Span::millis(500), guard)?;
+        self.settle(Span::millis(500), limit).await?;
         // Mirrors and sources take longer to connect when their origins are in distant clusters.
-        let end = world.now() + SETUP_LIMIT;
-        while world.has_gateways() && !world.follows_all_origins() && world.now() < end {
-            world.settle(Span::millis(500), guard)?;
+        let end = self.now() + SETUP_LIMIT;
+        while self.has_gateways() && !self.follows_all_origins() && self.now() < end {
+            self.settle(Span::millis(500), limit).await?;
         }
         // Subscribers and workers are ready before the first message is published.
         let publishes =
             |spec: &&ClientSpec| matches!(spec.behaviour, Some(Behaviour::Publisher(_)));
         for client in topology.clients.iter().filter(|spec| !publishes(spec)) {
-            world.start_behaviour(client);
+            self.start_behaviour(client);
         }
         if topology.clients.iter().any(|spec| spec.behaviour.is_some()) {
-            world.settle(Span::millis(500), guard)?;
+            self.settle(Span::millis(500), limit).await?;
         }
         for client in topology.clients.iter().filter(publishes) {
-            world.start_behaviour(client);
+            self.start_behaviour(client);
         }
-        world.with_record(super::results::Record::begin);
-        Ok(world)
+        self.with_record(super::results::Record::begin);
+        Ok(self)
     }
 
     fn has_gateways(&self) -> bool {
@@ -120,17 +133,30 @@ impl World {
     }
 
     /// Runs for some time.
-    fn settle(&mut self, span: Span, guard: Guard<'_>) -> Result<(), TopologyError> {
+    async fn settle(&mut self, span: Span, limit: Work) -> Result<(), TopologyError> {
         let end = self.now() + span;
-        while self.step_before(end, guard)? {}
+        while self.step_before(end, limit).await? {}
         self.sim.idle_until(end);
         Ok(())
     }
 
     /// Takes the next step unless it comes after `end`, and returns whether it does.
-    fn step_before(&mut self, end: Time, guard: Guard<'_>) -> Result<bool, TopologyError> {
-        guard(self).map_err(TopologyError::OverBudget)?;
+    async fn step_before(&mut self, end: Time, limit: Work) -> Result<bool, TopologyError> {
+        self.await_turn(limit).await?;
         Ok(self.next_at().is_some_and(|next| next <= end) && self.step())
+    }
+
+    /// Waits until more work may be done, or fails if the setup has had all of it.
+    async fn await_turn(&self, limit: Work) -> Result<(), TopologyError> {
+        let done = self.sim.work();
+        if done.events > limit.events {
+            return Err(TopologyError::TooManyEvents(limit.events));
+        }
+        if done.bytes > limit.bytes {
+            return Err(TopologyError::TooManyBytes(limit.bytes));
+        }
+        self.meter.pause().await;
+        Ok(())
     }
 
     /// Starts the behaviour of a client, if it has one.

@@ -27,7 +27,7 @@ use std::sync::Arc;
 
 use crate::client::user_program::UserProgram;
 use crate::client::{Client, Wire};
-use crate::kernel::{EventId, Machine, ProcId, ProcState, Sim, Span, Time};
+use crate::kernel::{EventId, Machine, Meter, ProcId, ProcState, Sim, Span, Time};
 use crate::server::Server;
 
 pub use consumer_view::{ConsumerReplica, ConsumerView};
@@ -73,6 +73,7 @@ pub struct World {
     next_restarts: Arc<BTreeMap<usize, Time>>,
     /// What its results are computed from; `None` if they are not wanted.
     record: Option<Box<results::Record>>,
+    meter: Meter,
 }
 
 impl World {
@@ -83,6 +84,10 @@ impl World {
     /// Returns the simulation: time, trace, links, frames in transit.
     pub fn sim(&self) -> &Sim<Node> {
         &self.sim
+    }
+    /// Returns the meter that counts the work of this world and of its clones.
+    pub const fn meter(&self) -> &Meter {
+        &self.meter
     }
     /// Returns the virtual time.
     pub fn now(&self) -> Time {
@@ -234,12 +239,13 @@ impl World {
     }
     /// Executes one step. Returns false if there is nothing to do.
     pub fn step(&mut self) -> bool {
-        if self.record.is_none() {
-            return self.sim.step();
+        if self.record.is_some() {
+            let Some(at) = self.sim.next_at() else { return false };
+            self.with_record(|record, world| record.pass_time(world, at));
         }
-        let Some(at) = self.sim.next_at() else { return false };
-        self.with_record(|record, world| record.pass_time(world, at));
+        let before = self.sim.work();
         let stepped = self.sim.step();
+        self.meter.add(self.sim.work() - before);
         self.with_record(results::Record::read);
         stepped
     }
@@ -265,7 +271,9 @@ impl World {
     /// The reason why the input is invalid; then nothing has happened.
     pub fn try_apply_input(&mut self, input: &Input) -> Result<EventId, InputError> {
         self.with_record(|record, world| record.pass_time(world, world.now()));
+        let before = self.sim.work();
         let event = input::apply(self, input)?;
+        self.meter.add(self.sim.work() - before);
         self.with_record(|record, world| record.read_input(world, input));
         Ok(event)
     }

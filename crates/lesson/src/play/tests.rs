@@ -13,7 +13,7 @@ struct Fixture {
 impl Fixture {
     fn new() -> Self {
         let lesson = small_lesson();
-        let world = World::new(lesson.initial_topology().unwrap()).unwrap();
+        let world = lesson.initial_world().unwrap();
         let play = Playthrough::new(lesson, &world);
         Self { play, history: History::new(world, KEYFRAME_INTERVAL) }
     }

@@ -318,7 +318,9 @@ impl Timeline {
 
     /// Adds a branch of another history with the same beginning, up to a moment, and goes there.
     pub(super) fn adopt(&mut self, other: &History, index: &StepIndex, end: Cursor) {
-        self.history.adopt(other, end.position);
+        let branch = self.history.adopt(other);
+        self.history.switch_at(branch, end.position);
+        self.history.cut();
         self.history.idle_until(end.at);
         self.branches.push(BranchState::new(index.fork(end.position)));
         self.refilter();

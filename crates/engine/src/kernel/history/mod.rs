@@ -253,18 +253,15 @@ impl<M: Machine> History<M> {
         self.branches[self.current.0].end_at(&self.cursor);
     }
 
-    /// Copies the current branch of another history with the same beginning and interval, up to a position,
-    /// as a new branch. It becomes the current one, and the cursor stands at its end.
-    pub fn adopt(&mut self, other: &Self, position: u64) {
-        self.save_head();
-        let mut other = other.clone();
-        other.seek(position);
-        other.cut();
-        let parent = Some((self.current, self.start_position()));
-        self.branches.push(Branch { parent, ..other.branches.swap_remove(other.current.0) });
-        self.enter(BranchId(self.branches.len() - 1));
-        self.cursor = M::clone(self.branch().keyframe(|_| true));
-        self.seek(position);
+    /// Copies the current branch of another history with the same beginning and interval, as a new branch.
+    /// The cursor stays where it is.
+    pub fn adopt(&mut self, other: &Self) -> BranchId {
+        let mut branch = other.branch().clone();
+        branch.parent = Some((self.current, self.start_position()));
+        branch.head = Arc::new(other.head().clone());
+        branch.reaches_head |= other.at_head();
+        self.branches.push(branch);
+        BranchId(self.branches.len() - 1)
     }
 
     fn branch(&self) -> &Branch<M> {

@@ -124,7 +124,9 @@ fn make(history: &mut History<Counter>, one: &Move) -> Option<u64> {
         Move::Fork => history.fork(),
         Move::Cut => history.cut(),
         Move::Adopt(place) => {
-            history.adopt(&history.clone(), at(place));
+            let copy = history.adopt(&history.clone());
+            history.switch_at(copy, at(place));
+            history.cut();
             assert!(history.at_head());
             return Some(at(place));
         }

@@ -185,9 +185,15 @@ pub enum TopologyError {
     /// A number that is too small or too large.
     #[error("{0}")]
     Number(String),
-    /// Building the world takes more work than the guard of [`super::World::guarded`] allows.
-    #[error("{0}")]
-    OverBudget(String),
+    /// Building the world takes more events than this limit.
+    #[error(
+        "the setup does not end within {0} events of the simulator; send fewer messages, or use fewer \
+         or slower apps"
+    )]
+    TooManyEvents(u64),
+    /// Building the world sends more bytes than this limit.
+    #[error("the setup sends more than {} MiB; use smaller messages", .0 >> 20)]
+    TooManyBytes(u64),
     /// A name that cannot be used.
     #[error("{what} name {name:?} cannot be used: use letters, digits, '-' and '_', at most 64")]
     BadName {

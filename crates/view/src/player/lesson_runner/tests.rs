@@ -6,7 +6,7 @@ use windtunnel_engine::world::faults::CRASH;
 
 fn started() -> (LessonRunner, Timeline) {
     let lesson = small_lesson();
-    let world = World::new(lesson.initial_topology().unwrap()).unwrap();
+    let world = lesson.initial_world().unwrap();
     let play = Playthrough::new(lesson, &world);
     let mut timeline = Timeline::new(world);
     let mut runner = LessonRunner::new(play, &timeline);

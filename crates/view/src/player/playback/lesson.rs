@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::player::highlights::Cursor;
 use crate::player::lesson_runner::{Divergence, LessonRunner};
 use windtunnel_engine::kernel::LoggedInput;
-use windtunnel_engine::world::{Input, TopologyError, World};
+use windtunnel_engine::world::{Input, TopologyError};
 use windtunnel_lesson::{Lesson, LessonEvent, Playthrough, WaitReason};
 
 use super::{Mode, Playback};
@@ -13,7 +13,7 @@ use super::{Mode, Playback};
 impl Playback {
     /// Creates a playback at the beginning of a lesson, which has not been polled yet.
     pub(crate) fn for_lesson(lesson: Arc<Lesson>) -> Result<Self, TopologyError> {
-        let world = World::new(lesson.initial_topology()?)?;
+        let world = lesson.initial_world()?;
         let play = Playthrough::new(lesson, &world);
         let playback = Self::new(world);
         Ok(Self { lesson: LessonRunner::new(play, &playback.timeline), ..playback })

@@ -263,7 +263,7 @@ fn the_console_answers_in_every_step_and_on_every_branch() {
 
 fn shared(player: &Player) -> Link {
     let timeline = player.playback.timeline();
-    let scene = SceneRef::Own(Box::new(small_lesson().initial_topology().unwrap()));
+    let scene = SceneRef::Own(Box::new(small_lesson().initial_world().unwrap().topology().clone()));
     let place = player.playback.lesson().place(timeline);
     let link = Link::new(scene, timeline.inputs(), player.world()).in_lesson(place);
     Link::decode(&link.encode()).unwrap()

@@ -1,0 +1,119 @@
+//! The work of simulating, counted and never timed: so every limit holds alike on every machine, and can be
+//! tested.
+
+use std::ops::{Add, Sub};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// An amount of simulation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Work {
+    /// The events that were recorded. A step has about three.
+    pub events: u64,
+    /// The bytes that were sent, headers included, counted on each link that they take.
+    pub bytes: u64,
+}
+
+impl Work {
+    /// The work after which a browser must get its turn again: some tens of milliseconds.
+    pub const SLICE: Self = Self { events: 6_000, bytes: 2 << 20 };
+
+    /// Returns whether it has more events or more bytes than a limit.
+    pub const fn exceeds(self, limit: Self) -> bool {
+        self.events > limit.events || self.bytes > limit.bytes
+    }
+}
+
+impl Add for Work {
+    type Output = Self;
+
+    fn add(self, other: Self) -> Self {
+        Self {
+            events: self.events.saturating_add(other.events),
+            bytes: self.bytes.saturating_add(other.bytes),
+        }
+    }
+}
+
+impl Sub for Work {
+    type Output = Self;
+
+    fn sub(self, other: Self) -> Self {
+        Self {
+            events: self.events.saturating_sub(other.events),
+            bytes: self.bytes.saturating_sub(other.bytes),
+        }
+    }
+}
+
+/// Counts the work of a world and of all its clones, and divides it into slices.
+///
+/// Clones share their counters. So a seek, a lookahead and a lesson that is played ahead all draw on the
+/// same slice, whoever steps them. It decides only when work pauses, never what happens in a world.
+#[derive(Debug, Clone, Default)]
+pub struct Meter(Arc<Counters>);
+
+#[derive(Debug, Default)]
+struct Counters {
+    events: AtomicU64,
+    bytes: AtomicU64,
+    /// The counts at the beginning of the current slice.
+    events_before: AtomicU64,
+    bytes_before: AtomicU64,
+}
+
+impl Meter {
+    /// Returns all work so far.
+    pub fn total(&self) -> Work {
+        Work {
+            events: self.0.events.load(Ordering::Relaxed),
+            bytes: self.0.bytes.load(Ordering::Relaxed),
+        }
+    }
+
+    /// Counts work that was done.
+    pub fn add(&self, work: Work) {
+        self.0.events.fetch_add(work.events, Ordering::Relaxed);
+        self.0.bytes.fetch_add(work.bytes, Ordering::Relaxed);
+    }
+
+    /// Begins a new slice of [`Work::SLICE`].
+    pub fn begin_slice(&self) {
+        let total = self.total();
+        self.0.events_before.store(total.events, Ordering::Relaxed);
+        self.0.bytes_before.store(total.bytes, Ordering::Relaxed);
+    }
+
+    /// Returns whether the slice has room for one more round of a loop. The round counts as an event, so
+    /// that the loop ends even if it simulates nothing.
+    pub fn admits_more(&self) -> bool {
+        self.0.events.fetch_add(1, Ordering::Relaxed);
+        let before = Work {
+            events: self.0.events_before.load(Ordering::Relaxed),
+            bytes: self.0.bytes_before.load(Ordering::Relaxed),
+        };
+        !(self.total() - before).exceeds(Work::SLICE)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_slice_ends_by_the_bytes_of_any_clone() {
+        let meter = Meter::default();
+        assert!(meter.admits_more());
+        Meter::clone(&meter).add(Work { events: 1, bytes: Work::SLICE.bytes + 1 });
+        assert!(!meter.admits_more());
+        meter.begin_slice();
+        assert!(meter.admits_more());
+    }
+
+    #[test]
+    fn a_loop_that_simulates_nothing_ends() {
+        let meter = Meter::default();
+        let rounds = (0..).take_while(|_| meter.admits_more()).count();
+        assert_eq!(rounds as u64, Work::SLICE.events);
+    }
+}
