@@ -13,8 +13,8 @@
   const FADE = 150;
   /** The page of the scene that the engine opens if the address names none. */
   const FIRST_SCENE = "scene-one-order.html";
-  /** What the live page shows while it fetches a lesson. */
-  const UNFINISHED = ".workspace.loading";
+  /** What the live page shows while it opens its first world, or fetches a lesson. */
+  const UNFINISHED = ".unopened, .workspace.loading";
   /** What the start button of a scene's page stands for, the better one first. */
   const FIRST_ACTIONS = [".first-step .btn", '.page:not(.in-lesson) [data-testid="play"][aria-label="Play"]'];
 

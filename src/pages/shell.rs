@@ -2,13 +2,15 @@
 
 use leptos::ev;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
 
-use windtunnel_view::PlayerCommand;
 use windtunnel_view::drawer::{DrawerTab, OpenPanels};
+use windtunnel_view::saved::SavedSession;
 use windtunnel_view::what_if::WhatIf;
+use windtunnel_view::{Opened, PlayerCommand};
 
 use super::header::Header;
 use super::help::HelpDialog;
@@ -30,9 +32,11 @@ use crate::state::autosave;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
 use crate::state::host;
+use crate::state::initial_world;
 use crate::state::keys::{KeyAction, action_of};
 use crate::state::language::CodeLanguage;
 use crate::state::lesson_loader::LessonLoader;
+use crate::state::opener::Opener;
 use crate::state::overlays::Overlays;
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
@@ -50,13 +54,43 @@ pub(crate) fn Shell() -> impl IntoView {
     // In a frame, the host page chooses what is shown.
     let sessions = (!is_framed()).then(SessionStore::new);
     let saved = sessions.and_then(|store| store.to_restore(&options, is_revisit()));
-    let player = match PlayerHandle::new(&options, saved.as_ref()) {
-        Ok(player) => player,
-        Err(error) => {
-            let text = format!("The scene cannot be shown: {error}.");
-            return view! { <p class="broken" role="alert">{text}</p> }.into_any();
+    let opener = Opener::new();
+    let first = RwSignal::new_local(None);
+    let start = StoredValue::new((options, saved));
+    spawn_local(async move {
+        let (options, saved) = start.get_value();
+        first.set(Some(initial_world::open(opener, &options, saved.as_ref()).await));
+    });
+    let content = move || {
+        first.track();
+        let (options, saved) = start.get_value();
+        match first.try_update_untracked(Option::take).flatten() {
+            // `boot.js` keeps the still until this is gone.
+            None => view! { <div class="unopened"></div> }.into_any(),
+            Some(Ok(first)) => {
+                view! { <WithWorld options theme first opener sessions saved/> }.into_any()
+            }
+            Some(Err(error)) => {
+                let text = format!("The scene cannot be shown: {error}.");
+                view! { <p class="broken" role="alert">{text}</p> }.into_any()
+            }
         }
     };
+    view! { {content} {opener.view()} }.into_any()
+}
+
+/// The start page or the workspace, once the first world is open.
+#[component]
+fn WithWorld(
+    options: UrlOptions,
+    theme: RwSignal<Theme>,
+    first: Opened,
+    opener: Opener,
+    sessions: Option<SessionStore>,
+    /// The session that is continued.
+    saved: Option<SavedSession>,
+) -> impl IntoView {
+    let player = PlayerHandle::new(&options, first, opener);
     provide_context(player);
     provide_context(Screen::new());
     provide_context(CodeLanguage::new());

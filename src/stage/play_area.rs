@@ -4,12 +4,12 @@ use leptos::html::Div;
 use leptos::prelude::*;
 
 use windtunnel_view::PlayerCommand;
-use windtunnel_view::base::format::rounded;
 
 use super::Stage;
 use crate::actions::context_menu::ContextMenu;
 use crate::actions::faults::CutHint;
 use crate::state::handle::PlayerHandle;
+use crate::state::opener::progress_view;
 use crate::widgets::icon::{Icon, IconView};
 
 /// The stage and its notices.
@@ -40,18 +40,7 @@ pub(crate) fn PlayArea(
                     .get()
                     .map(|time| view! { <p class="passing">{Icon::Skip.view()}{time}</p> })
             }}
-            {move || {
-                busy.get()
-                    .map(|busy| {
-                        view! {
-                            <p class="busy" role="status">
-                                <span>{busy.what}</span>
-                                <progress max="1" value=busy.done.map(|done| rounded(done, 3).to_string())></progress>
-                                <button type="button" class="btn" on:click=move |_| player.dispatch(PlayerCommand::Cancel)>"Stop"</button>
-                            </p>
-                        }
-                    })
-            }}
+            {progress_view(busy.into(), "busy", move || player.dispatch(PlayerCommand::Cancel))}
         </div>
     }.into_any()
 }

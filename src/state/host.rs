@@ -1,14 +1,16 @@
 //! Executes the messages of the page around a frame, one after the other, and reports the learner's
 //! progress to it.
 
+use std::sync::Arc;
+
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 
-use windtunnel_view::PlayerCommand;
-use windtunnel_view::host::{Opening, Report, Reporter, Request, step_command};
+use windtunnel_view::host::{Report, Reporter, Request, Wanted, step_command};
 use windtunnel_view::what_if::WhatIf;
+use windtunnel_view::{LessonStart, PlayerCommand, Source};
 
 use super::catalog;
 use super::handle::PlayerHandle;
@@ -105,24 +107,25 @@ impl Connection {
                 return Ok(Some(player.with_own(|scene, own| reporter.state(scene, own))));
             }
             Request::SetState { state } => {
-                let (scene, restored) = player
-                    .with_own(|scene, own| (scene.clone(), Reporter::restore(scene, own, &state)));
-                let (restored, its_reporter) = restored?;
+                let (source, its_reporter) =
+                    player.with_own(|scene, own| Reporter::restore(scene, own, &state))?;
+                let opened = player.opener.open(source).await;
+                let opened = opened.map_err(|why| format!("The state cannot be restored: {why}."))?;
                 reporter.set_value(its_reporter);
-                player.open_world(scene, restored);
+                player.open_world(opened);
             }
         }
         Ok(None)
     }
 
-    async fn open(self, opening: Opening) -> Result<(), String> {
+    async fn open(self, wanted: Wanted) -> Result<(), String> {
         let Self { player, loader, .. } = self;
-        let open_lesson = |lesson, link| {
-            player.open_lesson(lesson, None, link, None).map_err(|why| why.to_string())
-        };
-        match opening {
-            Opening::File(file) => open_lesson(catalog::lesson(&file).await?, None),
-            Opening::Markdown(text, step) => {
+        match wanted {
+            Wanted::File(file) => {
+                let opened = player.open_lesson(catalog::lesson(&file).await?, None, None, None);
+                opened.await.map_err(|why| format!("The lesson cannot be opened: {why}."))
+            }
+            Wanted::Markdown(text, step) => {
                 let before = loader.error.get_untracked();
                 loader.open_third_party(text, step, None);
                 let opened = self.loaded().await;
@@ -132,20 +135,25 @@ impl Connection {
                 }
                 opened
             }
-            Opening::World(scene, world, link) => {
-                let place = link.as_ref().and_then(|link| link.lesson.as_ref());
-                let lesson = match place {
-                    Some(place) => Some(catalog::lesson(&place.file).await?),
-                    None => None,
-                };
-                player.open_world(scene, *world);
-                let Some(link) = link else { return Ok(()) };
-                if let Some(lesson) = lesson {
-                    open_lesson(lesson, Some((*link).clone()))?;
-                }
-                player.command_what_if(|what_if, stage| what_if.open_link(stage, &link));
-                Ok(())
-            }
+            Wanted::World(source) => self.open_world(*source).await,
         }
+    }
+
+    /// Opens a scene or a link, with the link's lesson and what-if.
+    async fn open_world(self, mut source: Source) -> Result<(), String> {
+        let link = if let Source::Link(link) = &source { Some(link.clone()) } else { None };
+        if let Some(link) = &link
+            && let Some(place) = &link.lesson
+        {
+            let lesson = Arc::new(catalog::lesson(&place.file).await?);
+            source = Source::Lesson(lesson, LessonStart::Link(link.clone()));
+        }
+        let what = if link.is_some() { "link" } else { "scene" };
+        let opened = self.player.opener.open(source).await;
+        self.player.open_world(opened.map_err(|why| format!("The {what} cannot be opened: {why}."))?);
+        if let Some(link) = link {
+            self.player.command_what_if(|what_if, stage| what_if.open_link(stage, &link));
+        }
+        Ok(())
     }
 }

@@ -9,7 +9,7 @@ use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 
 use windtunnel_lesson::link::Link;
-use windtunnel_lesson::third_party::{self, Audience, Finding};
+use windtunnel_lesson::third_party::{self, Audience, Finding, Verdict};
 use windtunnel_view::saved::LessonProgress;
 use windtunnel_view::{LessonView, SavedLesson};
 
@@ -91,16 +91,18 @@ impl LessonLoader {
             let returning = this.returning.try_update_value(Option::take).flatten();
             let progress = store.progress.get_untracked();
             spawn_local(async move {
-                let opened = catalog::lesson(&file).await.and_then(|lesson| {
+                let opened = async {
+                    let lesson = catalog::lesson(&file).await?;
                     let progress = progress.of(lesson.order).filter(|_| is_first);
                     // A link to a finished lesson leads to its beginning.
                     let unfinished = matches!(progress, Some(LessonProgress::Reached { .. }));
                     let saved = saved.filter(|_| is_first && (is_revisit() || unfinished));
                     player
                         .open_lesson(lesson, returning.or(saved), link, progress)
-                        .map_err(|why| format!("{file}: {why}."))
-                });
-                this.error.set(opened.err());
+                        .await
+                        .map_err(|why| format!("The lesson cannot be opened: {why}."))
+                };
+                this.error.set(opened.await.err());
                 loading.set(false);
             });
         });
@@ -147,21 +149,30 @@ impl LessonLoader {
         self.loading.set(true);
         self.error.set(None);
         self.reviewer.start(text.clone(), Audience::Learner, move |verdict| {
-            let stopped = || "You stopped the check, so the lesson was not opened.".to_owned();
-            let opened = verdict.ok_or_else(stopped).and_then(|verdict| {
-                let errors = verdict.errors().cloned().collect();
-                let lesson = Arc::unwrap_or_clone(verdict.lesson?);
-                let of = lesson.steps.len();
-                let progress = LessonProgress::Reached { step: of.min(step + 1), of };
-                let opened = self.player.open_lesson(lesson, saved, None, Some(progress));
-                opened.map_err(|why| format!("This lesson cannot be played: {why}."))?;
-                self.file.set(None);
-                self.third_party.set(Some(ThirdParty { text, errors }));
-                Ok(())
+            spawn_local(async move {
+                self.error.set(self.open_reviewed(verdict, text, step, saved).await.err());
+                self.loading.set(false);
             });
-            self.error.set(opened.err());
-            self.loading.set(false);
         });
+    }
+
+    async fn open_reviewed(
+        self,
+        verdict: Option<Verdict>,
+        text: String,
+        step: usize,
+        saved: Option<SavedLesson>,
+    ) -> Result<(), String> {
+        let verdict = verdict.ok_or("You stopped the check, so the lesson was not opened.")?;
+        let errors = verdict.errors().cloned().collect();
+        let lesson = Arc::unwrap_or_clone(verdict.lesson?);
+        let of = lesson.steps.len();
+        let progress = LessonProgress::Reached { step: of.min(step + 1), of };
+        let opened = self.player.open_lesson(lesson, saved, None, Some(progress)).await;
+        opened.map_err(|why| format!("This lesson cannot be played: {why}."))?;
+        self.file.set(None);
+        self.third_party.set(Some(ThirdParty { text, errors }));
+        Ok(())
     }
 
     /// Returns whether the page shows the lesson with this file.

@@ -1,13 +1,11 @@
 //! Runs the review of a third-party lesson in slices: the page stays responsive, and it can be stopped.
 
-use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use windtunnel_lesson::third_party::{Audience, Review, Verdict};
 
-/// The time of work after which the browser gets its turn, in milliseconds.
-const SLICE_MS: f64 = 15.0;
+use super::slices::{work_briefly, yield_to_browser};
 
 /// Runs one review at a time.
 #[derive(Clone, Copy)]
@@ -36,28 +34,23 @@ impl Reviewer {
         let number = self.started.get_value();
         self.percent.set(Some(0));
         spawn_local(async move {
-            // Building the world and opening the lesson take longest, so each has a turn of its own.
-            let mut running = None;
+            yield_to_browser().await;
+            let mut review = Review::new(&text, audience);
             let mut is_over = false;
             loop {
-                TimeoutFuture::new(0).await;
+                yield_to_browser().await;
                 if self.started.try_get_value() != Some(number) {
                     return;
                 }
                 if self.percent.get_untracked().is_none() {
                     return done(None);
                 }
-                match &mut running {
-                    None => running = Some(Review::new(&text, audience)),
-                    Some(review) if !is_over => {
-                        is_over = !run_slice(review);
-                        self.percent.set(Some(review.percent()));
-                    }
-                    Some(_) => {
-                        self.percent.set(None);
-                        return done(running.map(Review::finish));
-                    }
+                if is_over {
+                    self.percent.set(None);
+                    return done(Some(review.finish()));
                 }
+                is_over = work_briefly(|| (!review.advance()).then_some(())).is_some();
+                self.percent.set(Some(review.percent()));
             }
         });
     }
@@ -82,16 +75,4 @@ impl Reviewer {
             })
         }
     }
-}
-
-/// Works for the time of a slice. Returns false if the review is over.
-fn run_slice(review: &mut Review) -> bool {
-    let Some(clock) = window().performance() else { return review.advance() };
-    let end = clock.now() + SLICE_MS;
-    while review.advance() {
-        if clock.now() >= end {
-            return true;
-        }
-    }
-    false
 }

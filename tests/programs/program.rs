@@ -107,7 +107,7 @@ fn open(what: &str) -> Result<Player, Box<dyn Error>> {
     let lesson = Lesson::parse(what, &std::fs::read_to_string(what)?)?;
     let has_exercise = |step: &Step| step.items.iter().any(|item| item.part.exercise().is_some());
     let step = lesson.steps.iter().position(has_exercise).ok_or("the lesson has no exercise")?;
-    Ok(Player::for_lesson_at(Arc::new(lesson), step)?)
+    Ok(Player::open(Source::Lesson(Arc::new(lesson), LessonStart::Step(step)))?)
 }
 
 fn execute(player: &mut Player, command: Command) {

@@ -29,19 +29,6 @@ impl Autoplay {
         Ok(Self::from(play, world))
     }
 
-    /// Plays a whole lesson at once, and returns its run.
-    ///
-    /// # Errors
-    /// Why its world is invalid.
-    pub fn whole_run(lesson: &Arc<Lesson>) -> Result<Run, TopologyError> {
-        let mut autoplay = Self::new(lesson)?;
-        let topology = autoplay.history.cursor().topology().clone();
-        while autoplay.advance(&mut |_| {}) {}
-        let history = &autoplay.history;
-        let inputs = history.branches().first().map(|branch| branch.inputs.clone());
-        Ok(Run { topology, inputs: inputs.unwrap_or_default(), end: history.cursor().position() })
-    }
-
     /// Continues a lesson from its current place in a world.
     pub fn from(play: Playthrough, world: World) -> Self {
         Self { play, history: History::new(world, KEYFRAME_INTERVAL), ended: false }
@@ -55,6 +42,13 @@ impl Autoplay {
     /// Returns the history of its world.
     pub const fn history(&self) -> &History {
         &self.history
+    }
+
+    /// Returns its run so far.
+    pub fn run(&self) -> Run {
+        let inputs = self.history.branches().first().map(|branch| branch.inputs.clone());
+        let topology = self.history.start().topology().clone();
+        Run { topology, inputs: inputs.unwrap_or_default(), end: self.history.cursor().position() }
     }
 
     /// Returns whether it is over: it reached its end, or cannot continue.

@@ -106,6 +106,21 @@ pub enum SceneRef {
     Own(Box<Topology>),
 }
 
+impl SceneRef {
+    /// Returns its topology.
+    ///
+    /// # Errors
+    /// The scene is unknown.
+    pub fn topology(&self) -> Result<Topology, LinkError> {
+        match self {
+            Self::Named(name) => {
+                scenes::named(name).ok_or_else(|| LinkError::UnknownScene(name.clone()))
+            }
+            Self::Own(topology) => Ok((**topology).clone()),
+        }
+    }
+}
+
 impl Default for SceneRef {
     fn default() -> Self {
         Self::Named(String::new())
@@ -155,7 +170,7 @@ pub enum LinkError {
     #[error("this link needs the scene {0:?}, which does not exist here")]
     UnknownScene(String),
     /// Its own world is invalid.
-    #[error("this link describes an impossible cluster: {0}")]
+    #[error("the world of this link cannot be built: {0}")]
     Topology(#[from] TopologyError),
     /// It has too many steps.
     #[error("this link goes {0} steps into its session, and the limit is {MAX_STEPS}")]
@@ -274,29 +289,12 @@ impl Link {
         unpack(body).ok_or(LinkError::Damaged)
     }
 
-    /// Returns the world it begins with.
-    ///
-    /// # Errors
-    /// The scene is unknown, or its world is invalid.
-    pub fn world(&self) -> Result<World, LinkError> {
-        Ok(World::new(self.topology()?)?)
-    }
-
     /// Returns the session up to the position that is shown, as a run.
     ///
     /// # Errors
     /// The scene is unknown.
     pub fn run(&self) -> Result<Run, LinkError> {
-        Ok(Run { topology: self.topology()?, inputs: self.inputs(), end: self.position })
-    }
-
-    fn topology(&self) -> Result<Topology, LinkError> {
-        match &self.scene {
-            SceneRef::Named(name) => {
-                scenes::named(name).ok_or_else(|| LinkError::UnknownScene(name.clone()))
-            }
-            SceneRef::Own(topology) => Ok((**topology).clone()),
-        }
+        Ok(Run { topology: self.scene.topology()?, inputs: self.inputs(), end: self.position })
     }
 
     /// Returns the inputs, in order.
@@ -437,11 +435,11 @@ mod tests {
         assert_eq!(Link::decode(&long).unwrap_err(), LinkError::TooLong(MAX_CHARS + 2));
         let mut link = link_of(&session());
         link.scene = SceneRef::Named("nowhere".to_owned());
-        assert!(matches!(link.world(), Err(LinkError::UnknownScene(_))));
+        assert!(matches!(link.scene.topology(), Err(LinkError::UnknownScene(_))));
         link.position = MAX_STEPS + 1;
         assert_eq!(Link::decode(&link.encode()).unwrap_err(), LinkError::TooFar(MAX_STEPS + 1));
         link.scene = SceneRef::Own(Box::new(Topology::single("a b", &["n1"])));
-        assert!(matches!(link.world(), Err(LinkError::Topology(_))));
+        assert!(World::new(link.scene.topology().unwrap()).is_err());
     }
 
     proptest! {

@@ -8,12 +8,12 @@ use windtunnel_engine::client::app_config::Source;
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::{Answer, Behaviour, Call, kv, object};
 use windtunnel_engine::world::faults::FAULTS;
-use windtunnel_engine::world::what_if::{Analysis, Repeat};
+use windtunnel_engine::world::what_if::{Repeat, Script};
 use windtunnel_engine::world::{History, Input, World};
 
 /// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
 pub(super) fn open(link: &Link) -> World {
-    let mut history = History::new(link.world().unwrap(), 500);
+    let mut history = History::new(World::new(link.scene.topology().unwrap()).unwrap(), 500);
     for logged in link.inputs() {
         while history.cursor().position() < logged.position && history.forward() {}
         history.idle_until(logged.at);
@@ -69,8 +69,8 @@ fn an_old_link_shows_what_it_showed_when_it_was_made() {
 fn a_what_if_without_a_change_repeats_an_old_link_exactly() {
     for (text, _) in corpus() {
         let link = Link::decode(text).unwrap();
-        let script = Arc::new(Analysis::new(link.run().unwrap()).unwrap().finish());
-        let repeated = Repeat::new(Arc::clone(&script), None).unwrap().finish();
+        let script = Arc::new(Script::of(link.run().unwrap()).unwrap());
+        let repeated = Repeat::whole(Arc::clone(&script), None).unwrap();
         // Not their times: a link that an earlier engine made can name one that has passed at its position.
         let [is, was] = [&repeated.run, &script.run].map(|run| {
             run.inputs.iter().map(|logged| (logged.position, &logged.input)).collect::<Vec<_>>()

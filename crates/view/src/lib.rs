@@ -8,7 +8,8 @@
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
 //! `camera`, `editing`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
-//! `inspect`, `lesson_panel`, `results`, `player`, `what_if`, `embed`, `write`, `host`, `drawer`, `saved`.
+//! `inspect`, `lesson_panel`, `results`, `under_way`, `player`, `pacing`, `what_if`, `embed`, `write`, `host`,
+//! `drawer`, `saved`.
 
 pub mod actions;
 pub mod base;
@@ -24,6 +25,7 @@ pub mod inspect;
 mod layout;
 mod lesson_panel;
 pub mod model;
+mod pacing;
 mod player;
 pub mod query;
 pub mod results;
@@ -33,6 +35,7 @@ pub mod saved;
 pub mod shapes;
 pub mod side_panel;
 mod stage;
+mod under_way;
 pub mod what_if;
 pub mod write;
 
@@ -41,5 +44,6 @@ pub use base::palette::Token;
 pub use base::traffic_class::{Class, Symbol};
 pub use model::lesson::LessonView;
 pub use model::{LayoutHints, Pace, ViewModel};
+pub use pacing::{LONGEST_WAIT_MS, Pacing, Wait, pacing};
 pub use player::command::{LessonCommand, PlayerCommand, ProgramCommand};
-pub use player::{LONGEST_WAIT_MS, Pacing, Player, Prepared, SavedLesson, Wait, is_talk, pacing};
+pub use player::{LessonStart, OpenError, Opened, Opening, Player, SavedLesson, Source, is_talk};

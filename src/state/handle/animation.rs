@@ -1,21 +1,13 @@
-//! Keeps the view model up to date: after each command, in each animation frame while something moves, and
-//! with work ahead while nothing does.
+//! Keeps the view model up to date: after each command, and in each animation frame while the player is active.
 
 use std::sync::Arc;
 
-use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
-
-use windtunnel_view::Prepared;
 
 use super::{PlayerHandle, PlayerState};
 use crate::browser::host::request_visible_frame;
+use crate::state::slices::now_ms;
 
-/// The pause between two slices of background work, in milliseconds, so that the page stays responsive.
-const PREPARE_EVERY_MS: u32 = 25;
-/// The number of engine steps in such a slice.
-const PREPARE_STEPS: u32 = 200;
 /// The longest time between two pictures that is played, in milliseconds. After a longer gap, the page was
 /// hidden.
 const LONGEST_GAP_MS: f64 = 100.0;
@@ -57,35 +49,11 @@ impl PlayerHandle {
         if start {
             request_visible_frame(move || self.tick());
         }
-        self.prepare(false);
-    }
-
-    /// Lets the player work ahead while nothing moves, one slice at a time.
-    fn prepare(self, again: bool) {
-        let mut more = false;
-        let mut changed = false;
-        self.state.try_update_value(|state| {
-            if again || !state.preparing {
-                Prepared { more, changed } = state.player.prepare(PREPARE_STEPS);
-                state.preparing = more;
-            }
-        });
-        // The lesson has moved to its own cluster.
-        if changed {
-            self.refresh();
-        }
-        self.command_workers();
-        if more {
-            spawn_local(async move {
-                TimeoutFuture::new(PREPARE_EVERY_MS).await;
-                self.prepare(true);
-            });
-        }
     }
 
     /// Plays one picture of the animation.
     fn tick(self) {
-        let now = window().performance().map_or(0.0, |clock| clock.now());
+        let now = now_ms();
         let mut more = false;
         let mut prints = false;
         self.state.try_update_value(|state| {

@@ -10,24 +10,24 @@ mod workers;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use windtunnel_console::Form;
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::Input;
 use windtunnel_engine::world::scenes::{self, Scene};
-use windtunnel_engine::world::{Input, TopologyError};
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
 use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::query::calls::Calls;
 use windtunnel_view::query::files::{self, FilePanel};
-use windtunnel_view::saved::SavedSession;
 use windtunnel_view::what_if::{WhatIf, WhatIfModel};
-use windtunnel_view::{Entity, Player, PlayerCommand, ViewModel};
+use windtunnel_view::{Entity, Opened, Player, PlayerCommand, Source, ViewModel};
 
-use super::initial_world::InitialWorld;
+use super::opener::Opener;
 use crate::browser::url_options::{UrlOptions, was_presenting};
 use workers::Workers;
 
@@ -40,8 +40,6 @@ struct PlayerState {
     last_ms: Option<f64>,
     /// True while the next animation frame is requested.
     looping: bool,
-    /// True while it works ahead because nothing moves.
-    preparing: bool,
     /// The number of wire views on the page.
     wire_views: u32,
     /// The runs that are not on the stage.
@@ -76,37 +74,31 @@ pub(crate) struct PlayerHandle {
     pub(crate) runtime_progress: RwSignal<Option<f64>>,
     /// Notifies when the host of a frame has put another world on the stage.
     pub(crate) opened: Trigger,
+    /// Opens other worlds, beside the one on the stage.
+    pub(crate) opener: Opener,
     state: StoredValue<PlayerState, LocalStorage>,
 }
 
 impl PlayerHandle {
-    /// Opens a saved session, or else the scene or session in the page's address.
-    pub(crate) fn new(
-        options: &UrlOptions,
-        saved: Option<&SavedSession>,
-    ) -> Result<Self, TopologyError> {
-        let InitialWorld { mut player, scene } = InitialWorld::new(options, saved)?;
+    /// Creates the handle of the page's first player.
+    pub(crate) fn new(options: &UrlOptions, first: Opened, opener: Opener) -> Self {
+        let Opened { mut player, scene } = first;
         let reduced_motion = options.reduce_motion;
         player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = RwSignal::new(Arc::new(player.view_model()));
-        let last_ms = None;
-        let looping = false;
-        let preparing = false;
-        let what_if = WhatIf::default();
-        let working = false;
         let state = PlayerState {
             scene,
             player,
-            last_ms,
-            looping,
-            preparing,
+            last_ms: None,
+            looping: false,
             wire_views: 0,
-            what_if,
-            working,
+            what_if: WhatIf::default(),
+            working: false,
             workers: Workers::default(),
         };
-        Ok(Self {
+        Self {
             model,
+            opener,
             what_if: RwSignal::default(),
             console_version: RwSignal::new(0),
             reduced_motion: RwSignal::new(reduced_motion),
@@ -118,7 +110,7 @@ impl PlayerHandle {
             runtime_progress: RwSignal::new(None),
             opened: Trigger::new(),
             state: StoredValue::new_local(state),
-        })
+        }
     }
 
     /// Returns the built-in scene it began in, if it is one.
@@ -129,7 +121,8 @@ impl PlayerHandle {
         })
     }
 
-    fn replace_player(self, scene: SceneRef, mut player: Player) {
+    fn replace_player(self, opened: Opened) {
+        let Opened { scene, mut player } = opened;
         player.dispatch(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
         self.state.update_value(|state| {
             player.dispatch(PlayerCommand::SetHints(state.player.hints()));
@@ -141,9 +134,9 @@ impl PlayerHandle {
         self.refresh();
     }
 
-    /// Shows another player, which began in this scene.
-    pub(crate) fn open_world(self, scene: SceneRef, player: Player) {
-        self.replace_player(scene, player);
+    /// Shows another player.
+    pub(crate) fn open_world(self, opened: Opened) {
+        self.replace_player(opened);
         self.opened.notify();
     }
 
@@ -167,10 +160,12 @@ impl PlayerHandle {
         if self.model.read_untracked().lesson.is_some() {
             return;
         }
-        let link = self.state.with_value(|state| state.player.link(state.scene.clone()));
-        if let Ok(world) = link.world() {
-            self.replace_player(link.scene, Player::new(world));
-        }
+        let scene = self.state.with_value(|state| state.scene.clone());
+        spawn_local(async move {
+            if let Ok(opened) = self.opener.open(Source::Scene(scene)).await {
+                self.replace_player(opened);
+            }
+        });
     }
 
     /// Returns the conditions to run to that make sense for the selected thing.

@@ -1,6 +1,5 @@
 //! The page's side of *What if…*: it passes commands on, and does the work in slices.
 
-use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
@@ -9,11 +8,7 @@ use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::what_if::{OnStage, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
-
-/// The time for which it works without a pause, in milliseconds.
-const SLICE_MS: f64 = 20.0;
-/// The number of engine steps between two looks at the clock.
-const STEPS: u32 = 100;
+use crate::state::slices::{work_briefly, yield_to_browser};
 
 impl PlayerHandle {
     /// Gives the what-if a command, and lets it work if that needs work.
@@ -57,22 +52,18 @@ impl PlayerHandle {
     }
 
     async fn work(self) {
-        let now = || window().performance().map_or(f64::INFINITY, |clock| clock.now());
         loop {
-            TimeoutFuture::new(0).await;
-            let end = now() + SLICE_MS;
+            yield_to_browser().await;
             let has_more = self.with_stage(|what_if, stage| {
-                while what_if.work(stage, STEPS) {
-                    if now() >= end || what_if.waits_for_worker() {
-                        return true;
-                    }
-                }
-                false
+                let stop = work_briefly(|| {
+                    let has_more = what_if.work(stage);
+                    (!has_more || what_if.waits_for_worker()).then_some(has_more)
+                });
+                stop.unwrap_or(true)
             });
             if has_more != Some(true) {
                 break;
             }
-            self.command_workers();
             self.refresh_what_if();
             self.command_workers();
         }

@@ -146,11 +146,9 @@ fn link() {
         let _ = Link::decode(&String::from_utf8_lossy(input));
         let text = format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(input, 1)));
         let Ok(link) = Link::decode(&text) else { return false };
-        let Ok(world) = link.world() else { return false };
         // Opened like on the page, but not played as far.
-        let inputs = link.inputs().into_iter().filter(|logged| logged.position < FAR);
-        let inputs: Vec<_> = inputs.collect();
-        let mut player = Player::replay(world, &inputs, Some(link.position.min(FAR)));
+        let near = Link::up_to(link.scene.clone(), &link.inputs(), link.position.min(FAR));
+        let Ok(mut player) = Player::open(Source::Link(near)) else { return false };
         let _ = player.view_model();
         look(player.world());
         let mut world = player.world().clone();

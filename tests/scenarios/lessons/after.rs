@@ -56,7 +56,7 @@ fn a_question_is_asked_in_a_world_where_its_choices_fit() {
     let question = |way: &[&str]| -> LessonView {
         let mut learner = at_task(10, 1);
         way.iter().for_each(|step| ways::perform(&mut learner, step));
-        while learner.player.prepare(10_000).more {}
+        while learner.player.tick(100.0) {}
         let panel = learner.panel();
         assert_eq!(panel.next, NextStep::Choose);
         learner.finish();

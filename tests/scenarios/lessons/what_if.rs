@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::what_if::{Analysis, Repeat};
+use windtunnel_engine::world::what_if::{Repeat, Script};
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{Autoplay, Lesson};
 use windtunnel_view::Player;
@@ -20,7 +20,7 @@ fn answers(lesson: &Arc<Lesson>) -> Vec<PairModel> {
     let choices = rows.into_iter().flat_map(|mut row| row.targets.remove(0).choices);
     let answer = |change| {
         what_if.choose(&mut stage, change);
-        while what_if.work(&mut stage, 1_000) {}
+        while what_if.work(&mut stage) {}
         let pair = what_if.model().pair.unwrap();
         what_if.end(&mut stage);
         assert!(stage.player.playthrough().is_some(), "the demonstration is back");
@@ -34,8 +34,8 @@ fn without_a_change_every_lesson_and_demonstration_has_the_same_digest() {
     for lesson in published() {
         let mut autoplay = Autoplay::new(&lesson).unwrap();
         while autoplay.advance(&mut |_| {}) {}
-        let script = Analysis::new(Autoplay::whole_run(&lesson).unwrap()).unwrap().finish();
-        let repeated = Repeat::new(Arc::new(script), None).unwrap().finish();
+        let script = Script::of(autoplay.run()).unwrap();
+        let repeated = Repeat::whole(Arc::new(script), None).unwrap();
         assert_eq!(
             repeated.world.digest(),
             autoplay.history().cursor().digest(),

@@ -33,6 +33,11 @@ impl Hop {
         self.input || self.fault
     }
 
+    /// Returns its events, in a world that has got past it.
+    pub(crate) fn events(self, world: &World) -> impl Iterator<Item = &Event> {
+        world.sim().trace().since(self.first).take_while(move |event| event.id < self.end)
+    }
+
     /// Returns the latest step of a world, which began with this event and shows nothing.
     pub(crate) fn hidden(world: &World, first: EventId) -> Self {
         Self {

@@ -6,13 +6,13 @@ mod state;
 
 use serde::{Deserialize, Serialize};
 
-use windtunnel_engine::world::{World, scenes};
+use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::DEMOS;
-use windtunnel_lesson::link::{Link, LinkError, SceneRef};
+use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::{page, third_party};
 
-use super::player::Player;
 use super::player::command::{LessonCommand, PlayerCommand};
+use super::player::{Player, Source};
 
 pub use reporter::Reporter;
 
@@ -110,13 +110,13 @@ pub struct Score {
 
 /// A [`Content`], as far as it can be prepared without the browser.
 #[derive(Debug)]
-pub enum Opening {
+pub enum Wanted {
     /// The lesson in this file, which has yet to be fetched.
     File(String),
     /// A third-party lesson, which has yet to be checked, and the index of the step at which it opens.
     Markdown(String, usize),
-    /// A world. A link may also lead into a lesson or to a what-if.
-    World(SceneRef, Box<Player>, Option<Box<Link>>),
+    /// A scene or a link, which may also lead into a lesson or to a what-if.
+    World(Box<Source>),
 }
 
 impl Request {
@@ -134,27 +134,25 @@ impl Content {
     ///
     /// # Errors
     /// The scene is unknown, or the link cannot be opened.
-    pub fn prepare(self) -> Result<Opening, String> {
+    pub fn prepare(self) -> Result<Wanted, String> {
         let file = |name: &str| format!("{}.md", page::name(name));
         match self {
-            Self::Lesson(name) => Ok(Opening::File(file(&name))),
-            Self::Demo(name) => Ok(Opening::File(format!("{DEMOS}{}", file(&name)))),
-            Self::Markdown(text) => Ok(Opening::Markdown(text, 0)),
+            Self::Lesson(name) => Ok(Wanted::File(file(&name))),
+            Self::Demo(name) => Ok(Wanted::File(format!("{DEMOS}{}", file(&name)))),
+            Self::Markdown(text) => Ok(Wanted::Markdown(text, 0)),
             Self::Scene(name) => {
-                let topology = scenes::named(&name).ok_or_else(|| scenes::unknown(&name))?;
-                let world = World::new(topology).map_err(|why| why.to_string())?;
-                Ok(Opening::World(SceneRef::Named(name), Box::new(Player::new(world)), None))
+                scenes::find(&name).ok_or_else(|| scenes::unknown(&name))?;
+                Ok(Wanted::World(Box::new(Source::Scene(SceneRef::Named(name)))))
             }
             Self::Link(address) => {
                 if let Some(start) = address.find(third_party::link::PREFIX) {
                     let (text, step) = third_party::link::decode(&address[start..])?;
-                    return Ok(Opening::Markdown(text, step));
+                    return Ok(Wanted::Markdown(text, step));
                 }
-                let broken = |why: LinkError| format!("The link cannot be opened: {why}.");
                 let text = address.rsplit("s=").next().unwrap_or_default();
-                let link = Link::decode(text).map_err(broken)?;
-                let player = Player::for_link(&link).map_err(broken)?;
-                Ok(Opening::World(link.scene.clone(), Box::new(player), Some(Box::new(link))))
+                let link =
+                    Link::decode(text).map_err(|why| format!("The link cannot be opened: {why}."))?;
+                Ok(Wanted::World(Box::new(Source::Link(link))))
             }
         }
     }

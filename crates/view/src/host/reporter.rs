@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::player::Player;
+use crate::player::{Player, Source};
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{ItemId, Playthrough, WaitReason, page};
 
@@ -44,7 +44,9 @@ impl Reporter {
         let Some(play) = player.playthrough() else { return Vec::new() };
         let lesson = play.lesson();
         if self.file.as_ref() != Some(&lesson.file) {
-            *self = Self::new(play, Answers::new());
+            // A reporter that has seen no lesson yet may have the answers of a state.
+            let answers = std::mem::take(&mut self.answers);
+            *self = Self::new(play, if self.file.is_none() { answers } else { Answers::new() });
         }
         let name = || page::name(&lesson.file).to_owned();
         let verdicts: BTreeMap<_, _> = play.verdicts().collect();
@@ -92,13 +94,12 @@ impl Reporter {
         Report::State { state }
     }
 
-    /// Returns a player in a state of the lesson or scene that `shown` plays, and its reporter.
+    /// Returns what to open for a state of the lesson or scene that `shown` plays, and its reporter.
     ///
     /// # Errors
     /// The state is damaged, or belongs to something else.
-    pub fn restore(scene: &SceneRef, shown: &Player, text: &str) -> Result<(Player, Self), String> {
-        let (player, answers) = state::restore(scene, shown, text)?;
-        let reporter = player.playthrough().map(|play| Self::new(play, answers));
-        Ok((player, reporter.unwrap_or_default()))
+    pub fn restore(scene: &SceneRef, shown: &Player, text: &str) -> Result<(Source, Self), String> {
+        let (source, answers) = state::restore(scene, shown, text)?;
+        Ok((source, Self { answers, ..Self::default() }))
     }
 }

@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::player::command::{LessonCommand, PlayerCommand};
-use crate::player::{Player, SavedLesson};
+use crate::player::{LessonStart, Player, SavedLesson, Source};
 use windtunnel_lesson::link::{Link, SceneRef, pack, unpack};
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
 
@@ -60,28 +59,21 @@ pub(super) fn of_scene(scene: &SceneRef, player: &Player) -> String {
     link.and_then(|link| State::Scene(link).encode()).unwrap_or_default()
 }
 
-/// Returns a player in a state of the lesson or scene that `shown` plays, and the first answers.
+/// Returns the source of a state of the lesson or scene that `shown` plays, and the first answers.
 pub(super) fn restore(
     scene: &SceneRef,
     shown: &Player,
     text: &str,
-) -> Result<(Player, Answers), String> {
+) -> Result<(Source, Answers), String> {
     let state = match text.len() {
         0 => None,
         1..=MAX_STATE_CHARS => Some(unpack::<State>(text).ok_or(DAMAGED)?),
         _ => return Err(DAMAGED.to_owned()),
     };
-    let in_scene = |link: &Link| match Player::for_link(link) {
-        Ok(player) => Ok((player, Answers::new())),
-        Err(why) => Err(format!("The state cannot be restored: {why}.")),
-    };
     let other = |what: &str| format!("The state belongs to {what}. Open that first.");
     match (state, shown.playthrough().map(Playthrough::lesson)) {
-        (None, Some(lesson)) => Ok((at_step(lesson, 0, None)?, Answers::new())),
-        (None, None) => {
-            let start = shown.positions().0;
-            in_scene(&Link::up_to(scene.clone(), &[], start))
-        }
+        (None, Some(lesson)) => Ok((at_step(lesson, 0, None), Answers::new())),
+        (None, None) => Ok((Source::Scene(scene.clone()), Answers::new())),
         (Some(State::Lesson { file, step, answers, saved }), Some(lesson))
             if file == *lesson.file =>
         {
@@ -91,7 +83,7 @@ pub(super) fn restore(
             }
             let answers = questions.into_iter().zip(answers);
             let answers = answers.filter_map(|(at, answer)| Some((at, answer?))).collect();
-            Ok((at_step(lesson, step, saved.as_ref())?, answers))
+            Ok((at_step(lesson, step, saved), answers))
         }
         (Some(State::Lesson { file, .. }), _) => {
             Err(other(&format!("the lesson {:?}", page::name(&file))))
@@ -99,7 +91,7 @@ pub(super) fn restore(
         (Some(State::Scene(link)), lesson) => {
             let link = Link::decode(&link).map_err(|_| DAMAGED)?;
             match &link.scene {
-                own if own == scene && lesson.is_none() => in_scene(&link),
+                own if own == scene && lesson.is_none() => Ok((Source::Link(link), Answers::new())),
                 SceneRef::Named(name) => Err(other(&format!("the scene {name:?}"))),
                 SceneRef::Own(_) => Err(other("a link with custom clusters")),
             }
@@ -107,21 +99,8 @@ pub(super) fn restore(
     }
 }
 
-/// Returns a player at a step: in the learner's world if that was saved, else in the lesson's own.
-fn at_step(
-    lesson: &Arc<Lesson>,
-    step: usize,
-    saved: Option<&SavedLesson>,
-) -> Result<Player, String> {
-    let step_of = |player: &Player| player.playthrough().map(Playthrough::chosen_step);
-    if let Some(mut player) = saved.and_then(|saved| Player::reopen(lesson, saved)) {
-        // A step that was still being shown is saved as the end of the one before.
-        if step_of(&player) < Some(step) {
-            player.dispatch(PlayerCommand::Lesson(LessonCommand::Next));
-        }
-        if step_of(&player) == Some(step) {
-            return Ok(player);
-        }
-    }
-    Player::for_lesson_at(Arc::clone(lesson), step).map_err(|why| why.to_string())
+/// Returns a step: in the learner's world if that was saved, else in the lesson's own.
+fn at_step(lesson: &Arc<Lesson>, step: usize, saved: Option<SavedLesson>) -> Source {
+    let start = saved.map_or(LessonStart::Step(step), |saved| LessonStart::SavedStep(saved, step));
+    Source::Lesson(Arc::clone(lesson), start)
 }

@@ -31,7 +31,9 @@ impl Embed {
 
     fn of_scene(name: &str) -> Self {
         match Content::Scene(name.to_owned()).prepare() {
-            Ok(Opening::World(scene, player, _)) => Self::new(scene, *player),
+            Ok(Wanted::World(source)) => {
+                Self::new(SceneRef::Named(name.to_owned()), Player::open(*source).unwrap())
+            }
             other => panic!("{other:?}"),
         }
     }
@@ -71,7 +73,8 @@ impl Embed {
     }
 
     fn set_state(&mut self, state: &str) -> Result<Vec<Report>, String> {
-        (self.player, self.reporter) = Reporter::restore(&self.scene, &self.player, state)?;
+        let (source, reporter) = Reporter::restore(&self.scene, &self.player, state)?;
+        (self.player, self.reporter) = (Player::open(source).unwrap(), reporter);
         Ok(self.rest())
     }
 }
@@ -232,16 +235,16 @@ fn each_kind_of_content_opens_or_says_why_not() {
         Request::Open(content) => content.prepare(),
         other => panic!("{other:?}"),
     };
-    assert!(matches!(open("lesson", "3-a"), Ok(Opening::File(file)) if file == "3-a.md"));
-    assert!(matches!(open("demo", "b.md"), Ok(Opening::File(file)) if file == "demos/b.md"));
-    assert!(matches!(open("markdown", "c"), Ok(Opening::Markdown(_, 0))));
+    assert!(matches!(open("lesson", "3-a"), Ok(Wanted::File(file)) if file == "3-a.md"));
+    assert!(matches!(open("demo", "b.md"), Ok(Wanted::File(file)) if file == "demos/b.md"));
+    assert!(matches!(open("markdown", "c"), Ok(Wanted::Markdown(_, 0))));
     let Embed { scene, player, .. } = Embed::of_scene("one-order");
     let link = player.link(scene).encode();
     for before in ["", "https://example.org/?panels=none#s=", "./?s="] {
-        assert!(matches!(open("link", &format!("{before}{link}")), Ok(Opening::World(..))));
+        assert!(matches!(open("link", &format!("{before}{link}")), Ok(Wanted::World(..))));
     }
     let own = format!("./{}", third_party::link::encode("d", 2));
-    assert!(matches!(open("link", &own), Ok(Opening::Markdown(text, 2)) if text == "d"));
+    assert!(matches!(open("link", &own), Ok(Wanted::Markdown(text, 2)) if text == "d"));
     assert!(open("link", "3.AAAA").unwrap_err().contains("damaged"));
     assert!(open("scene", "nowhere").unwrap_err().contains("one-order"));
     assert!(open("film", "x").unwrap_err().contains("markdown"));

@@ -18,7 +18,7 @@ use windtunnel_engine::world::Input;
 pub enum PlayerCommand {
     /// Plays on from here.
     Play,
-    /// Pauses, and stops what runs in slices.
+    /// Lets virtual time stand still.
     Pause,
     /// Plays if paused, pauses if playing.
     Toggle,
@@ -65,7 +65,7 @@ pub enum PlayerCommand {
     ApplyInput(Input),
     /// Gives the console and programs a file that they can name.
     AddFile(Arc<File>),
-    /// Interrupts the console's latest line.
+    /// Stops long work, and interrupts the console's latest line.
     Interrupt,
     /// Runs or stops a user's program.
     Program(ProgramCommand),
@@ -91,7 +91,7 @@ pub enum PlayerCommand {
     Select(Option<Entity>),
     /// Highlights the thing under the pointer or with the keyboard focus, or nothing.
     Hover(Option<Entity>),
-    /// Cancels what runs in slices (run to idle, a long seek), and stays where it is then.
+    /// Stops long work where the user sees it, and drops the commands that wait for it.
     Cancel,
     /// Sets the size of the drawing area.
     SetHints(LayoutHints),

@@ -1,135 +1,241 @@
 //! The commands of a lesson. When the lesson then waits for the engine, the player looks ahead until it waits
 //! for the learner again.
 
-use std::sync::Arc;
-
-use windtunnel_engine::world::TopologyError;
-use windtunnel_lesson::{Lesson, LessonEvent};
+use windtunnel_lesson::{LessonEvent, WaitReason};
 
 use super::Player;
 use super::command::LessonCommand;
-use super::lookahead::Until;
-use super::playback::Playback;
+use super::lesson_runner::{Divergence, Need};
+use super::modes::{Mode, Showing, Until};
+use super::timeline::{Cursor, Destination};
+use super::undo::UndoEntry;
 
-/// The result of a slice of background work.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Prepared {
-    /// True if there is more to do.
-    pub more: bool,
-    /// True if the view model has changed: the lesson has switched to its own cluster.
-    pub changed: bool,
-}
-
+/// Going on.
 impl Player {
-    /// Creates a player for a lesson, at its beginning.
-    ///
-    /// # Errors
-    /// If the lesson's world is invalid.
-    pub fn for_lesson(lesson: Arc<Lesson>) -> Result<Self, TopologyError> {
-        Self::for_lesson_at(lesson, 0)
-    }
-
-    /// Creates a player for a lesson at the beginning of a step, in the world of the reference run.
-    ///
-    /// # Errors
-    /// If the lesson's world is invalid.
-    pub fn for_lesson_at(lesson: Arc<Lesson>, step: usize) -> Result<Self, TopologyError> {
-        Self::for_lesson_after(lesson, step, &LessonEvent::Entered(step))
-    }
-
-    /// Does the same for the moment after an event of the step.
-    pub(super) fn for_lesson_after(
-        lesson: Arc<Lesson>,
-        step: usize,
-        event: &LessonEvent,
-    ) -> Result<Self, TopologyError> {
-        let mut playback = Playback::for_lesson(lesson)?;
-        if *event != LessonEvent::Entered(0) {
-            playback.skip_to(step, event);
-        }
-        let mut player = Self::with_playback(playback);
-        player.after_change();
-        Ok(player)
-    }
-
-    /// Uses idle time to play the lesson ahead for this many engine steps, to know early whether it still
-    /// works after what the learner has done.
-    pub fn prepare(&mut self, steps: u32) -> Prepared {
-        let before = self.playback.lesson().version();
-        let more = self.playback.prepare_lesson(steps);
-        Prepared { more, changed: self.playback.lesson().version() != before }
-    }
-
     /// Executes a command of the lesson.
     pub(super) fn dispatch_lesson(&mut self, command: LessonCommand) {
-        if !self.playback.lesson().is_active() {
+        if !self.playback.lesson.is_active() {
             return;
         }
         // Every command is about the lesson, so it needs its branch.
-        let has_passed = self.playback.lesson_mut().end_test();
-        self.playback.return_to_lesson();
+        let has_passed = self.playback.lesson.end_test();
+        self.return_to_lesson();
         if has_passed && command != LessonCommand::Again {
-            self.playback.pass_exercise();
+            self.then(|player| player.playback.pass_exercise());
         }
-        if command == LessonCommand::Return {
-            return;
-        }
-        self.skip();
-        self.playback.lesson_mut().clear_remarks();
-        let Some(play) = self.playback.lesson().playthrough() else { return };
-        let step = play.step();
-        let furthest = play.furthest_step();
-        match command {
-            LessonCommand::Next if step < furthest => self.playback.go_to_step(step + 1),
-            LessonCommand::Next => {
-                self.playback.prepare_for_step(step + 1);
-                if self.playback.enter_next_step() {
-                    self.continue_lesson();
-                }
-            }
-            LessonCommand::Back => self.playback.go_to_step(step.saturating_sub(1)),
-            LessonCommand::GoTo(to) if to <= furthest => self.playback.go_to_step(to),
-            LessonCommand::GoTo(to) => {
-                self.playback.push_undo_with_lesson();
-                if self.playback.skip_to(to, &LessonEvent::Entered(to)) {
-                    self.continue_lesson();
-                }
-            }
-            LessonCommand::Choose(item, choice) => {
-                self.playback.prepare_for_step(step);
-                self.look_ahead(Until::LessonWaits, |player| {
-                    player.playback.lesson_mut().choose(item, choice);
-                    player.playback.poll_lesson();
-                });
-            }
-            LessonCommand::DoIt => {
-                self.playback.prepare_for_step(step);
-                self.do_task();
-            }
-            LessonCommand::Again if self.playback.restart_step() => self.continue_lesson(),
-            _ => {}
+        if command != LessonCommand::Return {
+            self.then(Self::skip);
+            self.then(move |player| player.execute_lesson_command(command));
         }
     }
 
-    /// Continues a lesson that waits for the engine.
-    pub(super) fn continue_lesson_if_waiting(&mut self) {
-        let timeline = self.playback.timeline();
-        let lesson = self.playback.lesson();
-        if !self.is_showing() && timeline.at_head() && lesson.waits_for_engine(timeline) {
-            self.look_ahead(Until::LessonWaits, |_| {});
+    fn execute_lesson_command(&mut self, command: LessonCommand) {
+        self.playback.lesson.clear_remarks();
+        let Some(play) = self.playback.lesson.playthrough() else { return };
+        let step = play.step();
+        let furthest = play.furthest_step();
+        match command {
+            LessonCommand::Next if step < furthest => self.go_to_step(step + 1),
+            LessonCommand::Next => self.in_world_for(step + 1, |player| {
+                player.playback.flush_moments();
+                if player.playback.lesson.enter_next_step(player.playback.timeline.world()) {
+                    player.continue_lesson();
+                }
+            }),
+            LessonCommand::Back => self.go_to_step(step.saturating_sub(1)),
+            LessonCommand::GoTo(to) if to <= furthest => self.go_to_step(to),
+            LessonCommand::GoTo(to) => {
+                self.remember_lesson();
+                self.skip_to(to, LessonEvent::Entered(to), Self::continue_lesson);
+            }
+            LessonCommand::Choose(item, choice) => self.in_world_for(step, move |player| {
+                player.look_ahead(Until::LessonWaits, Showing::default(), |player| {
+                    player.playback.lesson.choose(item, choice);
+                    player.playback.poll_lesson();
+                });
+            }),
+            LessonCommand::DoIt => self.in_world_for(step, Self::do_task),
+            LessonCommand::Again => self.restart_step(),
+            LessonCommand::Return => {}
+        }
+    }
+
+    /// Lets the lesson see this moment, and continues it if it waits for the engine.
+    pub(super) fn follow_lesson(&mut self) {
+        self.playback.poll_lesson();
+        let timeline = &self.playback.timeline;
+        if self.is_resting() && timeline.at_head() && self.playback.lesson.waits_for_engine(timeline)
+        {
+            self.look_ahead(Until::LessonWaits, Showing::default(), |_| {});
         }
     }
 
     /// Lets the lesson go on until it waits for the learner.
-    pub(super) fn continue_lesson(&mut self) {
-        self.look_ahead(Until::LessonWaits, |player| player.playback.poll_lesson());
+    fn continue_lesson(&mut self) {
+        let poll = |player: &mut Self| player.playback.poll_lesson();
+        self.look_ahead(Until::LessonWaits, Showing::default(), poll);
     }
 
     /// Does the open task for the learner.
-    pub(super) fn do_task(&mut self) {
-        self.look_ahead(Until::LessonWaits, |player| {
-            player.playback.lesson_mut().do_task();
+    fn do_task(&mut self) {
+        self.look_ahead(Until::LessonWaits, Showing::default(), |player| {
+            player.playback.lesson.do_task();
             player.playback.poll_lesson();
+        });
+    }
+}
+
+/// Going back.
+impl Player {
+    /// Returns to the lesson's branch: to the place where the lesson continues or, after going back in it, to
+    /// the moment that was left.
+    pub(super) fn return_to_lesson(&mut self) {
+        let playback = &mut self.playback;
+        let Some(branch) = playback.lesson.branch().filter(|_| !playback.is_in_lesson()) else {
+            return;
+        };
+        let left = playback.undo.left_at(branch);
+        playback.undo.push(UndoEntry::here(&playback.timeline));
+        match left.filter(|left| playback.lesson.resume_reading(*left)) {
+            Some(left) => self.go_in_lesson(left),
+            None => self.go_to_lesson_head(),
+        }
+    }
+
+    /// Goes to the end of a step that was entered before.
+    pub(super) fn go_to_step(&mut self, step: usize) {
+        if self.playback.lesson.playthrough().is_some_and(|play| step >= play.furthest_step()) {
+            self.go_to_lesson_head();
+        } else if let Some(end) = self.playback.lesson.read_step(step) {
+            self.go_in_lesson(end);
+        }
+    }
+
+    fn go_to_lesson_head(&mut self) {
+        if let Some(head) = self.playback.lesson.read_all(&self.playback.timeline) {
+            self.go_in_lesson(head);
+        }
+        // The lesson must be asked what it waits for.
+        self.then(|player| player.playback.poll_lesson());
+    }
+
+    fn go_in_lesson(&mut self, cursor: Cursor) {
+        let Some(branch) = self.playback.lesson.branch() else { return };
+        self.pause();
+        self.go_to(branch, Destination::Cursor(cursor));
+    }
+
+    /// Begins the step again, on a new branch; undo restores the former one.
+    fn restart_step(&mut self) {
+        let Some(start) = self.playback.lesson.start_of_step() else { return };
+        self.remember_lesson();
+        self.go_in_lesson(start);
+        self.then(|player| {
+            player.playback.lesson.restart_step(&mut player.playback.timeline);
+            player.continue_lesson();
+        });
+    }
+
+    /// Remembers this moment for undo, before the lesson takes another branch.
+    fn remember_lesson(&mut self) {
+        let lesson = self.playback.lesson.snapshot();
+        self.playback.undo.push(UndoEntry { lesson, ..UndoEntry::here(&self.playback.timeline) });
+    }
+}
+
+/// The world of the reference run.
+impl Player {
+    /// Goes to the place where the lesson continues, in a world in which it works up to this step, and acts
+    /// there.
+    fn in_world_for(&mut self, step: usize, action: impl FnOnce(&mut Self) + 'static) {
+        self.go_to_lesson_head();
+        self.then(move |player| player.leave_world_that_fails_by(step));
+        self.then(action);
+    }
+
+    fn leave_world_that_fails_by(&mut self, step: usize) {
+        if !self.playback.lesson.has_trial() {
+            return;
+        }
+        self.set_mode(Mode::Prepare(Need::All));
+        self.then(move |player| {
+            if player.playback.lesson.fails_by(step) {
+                let log_len = player.playback.lesson.log_len();
+                let left = player.playback.timeline.cursor();
+                // The lesson must be asked what it waits for there.
+                player.switch_world(log_len, left, |player| player.playback.poll_lesson());
+            }
+        });
+    }
+
+    /// Uses the time in which nothing moves to play the lesson ahead: to know early whether it still works
+    /// after what the learner has done. If an open question has another answer in their world, its choices
+    /// would not fit, so the lesson leaves that.
+    pub(super) fn prepare_lesson(&mut self) {
+        let lesson = &mut self.playback.lesson;
+        let timeline = &self.playback.timeline;
+        if lesson.is_unprepared() {
+            lesson.prepare(Need::All, timeline.filter());
+        }
+        let asks = matches!(lesson.wait_reason(timeline), Some(WaitReason::Choice(_)));
+        if asks && timeline.at_head() && lesson.fails_by(lesson.step()) {
+            let step = lesson.step();
+            self.leave_world_that_fails_by(step);
+        }
+    }
+
+    /// Lets a lesson that has failed in the learner's world, after a task that was still to be shown, go on
+    /// in that of the reference run.
+    pub(super) fn leave_failed_world(&mut self) {
+        if let Some(divergence) = self.playback.lesson.take_divergence() {
+            self.continue_in_own_world(divergence, self.playback.timeline.cursor());
+        }
+    }
+
+    /// Does the same at once. Undo restores the learner's world at `left`.
+    pub(super) fn continue_in_own_world(&mut self, divergence: Divergence, left: Cursor) {
+        let go_on = if divergence.in_task { Self::do_task } else { Self::continue_lesson };
+        self.switch_world(divergence.log_len, left, go_on);
+    }
+
+    /// Continues in the world of the reference run, from the point where the learner's log had this length,
+    /// and acts there.
+    fn switch_world(
+        &mut self,
+        log_len: usize,
+        left: Cursor,
+        action: impl FnOnce(&mut Self) + 'static,
+    ) {
+        let Some((step, last)) = self.playback.lesson.last_progress(log_len) else { return };
+        let undo = UndoEntry { cursor: left, ..UndoEntry::here(&self.playback.timeline) };
+        let learners = last.world.clone();
+        self.skip_to(step, last.event.clone(), move |player| {
+            player.playback.lesson.explain_switch(&learners, player.playback.timeline.world());
+            player.playback.undo.push(undo);
+            action(player);
+        });
+    }
+
+    /// Goes to the moment after an event of a step, as if the lesson had done everything before by itself,
+    /// and acts there. Does nothing if the reference run has no such event.
+    pub(super) fn skip_to(
+        &mut self,
+        step: usize,
+        event: LessonEvent,
+        action: impl FnOnce(&mut Self) + 'static,
+    ) {
+        self.set_mode(Mode::Prepare(Need::Step(step)));
+        self.then(move |player| {
+            let playback = &mut player.playback;
+            let Some(adopted) = playback.lesson.adopt(&mut playback.timeline, step, &event) else {
+                return;
+            };
+            player.go_to(adopted.branch, Destination::Cursor(adopted.cursor));
+            player.then(|player| {
+                player.playback.feedback.clear_pulses();
+                player.playback.lesson.continue_on(adopted, &mut player.playback.timeline);
+                action(player);
+            });
         });
     }
 }

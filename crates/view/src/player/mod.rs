@@ -1,39 +1,41 @@
 //! The player: the current moment of a world, and all ways to get to another one.
 //!
 //! The page gives it [`PlayerCommand`]s, lets it [`Player::tick`] while it [`Player::is_active`], and draws
-//! its [`ViewModel`]; there is no other way to the engine. Long runs are done in slices, so that a tick never
-//! takes long.
+//! its [`ViewModel`]; there is no other way to the engine. No call does much more than a slice of work.
 //!
 //! The player only decides what a command means. The state belongs to its parts, lowest first:
 //!
 //! - `Timeline`: all branches of history, and the cursor.
 //! - `LessonRunner`: the lesson that is played on one of these branches.
-//! - `Playback`: owns these two, and moves the cursor: plays, runs, seeks, undoes.
-//! - `Lookahead`: runs the effects of an action at once. A few of its `Moments` are then shown as
-//!   `Highlights`, in the sandbox as in a lesson.
-//! - `SessionReplay`: applies recorded inputs again.
+//! - `Playback`: takes one step, and lets the lesson, the console and the `Recorder` of moments follow.
+//! - `Mode`: a way to take many steps: by the clock, as highlights, to a goal, ahead, or to a known moment.
+//! - `Runner`: works on the mode in slices, and keeps the commands that wait for it.
 //! - `ViewState`: selection, folds and size; builds the view model.
+//!
+//! An [`Opening`] makes a player of a scene, a link, saved work or a lesson, in slices too.
 
 pub(crate) mod command;
-mod highlights;
+mod feedback;
 mod input;
 mod lesson_commands;
 mod lesson_runner;
-mod lookahead;
+mod modes;
 mod moments;
 mod navigate;
-mod pacing;
+mod opening;
 mod pick_moments;
 mod playback;
 mod programs;
 mod queries;
-mod reachability;
+mod recorder;
 mod replay;
+mod runner;
+mod seek;
 mod session;
 mod terminal;
 mod timeline;
 mod timeline_scale;
-mod under_way;
+mod undo;
 mod view_state;
 
 use windtunnel_console::{LineHistory, Terminal};
@@ -46,13 +48,17 @@ use super::base::entity::Entity;
 use super::model::ViewModel;
 use super::query::promotion::successor;
 use command::{PlayerCommand, ProgramCommand};
-use lesson_runner::Divergence;
-use lookahead::{Lookahead, Until};
-use playback::{Mode, Playback};
+use lesson_runner::LessonRunner;
+use modes::{Goal, Mode};
+use playback::Playback;
+use runner::{Runner, Style};
+use timeline::{Destination, Timeline};
+use timeline_scale::Scale;
 use view_state::ViewState;
 
-pub use lesson_commands::Prepared;
-pub use pacing::{LONGEST_WAIT_MS, Pacing, Wait, pacing};
+pub(crate) use opening::open;
+pub(crate) use replay::Status;
+pub use opening::{LessonStart, OpenError, Opened, Opening, Source};
 pub use replay::is_talk;
 pub use session::SavedLesson;
 
@@ -65,17 +71,8 @@ const OFF_TALK: &str = "You are trying something out. Page down leads back to th
 #[derive(Debug)]
 pub struct Player {
     playback: Playback,
+    runner: Runner,
     view: ViewState,
-    /// The lookahead under way, and the picture that is shown until it ends.
-    lookahead: Option<(Lookahead, Box<ViewModel>)>,
-    /// The session that is being restored.
-    restore: Option<session::Restore>,
-    /// True if only the first moment of the lookahead is shown.
-    stops_at_first: bool,
-    /// The screen time that the caption still needs before the first moment of the lookahead.
-    reading_ms: f64,
-    /// The place at which the lesson fails in the learner's world, while their task is still being shown.
-    divergence: Option<Divergence>,
     /// The lines typed before, on any branch.
     lines: LineHistory,
     /// The typed commands that ask or wait, on any branch.
@@ -92,18 +89,14 @@ pub struct Player {
 impl Player {
     /// Creates a paused player for a world at its beginning.
     pub fn new(world: World) -> Self {
-        Self::with_playback(Playback::new(world))
+        Self::with_playback(Playback::new(Timeline::new(world), LessonRunner::default()))
     }
 
     fn with_playback(playback: Playback) -> Self {
         Self {
-            view: ViewState::new(playback.timeline().world().topology()),
+            view: ViewState::new(playback.timeline.world().topology()),
             playback,
-            lookahead: None,
-            restore: None,
-            stops_at_first: false,
-            reading_ms: 0.0,
-            divergence: None,
+            runner: Runner::default(),
             lines: LineHistory::default(),
             terminal: Terminal::default(),
             awaits_effects: false,
@@ -113,55 +106,75 @@ impl Player {
         }
     }
 
-    /// Executes a command.
+    /// Executes a command: at once if it is only about the view, else when the work before it is done.
     pub fn dispatch(&mut self, command: PlayerCommand) {
-        if command == PlayerCommand::Cancel {
+        self.begin_slice();
+        let command = match command {
+            PlayerCommand::Toggle if self.is_showing() => PlayerCommand::Pause,
             // Nothing could go on without that program's reply.
-            if let Some(program) = self.silent_program().map(str::to_owned) {
-                return self.dispatch(PlayerCommand::Program(ProgramCommand::Stop { program }));
+            PlayerCommand::Cancel if let Some(program) = self.silent_program() => {
+                PlayerCommand::Program(ProgramCommand::Stop { program: program.to_owned() })
             }
-            self.restore = None;
-            self.playback.set_talk(false);
-            self.playback.lesson_mut().abandon_test();
-            // A lesson cannot stop halfway.
-            if !self.playback.is_in_lesson() {
-                self.abandon_lookahead();
+            command => command,
+        };
+        if command.is_view_only() {
+            self.execute(command);
+            if !self.runner.is_working() {
+                self.react();
+                self.run_slice();
             }
+            return;
         }
-        let was_showing = self.is_showing();
-        if command.ends_stepping() {
-            self.playback.set_stepping(false);
-        }
-        if !command.is_view_only() {
-            self.finish_pending_work();
-        }
-        let was_off_talk = self.playback.timeline().is_off_talk();
-        if command.is_step() && !was_off_talk {
-            // It was about the moment before.
-            self.notice = None;
-        }
-        let Self { playback, view, .. } = self;
         match command {
-            PlayerCommand::Toggle if was_showing => playback.pause(),
+            PlayerCommand::Cancel | PlayerCommand::Interrupt if self.is_busy() => self.stop_work(),
+            _ => self.make_way(false),
+        }
+        self.submit(|player| {
+            let was_off_talk = player.playback.timeline.is_off_talk();
+            if command.is_step() && !was_off_talk {
+                // It was about the moment before.
+                player.notice = None;
+            }
+            player.execute(command);
+            player.then(move |player| {
+                if player.playback.timeline.is_off_talk() != was_off_talk {
+                    player.notice = (!was_off_talk).then(|| OFF_TALK.to_owned());
+                }
+            });
+        });
+    }
+
+    fn execute(&mut self, command: PlayerCommand) {
+        if command.ends_stepping() {
+            self.runner.end_hops();
+        }
+        let Self { playback: Playback { timeline, .. }, view, .. } = self;
+        let branch = timeline.branch();
+        match command {
             PlayerCommand::Play | PlayerCommand::Toggle => self.play(),
-            PlayerCommand::Pause | PlayerCommand::Cancel => playback.pause(),
+            PlayerCommand::Pause => self.pause(),
+            PlayerCommand::Cancel => self.cancel(),
             PlayerCommand::Skip => self.skip(),
             PlayerCommand::StepForward => self.step_forward(),
-            PlayerCommand::StepBack => playback.step_back(),
+            PlayerCommand::StepBack => self.step_back(),
             PlayerCommand::NextPart => self.next_part(),
             PlayerCommand::PreviousPart => self.previous_part(),
-            PlayerCommand::HopForward => playback.hop_forward(view.reduced_motion()),
-            PlayerCommand::HopBack => playback.hop_back(),
-            PlayerCommand::StepOver => playback.step_over(),
-            PlayerCommand::RunToIdle => playback.run_to_idle(),
+            PlayerCommand::HopForward => self.hop_forward(),
+            PlayerCommand::HopBack => self.hop_back(),
+            PlayerCommand::StepOver => self.step_over(),
+            PlayerCommand::RunToIdle => self.run_to(Goal::Idle),
             PlayerCommand::RunOperation(client, input) => self.run_operation(client, input),
-            PlayerCommand::SeekPosition(position) => playback.seek(position),
-            PlayerCommand::SeekTime(at) => playback.seek_time(at),
-            PlayerCommand::SeekFraction(fraction) => playback.seek_fraction(fraction),
-            PlayerCommand::SeekEvent(event) => playback.seek_event(event),
-            PlayerCommand::First => playback.seek(0),
-            PlayerCommand::Last => playback.seek(u64::MAX),
-            PlayerCommand::SetPace(pace) => playback.set_pace(pace),
+            PlayerCommand::SeekPosition(position) => self.seek(position),
+            PlayerCommand::SeekTime(at) => self.seek_time(at),
+            PlayerCommand::SeekFraction(fraction) => {
+                let fraction = if fraction.is_finite() { fraction.clamp(0.0, 1.0) } else { 0.0 };
+                let position = Scale::of(timeline).position(fraction);
+                self.seek(position);
+            }
+            PlayerCommand::SeekEvent(event) => self.seek_on(branch, Destination::Event(event)),
+            PlayerCommand::First => self.seek(0),
+            PlayerCommand::Last => self.seek(u64::MAX),
+            PlayerCommand::SetPace(pace) => self.set_pace(pace),
             PlayerCommand::Press(process) => {
                 if let Some(input) = buttons::publish(self.world(), process) {
                     self.apply_input(input);
@@ -170,7 +183,7 @@ impl Player {
             PlayerCommand::AddApp(kind) => self.add_app(kind),
             PlayerCommand::ApplyInput(input) => self.apply_input(input),
             PlayerCommand::AddFile(file) => {
-                playback.add_file(&file);
+                timeline.add_file(&file);
                 self.files
                     .retain(|old| !matches!(old, Content::File(old) if old.name == file.name));
                 self.files.push(Content::File(file));
@@ -178,11 +191,11 @@ impl Player {
             PlayerCommand::Program(command) => self.dispatch_program(command),
             PlayerCommand::Interrupt => self.interrupt(),
             PlayerCommand::Lesson(command) => self.dispatch_lesson(command),
-            PlayerCommand::ShowClass(class, shown) => playback.show_class(class, shown),
-            PlayerCommand::ToggleInner => playback.toggle_inner(),
+            PlayerCommand::ShowClass(class, shown) => _ = timeline.show_classes(&[class], shown),
+            PlayerCommand::ToggleInner => timeline.toggle_inner(),
             PlayerCommand::FoldLanes(cluster, folded) => view.fold_lanes(cluster, folded),
-            PlayerCommand::SwitchBranch(branch) => playback.switch_branch(branch),
-            PlayerCommand::Undo => playback.undo(),
+            PlayerCommand::SwitchBranch(branch) => self.switch_branch(branch),
+            PlayerCommand::Undo => self.undo(),
             PlayerCommand::MoreRows => view.show_more_rows(),
             PlayerCommand::Select(entity) => self.select(entity),
             PlayerCommand::SwitchView(stream) => view.switch_view(stream),
@@ -194,70 +207,60 @@ impl Player {
             PlayerCommand::DismissNotice => self.notice = None,
             PlayerCommand::ShowDetails(shown) => view.show_details(shown),
         }
-        let is_off_talk = self.playback.timeline().is_off_talk();
-        if is_off_talk != was_off_talk {
-            self.notice = is_off_talk.then(|| OFF_TALK.to_owned());
-        }
-        self.after_change();
     }
 
-    /// Lets screen time pass. Returns true if there is more to come: then call it again with the next
-    /// animation frame, and draw each time.
+    /// Lets screen time pass, and works for a slice. Returns true if there is more to come: then call it
+    /// again with the next animation frame, and draw each time.
     pub fn tick(&mut self, screen_ms: f64) -> bool {
         let ms = if screen_ms.is_finite() { screen_ms.clamp(0.0, LONGEST_TICK_MS) } else { 0.0 };
-        self.playback.pass_screen_time(ms);
+        self.begin_slice();
+        self.playback.feedback.pass(ms);
+        self.runner.pass_screen_time(ms);
         self.pass_silence(ms);
-        if let Some((lookahead, _)) = &mut self.lookahead {
-            lookahead.pass_screen_time(ms);
+        if !self.runner.is_working() {
+            self.play_for(ms);
+            self.then(|player| player.playback.wake_console());
+            self.then(Self::react);
+            self.then(|player| {
+                if player.is_command_due() {
+                    player.start_next_command();
+                    player.then(Self::react);
+                } else if player.is_resting() && !player.is_fading() {
+                    player.prepare_lesson();
+                }
+            });
         }
-        match self.playback.mode() {
-            Mode::Paused if self.playback.keeps_playing() => self.keep_playing(),
-            Mode::Paused => self.continue_restore(),
-            Mode::Clock => self.playback.continue_playing(ms),
-            Mode::Run(run) => self.playback.continue_run(run),
-            Mode::Recompute => self.playback.continue_jump(),
-            Mode::Lookahead => self.continue_lookahead(),
-            Mode::Highlights => self.continue_highlights(ms),
-        }
-        self.playback.wake_console();
-        self.after_change();
-        if self.is_command_due() {
-            self.start_next_command();
-        }
-        self.playback.avoid_wrong_question();
-        self.playback.fade_feedback();
+        self.run_slice();
+        self.playback.feedback.fade();
         self.is_active()
     }
 
-    /// Returns whether it needs ticks: it plays, runs, or something on the screen still fades. If not, no
+    /// Returns whether it needs ticks: it plays or works, or something on the screen still fades. If not, no
     /// animation frames are needed.
     pub fn is_active(&self) -> bool {
-        let fades = self.playback.feedback().is_active(self.view.reduced_motion());
-        self.is_showing() || fades || self.is_restoring() || self.is_command_due()
+        let prepares = self.is_resting() && self.playback.lesson.is_unprepared();
+        self.is_showing() || self.is_fading() || self.is_command_due() || prepares
     }
 
     /// Returns whether it shows or computes the next events, so that the user has to wait.
     pub fn is_showing(&self) -> bool {
-        self.playback.mode() != Mode::Paused || self.playback.keeps_playing()
+        !self.runner.mode.is_paused() || self.runner.is_playing() || self.runner.has_commands()
     }
 
     /// Returns the picture of this moment.
     pub fn view_model(&mut self) -> ViewModel {
-        if let Some((lookahead, frozen)) = &self.lookahead {
-            let mut model = ViewModel::clone(frozen);
-            model.playback.busy = lookahead.progress(self.world());
-            self.show_worker(&mut model);
-            return model;
-        }
-        let mut model = self.view.view_model(&mut self.playback);
+        let (frozen, is_live) = match &self.runner.mode {
+            Mode::Lookahead(lookahead) => (lookahead.picture.clone(), lookahead.is_live()),
+            _ => (None, true),
+        };
+        let mut model = match frozen {
+            Some(frozen) if is_live => ViewModel { lesson: frozen.lesson, ..self.picture(true) },
+            Some(frozen) => frozen,
+            None => self.picture(self.runner.is_playing()),
+        };
         model.notice.clone_from(&self.notice);
-        if let Some(caption) = self.question_caption() {
-            model.caption = caption;
-        }
+        model.playback.busy = self.progress();
         self.show_worker(&mut model);
-        if let Some(restore) = &self.restore {
-            model.playback.busy = Some(restore.progress(self.world()));
-        }
         model
     }
 
@@ -268,23 +271,79 @@ impl Player {
 
     /// Returns the world at the current moment.
     pub fn world(&self) -> &World {
-        self.playback.timeline().world()
+        self.playback.timeline.world()
+    }
+
+    /// Returns the picture of the world at the cursor.
+    fn picture(&mut self, is_playing: bool) -> ViewModel {
+        let mut model = self.view.view_model(&mut self.playback, &self.runner, is_playing);
+        if let Some(caption) = self.question_caption() {
+            model.caption = caption;
+        }
+        model
+    }
+
+    fn begin_slice(&self) {
+        self.world().meter().begin_slice();
+    }
+
+    /// Returns whether time stands still, and may go on by itself if a lesson needs that.
+    fn is_resting(&self) -> bool {
+        matches!(self.runner.mode, Mode::Paused) && !self.runner.is_playing()
+    }
+
+    /// Returns whether it computes as fast as it can.
+    fn is_busy(&self) -> bool {
+        self.runner.is_working() || matches!(self.runner.mode, Mode::Run(_))
+    }
+
+    fn is_fading(&self) -> bool {
+        self.playback.feedback.is_active(self.view.reduced_motion())
+    }
+
+    /// Stays where the work was stopped, until the user's next command.
+    fn cancel(&mut self) {
+        self.pause();
+        self.runner.mode = Mode::Stopped;
+        self.playback.lesson.abandon_test();
+        if self.terminal.waiting() > 0 {
+            let (console, world) = self.playback.timeline.console_mut();
+            self.terminal.cancel(console, world);
+        }
     }
 
     fn select(&mut self, entity: Option<Entity>) {
+        let Playback { timeline, lesson, .. } = &mut self.playback;
         if let Some(entity) = &entity {
-            self.playback.record_selection(entity);
+            lesson.record_selection(timeline, entity);
         }
-        // The user may want to do something to a worker before it is done.
-        if let Some(Entity::App(app)) = entity
-            && let Some(Activity::Working { .. }) =
-                self.world().client(app).and_then(Client::activity)
-            && self.playback.shows_highlights()
-            && !self.playback.is_in_lesson()
-        {
-            self.playback.pause();
+        if let Some(Entity::App(app)) = entity {
+            timeline.set_console_client(timeline.world().name(app).to_owned());
+            // The user may want to do something to a worker before it is done.
+            let activity = self.world().client(app).and_then(Client::activity);
+            let works = matches!(activity, Some(Activity::Working { .. }));
+            if works && self.shows_highlights() && !self.playback.is_in_lesson() {
+                self.pause();
+            }
         }
         self.view.select(entity);
+    }
+
+    /// Lets the lesson and the console react to a command or a tick, and notes what the user sees now.
+    fn react(&mut self) {
+        if self.is_resting() {
+            self.leave_failed_world();
+        }
+        self.then(Self::follow_lesson);
+        self.then(|player| {
+            let Playback { timeline, lesson, recorder, .. } = &mut player.playback;
+            lesson.reveal(timeline);
+            recorder.mark_seen(timeline);
+            let (console, world) = timeline.console_mut();
+            player.terminal.poll(console, world);
+            player.select_successor();
+            player.playback.announce_caption(player.runner.style == Style::ByHop);
+        });
     }
 
     /// Moves the selection from a deleted origin to its promoted mirror, which has the next step.
@@ -295,54 +354,6 @@ impl Player {
             let next = Entity::Stream { cluster: next.cluster, name: next.name.clone() };
             self.view.select(Some(next));
         }
-    }
-
-    /// Finishes restoring and looking ahead, so that the user can act. A search for the next thing that
-    /// happens by itself may take long, and is given up. A lookahead that waits for a worker ends
-    /// where it is.
-    fn finish_pending_work(&mut self) {
-        self.playback.flush_moments();
-        self.playback.forget_condition();
-        while self.is_restoring() {
-            self.continue_restore();
-        }
-        if let Some((lookahead, _)) = &mut self.lookahead
-            && lookahead.until() == Until::Next
-        {
-            // A worker cannot take its turns back.
-            match self.playback.timeline().has_turns_since(lookahead.start().position) {
-                true => lookahead.cut_short(),
-                false => self.abandon_lookahead(),
-            }
-        }
-        while self.lookahead.is_some() || self.divergence.is_some() {
-            if let Some((lookahead, _)) = &mut self.lookahead
-                && self.playback.waits_for_worker()
-            {
-                lookahead.cut_short();
-            }
-            self.continue_lookahead();
-            self.leave_failed_world();
-        }
-    }
-
-    /// Lets the lesson react to a command or a tick, and reports a run that has ended in vain.
-    fn after_change(&mut self) {
-        if !self.is_showing() {
-            self.leave_failed_world();
-        }
-        if self.lookahead.is_none() {
-            self.playback.poll_lesson();
-            self.continue_lesson_if_waiting();
-            self.playback.reveal_lesson();
-        }
-        if self.lookahead.is_none() && !self.is_restoring() {
-            self.poll_terminal();
-            self.select_successor();
-            self.playback.mark_seen();
-            self.playback.announce_caption();
-        }
-        self.report_unmet_condition();
     }
 }
 

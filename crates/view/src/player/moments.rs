@@ -1,13 +1,20 @@
 //! Moments: the steps of a branch that have a caption. They are kept in parts, each of which tells of one
 //! action, or of a stretch in which the user only watches.
 
+use crate::base::names::Names;
 use crate::caption::Story;
-use windtunnel_engine::kernel::{EventId, Time};
-
-use super::highlights::Cursor;
+use crate::events::step_index::Hop;
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
 
 /// The least weight of a routine story that matters while no application runs by itself.
 const MATTERS: u8 = 60;
+
+/// A place on a branch: a position, and a time at or after it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Cursor {
+    pub(super) position: u64,
+    pub(super) at: Time,
+}
 
 /// The reason to tell a moment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -68,6 +75,15 @@ impl Moment {
     pub(super) fn matters(&self, busy: bool) -> bool {
         self.wanted || self.reason != Reason::Routine || !busy && self.weight() >= MATTERS
     }
+}
+
+/// Returns the time at which the frame that arrives in a step was sent; the step's own time if none does.
+pub(super) fn leaves(names: Names<'_>, step: Hop) -> Time {
+    let sent = step.events(names.world()).filter_map(|event| match event.kind {
+        EventKind::Arrived { sent, .. } => names.event(sent),
+        _ => None,
+    });
+    sent.map(|event| event.at).min().unwrap_or(step.at)
 }
 
 /// A stretch of a branch with at least one moment.

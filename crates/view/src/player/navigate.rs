@@ -3,42 +3,136 @@
 
 use crate::Pace;
 use crate::events::routine::is_busy;
-use crate::model::ViewModel;
 use windtunnel_lesson::WaitReason;
 
 use super::Player;
 use super::command::LessonCommand;
-use super::highlights::Timing;
-use super::lookahead::{Lookahead, Outcome, Until};
-use super::moments::Part;
+use super::modes::{Clock, Highlights, Lookahead, Mode, Outcome, Showing, Timing, Until, reading_ms};
+use super::moments::{Moment, Part};
+use super::recorder::Purpose;
+use super::runner::Style;
+use super::timeline::{Cursor, Destination};
 
+/// Playing.
 impl Player {
     /// Plays on from here: what is known again, then what happens next. If nothing does, shows the last part
     /// again.
     pub(super) fn play(&mut self) {
-        self.playback.set_captions_routine(true);
-        if matches!(self.playback.pace(), Pace::Clock { .. }) {
+        self.playback.recorder.hides_routine = false;
+        if matches!(self.runner.pace, Pace::Clock { .. }) {
             self.playback.leave_waiting_lesson();
-            return self.playback.play_by_clock();
+            return self.play_by_clock();
         }
         // With reduced motion, only applications that run by themselves are worth watching.
         let is_watched = !self.view.reduced_motion() || is_busy(self.world());
-        self.playback.keep_playing(is_watched && !self.playback.is_in_lesson());
-        if self.play_known(self.playback.timing()) {
+        self.runner.keep_playing(is_watched && !self.playback.is_in_lesson());
+        if self.play_known(self.timing()) {
             return;
         }
-        if self.playback.is_at_rest() {
-            return self.replay_highlights();
+        if !self.playback.is_at_rest() {
+            return self.look_ahead(Until::Next, Showing::default(), |_| {});
         }
-        self.look_ahead(Until::Next, |_| {});
+        self.pause();
+        if let Some(last) = self.playback.timeline.moments().parts().last() {
+            self.show_part(*last);
+        }
     }
 
+    pub(super) fn play_by_clock(&mut self) {
+        self.set_mode(Mode::Clock(Clock::default()));
+    }
+
+    /// Sets the pace. What plays goes on at the new one.
+    pub(super) fn set_pace(&mut self, pace: Pace) {
+        self.runner.pace = pace;
+        match (pace, &self.runner.mode) {
+            (Pace::Clock { .. }, Mode::Highlights(_)) if !self.playback.is_in_lesson() => {
+                self.play_by_clock();
+            }
+            (Pace::Highlights { .. }, Mode::Clock(_)) => {
+                self.pause();
+                self.runner.keep_playing(true);
+            }
+            _ => {}
+        }
+    }
+
+    /// Plays for this many milliseconds of screen time.
+    pub(super) fn play_for(&mut self, ms: f64) {
+        let now = self.world().now();
+        match (&mut self.runner.mode, self.runner.pace) {
+            (Mode::Paused, _) if self.runner.style == Style::Continuous => return self.play_more(),
+            (Mode::Clock(clock), Pace::Clock { factor }) => clock.pass(ms, factor, now),
+            (Mode::Clock(_), _) => self.pause(),
+            (Mode::Highlights(shown), Pace::Highlights { speed }) => {
+                shown.pass(ms * speed.clamp(0.05, 20.0));
+            }
+            (Mode::Highlights(shown), _) => shown.pass(ms),
+            _ => {}
+        }
+        self.continue_mode();
+    }
+
+    /// Goes on after highlights, as long as there is something to see.
+    fn play_more(&mut self) {
+        if matches!(self.runner.pace, Pace::Clock { .. }) {
+            return self.play_by_clock();
+        }
+        let story = self.playback.current_moment().and_then(|moment| moment.story.as_ref());
+        let first_ms = (story.map_or(0.0, reading_ms) - self.playback.feedback.caption_ms()).max(0.0);
+        if self.play_known(self.timing().after(first_ms)) {
+            return;
+        }
+        if is_busy(self.world()) || self.playback.timeline.filter().shows_inner() {
+            self.look_ahead(Until::Next, Showing::Highlights { first_ms }, |_| {});
+        } else {
+            self.pause();
+        }
+    }
+}
+
+/// Steps and parts.
+impl Player {
     /// Goes to the next moment.
     pub(super) fn step_forward(&mut self) {
-        if !self.playback.step_forward() && !self.playback.is_at_rest() {
-            self.playback.set_captions_routine(true);
-            self.stops_at_first = true;
-            self.look_ahead(Until::Next, |_| {});
+        let is_known = self.step_to_known();
+        self.then(move |player| {
+            if !is_known && !player.playback.is_at_rest() {
+                player.playback.recorder.hides_routine = false;
+                player.look_ahead(Until::Next, Showing::FirstMoment, |_| {});
+            }
+        });
+    }
+
+    /// Goes to the next known moment, or else to the end of the branch. Returns false if there is no such
+    /// moment.
+    fn step_to_known(&mut self) -> bool {
+        let timeline = &self.playback.timeline;
+        let known = timeline.moments();
+        let next = known.after(self.world().position()).first().map(|next| next.cursor.position);
+        match next.zip(next.and_then(|next| known.part_at(next))) {
+            // A lesson goes on only at the end of a part.
+            Some((next, part)) if self.playback.is_in_lesson() && known.ends_part(next) => {
+                self.seek(part.to.position);
+            }
+            Some((next, _)) => self.seek(next),
+            None if timeline.at_head() => self.pause(),
+            None => self.seek(u64::MAX),
+        }
+        next.is_some()
+    }
+
+    /// Goes to the moment before the current one, or to the beginning.
+    pub(super) fn step_back(&mut self) {
+        let known = self.playback.timeline.moments().until(self.world().position());
+        let before = known.iter().rev().nth(1).map_or(0, |moment| moment.cursor.position);
+        // A step begins with the last moment of the one before.
+        let lesson = &self.playback.lesson;
+        match lesson.step().checked_sub(1) {
+            Some(step) if self.playback.is_in_lesson() && before <= lesson.step_start() => {
+                self.go_to_step(step);
+            }
+            _ => self.seek(before),
         }
     }
 
@@ -46,25 +140,25 @@ impl Player {
     /// after an experiment from where that began. The lesson answers its questions and does its tasks
     /// itself.
     pub(super) fn next_part(&mut self) {
-        let timeline = self.playback.timeline();
-        let lesson = self.playback.lesson();
-        if self.playback.shows_highlights() {
+        let timeline = &self.playback.timeline;
+        let lesson = &self.playback.lesson;
+        if self.shows_highlights() {
             return self.skip();
         }
         if timeline.is_off_talk() {
             self.view.select(None);
-            return self.playback.return_to_talk();
+            return self.return_to_talk();
         }
         if !lesson.is_active() {
             let is_talk = timeline.is_on_talk();
-            if !self.play_known(self.playback.timing()) && !is_talk {
+            if !self.play_known(self.timing()) && !is_talk {
                 self.step_forward();
             }
             return;
         }
         if !lesson.is_on_branch(timeline) {
             // The audience has seen what happens if …
-            return self.playback.return_to_lesson();
+            return self.return_to_lesson();
         }
         let command = match lesson.wait_reason(timeline) {
             // The presenter has gone back.
@@ -79,19 +173,22 @@ impl Player {
 
     /// Goes back by one part: to the end of the previous one, or from an experiment to the lesson.
     pub(super) fn previous_part(&mut self) {
-        if !self.playback.lesson().is_active() {
-            self.playback.previous_part();
-        } else if self.playback.is_in_lesson() {
-            self.dispatch_lesson(LessonCommand::Back);
-        } else {
-            self.playback.return_to_lesson();
+        if self.playback.is_in_lesson() {
+            return self.dispatch_lesson(LessonCommand::Back);
         }
+        if self.playback.lesson.is_active() {
+            return self.return_to_lesson();
+        }
+        let known = self.playback.timeline.moments();
+        let end = known.part_at(self.world().position()).map_or(0, |part| part.to.position);
+        let before = known.parts().iter().rfind(|part| part.to.position < end);
+        self.seek(before.map_or(0, |part| part.to.position));
     }
 
     /// Shows the next part again after going back: the rest of this step or, from its end, the next one.
     /// Returns false if it was not shown yet.
     fn repeat_part(&mut self) -> bool {
-        let Some(play) = self.playback.lesson().playthrough() else { return false };
+        let Some(play) = self.playback.lesson.playthrough() else { return false };
         if !play.has_read_step() {
             return self.play_known(Timing::LESSON);
         }
@@ -99,161 +196,168 @@ impl Player {
             return false;
         }
         self.dispatch_lesson(LessonCommand::Next);
-        let first =
-            self.playback.timeline().moments().part_after(self.playback.lesson().step_start());
-        if let Some(first) = first.filter(|first| first.to.position <= self.world().position()) {
-            self.show_part(first);
-        }
+        self.then(|player| {
+            let start = player.playback.lesson.step_start();
+            let first = player.playback.timeline.moments().part_after(start);
+            if let Some(first) = first.filter(|it| it.to.position <= player.world().position()) {
+                player.show_part(first);
+            }
+        });
         true
     }
+}
 
-    /// Performs an action, runs its effects, and shows their highlights.
-    pub(super) fn look_ahead(&mut self, until: Until, action: impl FnOnce(&mut Self)) {
-        if self.lookahead.is_some() {
-            return action(self);
-        }
-        self.playback.start_recording();
+/// Looking ahead.
+impl Player {
+    /// Performs an action, runs its effects, and shows them.
+    pub(super) fn look_ahead(
+        &mut self,
+        until: Until,
+        showing: Showing,
+        action: impl FnOnce(&mut Self),
+    ) {
+        self.set_mode(Mode::Paused);
+        self.playback.recorder.purpose = Purpose::Lookahead;
         // A lesson shows nothing of its next part before the highlights.
-        let before = self.playback.is_in_lesson().then(|| self.view_model());
-        let log_len = self.playback.lesson().log_len();
+        let before = self.playback.is_in_lesson().then(|| self.picture(true));
+        let log_len = self.playback.lesson.log_len();
         action(self);
-        let frozen = Box::new(before.unwrap_or_else(|| self.picture_of_action()));
+        let picture = before.unwrap_or_else(|| {
+            // The user sees the action while its effects are run.
+            let mut picture = self.picture(true);
+            let moments = self.playback.recorder.recorded().iter();
+            let told = moments.rev().max_by_key(|moment| moment.weight());
+            if let Some(story) = told.and_then(|moment| moment.story.as_ref()) {
+                picture.caption = story.caption.clone();
+            }
+            picture
+        });
         // It begins after the action: that stays, even if another one interrupts the highlights.
-        self.lookahead = Some((Lookahead::new(until, &self.playback, log_len), frozen));
-        self.continue_lookahead();
+        let mut lookahead = Lookahead::new(until, &self.playback, log_len);
+        lookahead.showing = showing;
+        lookahead.picture = Some(picture);
+        self.set_mode(Mode::Lookahead(Box::new(lookahead)));
     }
 
-    /// Returns the picture of the action that was just recorded: the user sees it while its effects are run.
-    fn picture_of_action(&mut self) -> ViewModel {
-        let mut model = self.view_model();
-        let moments = self.playback.recorded().iter();
-        let told = moments.rev().max_by_key(|moment| moment.weight());
-        if let Some(story) = told.and_then(|moment| moment.story.as_ref()) {
-            model.caption = story.caption.clone();
-        }
-        model
-    }
-
-    /// Looks ahead for one slice; at the end, shows the highlights from their beginning.
-    pub(super) fn continue_lookahead(&mut self) {
-        let playback = &mut self.playback;
-        let ended = self.lookahead.take_if(|(lookahead, _)| lookahead.run_slice(playback));
-        let Some((lookahead, _)) = ended else { return };
+    /// Shows what a lookahead has found.
+    pub(super) fn end_lookahead(&mut self, lookahead: Lookahead) {
         let from = lookahead.start();
-        let first_ms = std::mem::take(&mut self.reading_ms);
-        let stops_at_first = std::mem::take(&mut self.stops_at_first);
-        match lookahead.finish(playback) {
-            Outcome::Nothing => playback.pause(),
-            Outcome::SwitchedWorld { in_task: true } => self.do_task(),
-            Outcome::SwitchedWorld { in_task: false } => self.continue_lesson(),
-            Outcome::Moments { moments, to, then } => {
-                let world = playback.timeline().world();
-                if world.programs().next().is_some()
-                    && !is_busy(world)
-                    && !playback.timeline().filter().shows_inner()
-                {
-                    // The code has run to its end, so these highlights are the last, and can be skipped.
-                    playback.keep_playing(false);
-                }
-                playback.add_part(from, to, &moments);
-                let timing = playback.timing().after(first_ms).lingering(then.is_some());
-                playback.start_highlights(from, to, moments, timing);
-                self.divergence = then;
-                if stops_at_first {
-                    playback.step_forward();
-                } else if playback.is_stepping() {
-                    playback.pause();
-                } else {
-                    self.begin_highlights();
-                }
+        let showing = lookahead.showing;
+        let was_live = lookahead.is_live();
+        let (moments, to) = match lookahead.finish(&mut self.playback) {
+            Outcome::Nothing => return self.pause(),
+            Outcome::Failed(divergence) => return self.continue_in_own_world(divergence, from),
+            Outcome::Moments { moments, to } => (moments, to),
+        };
+        let timeline = &mut self.playback.timeline;
+        let world = timeline.world();
+        if world.programs().next().is_some() && !is_busy(world) && !timeline.filter().shows_inner() {
+            // The code has run to its end, so these highlights are the last, and can be skipped.
+            self.runner.keep_playing(false);
+        }
+        timeline.moments_mut().add(from, to, &moments);
+        if was_live {
+            return self.playback.show_arrival();
+        }
+        self.playback.recorder.hide_after(timeline.branch(), from.position);
+        timeline.go_to(timeline.branch(), Destination::Cursor(from));
+        self.playback.poll_lesson();
+        match showing {
+            Showing::FirstMoment => _ = self.step_to_known(),
+            Showing::Highlights { .. } if self.runner.style == Style::ByHop => {}
+            Showing::Highlights { first_ms } => {
+                let lingers = self.playback.lesson.has_diverged();
+                self.show(to, moments, self.timing().after(first_ms).lingering(lingers));
             }
         }
     }
 
-    /// Gives a lookahead up, as if it had never begun.
-    pub(super) fn abandon_lookahead(&mut self) {
-        let Some((lookahead, _)) = self.lookahead.take() else { return };
+    /// Takes a lookahead back, as if it had never begun. One that the user has seen, or in which a program
+    /// has taken turns, ends where it is: a worker cannot take these back.
+    pub(super) fn give_up_lookahead(&mut self) {
+        let Mode::Lookahead(lookahead) = &mut self.runner.mode else { return };
         let from = lookahead.start();
-        let mut moments = self.playback.stop_recording();
+        if lookahead.is_live() || self.playback.timeline.has_turns_since(from.position) {
+            return lookahead.cut_short();
+        }
+        self.runner.mode = Mode::Paused;
+        let mut moments = self.playback.recorder.take();
         self.playback.discard_after(from);
         moments.retain(|moment| moment.cursor.position <= from.position);
-        self.playback.add_part(from, from, &moments);
-        (self.stops_at_first, self.reading_ms) = (false, 0.0);
+        self.playback.timeline.moments_mut().add(from, from, &moments);
+    }
+}
+
+/// Highlights.
+impl Player {
+    pub(super) const fn shows_highlights(&self) -> bool {
+        matches!(self.runner.mode, Mode::Highlights(_))
     }
 
-    /// Shows the last part of this branch again.
-    fn replay_highlights(&mut self) {
-        self.skip();
-        if let Some(last) = self.playback.timeline().moments().parts().last() {
-            self.show_part(*last);
-        }
+    /// Returns the timing of highlights on the current branch.
+    pub(super) fn timing(&self) -> Timing {
+        if self.playback.is_in_lesson() { Timing::LESSON } else { Timing::FREE }
     }
 
     /// Shows a known part from its beginning.
     fn show_part(&mut self, part: Part) {
-        let moments = self.playback.timeline().moments().of(part).to_vec();
-        self.playback.start_highlights(part.from, part.to, moments, self.playback.timing());
-        self.begin_highlights();
+        self.go_to(self.playback.timeline.branch(), Destination::Cursor(part.from));
+        self.then(move |player| {
+            player.playback.poll_lesson();
+            let moments = player.playback.timeline.moments().of(part).to_vec();
+            player.show(part.to, moments, player.timing());
+        });
     }
 
-    /// Shows known events again, from here to the end of the next part. Returns false if there are none.
-    fn play_known(&mut self, timing: Timing) -> bool {
-        let shows = self.playback.resume_highlights(timing);
-        if shows {
-            self.begin_highlights();
-        }
-        shows
+    /// Shows the known events from the cursor to the end of the next part, or of the branch. Returns false
+    /// if there are none.
+    pub(super) fn play_known(&mut self, timing: Timing) -> bool {
+        let timeline = &self.playback.timeline;
+        let here = self.world().position();
+        let to = match timeline.moments().part_after(here) {
+            Some(part) => part.to,
+            None if timeline.at_head() => return false,
+            None => timeline.end(),
+        };
+        let later = timeline.moments().after(here).iter();
+        let moments = later.take_while(|moment| moment.cursor.position <= to.position);
+        self.show(to, moments.cloned().collect(), timing);
+        true
     }
 
-    /// Ends highlights that take no time. With reduced motion, goes to their end, or to a worker at work.
-    fn begin_highlights(&mut self) {
-        let is_still = self.view.reduced_motion() && !self.playback.keeps_playing();
-        if self.playback.are_highlights_over() || is_still && !self.playback.pause_at_work() {
-            self.end_highlights();
+    /// Shows these moments, on the way from the cursor to `to`. With reduced motion, goes to their end, or
+    /// to a worker at work.
+    fn show(&mut self, to: Cursor, moments: Vec<Moment>, timing: Timing) {
+        let highlights = Highlights::ahead(&self.playback.timeline, to, moments, timing);
+        let is_still = self.view.reduced_motion() && self.runner.style != Style::Continuous;
+        if highlights.is_over() {
+            self.end_highlights_at(to);
+        } else if is_still {
+            self.end_highlights_at(highlights.first_work().unwrap_or(to));
+        } else {
+            self.set_mode(Mode::Highlights(highlights));
         }
     }
 
     /// Jumps to the end of the highlights, if any are shown, and stays there.
     pub(super) fn skip(&mut self) {
-        self.playback.keep_playing(false);
+        self.runner.keep_playing(false);
         self.end_highlights();
     }
 
-    fn end_highlights(&mut self) {
-        if self.playback.shows_highlights() {
-            self.continue_highlights(f64::INFINITY);
+    pub(super) fn end_highlights(&mut self) {
+        if let Mode::Highlights(highlights) = &self.runner.mode {
+            self.end_highlights_at(highlights.end());
         }
     }
 
-    /// Shows the highlights for this many milliseconds.
-    pub(super) fn continue_highlights(&mut self, ms: f64) {
-        if self.playback.continue_highlights(ms) {
-            self.playback.poll_lesson();
-        }
-    }
-
-    /// Goes on after highlights, as long as there is something to see.
-    pub(super) fn keep_playing(&mut self) {
-        if matches!(self.playback.pace(), Pace::Clock { .. }) {
-            return self.playback.play_by_clock();
-        }
-        let reading_ms = self.playback.reading_ms();
-        if self.play_known(self.playback.timing().after(reading_ms)) {
-            return;
-        }
-        if is_busy(self.world()) || self.playback.timeline().filter().shows_inner() {
-            self.reading_ms = reading_ms;
-            self.look_ahead(Until::Next, |_| {});
+    pub(super) fn end_highlights_at(&mut self, end: Cursor) {
+        if self.world().position() < end.position {
+            self.go_to(self.playback.timeline.branch(), Destination::Cursor(end));
         } else {
-            self.playback.pause();
+            self.set_mode(Mode::Paused);
+            self.playback.timeline.idle_until(end.at);
         }
-    }
-
-    /// Lets a lesson that has failed in the learner's world go on in that of the reference run.
-    pub(super) fn leave_failed_world(&mut self) {
-        let Some(divergence) = self.divergence.take() else { return };
-        if self.playback.switch_world(divergence.log_len, self.playback.timeline().cursor()) {
-            self.continue_lesson();
-        }
+        self.then(|player| player.playback.poll_lesson());
     }
 }

@@ -16,8 +16,8 @@ use windtunnel_engine::world::{
 
 use super::Player;
 use super::command::ProgramCommand;
-use super::lookahead::Until;
-use super::playback::Mode;
+use super::modes::{Mode, Showing, Until};
+use super::timeline::Destination;
 
 /// The screen time after which a worker that has not replied is called busy, in milliseconds.
 const SILENT_MS: f64 = 1_000.0;
@@ -26,24 +26,24 @@ const SILENT_MS: f64 = 1_000.0;
 impl Player {
     /// Takes the commands for the workers. There may be new ones after any other call that changes it.
     pub fn take_worker_commands(&mut self) -> Vec<WorkerCommand> {
-        self.playback.take_worker_commands()
+        self.playback.timeline.take_worker_commands()
     }
 
     /// Notes that a worker has loaded its language, and begins its first turn.
     pub fn worker_ready(&mut self, worker: WorkerId) {
-        self.playback.workers_mut().ready(worker);
+        self.workers_mut().ready(worker);
         self.silent_ms = 0.0;
     }
 
     /// Takes the reply of a worker, and at once goes on with what has waited for it.
     pub fn worker_replied(&mut self, worker: WorkerId, json: &str) {
-        self.playback.workers_mut().replied(worker, json);
+        self.workers_mut().replied(worker, json);
         self.continue_after_reply();
     }
 
     /// Gives up a worker that cannot start or has broken down. Its program ends, and shows this sentence.
     pub fn worker_failed(&mut self, worker: WorkerId, why: &str) {
-        self.playback.workers_mut().failed(worker, why);
+        self.workers_mut().failed(worker, why);
         self.continue_after_reply();
     }
 
@@ -51,7 +51,7 @@ impl Player {
     pub fn new_program_name(&self, language: Language) -> String {
         let stem = if language == Language::JavaScript { "js" } else { language.name() };
         let mut names = (1..=u32::MAX).map(|number| format!("{stem}-{number}"));
-        let head = self.playback.timeline().history().head();
+        let head = self.playback.timeline.history().head();
         names
             .find(|name| self.world().process(name).or(head.process(name)).is_none())
             .unwrap_or_default()
@@ -59,7 +59,7 @@ impl Player {
 
     /// Returns its workers, which a what-if uses too.
     pub(crate) const fn workers_mut(&mut self) -> &mut Workers {
-        self.playback.workers_mut()
+        self.playback.timeline.workers_mut()
     }
 
     /// Takes the workers and files of a player whose place it takes: the page knows only one set of them.
@@ -70,7 +70,7 @@ impl Player {
 
     /// Returns the name of the program whose worker has long kept the player waiting, or has yet to start.
     pub(super) fn silent_program(&self) -> Option<&str> {
-        let (process, what) = self.playback.timeline().awaited()?;
+        let (process, what) = self.playback.timeline.awaited()?;
         let is_silent =
             matches!(what, Awaited::Start | Awaited::Restart) || self.silent_ms >= SILENT_MS;
         is_silent.then(|| self.world().name(process))
@@ -78,27 +78,23 @@ impl Player {
 
     fn continue_after_reply(&mut self) {
         self.silent_ms = 0.0;
-        let mode = self.playback.mode();
-        match mode {
-            Mode::Clock => self.playback.catch_up_with_clock(),
-            Mode::Run(run) => self.playback.continue_run(run),
-            Mode::Lookahead => self.continue_lookahead(),
-            Mode::Paused | Mode::Recompute | Mode::Highlights => {}
+        self.begin_slice();
+        let waits = matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_));
+        if waits && self.continue_mode() {
+            self.then(Self::react);
         }
-        if self.playback.mode() != mode {
-            self.after_change();
-        }
+        self.run_slice();
     }
 
     /// Counts screen time in which a worker has not replied.
     pub(super) fn pass_silence(&mut self, ms: f64) {
-        let waits = self.playback.timeline().awaited().is_some();
+        let waits = self.playback.timeline.awaited().is_some();
         self.silent_ms = if waits { self.silent_ms + ms } else { 0.0 };
     }
 
     /// Adds the work of the worker that the player waits for to a picture, if that is felt.
     pub(super) fn show_worker(&self, model: &mut ViewModel) {
-        let awaited = self.playback.timeline().awaited().filter(|_| self.is_showing());
+        let awaited = self.playback.timeline.awaited().filter(|_| self.is_showing());
         let rerun =
             awaited.filter(|(_, what)| matches!(what, Awaited::Restart | Awaited::Rerun(..)));
         let rerun = rerun.map(|(process, _)| {
@@ -133,7 +129,40 @@ impl Player {
 /// The user's commands.
 impl Player {
     pub(super) fn dispatch_program(&mut self, command: ProgramCommand) {
-        self.playback.catch_up_with_programs();
+        self.catch_up_with_programs();
+        self.then(|player| player.execute_program_command(command));
+    }
+
+    /// Goes to the end of what was run ahead, if programs have taken turns there. An input before these
+    /// would need new workers, which take seconds to start.
+    fn catch_up_with_programs(&mut self) {
+        let timeline = &self.playback.timeline;
+        if self.playback.recorder.is_rest_unseen(timeline)
+            && timeline.has_turns_since(self.world().position())
+        {
+            self.go_to(timeline.branch(), Destination::Cursor(timeline.end()));
+            self.then(|player| player.playback.poll_lesson());
+        }
+    }
+
+    /// Does the same only if the user misses nothing: no moment follows, and the programs only wait.
+    pub(super) fn catch_up_with_waiting_programs(&mut self) {
+        let timeline = &self.playback.timeline;
+        let here = self.world().position();
+        let mut later = timeline.inputs().iter().rev().take_while(|logged| logged.position >= here);
+        let only_waits = later.all(|logged| match &logged.input {
+            Input::Program { does: ProgramInput::Reply(reply), .. } => {
+                reply.effects.iter().all(|effect| effect.kind.is_waiting())
+            }
+            _ => false,
+        });
+        let is_free = !self.playback.is_in_lesson() && !timeline.is_on_talk();
+        if only_waits && is_free && timeline.moments().after(here).is_empty() {
+            self.catch_up_with_programs();
+        }
+    }
+
+    fn execute_program_command(&mut self, command: ProgramCommand) {
         let inputs = match command {
             ProgramCommand::New { language, region, code } => {
                 self.start_inputs(&self.new_program_name(language), &region, language, code)
@@ -148,9 +177,8 @@ impl Player {
             }
         };
         // The first is possible if the others are, and they may need it.
-        let problem = inputs.first().and_then(|input| self.world().check(input).err());
-        self.notice = problem.map(|error| error.to_string());
-        if self.notice.is_none() && !inputs.is_empty() {
+        self.notice = None;
+        if inputs.first().is_some_and(|input| self.accepts(input)) {
             self.act(false, |player| {
                 inputs.into_iter().for_each(|input| player.playback.apply_input(input));
             });
@@ -159,19 +187,23 @@ impl Player {
 
     /// Runs code in the test of the lesson's exercise, on a new branch from the end of its step.
     fn run_test(&mut self, language: Language, code: String) {
-        let Some(play) = self.playback.lesson().playthrough() else { return };
+        let Some(play) = self.playback.lesson.playthrough() else { return };
         let Some(exercise) = play.exercise() else { return };
         let step = play.step();
         let app = exercise.client(self.world());
-        self.playback.begin_test(step);
-        let inputs = self.start_inputs(&app.name, &app.cluster, language, code);
-        self.notice = self.world().check(&Input::AddClient(app)).err().map(|why| why.to_string());
-        if self.notice.is_some() {
-            return self.playback.lesson_mut().abandon_test();
-        }
-        self.look_ahead(Until::LessonWaits, |player| {
-            inputs.into_iter().for_each(|input| player.playback.apply_input(input));
-            player.playback.poll_lesson();
+        self.return_to_lesson();
+        self.then(move |player| player.go_to_step(step));
+        self.then(move |player| {
+            player.pause();
+            player.playback.leave_lesson();
+            let inputs = player.start_inputs(&app.name, &app.cluster, language, code);
+            if player.accepts(&Input::AddClient(app)) {
+                player.playback.lesson.begin_test(&player.playback.timeline);
+                player.look_ahead(Until::LessonWaits, Showing::default(), |player| {
+                    inputs.into_iter().for_each(|input| player.playback.apply_input(input));
+                    player.playback.poll_lesson();
+                });
+            }
         });
     }
 
@@ -187,7 +219,7 @@ impl Player {
     fn approve(&mut self, name: &str) {
         let fragments = self.program(name).map(|(program, _)| program.fragments().to_vec());
         for fragment in fragments.into_iter().flatten() {
-            self.playback.workers_mut().approve(&fragment.code);
+            self.workers_mut().approve(&fragment.code);
         }
     }
 
@@ -231,7 +263,7 @@ impl Player {
         files: Vec<Content>,
     ) -> Input {
         let code: Arc<str> = code.into();
-        self.playback.workers_mut().approve(&code);
+        self.workers_mut().approve(&code);
         let does = ProgramInput::Run { language, code, files, queued: false };
         Input::Program { client: name.to_owned(), does }
     }
@@ -239,7 +271,7 @@ impl Player {
     /// Returns the input that interrupts a program, or ends it if an interrupt would not.
     fn stop_inputs(&self, name: &str) -> Vec<Input> {
         let Some((program, state)) = self.program(name) else { return Vec::new() };
-        let timeline = self.playback.timeline();
+        let timeline = &self.playback.timeline;
         let process = self.world().process(name);
         let is_deaf = !timeline.workers().may_run(program) || self.silent_program() == Some(name);
         let does = match state {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use crate::actions::run_until::{Suggestion, suggestions};
 use crate::actions::table::{self, MenuAction};
 use crate::base::entity::Entity;
+use crate::caption::Story;
 use crate::model::LayoutHints;
 use crate::query::calls::{Calls, calls};
 use crate::query::files::{self, FilePanel};
@@ -14,6 +15,7 @@ use windtunnel_engine::client::object::Download;
 use windtunnel_engine::client::{Client, OpId};
 use windtunnel_engine::kernel::{LoggedInput, ProcId, Time};
 use windtunnel_engine::world::Input;
+use windtunnel_engine::world::what_if::Run;
 use windtunnel_lesson::Playthrough;
 
 use super::Player;
@@ -26,23 +28,38 @@ impl Player {
 
     /// Returns the inputs of the current branch.
     pub fn inputs(&self) -> &[LoggedInput<Input>] {
-        self.playback.timeline().inputs()
+        self.playback.timeline.inputs()
     }
 
     /// Returns the first and the last position of the current branch.
     pub(crate) fn positions(&self) -> (u64, u64) {
-        let history = self.playback.timeline().history();
+        let history = self.playback.timeline.history();
         (history.start_position(), history.end_position())
     }
 
     /// Returns the lesson that is played.
     pub fn playthrough(&self) -> Option<&Playthrough> {
-        self.playback.lesson().playthrough()
+        self.playback.lesson.playthrough()
+    }
+
+    /// Returns whether the current branch is beside that of a lesson.
+    pub(crate) fn has_left_lesson(&self) -> bool {
+        self.playback.lesson.is_active() && !self.playback.is_in_lesson()
+    }
+
+    /// Returns all of the lesson's run as its author plays it. That of a demonstration is always known.
+    pub(crate) fn whole_lesson_run(&self) -> Option<Run> {
+        self.playback.lesson.whole_run()
+    }
+
+    /// Returns the story of the current moment.
+    pub(crate) fn story(&self) -> Option<&Story> {
+        self.playback.current_moment()?.story.as_ref()
     }
 
     /// Returns the latest time that this branch has reached.
     pub fn reached(&self) -> Time {
-        self.playback.timeline().history().head().now()
+        self.playback.timeline.history().head().now()
     }
 
     /// Returns the newest stream of this name.
@@ -96,14 +113,14 @@ impl Player {
     /// Returns the object that the console line typed at this position downloaded.
     pub fn console_download(&self, position: u64) -> Option<&Download> {
         // A line with an error may have the same position.
-        let console = self.playback.timeline().console();
+        let console = self.playback.timeline.console();
         let mut here = console.entries().iter().filter(|entry| entry.position == position);
         here.find_map(|entry| console.download_of(entry, self.world()))
     }
 
     /// Returns the name of the client whose connection the console uses by default.
     pub fn console_client(&self) -> &str {
-        self.playback.timeline().console().client()
+        self.playback.timeline.console().client()
     }
 
     /// Returns whether a thing is that client.
@@ -113,14 +130,14 @@ impl Player {
 
     /// Returns the possible completions of a console line.
     pub fn complete(&self, line: &str) -> Completion {
-        self.playback.timeline().console().complete(line, self.world())
+        self.playback.timeline.console().complete(line, self.world())
     }
 
     /// Returns the console's lines and their output at this moment: those of the lesson and of the
     /// learner, in the order of typing.
     pub fn console_output(&self) -> Vec<(ConsoleEntry, Output)> {
-        let timeline = self.playback.timeline();
-        let lesson = self.playback.lesson();
+        let timeline = &self.playback.timeline;
+        let lesson = &self.playback.lesson;
         let world = timeline.world();
         // A branch beside the lesson has only the lesson's lines from before it left.
         let until = lesson.left_at(timeline).unwrap_or(u64::MAX);

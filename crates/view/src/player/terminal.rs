@@ -9,30 +9,34 @@ use windtunnel_engine::client::object::File;
 
 use super::Player;
 use super::command::PlayerCommand;
-use super::playback::Mode;
+use super::modes::Mode;
+use super::runner::Style;
 
 impl Player {
     /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
     pub fn type_text(&mut self, text: &str) {
-        self.await_turn(text);
-        self.poll_terminal();
-        let (console, world) = self.playback.console_mut();
-        if self.terminal.type_text(text, console, world) {
-            self.lines.push(text);
-        }
-        self.start_next_command();
+        self.submit_line(text, |player, text| {
+            let (console, world) = player.playback.timeline.console_mut();
+            player.terminal.poll(console, world);
+            if player.terminal.type_text(text, console, world) {
+                player.lines.push(text);
+            }
+            player.start_next_command();
+        });
     }
 
     /// Takes a file that the user has given to the console.
     pub fn give_file(&mut self, file: &Arc<File>) {
-        self.finish_pending_work();
-        let is_awaited = self.terminal.question().is_some();
-        self.dispatch(PlayerCommand::AddFile(Arc::clone(file)));
-        let (console, world) = self.playback.console_mut();
-        self.terminal.give_file(file, console, world);
-        if is_awaited {
-            self.start_next_command();
-        }
+        let file = Arc::clone(file);
+        self.dispatch(PlayerCommand::AddFile(Arc::clone(&file)));
+        self.submit(move |player| {
+            let is_awaited = player.terminal.question().is_some();
+            let (console, world) = player.playback.timeline.console_mut();
+            player.terminal.give_file(&file, console, world);
+            if is_awaited {
+                player.start_next_command();
+            }
+        });
     }
 
     /// Returns the console's open question and waiting commands.
@@ -42,29 +46,23 @@ impl Player {
 
     /// Returns the caption while the console asks, unless the user has turned to something else.
     pub(super) fn question_caption(&self) -> Option<Caption> {
-        let console = self.playback.timeline().console();
+        let console = self.playback.timeline.console();
         let question = self.terminal.latest_question(console, self.world())?;
         let text = format!("The console waits for your answer: {}", question.text);
         // A question may end with a subject or a key, and a full stop would read as a part of that.
         let spans = vec![CaptionSpan::Text(text)];
-        (!self.playback.is_stepping()).then(|| Caption { spans, ..Caption::default() })
-    }
-
-    /// Lets the terminal see the current moment.
-    pub(super) fn poll_terminal(&mut self) {
-        let (console, world) = self.playback.console_mut();
-        self.terminal.poll(console, world);
+        (self.runner.style != Style::ByHop).then(|| Caption { spans, ..Caption::default() })
     }
 
     /// Returns whether the next command of a block is due: the one before has ended, and the user has seen
     /// its effects.
     pub(super) fn is_command_due(&self) -> bool {
-        let is_shown = match self.playback.mode() {
-            Mode::Clock => true,
-            Mode::Paused => !self.awaits_effects || self.playback.timeline().at_head(),
+        let is_shown = match self.runner.mode {
+            Mode::Clock(_) => true,
+            Mode::Paused => !self.awaits_effects || self.playback.timeline.at_head(),
             _ => false,
         };
-        self.terminal.is_ready() && is_shown && !self.is_restoring()
+        self.terminal.is_ready() && is_shown
     }
 
     /// Starts the terminal's next command, if it has one, and those after it while they end with `&`.
@@ -72,9 +70,8 @@ impl Player {
         if !self.terminal.is_ready() {
             return;
         }
-        self.finish_pending_work();
-        let mut console = self.playback.timeline().console().clone();
-        let inputs = self.terminal.start_next(&mut console, self.playback.timeline().world());
+        let mut console = self.playback.timeline.console().clone();
+        let inputs = self.terminal.start_next(&mut console, self.playback.timeline.world());
         self.awaits_effects = !inputs.is_empty();
         self.run_command(console, inputs);
     }
@@ -82,8 +79,8 @@ impl Player {
     /// Starts the commands that follow one in the background, before any time passes.
     pub(super) fn start_beside(&mut self) {
         while self.terminal.starts_at_once() {
-            let mut console = self.playback.timeline().console().clone();
-            let inputs = self.terminal.start_next(&mut console, self.playback.timeline().world());
+            let mut console = self.playback.timeline.console().clone();
+            let inputs = self.terminal.start_next(&mut console, self.playback.timeline.world());
             self.apply_console_inputs(console, inputs);
         }
     }

@@ -10,16 +10,18 @@ use crate::events::filter::Filter;
 use crate::events::step_index::{Hop, StepIndex};
 use crate::model::Caption;
 use crate::query::in_use::in_use;
+use crate::stage::motion::{self, Flight};
 use windtunnel_console::Session;
+use windtunnel_engine::client::Note as ClientNote;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
 use windtunnel_engine::world::{
-    Awaited, Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, WorkerCommand, Workers, World,
+    Awaited, EventKind, Gate, Growth, History, Input, KEYFRAME_INTERVAL, Note, Role, WorkerCommand, Workers, World,
 };
 
-use super::highlights::Cursor;
 use super::moments::Moments;
 
+pub(super) use super::moments::Cursor;
 pub(super) use recompute::{Destination, Recompute};
 
 /// The console's default client, for lines that name no other.
@@ -65,6 +67,8 @@ pub(crate) struct Timeline {
     talk: Option<BranchId>,
     /// The workers of the programs. While a turn is due, the end of a branch does not move.
     workers: Workers,
+    /// The shown frames in flight; none if they must be computed again.
+    flights: Option<Vec<Flight>>,
 }
 
 /// Reading.
@@ -82,6 +86,7 @@ impl Timeline {
             history: History::new(world, interval),
             talk: None,
             workers: Workers::default(),
+            flights: None,
         }
     }
 
@@ -97,6 +102,12 @@ impl Timeline {
     /// Returns the current moment.
     pub(super) fn cursor(&self) -> Cursor {
         Cursor { position: self.world().position(), at: self.world().now() }
+    }
+
+    /// Returns the furthest moment of the current branch.
+    pub(super) fn end(&self) -> Cursor {
+        let head = self.history.head();
+        Cursor { position: head.position(), at: head.now() }
     }
 
     /// Returns the current branch.
@@ -168,6 +179,28 @@ impl Timeline {
     /// Returns the current hop.
     pub(super) fn hop(&self) -> Option<Hop> {
         self.hop_number().checked_sub(1).and_then(|n| self.hops().get(n)).copied()
+    }
+
+    /// Returns the same if the cursor is at its position.
+    pub(super) fn exact_hop(&self) -> Option<Hop> {
+        self.hop().filter(|hop| hop.position == self.world().position())
+    }
+
+    /// Returns whether an operation ends with a known hop.
+    pub(super) fn ends_an_operation(&self, hop: Hop) -> bool {
+        hop.events(self.history.ahead_of(hop.position)).any(|event| {
+            matches!(&event.kind, EventKind::Note(Note::Client(ClientNote::OpEnded { .. })))
+        })
+    }
+
+    /// Returns the shown frames in flight.
+    pub(super) fn flights(&mut self) -> &[Flight] {
+        self.flights.get_or_insert_with(|| motion::flights(self.history.cursor(), &self.filter))
+    }
+
+    /// Returns whether a shown frame is on its way and will arrive.
+    pub(super) fn has_flights(&mut self) -> bool {
+        self.flights().iter().any(|flight| flight.arrives < Time::MAX)
     }
 
     /// Returns the console of the current branch.
@@ -261,33 +294,28 @@ impl Timeline {
         }
     }
 
-    /// Goes to a position, at most to the end of the branch.
-    pub(super) fn seek(&mut self, position: u64) {
-        self.recompute_now(self.branch(), Destination::Position(position));
-        self.history.seek(position);
-    }
-
-    /// Goes to the last moment at or before a time.
-    pub(super) fn seek_time(&mut self, at: Time) {
-        self.recompute_now(self.branch(), Destination::Time(at));
-        self.history.seek_time(at);
-    }
-
-    /// Goes to a moment of this branch.
-    pub(super) fn go_to(&mut self, cursor: Cursor) {
-        self.seek(cursor.position);
-        self.history.idle_until(cursor.at);
-    }
-
-    /// Switches to another branch, at the same position if it has one.
-    pub(super) fn switch(&mut self, branch: BranchId) {
-        self.switch_at(branch, self.world().position());
-    }
-
-    /// Switches to a position of another branch, at most to its end.
-    pub(super) fn switch_at(&mut self, branch: BranchId, position: u64) {
-        self.recompute_now(branch, Destination::Position(position));
-        self.history.switch_at(branch, position);
+    /// Goes to a moment that a branch remembers, at most to its end. That takes the steps since a keyframe.
+    pub(super) fn go_to(&mut self, branch: BranchId, destination: Destination) {
+        let index = &self.branches[branch.0].index;
+        let position = match destination {
+            Destination::Position(position) | Destination::Cursor(Cursor { position, .. }) => {
+                position
+            }
+            Destination::Event(event) => index.position_of(event),
+            Destination::Time(_) => self.world().position(),
+        };
+        let is_there = branch == self.branch() && destination == Destination::Cursor(self.cursor());
+        let is_on_the_way = branch == self.branch() && position > self.world().position();
+        match destination {
+            _ if is_there => return,
+            Destination::Time(at) => self.history.seek_time(at),
+            _ if is_on_the_way => self.history.seek(position),
+            // Unlike a seek, that also takes back the time that has passed at this position.
+            _ => _ = self.history.switch_at(branch, position),
+        }
+        if let Destination::Cursor(cursor) = destination {
+            self.history.idle_until(cursor.at);
+        }
         self.refilter();
     }
 
@@ -316,14 +344,10 @@ impl Timeline {
         self.copy_state(before, left);
     }
 
-    /// Adds a branch of another history with the same beginning, up to a moment, and goes there.
-    pub(super) fn adopt(&mut self, other: &History, index: &StepIndex, end: Cursor) {
-        let branch = self.history.adopt(other);
-        self.history.switch_at(branch, end.position);
-        self.history.cut();
-        self.history.idle_until(end.at);
-        self.branches.push(BranchState::new(index.fork(end.position)));
-        self.refilter();
+    /// Adds the branch of another history with the same beginning. The cursor stays where it is.
+    pub(super) fn adopt(&mut self, other: &History, index: StepIndex) -> BranchId {
+        self.branches.push(BranchState::new(index));
+        self.history.adopt(other)
     }
 
     /// Discards the events after this moment.
@@ -349,6 +373,16 @@ impl Timeline {
             self.refilter();
         }
         changed
+    }
+
+    /// Shows all messages of Raft and all heartbeats, or only the usual ones if all are shown.
+    pub(super) fn toggle_inner(&mut self) {
+        let shows_all = !self.filter.shows_inner();
+        let usual = Filter::for_clusters(self.world().topology().clusters.len());
+        let (shown, hidden): (Vec<Class>, Vec<Class>) =
+            Class::INNER.into_iter().partition(|class| shows_all || usual.shows(*class));
+        self.show_classes(&shown, true);
+        self.show_classes(&hidden, false);
     }
 
     pub(super) fn moments_mut(&mut self) -> &mut Moments {
@@ -390,6 +424,7 @@ impl Timeline {
 
     /// Records the cursor's position in the index of its branch.
     fn record(&mut self) -> Option<Hop> {
+        self.flights = None;
         let index = &mut self.branches[self.history.current().0].index;
         index.forget_until(self.history.known_from(self.history.current()).unwrap_or(0));
         index.record(self.history.cursor(), &self.filter)
@@ -397,6 +432,7 @@ impl Timeline {
 
     /// Rebuilds the current branch's index if the filter has changed since it was made.
     fn refilter(&mut self) {
+        self.flights = None;
         self.forget();
         let state = &mut self.branches[self.history.current().0];
         if state.filtered.replace(self.filter_version) != Some(self.filter_version) {
@@ -435,20 +471,20 @@ mod tests {
     fn an_input_in_the_past_starts_a_branch_with_the_hops_before_it() {
         let mut timeline = published();
         let old = timeline.hops().to_vec();
-        timeline.seek(old[1].position);
+        timeline.go_to(BranchId(0), Destination::Position(old[1].position));
         let crash = timeline.apply_input(CRASH.at("us-east/n3")).unwrap();
         assert_eq!(
             (timeline.branch(), timeline.hops()),
             (BranchId(1), &[old[0], old[1], crash][..])
         );
-        timeline.switch(BranchId(0));
+        timeline.go_to(BranchId(0), Destination::Position(u64::MAX));
         assert_eq!(timeline.hops(), old);
     }
 
     #[test]
     fn a_cut_discards_later_hops_and_starts_no_branch() {
         let mut timeline = published();
-        timeline.seek(timeline.hops()[1].position);
+        timeline.go_to(BranchId(0), Destination::Position(timeline.hops()[1].position));
         assert!(!timeline.later_hops().is_empty());
         timeline.cut();
         assert!(timeline.at_head() && timeline.later_hops().is_empty());
@@ -462,7 +498,7 @@ mod tests {
         timeline.fork();
         assert!(timeline.show_classes(&Class::INNER, false));
         assert!(!timeline.show_classes(&Class::INNER, false), "they are hidden already");
-        timeline.switch(BranchId(0));
+        timeline.go_to(BranchId(0), Destination::Position(u64::MAX));
         assert!(timeline.hops().len() < hops);
     }
 }

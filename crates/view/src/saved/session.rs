@@ -2,7 +2,7 @@
 //! one another day. An address that names a scene or a link begins anew.
 
 use serde::{Deserialize, Serialize};
-use windtunnel_lesson::link::Link;
+use windtunnel_lesson::link::{Link, LinkError};
 
 use crate::Entity;
 use crate::drawer::OpenPanels;
@@ -26,9 +26,12 @@ impl SavedSession {
         Self { link: link.encode(), position, panels, selection: selection.map(Entity::id) }
     }
 
-    /// Returns its scene and inputs; none if they are damaged.
-    pub fn link(&self) -> Option<Link> {
-        Link::decode_saved(&self.link).ok()
+    /// Returns its scene and inputs.
+    ///
+    /// # Errors
+    /// Why they cannot be read.
+    pub fn link(&self) -> Result<Link, LinkError> {
+        Link::decode_saved(&self.link)
     }
 
     /// Returns the selected thing.

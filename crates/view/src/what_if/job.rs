@@ -1,12 +1,17 @@
-//! The work of a what-if, in slices: the run is studied once, and then repeated.
+//! The work of a what-if, in slices: the run is studied once, then repeated, and then opened for the stage.
 
+use std::cell::Cell;
+use std::rc::Rc;
 use std::sync::Arc;
 
+use crate::player::Player;
+use windtunnel_engine::kernel::{self, Meter};
 use windtunnel_engine::world::Workers;
-use windtunnel_engine::world::what_if::{Analysis, Change, Repeat, Repeated, Run, Script};
+use windtunnel_engine::world::what_if::{Change, Repeat, Repeated, Run, Script};
 use windtunnel_lesson::link::{Link, LinkedWhatIf};
 
 use super::model::Progress;
+use super::pair::{Pair, Parked};
 use super::seeds::SEEDS;
 use super::source::Source;
 
@@ -14,87 +19,106 @@ use super::source::Source;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Goal {
     /// To compare the run with a changed one, and to show a position of one of them.
-    Compare { change: Change, shows_changed: bool, position: u64 },
+    Compare(LinkedWhatIf),
     /// To try other seeds.
     Seeds,
 }
 
 #[derive(Debug)]
 enum Phase {
-    Analysis(Box<Analysis>),
+    /// The run is studied, if that was not done before, and the world for its repeat is built.
+    Start(kernel::Job<Result<(Arc<Script>, Repeat), String>>),
     Repeat(Arc<Script>, Box<Repeat>),
+    /// The players for the stage are made.
+    Open(kernel::Job<Result<Compared, String>>),
 }
 
-/// The work on one repeat of a run.
+/// The work on a run.
 #[derive(Debug)]
 pub(super) struct Job {
     pub(super) source: Source,
-    goal: Goal,
+    pub(super) goal: Goal,
+    meter: Meter,
+    /// The part of the run that was studied, in percent.
+    studied: Rc<Cell<u64>>,
     phase: Phase,
 }
 
-/// A repeated run, with what is needed to show it or to repeat it again.
-pub(super) struct FinishedJob {
-    pub(super) source: Source,
-    pub(super) goal: Goal,
-    pub(super) script: Arc<Script>,
-    pub(super) repeated: Repeated,
+/// Two runs that are ready to be shown.
+#[derive(Debug)]
+pub(super) struct Compared {
+    pub(super) pair: Pair,
+    /// The session of the original, unless the user has it already.
+    pub(super) original: Option<Parked>,
 }
 
 /// The state of a job after a slice.
 pub(super) enum Outcome {
-    Working(Box<Job>),
-    Done(Box<FinishedJob>),
+    Working,
+    /// The repeat has ended. The job goes on with [`Job::repeat`] or [`Job::open`].
+    Repeated(Arc<Script>, Box<Repeated>),
+    Compared(Box<Compared>),
 }
 
 impl Job {
-    pub(super) fn new(source: Source, goal: Goal) -> Result<Self, String> {
-        let analysis = Analysis::new(Run::clone(&source.whole)).map_err(|why| why.to_string())?;
-        Ok(Self { source, goal, phase: Phase::Analysis(Box::new(analysis)) })
+    /// Begins to repeat a run with a change. Its work is counted with that of the player on the stage.
+    pub(super) fn new(source: Source, goal: Goal, change: Change, stage: &Player) -> Self {
+        let meter = stage.world().meter().clone();
+        let studied = Rc::new(Cell::new(0));
+        let report = Rc::clone(&studied);
+        let run = Run::clone(&source.whole);
+        let start = kernel::Job::new(meter.clone(), async move |meter| {
+            let script = Script::analyse(run, meter, |percent| report.set(percent)).await;
+            start(Arc::new(script.map_err(|why| why.to_string())?), change, meter).await
+        });
+        Self { source, goal, meter, studied, phase: Phase::Start(start) }
     }
 
-    /// Creates a job for a run that was studied before.
-    pub(super) fn repeating(
-        source: Source,
-        goal: Goal,
+    /// Begins to repeat the run once more, with another change.
+    pub(super) fn repeat(&mut self, script: Arc<Script>, change: Change) {
+        let work = async move |meter: &Meter| start(script, change, meter).await;
+        self.phase = Phase::Start(kernel::Job::new(self.meter.clone(), work));
+    }
+
+    /// Begins to make the player of the changed run, and that of the original if it `needs_original`.
+    pub(super) fn open(
+        &mut self,
+        wanted: LinkedWhatIf,
         script: Arc<Script>,
-        change: &Change,
-    ) -> Result<Self, String> {
-        let repeat = Box::new(Repeat::new(Arc::clone(&script), Some(change))?);
-        Ok(Self { source, goal, phase: Phase::Repeat(script, repeat) })
+        repeated: Repeated,
+        needs_original: bool,
+    ) {
+        let source = self.source.clone();
+        self.phase = Phase::Open(kernel::Job::new(self.meter.clone(), async move |meter| {
+            let original = match needs_original {
+                true => Some(Parked::open(&source, u64::MAX, meter).await?),
+                false => None,
+            };
+            let position = if wanted.shows_changed { wanted.position } else { u64::MAX };
+            let pair = Pair::new(source, wanted.change, &script, repeated, position, meter).await?;
+            Ok(Compared { pair, original })
+        }));
     }
 
-    /// Works for this many steps. `seed` is the change to make if the goal has none.
-    pub(super) fn work(
-        mut self,
-        workers: &mut Workers,
-        steps: u32,
-        seed: Option<&Change>,
-    ) -> Result<Outcome, String> {
-        let has_ended = match &mut self.phase {
-            Phase::Analysis(analysis) => analysis.work(steps),
-            Phase::Repeat(_, repeat) => repeat.work_with(workers, steps),
-        };
-        if !has_ended {
-            return Ok(Outcome::Working(Box::new(self)));
-        }
-        let Self { source, goal, phase } = self;
-        match phase {
-            Phase::Analysis(analysis) => {
-                let change = match &goal {
-                    Goal::Compare { change, .. } => change.clone(),
-                    Goal::Seeds => seed.cloned().ok_or("All seeds were tried.")?,
-                };
-                let job = Self::repeating(source, goal, Arc::new(analysis.finish()), &change)?;
-                Ok(Outcome::Working(Box::new(job)))
+    /// Works for a slice.
+    pub(super) fn run_slice(&mut self, workers: &mut Workers) -> Result<Outcome, String> {
+        self.meter.begin_slice();
+        Ok(match &mut self.phase {
+            Phase::Start(start) => {
+                if let Some((script, repeat)) = start.run_slice().transpose()? {
+                    self.phase = Phase::Repeat(script, Box::new(repeat));
+                }
+                Outcome::Working
             }
-            Phase::Repeat(script, repeat) => Ok(Outcome::Done(Box::new(FinishedJob {
-                source,
-                goal,
-                script,
-                repeated: repeat.finish(),
-            }))),
-        }
+            Phase::Repeat(script, repeat) => match repeat.run(workers) {
+                true => Outcome::Repeated(Arc::clone(script), Box::new(repeat.finish())),
+                false => Outcome::Working,
+            },
+            Phase::Open(open) => match open.run_slice().transpose()? {
+                Some(compared) => Outcome::Compared(Box::new(compared)),
+                None => Outcome::Working,
+            },
+        })
     }
 
     /// Returns whether a worker has to reply before it can go on.
@@ -104,29 +128,37 @@ impl Job {
 
     /// Returns how far the work has come, after this many seeds.
     pub(super) fn progress(&self, tried: u64) -> Progress {
-        let (analysis, repeat) = match &self.phase {
-            Phase::Analysis(analysis) => (analysis.percent(), 0),
-            Phase::Repeat(_, repeat) => (100, repeat.percent()),
+        let studied = self.studied.get();
+        let repeated = match &self.phase {
+            Phase::Start(_) => 0,
+            Phase::Repeat(_, repeat) => repeat.percent(),
+            Phase::Open(_) => 150,
         };
         match &self.goal {
-            Goal::Compare { change, .. } => Progress {
-                what: format!("Repeating the run {}", change.label()),
-                percent: (analysis + repeat) / 2,
+            Goal::Compare(wanted) => Progress {
+                what: format!("Repeating the run {}", wanted.change.label()),
+                percent: (studied + repeated) / 3,
             },
             Goal::Seeds => Progress {
                 what: format!("Trying {SEEDS} seeds"),
-                percent: (analysis + tried * 100 + repeat) / (SEEDS + 1),
+                percent: (studied + tried * 100 + repeated) / (SEEDS + 1),
             },
         }
     }
 
     /// Returns a link to the pair that it leads to, if any.
     pub(super) fn link(&self) -> Option<Link> {
-        let Goal::Compare { change, shows_changed, position } = self.goal.clone() else {
-            return None;
-        };
+        let Goal::Compare(wanted) = &self.goal else { return None };
         let mut link = self.source.link();
-        link.what_if = Some(LinkedWhatIf { change, shows_changed, position });
+        link.what_if = Some(wanted.clone());
         Some(link)
     }
+}
+
+async fn start(
+    script: Arc<Script>,
+    change: Change,
+    meter: &Meter,
+) -> Result<(Arc<Script>, Repeat), String> {
+    Ok((Arc::clone(&script), Repeat::start(script, Some(&change), meter).await?))
 }

@@ -12,15 +12,13 @@ mod pair;
 mod seeds;
 mod source;
 
-use std::sync::Arc;
-
 use windtunnel_engine::world::results::Results;
-use windtunnel_engine::world::what_if::{CHANGES, Change, Repeated, Script};
+use windtunnel_engine::world::what_if::{CHANGES, Change};
 use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
 
 use super::player::Player;
 use super::player::command::PlayerCommand;
-use job::{Goal, Job};
+use job::{Compared, Goal, Job, Outcome};
 use pair::{Pair, Parked};
 use seeds::SeedRuns;
 use source::Source;
@@ -52,7 +50,7 @@ impl WhatIf {
         stage.player.dispatch(PlayerCommand::Pause);
         self.seed_runs = None;
         let source = self.original(stage.scene, stage.player);
-        let goal = Goal::Compare { change, shows_changed: true, position: u64::MAX };
+        let goal = Goal::Compare(LinkedWhatIf { change, shows_changed: true, position: u64::MAX });
         self.start(stage, source, goal);
     }
 
@@ -75,9 +73,8 @@ impl WhatIf {
 
     /// Begins to rebuild the pair of a link, if it has one.
     pub fn open_link(&mut self, stage: &mut OnStage<'_>, link: &Link) {
-        if let Some(LinkedWhatIf { change, shows_changed, position }) = link.what_if.clone() {
-            let goal = Goal::Compare { change, shows_changed, position };
-            self.start(stage, Source::of_link(link), goal);
+        if let Some(wanted) = link.what_if.clone() {
+            self.start(stage, Source::of_link(link), Goal::Compare(wanted));
         }
     }
 
@@ -96,7 +93,7 @@ impl WhatIf {
     pub fn open_seed(&mut self, stage: &mut OnStage<'_>, seed: u64) {
         let Some(seed_runs) = &self.seed_runs else { return };
         let change = Change::seed(seed);
-        let goal = Goal::Compare { change, shows_changed: true, position: u64::MAX };
+        let goal = Goal::Compare(LinkedWhatIf { change, shows_changed: true, position: u64::MAX });
         self.start(stage, Ok(seed_runs.source.clone()), goal);
     }
 
@@ -105,10 +102,10 @@ impl WhatIf {
         self.job = None;
     }
 
-    /// Works for about this many engine steps. Returns true if there is more to do.
-    pub fn work(&mut self, stage: &mut OnStage<'_>, steps: u32) -> bool {
+    /// Works for a slice. Returns true if there is more to do.
+    pub fn work(&mut self, stage: &mut OnStage<'_>) -> bool {
         let Some(job) = self.job.take() else { return false };
-        if let Err(why) = self.continue_job(stage, job, steps) {
+        if let Err(why) = self.continue_job(stage, job) {
             report(stage, &why);
         }
         self.release_workers(stage);
@@ -125,14 +122,11 @@ impl WhatIf {
     pub fn switch(&mut self, stage: &mut OnStage<'_>) {
         let Some(pair) = &mut self.pair else { return };
         let world = stage.player.world();
-        let is_at_end = stage.player.is_restoring() || world.position() >= pair.shown().run.end;
+        let is_at_end = world.position() >= pair.shown().run.end;
         let seek =
             if is_at_end { PlayerCommand::Last } else { PlayerCommand::SeekTime(world.now()) };
         pair.switch(stage);
-        // One that is still being replayed goes to its end.
-        if !stage.player.is_restoring() {
-            stage.player.dispatch(seek);
-        }
+        stage.player.dispatch(seek);
     }
 
     /// Ends everything, and puts the user's own session on the stage.
@@ -154,7 +148,7 @@ impl WhatIf {
         ];
         let Some(source) = sources.into_iter().flatten().next() else { return };
         let player = &*stage.player;
-        if player.is_restoring() || player.playthrough().is_some() || source.is_played_by(player) {
+        if player.playthrough().is_some() || source.is_played_by(player) {
             return;
         }
         (self.job, self.seed_runs) = (None, None);
@@ -192,8 +186,7 @@ impl WhatIf {
 
     /// Returns a link to the pair, if there is one. `player` is the one on the stage.
     pub fn link(&self, player: &Player) -> Option<Link> {
-        let position = if player.is_restoring() { u64::MAX } else { player.world().position() };
-        let of_pair = self.pair.as_ref().map(|pair| pair.link(position));
+        let of_pair = self.pair.as_ref().map(|pair| pair.link(player.world().position()));
         of_pair.or_else(|| self.job.as_ref()?.link())
     }
 
@@ -215,11 +208,18 @@ impl WhatIf {
 /// The work.
 impl WhatIf {
     fn start(&mut self, stage: &mut OnStage<'_>, source: Result<Source, String>, goal: Goal) {
-        let job = source.and_then(|source| match source.is_approved(stage.player.workers_mut()) {
-            true => Job::new(source, goal),
-            false => Err(NOT_APPROVED.to_owned()),
-        });
-        self.job = job.inspect_err(|why| report(stage, why)).ok();
+        let change = match &goal {
+            Goal::Compare(wanted) => Some(wanted.change.clone()),
+            Goal::Seeds => self.seed_runs.as_ref().and_then(SeedRuns::next_change),
+        };
+        self.job = None;
+        match source {
+            Ok(source) if source.is_approved(stage.player.workers_mut()) => {
+                self.job = change.map(|change| Job::new(source, goal, change, stage.player));
+            }
+            Ok(_) => report(stage, NOT_APPROVED),
+            Err(why) => report(stage, &why),
+        }
     }
 
     fn release_workers(&self, stage: &mut OnStage<'_>) {
@@ -228,60 +228,50 @@ impl WhatIf {
         }
     }
 
-    fn continue_job(
-        &mut self,
-        stage: &mut OnStage<'_>,
-        job: Job,
-        steps: u32,
-    ) -> Result<(), String> {
-        let next_seed = self.seed_runs.as_ref().and_then(SeedRuns::next_change);
-        let outcome = job.work(stage.player.workers_mut(), steps, next_seed.as_ref())?;
-        let job::FinishedJob { source, goal, script, repeated } = match outcome {
-            job::Outcome::Working(job) => {
-                self.job = Some(*job);
+    fn continue_job(&mut self, stage: &mut OnStage<'_>, mut job: Job) -> Result<(), String> {
+        match (job.run_slice(stage.player.workers_mut())?, job.goal.clone()) {
+            (Outcome::Repeated(script, repeated), Goal::Seeds) => {
+                let Some(seed_runs) = &mut self.seed_runs else { return Ok(()) };
+                seed_runs.add(&repeated);
+                let Some(change) = seed_runs.next_change() else { return Ok(()) };
+                job.repeat(script, change);
+            }
+            (Outcome::Repeated(script, repeated), Goal::Compare(wanted)) => {
+                let needs_original = !self.has_session_of(&job.source, stage);
+                job.open(wanted, script, *repeated, needs_original);
+            }
+            (Outcome::Compared(compared), Goal::Compare(wanted)) => {
+                self.show_pair(stage, *compared, &wanted);
                 return Ok(());
             }
-            job::Outcome::Done(done) => *done,
-        };
-        if goal != Goal::Seeds {
-            return self.show_pair(stage, source, goal, &script, repeated);
+            (Outcome::Working | Outcome::Compared(_), _) => {}
         }
-        let Some(seed_runs) = &mut self.seed_runs else { return Ok(()) };
-        seed_runs.add(&repeated);
-        if let Some(change) = seed_runs.next_change() {
-            self.job = Some(Job::repeating(source, goal, script, &change)?);
-        }
+        self.job = Some(job);
         Ok(())
     }
 
-    fn show_pair(
-        &mut self,
-        stage: &mut OnStage<'_>,
-        source: Source,
-        goal: Goal,
-        script: &Arc<Script>,
-        repeated: Repeated,
-    ) -> Result<(), String> {
-        let Goal::Compare { change, shows_changed, position } = goal else { return Ok(()) };
+    /// Returns whether a run is on the stage, or will be when the comparison ends.
+    fn has_session_of(&self, source: &Source, stage: &OnStage<'_>) -> bool {
+        let (scene, player) = match self.pair.as_ref().filter(|pair| pair.shows_changed) {
+            Some(pair) => (&pair.hidden.scene, &pair.hidden.player),
+            None => (&*stage.scene, &*stage.player),
+        };
+        source.is_in(scene) && player.playthrough().is_none() && source.is_played_by(player)
+    }
+
+    fn show_pair(&mut self, stage: &mut OnStage<'_>, compared: Compared, wanted: &LinkedWhatIf) {
+        let Compared { mut pair, original } = compared;
         self.end_pair(stage);
-        let player = &*stage.player;
-        let is_original = source.is_in(stage.scene)
-            && player.playthrough().is_none()
-            && (player.is_restoring() || source.is_played_by(player));
-        if !is_original {
-            let mut other = Parked::replaying(&source, u64::MAX)?;
+        if let Some(mut other) = original {
             other.exchange(stage);
             self.home.get_or_insert(other);
         }
-        let changed_position = if shows_changed { position } else { u64::MAX };
-        let mut pair = Pair::new(source, change, script, repeated, changed_position)?;
-        if shows_changed {
+        if wanted.shows_changed {
             pair.switch(stage);
-        } else if !stage.player.is_restoring() {
-            stage.player.dispatch(PlayerCommand::SeekPosition(position));
+        } else {
+            stage.player.dispatch(PlayerCommand::SeekPosition(wanted.position));
         }
         self.pair = Some(pair);
-        Ok(())
     }
 
     /// Drops the pair, with its original run on the stage.

@@ -2,8 +2,9 @@
 
 use std::mem::swap;
 
-use crate::player::Player;
 use crate::player::command::PlayerCommand;
+use crate::player::{self, Opened, Player, Status};
+use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::world::results::Results;
 use windtunnel_engine::world::what_if::{Change, Repeated, Script};
 use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
@@ -31,11 +32,13 @@ pub(super) struct Parked {
 }
 
 impl Parked {
-    /// Creates a session that replays a run once it is on the stage, and then shows a position.
-    pub(super) fn replaying(source: &Source, shown: u64) -> Result<Self, String> {
+    /// Replays a run, and goes to a position of it.
+    pub(super) async fn open(source: &Source, shown: u64, meter: &Meter) -> Result<Self, String> {
         let link = source.link();
-        let player = Player::restore(&link, shown.min(link.position), false);
-        Ok(Self { player: player.map_err(|why| why.to_string())?, scene: link.scene })
+        let saved = player::Source::Saved { shown: shown.min(link.position), link, is_talk: false };
+        let opened = player::open(saved, meter, &Status::default()).await;
+        let Opened { scene, player } = opened.map_err(|why| why.to_string())?;
+        Ok(Self { scene, player })
     }
 
     /// Changes places with the session on the stage.
@@ -64,12 +67,13 @@ pub(super) struct Pair {
 
 impl Pair {
     /// Creates a pair whose original is on the stage. The changed run waits at a position.
-    pub(super) fn new(
+    pub(super) async fn new(
         original: Source,
         change: Change,
         script: &Script,
         repeated: Repeated,
         position: u64,
+        meter: &Meter,
     ) -> Result<Self, String> {
         let results = [script.world.results(), repeated.world.results()];
         let sides = [
@@ -87,7 +91,7 @@ impl Pair {
             remarks: caveat.into_iter().chain(remarks).collect(),
         };
         let changed = Source::new(change.label(), repeated.run);
-        let hidden = Parked::replaying(&changed, position)?;
+        let hidden = Parked::open(&changed, position, meter).await?;
         Ok(Self { original, changed, change, shows_changed: false, hidden, results, model })
     }
 

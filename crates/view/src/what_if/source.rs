@@ -6,7 +6,6 @@ use crate::player::Player;
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, Workers};
-use windtunnel_lesson::Autoplay;
 use windtunnel_lesson::index::DEMOS;
 use windtunnel_lesson::link::{Link, SceneRef};
 
@@ -35,11 +34,9 @@ impl Source {
     /// much was shown: "what if it were R1?" can be asked at any time.
     pub(super) fn of_player(scene: &SceneRef, player: &Player) -> Result<Self, String> {
         let lesson = player.playthrough().map(|play| play.lesson());
-        let has_left =
-            || player.link(scene.clone()).lesson.is_some_and(|place| place.left.is_some());
-        if let Some(demonstration) = lesson.filter(|one| one.file.starts_with(DEMOS) && !has_left())
+        if lesson.is_some_and(|one| one.file.starts_with(DEMOS) && !player.has_left_lesson())
+            && let Some(run) = player.whole_lesson_run()
         {
-            let run = Autoplay::whole_run(demonstration).map_err(|why| why.to_string())?;
             return Ok(Self::new(ORIGINAL.to_owned(), run));
         }
         match player.positions() {

@@ -39,7 +39,7 @@ impl Page {
         let Self { scene, player, what_if } = self;
         let mut stage = OnStage { scene, player, reduced_motion: false };
         command(what_if, &mut stage);
-        while what_if.work(&mut stage, 100) {}
+        while what_if.work(&mut stage) {}
         (0..5_000).all(|_| player.tick(100.0));
     }
 

@@ -94,6 +94,11 @@ impl<M: Machine> History<M> {
         &self.branches
     }
 
+    /// Returns the state with which all branches begin.
+    pub fn start(&self) -> &M {
+        self.branch().checkpoints.first().map_or(&self.cursor, |start| start)
+    }
+
     /// Returns the furthest state reached on this branch.
     pub fn head(&self) -> &M {
         if self.at_head() { &self.cursor } else { &self.branch().head }

@@ -18,7 +18,7 @@ mod trigger;
 pub use changes::{CHANGES, Change, ChangeKind, Offer};
 pub use repeat::{Remark, RemarkKind, Repeat, Repeated};
 pub use run::Run;
-pub use script::{Analysis, Script};
+pub use script::Script;
 
 #[cfg(test)]
 mod tests;

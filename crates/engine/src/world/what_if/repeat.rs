@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use crate::client::Call;
-use crate::kernel::{LoggedInput, Machine, Span, Time};
+use crate::kernel::{LoggedInput, Machine, Meter, Span, Time, block_on};
 use crate::world::{Gate, Input, Workers, World};
 
 use super::changes::{Change, Plan};
@@ -93,11 +93,16 @@ impl Repeat {
     ///
     /// # Errors
     /// Why the change is not possible, and what would be right.
-    pub fn new(script: Arc<Script>, change: Option<&Change>) -> Result<Self, String> {
+    pub async fn start(
+        script: Arc<Script>,
+        change: Option<&Change>,
+        meter: &Meter,
+    ) -> Result<Self, String> {
         let mut plan = Plan::of(&script.run);
         let overridden =
             change.map_or(Ok(Vec::new()), |change| change.apply(&script.run, &mut plan))?;
-        let world = World::new(plan.topology.clone()).map_err(|why| why.to_string())?;
+        let world = World::build(plan.topology.clone(), meter, World::MAX_SETUP).await;
+        let world = world.map_err(|why| why.to_string())?;
         let mut failures = setup_failures(&world);
         failures.retain(|why| !script.setup_failures.contains(why));
         failures.dedup();
@@ -128,14 +133,24 @@ impl Repeat {
         Ok(repeat)
     }
 
-    /// Runs for at most this many steps. Returns true at the end of the run. Programs do not run.
-    pub fn work(&mut self, steps: u32) -> bool {
-        self.work_with(&mut Workers::default(), steps)
+    /// Repeats all of a run at once. Its programs do not run.
+    ///
+    /// # Errors
+    /// Why the change is not possible, and what would be right.
+    pub fn whole(script: Arc<Script>, change: Option<&Change>) -> Result<Repeated, String> {
+        block_on(async |meter| {
+            let mut repeat = Self::start(script, change, meter).await?;
+            while !repeat.run(&mut Workers::default()) {
+                meter.pause().await;
+            }
+            Ok(repeat.finish())
+        })
     }
 
-    /// Does the same with programs, and stops early if one of these workers has to reply.
-    pub fn work_with(&mut self, workers: &mut Workers, steps: u32) -> bool {
-        for _ in 0..steps {
+    /// Runs for the rest of the slice, or until one of these workers has to reply. Returns true at the end of
+    /// the run.
+    pub fn run(&mut self, workers: &mut Workers) -> bool {
+        while self.runner.world.meter().admits_more() {
             let runner =
                 self.lookahead.as_mut().map_or(&mut self.runner, |lookahead| &mut lookahead.runner);
             let gate = workers.gate_of_repeat(&runner.world);
@@ -168,25 +183,22 @@ impl Repeat {
         (done * 100 / self.script.duration.as_millis().max(1)).min(99)
     }
 
-    /// Runs the rest at once, and returns the new run.
-    pub fn finish(mut self) -> Repeated {
-        while !self.work(u32::MAX) {}
-        for (action, call) in self.runner.calls {
-            let had_failed =
-                self.script.calls.get(&action).is_some_and(|was| was.failure.is_some());
-            if let Some(why) = call.failure.filter(|_| !had_failed) {
-                self.remarks.push(Remark {
-                    action: Some(action),
-                    kind: RemarkKind::Failed(why.to_string()),
-                });
+    /// Returns the new run, after [`Self::run`] has come to its end.
+    pub fn finish(&self) -> Repeated {
+        let mut remarks = self.remarks.clone();
+        for (action, call) in &self.runner.calls {
+            let had_failed = self.script.calls.get(action).is_some_and(|was| was.failure.is_some());
+            if let Some(why) = call.failure.as_ref().filter(|_| !had_failed) {
+                let kind = RemarkKind::Failed(why.to_string());
+                remarks.push(Remark { action: Some(*action), kind });
             }
         }
-        self.remarks.sort_by_key(|remark| remark.action);
-        self.inputs.extend(self.runner.answers);
-        self.inputs.sort_by_key(|logged| logged.position);
-        let world = self.runner.world;
-        let run = Run { topology: self.plan.topology, inputs: self.inputs, end: world.position() };
-        Repeated { run, duration: self.due.since(self.start), world, remarks: self.remarks }
+        remarks.sort_by_key(|remark| remark.action);
+        let mut inputs = [self.inputs.as_slice(), &self.runner.answers].concat();
+        inputs.sort_by_key(|logged| logged.position);
+        let world = self.runner.world.clone();
+        let run = Run { topology: self.plan.topology.clone(), inputs, end: world.position() };
+        Repeated { run, duration: self.due.since(self.start), world, remarks }
     }
 
     fn trigger(&self) -> &Trigger {

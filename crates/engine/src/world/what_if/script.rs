@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::kernel::{Link, LoggedInput, Machine, ProcState, Span};
+use crate::kernel::{Link, LoggedInput, Machine, Meter, ProcState, Span, block_on};
 use crate::world::faults::CRASH;
 use crate::world::results::Moment;
 use crate::world::{Input, TopologyError, World};
@@ -40,9 +40,33 @@ pub struct Script {
     pub(super) setup_failures: Vec<CallFailure>,
 }
 
+impl Script {
+    /// Replays and analyses a run, and reports the part that is done, in percent.
+    ///
+    /// # Errors
+    /// Why its world is invalid.
+    pub async fn analyse(run: Run, meter: &Meter, report: impl Fn(u64)) -> Result<Self, TopologyError> {
+        let world = World::build(run.topology.clone(), meter, World::MAX_SETUP).await?;
+        let mut analysis = Analysis::new(run, world);
+        while analysis.advance() {
+            report(analysis.percent());
+            meter.pause().await;
+        }
+        Ok(analysis.finish())
+    }
+
+    /// Does all of [`Self::analyse`] at once.
+    ///
+    /// # Errors
+    /// Why its world is invalid.
+    pub fn of(run: Run) -> Result<Self, TopologyError> {
+        block_on(async |meter| Self::analyse(run, meter, |_| {}).await)
+    }
+}
+
 /// A run that is being analysed.
 #[derive(Debug)]
-pub struct Analysis {
+struct Analysis {
     run: Run,
     /// The replies of programs that are still to come.
     replies: VecDeque<LoggedInput<Input>>,
@@ -54,13 +78,10 @@ pub struct Analysis {
 }
 
 impl Analysis {
-    /// Begins to analyse a run.
-    ///
-    /// # Errors
-    /// Why its world is invalid.
-    pub fn new(run: Run) -> Result<Self, TopologyError> {
-        let runner = Runner::new(World::new(run.topology.clone())?);
-        Ok(Self {
+    /// Begins to analyse a run in its first world.
+    fn new(run: Run, world: World) -> Self {
+        let runner = Runner::new(world);
+        Self {
             start: Moment::of(&runner.world),
             finder: TriggerFinder::new(&runner),
             actions: Vec::new(),
@@ -68,41 +89,37 @@ impl Analysis {
             run: run.without_replies(),
             replies: run.inputs.into_iter().filter(|logged| logged.input.is_reply()).collect(),
             runner,
-        })
+        }
     }
 
-    /// Replays at most this many steps. Returns true at the end of the run.
-    pub fn work(&mut self, steps: u32) -> bool {
-        for _ in 0..steps {
-            let next = self.run.inputs.get(self.actions.len());
-            let until = next.map_or(self.run.end, |logged| logged.position);
-            let here = self.runner.world.position();
-            if let Some(reply) =
-                self.replies.pop_front_if(|reply| reply.position <= here && here < until)
-            {
-                self.runner.world.idle_until(reply.at);
-                self.runner.answer = Some(reply.input);
-            }
-            if here < until && self.runner.step() {
-                self.finder.watch(&self.runner);
-                continue;
-            }
-            let Some(logged) = next.cloned() else { return true };
-            self.runner.world.idle_until(logged.at);
-            self.analyse(&logged.input);
+    /// Replays a step or an input. Returns false at the end of the run.
+    fn advance(&mut self) -> bool {
+        let next = self.run.inputs.get(self.actions.len());
+        let until = next.map_or(self.run.end, |logged| logged.position);
+        let here = self.runner.world.position();
+        if let Some(reply) =
+            self.replies.pop_front_if(|reply| reply.position <= here && here < until)
+        {
+            self.runner.world.idle_until(reply.at);
+            self.runner.answer = Some(reply.input);
         }
-        false
+        if here < until && self.runner.step() {
+            self.finder.watch(&self.runner);
+            return true;
+        }
+        let Some(logged) = next.cloned() else { return false };
+        self.runner.world.idle_until(logged.at);
+        self.analyse(&logged.input);
+        true
     }
 
     /// Returns the part of the run that is done, in percent.
-    pub fn percent(&self) -> u64 {
+    fn percent(&self) -> u64 {
         let done = self.runner.world.position().saturating_sub(self.start.position);
         (done * 100 / self.run.end.saturating_sub(self.start.position).max(1)).min(100)
     }
 
-    /// Analyses the rest at once, and returns the script.
-    pub fn finish(mut self) -> Script {
-        while !self.work(u32::MAX) {}
+    fn finish(self) -> Script {
         Script {
             ending: self.finder.finish(&self.runner),
             duration: self.runner.world.now().since(self.start.at),

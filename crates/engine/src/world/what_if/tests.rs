@@ -9,7 +9,7 @@ use crate::nats::api::Storage;
 use crate::world::faults::{CRASH, CUT, PAUSE};
 use crate::world::{ClientSpec, Input, Role, Topology, World, scenes};
 
-use super::{Analysis, CHANGES, Change, RemarkKind, Repeat, Repeated, Run, Script};
+use super::{CHANGES, Change, RemarkKind, Repeat, Repeated, Run, Script};
 
 /// Makes a run.
 struct Recorder {
@@ -60,7 +60,7 @@ impl Recorder {
         let topology = self.topology.clone();
         let inputs = self.inputs.clone();
         Arc::new(
-            Analysis::new(Run { topology, inputs, end: self.world.position() }).unwrap().finish(),
+            Script::of(Run { topology, inputs, end: self.world.position() }).unwrap(),
         )
     }
 }
@@ -70,7 +70,7 @@ fn change(kind: &str, target: &str, value: u64) -> Change {
 }
 
 fn repeat(script: &Arc<Script>, change: &Change) -> Repeated {
-    Repeat::new(Arc::clone(script), Some(change)).unwrap().finish()
+    Repeat::whole(Arc::clone(script), Some(change)).unwrap()
 }
 
 fn leader(world: &World) -> String {
@@ -81,7 +81,7 @@ fn leader(world: &World) -> String {
 fn before(run: &Run, input: usize) -> World {
     let inputs = run.inputs[..input].to_vec();
     let end = run.inputs[input].position;
-    Analysis::new(Run { topology: run.topology.clone(), inputs, end }).unwrap().finish().world
+    Script::of(Run { topology: run.topology.clone(), inputs, end }).unwrap().world
 }
 
 fn skipped(repeated: &Repeated) -> Vec<(usize, &str)> {
@@ -241,6 +241,6 @@ fn only_what_applies_is_offered_and_a_wrong_value_says_what_is_right() {
     for wrong in
         [change("replicas", "us-east/ORDERS", 4), change("storage", "x", 1), change("?", "", 0)]
     {
-        assert!(Repeat::new(Arc::clone(&script), Some(&wrong)).is_err(), "{wrong:?}");
+        assert!(Repeat::whole(Arc::clone(&script), Some(&wrong)).is_err(), "{wrong:?}");
     }
 }

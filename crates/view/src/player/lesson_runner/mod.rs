@@ -21,12 +21,12 @@ use windtunnel_lesson::{
     ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason,
 };
 
-use super::highlights::Cursor;
-use super::timeline::Timeline;
+use super::moments::Moment;
+use super::timeline::{Cursor, Timeline};
 use exercise::Test;
 use reference_run::{ReferenceRun, Trial};
 
-pub(super) use reference_run::Divergence;
+pub(super) use reference_run::{Divergence, Need};
 
 /// A lesson that is being played. Undo keeps a copy of it.
 #[derive(Debug, Clone)]
@@ -54,6 +54,8 @@ pub(crate) struct LessonRunner {
     reference: Option<Box<ReferenceRun>>,
     /// The check whether the lesson still works in the learner's world.
     trial: Option<Trial>,
+    /// The place at which it fails in the learner's world, while their task is still being shown.
+    divergence: Option<Divergence>,
     /// The latest test of the learner's program.
     test: Option<Test>,
 }
@@ -62,6 +64,7 @@ pub(crate) struct LessonRunner {
 impl LessonRunner {
     /// Creates a runner for a lesson that begins at the cursor.
     pub(super) fn new(play: Playthrough, timeline: &Timeline) -> Self {
+        let reference = Some(Box::new(ReferenceRun::new(play.clone(), timeline.world())));
         let active = ActiveLesson {
             play,
             branch: timeline.branch(),
@@ -71,7 +74,7 @@ impl LessonRunner {
             tried: None,
             version: 0,
         };
-        Self { active: Some(active), ..Self::default() }
+        Self { active: Some(active), reference, ..Self::default() }
     }
 
     /// Returns whether there is a lesson.
@@ -108,6 +111,12 @@ impl LessonRunner {
         self.playthrough().and_then(Playthrough::world_at_step_start).map_or(0, World::position)
     }
 
+    /// Returns the last moment up to the cursor. A step of a lesson begins without one.
+    pub(super) fn current_moment<'a>(&self, timeline: &'a Timeline) -> Option<&'a Moment> {
+        let last = timeline.moments().until(timeline.world().position()).last();
+        last.filter(|moment| moment.cursor.position > self.step_start())
+    }
+
     /// Returns a counter of lesson changes that don't show in the position.
     pub(super) fn version(&self) -> u64 {
         let active = self.active.as_ref();
@@ -117,6 +126,11 @@ impl LessonRunner {
     /// Returns whether the current branch is the lesson's.
     pub(super) fn is_on_branch(&self, timeline: &Timeline) -> bool {
         self.branch() == Some(timeline.branch())
+    }
+
+    /// Returns whether the current branch is the lesson's, or that of the test of its exercise.
+    pub(super) fn explains(&self, timeline: &Timeline) -> bool {
+        self.is_on_branch(timeline) || self.test_here(timeline).is_some()
     }
 
     /// Returns the position at which the current branch left the lesson's, directly or through other
@@ -190,9 +204,7 @@ impl LessonRunner {
         let about =
             play.lesson().steps.get(play.step()).map(Step::focus_queries).unwrap_or_default();
         let world = timeline.world();
-        let mut events =
-            world.sim().trace().since(hop.first).take_while(|event| event.id < hop.end);
-        events.any(|event| about.iter().any(|query| query.matches(world, event)))
+        hop.events(world).any(|event| about.iter().any(|query| query.matches(world, event)))
     }
 
     /// Returns the lesson panel.
@@ -362,45 +374,43 @@ impl LessonRunner {
         }
     }
 
-    /// Goes to the moment at which the lesson continues. Returns false if the cursor is there already.
-    pub(super) fn go_to_head(&mut self, timeline: &mut Timeline) -> bool {
-        let Some(active) = &mut self.active else { return false };
-        let is_there = active.play.is_at_end() && timeline.at_head();
+    /// Puts the reader at the end of the log. Returns the moment there, unless the cursor is at it.
+    pub(super) fn read_all(&mut self, timeline: &Timeline) -> Option<Cursor> {
+        let active = self.active.as_mut()?;
+        let is_there =
+            active.play.is_at_end() && active.branch == timeline.branch() && timeline.at_head();
         active.play.set_read_position(active.play.log().len(), active.head.position);
-        if !is_there {
-            timeline.go_to(active.head);
-        }
-        !is_there
+        (!is_there).then_some(active.head)
     }
 
-    /// Goes to the end of a step that was entered before. Returns false if there is none.
-    pub(super) fn go_to_step(&mut self, timeline: &mut Timeline, step: usize) -> bool {
-        let Some(active) = &mut self.active else { return false };
-        let Some(entry) = active.play.go_to(step) else { return false };
-        active.play.set_read_position(active.play.entries_read(), entry.position);
-        timeline.go_to(cursor_of(&entry));
-        true
+    /// Puts the reader at the end of a step that was entered before, and returns the moment there.
+    pub(super) fn read_step(&mut self, step: usize) -> Option<Cursor> {
+        self.active.as_mut()?.play.go_to(step).as_ref().map(cursor_of)
     }
 
-    /// Goes back to a moment at which the reader left the lesson. Returns false if they had read all of it:
-    /// then it continues at its head.
-    pub(super) fn resume_reading(&mut self, timeline: &mut Timeline, left: Cursor) -> bool {
+    /// Lets the reader go on at the moment at which they left the lesson. Returns false if they had read all
+    /// of it: then it continues at its head.
+    pub(super) fn resume_reading(&mut self, left: Cursor) -> bool {
         let Some(active) = self.active.as_mut().filter(|active| !active.play.is_at_end()) else {
             return false;
         };
         active.play.set_read_position(active.play.entries_read(), left.position);
-        timeline.go_to(left);
         true
     }
 
-    /// Begins the reader's step again, on a new branch. Returns false if there is none.
-    pub(super) fn restart_step(&mut self, timeline: &mut Timeline) -> bool {
-        let Some(active) = &mut self.active else { return false };
-        let Some(entry) = active.play.restart() else { return false };
-        timeline.go_to(cursor_of(&entry));
+    /// Returns the moment at which the reader's step was entered.
+    pub(super) fn start_of_step(&self) -> Option<Cursor> {
+        let play = self.playthrough()?;
+        let entered = LessonEvent::Entered(play.step());
+        play.log().iter().rfind(|entry| entry.event == entered).map(cursor_of)
+    }
+
+    /// Begins the reader's step again, on a new branch. The cursor must be at its start.
+    pub(super) fn restart_step(&mut self, timeline: &mut Timeline) {
+        let Some(active) = &mut self.active else { return };
+        active.play.restart();
         timeline.fork();
         active.branch = timeline.branch();
-        true
     }
 
     /// Returns to a former state of the lesson.

@@ -5,10 +5,24 @@
 
 use crate::events::filter::Filter;
 use crate::events::step_index::StepIndex;
-use crate::player::timeline::Timeline;
-use windtunnel_lesson::{Autoplay, LessonEvent, Part, Playthrough, WaitReason, first_difference};
+use crate::player::timeline::{Cursor, Timeline};
+use windtunnel_engine::kernel::BranchId;
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::what_if::Run;
+use windtunnel_lesson::{
+    Autoplay, LessonEvent, LogEntry, Part, Playthrough, WaitReason, first_difference,
+};
 
 use super::{LessonRunner, cursor_of, difference};
+
+/// How far the lesson must be played ahead.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Need {
+    /// The reference run, to the end of this step.
+    Step(usize),
+    /// The reference run and the trial, to their ends.
+    All,
+}
 
 /// The lesson as its author plays it.
 #[derive(Debug)]
@@ -18,41 +32,41 @@ pub(super) struct ReferenceRun {
 }
 
 impl ReferenceRun {
-    fn new(play: &Playthrough) -> Option<Self> {
-        let autoplay = Autoplay::new(play.lesson()).ok()?;
-        let index = StepIndex::new(autoplay.history().cursor());
-        Some(Self { autoplay, index })
+    /// Creates the run of a lesson that is about to begin in this world.
+    pub(super) fn new(play: Playthrough, world: &World) -> Self {
+        Self { autoplay: Autoplay::from(play, world.clone()), index: StepIndex::new(world) }
     }
 
-    /// Advances by one step. Returns false at the end.
-    fn advance(&mut self, filter: &Filter) -> bool {
-        let index = &mut self.index;
-        self.autoplay.advance(&mut |world| {
-            index.record(world, filter);
-        })
-    }
-
-    /// Plays on until it gets to this event of a step, and returns the length of its log up to there,
-    /// including the answers; none if it never gets there.
-    fn run_to(&mut self, step: usize, event: &LessonEvent, filter: &Filter) -> Option<usize> {
-        let mut is_over = false;
-        loop {
-            let play = self.autoplay.play();
-            let found =
-                play.log_by_step().position(|(of, entry)| of == step && entry.event == *event);
-            if let Some(place) = found {
-                let after = play.log().iter().skip(place + 1);
-                let answers =
-                    after.take_while(|one| matches!(one.event, LessonEvent::Answered(..)));
-                return Some(place + 1 + answers.count());
+    /// Plays on for the rest of the slice. Returns whether it has come far enough.
+    fn run(&mut self, need: Need, filter: &Filter) -> bool {
+        let Self { autoplay, index } = self;
+        let is_enough = |play: &Playthrough| matches!(need, Need::Step(step) if play.step() > step);
+        while !autoplay.is_over() && !is_enough(autoplay.play()) {
+            if !autoplay.history().cursor().meter().admits_more() {
+                return false;
             }
-            if is_over {
-                return None;
-            }
-            // The last step may be the one that is searched.
-            is_over = !self.advance(filter);
+            autoplay.advance(&mut |world| _ = index.record(world, filter));
         }
+        true
     }
+
+    /// Returns the length of its log up to an event of a step, including the answers after it.
+    fn log_len_after(&self, step: usize, event: &LessonEvent) -> Option<usize> {
+        let play = self.autoplay.play();
+        let place = play.log_by_step().position(|(of, entry)| of == step && entry.event == *event)?;
+        let after = play.log().iter().skip(place + 1);
+        let answers = after.take_while(|one| matches!(one.event, LessonEvent::Answered(..)));
+        Some(place + 1 + answers.count())
+    }
+}
+
+/// A copy of the reference run, on a new branch.
+#[derive(Debug)]
+pub(crate) struct Adopted {
+    pub(crate) branch: BranchId,
+    /// The moment from which the lesson goes on there.
+    pub(crate) cursor: Cursor,
+    play: Playthrough,
 }
 
 /// The lesson played ahead in the learner's world, to check whether it works there.
@@ -80,9 +94,18 @@ impl LessonRunner {
         self.trial.is_some()
     }
 
-    /// Returns whether the result of that check is still open.
-    pub(crate) fn is_trial_running(&self) -> bool {
-        self.trial.as_ref().is_some_and(|trial| trial.fails_in.is_none())
+    /// Returns whether the learner has acted, and something is left to be played ahead.
+    pub(crate) fn is_unprepared(&self) -> bool {
+        let has_reference = self.reference.as_ref().is_none_or(|run| run.autoplay.is_over());
+        let has_result = self.trial.as_ref().is_none_or(|trial| trial.fails_in.is_some());
+        self.active.as_ref().is_some_and(|active| active.learner_acted)
+            && !(has_reference && has_result)
+    }
+
+    /// Returns all of the reference run, once it has been played to its end.
+    pub(crate) fn whole_run(&self) -> Option<Run> {
+        let autoplay = &self.reference.as_ref()?.autoplay;
+        autoplay.is_over().then(|| autoplay.run())
     }
 
     /// Returns whether the check has found that a step up to this one does not work in the learner's world.
@@ -91,42 +114,45 @@ impl LessonRunner {
         fails_in.is_some_and(|fails_in| fails_in <= step)
     }
 
-    /// Plays the reference run, then the trial, for this many steps. Returns whether there is more to do.
-    pub(crate) fn prepare(&mut self, steps: u32, filter: &Filter) -> bool {
-        if !self.active.as_ref().is_some_and(|active| active.learner_acted) {
+    /// Plays ahead for the rest of the slice. Returns whether it has come far enough.
+    pub(crate) fn prepare(&mut self, need: Need, filter: &Filter) -> bool {
+        let Some(reference) = &mut self.reference else { return true };
+        if !reference.run(need, filter) {
             return false;
         }
-        for _ in 0..steps {
-            if self.reference_run().is_some_and(|reference| reference.advance(filter)) {
-                continue;
-            }
-            let trial = self.trial.as_mut().filter(|trial| trial.fails_in.is_none());
-            let (Some(reference), Some(trial)) = (&self.reference, trial) else { return false };
-            if !trial.autoplay.advance(&mut |_| {}) {
-                let own = reference.autoplay.play();
-                let other = trial.autoplay.play();
-                let unfinished = other.waiting() != Some(WaitReason::End);
-                let fails_in = first_difference(own, other, trial.from);
-                trial.fails_in = Some(fails_in.or_else(|| unfinished.then(|| other.step())));
+        let is_open = |trial: &&mut Trial| need == Need::All && trial.fails_in.is_none();
+        let Some(trial) = self.trial.as_mut().filter(is_open) else { return true };
+        while !trial.autoplay.is_over() {
+            if !trial.autoplay.history().cursor().meter().admits_more() {
                 return false;
             }
+            trial.autoplay.advance(&mut |_| {});
         }
+        let other = trial.autoplay.play();
+        let unfinished = other.waiting() != Some(WaitReason::End);
+        let fails_in = first_difference(reference.autoplay.play(), other, trial.from);
+        trial.fails_in = Some(fails_in.or_else(|| unfinished.then(|| other.step())));
         true
     }
 
-    /// Compares what has happened in the lesson since its log had this length with the reference run. If they
-    /// agree and the learner has finished a task, starts the trial of the rest.
+    /// Returns whether the lesson has gone on since its log had this length, in a world in which the learner
+    /// has acted.
+    pub(crate) fn has_learner_progress(&self, timeline: &Timeline, log_len: usize) -> bool {
+        self.is_on_branch(timeline)
+            && self.active.as_ref().is_some_and(|active| active.learner_acted)
+            && self.log_len() != log_len
+    }
+
+    /// Compares what has happened in the lesson since its log had this length with the reference run, which
+    /// must be past this step. If they agree and the learner has finished a task, starts the trial of the rest.
     pub(crate) fn check_progress(
         &mut self,
         timeline: &Timeline,
         log_len: usize,
     ) -> Option<Divergence> {
         let failed = self.has_failed_since(log_len);
-        let play = &self.on_branch(timeline).filter(|active| active.learner_acted)?.play;
+        let play = self.playthrough().filter(|_| self.has_learner_progress(timeline, log_len))?;
         let log = play.log();
-        if log.len() == log_len {
-            return None;
-        }
         let is_goal = |item: usize| {
             let step = play.lesson().steps.get(play.step());
             let part = step.and_then(|step| step.items.get(item)).map(|item| &item.part);
@@ -140,14 +166,7 @@ impl LessonRunner {
             _ => None,
         });
         let in_task = failed && reached.is_none() && failed_item.is_some_and(is_goal);
-        let step = play.step();
-        let last = log.last().map(|entry| entry.event.clone());
-        let reference = self.reference_run()?;
-        if let Some(last) = last.filter(|_| !failed) {
-            reference.run_to(step, &last, timeline.filter());
-        }
         let reference = self.reference.as_ref()?;
-        let play = self.playthrough()?;
         let from = reached.unwrap_or(log_len);
         if failed || first_difference(reference.autoplay.play(), play, from).is_some() {
             return Some(Divergence { log_len: from, in_task });
@@ -159,54 +178,64 @@ impl LessonRunner {
         None
     }
 
-    /// Continues in the world of the reference run, from the point where the learner's log had this length.
-    /// Returns false if the reference run never gets to that point.
-    pub(crate) fn switch_world(&mut self, timeline: &mut Timeline, log_len: usize) -> bool {
-        let Some(play) = self.playthrough() else { return false };
-        let progress = play.log_by_step().take(log_len).filter(|(_, entry)| {
-            matches!(entry.event, LessonEvent::Entered(_) | LessonEvent::Passed(_))
-        });
-        let Some((step, last)) = progress.last() else { return false };
-        let event = last.event.clone();
-        let learners = last.world.clone();
-        let switched = self.skip_to(timeline, step, &event);
-        if let Some(active) = self.active.as_mut().filter(|_| switched) {
-            active.changed_world = Some(difference::explain(&learners, timeline.world()));
-        }
-        switched
+    /// Remembers a divergence until the learner has seen the effects of their task.
+    pub(crate) const fn postpone(&mut self, divergence: Divergence) {
+        self.divergence = Some(divergence);
     }
 
-    /// Continues in the world of the reference run, after an event of a step, on a new branch. Returns false
-    /// if the reference run never gets there.
-    pub(crate) fn skip_to(
-        &mut self,
+    pub(crate) const fn has_diverged(&self) -> bool {
+        self.divergence.is_some()
+    }
+
+    pub(crate) const fn take_divergence(&mut self) -> Option<Divergence> {
+        self.divergence.take()
+    }
+
+    /// Returns the last step or item that the lesson had reached when its log had this length.
+    pub(crate) fn last_progress(&self, log_len: usize) -> Option<(usize, &LogEntry)> {
+        let log = self.playthrough()?.log_by_step().take(log_len);
+        log.filter(|(_, it)| matches!(it.event, LessonEvent::Entered(_) | LessonEvent::Passed(_)))
+            .last()
+    }
+
+    /// Returns whether the reference run has got to that point too.
+    pub(crate) fn can_switch_world(&self, log_len: usize) -> bool {
+        let point = self.last_progress(log_len).zip(self.reference.as_ref());
+        point.is_some_and(|((step, last), run)| run.log_len_after(step, &last.event).is_some())
+    }
+
+    /// Copies the reference run to a new branch; none if it has not got to this event of a step.
+    pub(crate) fn adopt(
+        &self,
         timeline: &mut Timeline,
         step: usize,
         event: &LessonEvent,
-    ) -> bool {
-        let found = self.reference_run().and_then(|run| run.run_to(step, event, timeline.filter()));
-        let (Some(log_len), Some(run), Some(active)) = (found, &self.reference, &mut self.active)
-        else {
-            return false;
-        };
+    ) -> Option<Adopted> {
+        let run = self.reference.as_ref()?;
         let mut play = run.autoplay.play().clone();
-        timeline.adopt(run.autoplay.history(), &run.index, cursor_of(&play.log()[log_len - 1]));
-        play.truncate_log(log_len);
-        play.copy_progress_from(&active.play);
-        active.play = play;
-        active.branch = timeline.branch();
-        active.head = timeline.cursor();
+        play.truncate_log(run.log_len_after(step, event)?);
+        let cursor = cursor_of(play.log().last()?);
+        let branch = timeline.adopt(run.autoplay.history(), run.index.clone());
+        Some(Adopted { branch, cursor, play })
+    }
+
+    /// Continues on such a copy. The cursor must be at its moment.
+    pub(crate) fn continue_on(&mut self, adopted: Adopted, timeline: &mut Timeline) {
+        let Some(active) = &mut self.active else { return };
+        timeline.cut();
+        let before = std::mem::replace(&mut active.play, adopted.play);
+        active.play.copy_progress_from(&before);
+        active.branch = adopted.branch;
+        active.head = adopted.cursor;
         active.learner_acted = false;
         active.version += 1;
         self.trial = None;
-        true
     }
 
-    /// Returns the reference run, and starts it at its first use.
-    fn reference_run(&mut self) -> Option<&mut ReferenceRun> {
-        if self.reference.is_none() {
-            self.reference = self.playthrough().and_then(ReferenceRun::new).map(Box::new);
+    /// Lets the panel say why the lesson has left the learner's world for its own.
+    pub(crate) fn explain_switch(&mut self, learners: &World, own: &World) {
+        if let Some(active) = &mut self.active {
+            active.changed_world = Some(difference::explain(learners, own));
         }
-        self.reference.as_deref_mut()
     }
 }

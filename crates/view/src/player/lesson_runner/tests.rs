@@ -1,6 +1,7 @@
 //! The runner on a bare timeline, without playback.
 
 use super::*;
+use crate::player::timeline::Destination;
 use crate::sample_lesson::small_lesson;
 use windtunnel_engine::world::faults::CRASH;
 
@@ -64,8 +65,13 @@ fn the_lesson_ignores_what_happens_beside_its_branch() {
 #[test]
 fn skipping_to_a_step_gives_the_world_of_playing_to_it() {
     let (mut runner, mut timeline) = started();
-    assert!(!runner.skip_to(&mut timeline, 7, &LessonEvent::Entered(7)), "there is no such step");
-    assert!(runner.skip_to(&mut timeline, 1, &LessonEvent::Entered(1)));
+    while !runner.prepare(Need::All, timeline.filter()) {
+        timeline.world().meter().begin_slice();
+    }
+    assert!(runner.adopt(&mut timeline, 7, &LessonEvent::Entered(7)).is_none(), "no such step");
+    let adopted = runner.adopt(&mut timeline, 1, &LessonEvent::Entered(1)).unwrap();
+    timeline.go_to(adopted.branch, Destination::Cursor(adopted.cursor));
+    runner.continue_on(adopted, &mut timeline);
     run(&mut runner, &mut timeline);
     assert_eq!((runner.step(), runner.branch()), (1, Some(BranchId(1))));
     assert_eq!(timeline.world().digest(), at_the_task().1.world().digest());
@@ -78,10 +84,11 @@ fn a_restarted_step_is_open_again_until_the_former_state_is_restored() {
     run(&mut runner, &mut timeline);
     let snapshot = runner.snapshot().unwrap();
     let branch = timeline.branch();
-    assert!(runner.restart_step(&mut timeline));
+    timeline.go_to(branch, Destination::Cursor(runner.start_of_step().unwrap()));
+    runner.restart_step(&mut timeline);
     run(&mut runner, &mut timeline);
     assert_eq!(runner.wait_reason(&timeline), Some(WaitReason::Goal(0)));
     runner.restore(snapshot);
-    timeline.switch(branch);
+    timeline.go_to(branch, Destination::Position(u64::MAX));
     assert_eq!(runner.wait_reason(&timeline), Some(WaitReason::End));
 }

@@ -19,7 +19,7 @@ pub(super) fn watch_for(player: &mut Player, seconds: u32) -> Told {
     let mut told = Told::new();
     for _ in 0..seconds * 20 {
         let story = player.playback.current_moment().and_then(|moment| moment.story.as_ref());
-        let text = story.filter(|_| player.lookahead.is_none()).map(|story| story.caption.text());
+        let text = story.filter(|_| !player.runner.is_working()).map(|story| story.caption.text());
         match (told.last_mut(), text) {
             (Some((last, ms)), Some(text)) if *last == text => *ms += 50.0,
             (_, text) => told.extend(text.map(|text| (text, 0.0))),
@@ -215,7 +215,7 @@ fn a_recorded_talk_tells_each_action_and_its_end() {
     }
     player.dispatch(PlayerCommand::Skip);
     let link = player.talk_link(SceneRef::Named("one-order".to_owned())).unwrap();
-    let mut talk = Player::replay(link.world().unwrap(), &link.inputs(), Some(link.position));
+    let mut talk = Player::open(Source::Link(link.clone())).unwrap();
     let mut told = Told::new();
     let mut shows_output = false;
     for _ in 0..8 {
@@ -237,7 +237,7 @@ fn a_recorded_talk_tells_each_action_and_its_end() {
 fn a_lesson_stays_in_the_learners_world_while_it_can_and_says_why_it_leaves() {
     let text = include_str!("../../../../../lessons/1-everything-is-a-stream.md");
     let lesson = std::sync::Arc::new(Lesson::parse("1.md", text).unwrap());
-    let mut player = Player::for_lesson_at(lesson, 3).unwrap();
+    let mut player = Player::open(Source::Lesson(lesson, LessonStart::Step(3))).unwrap();
     watch(&mut player);
     run(&mut player, &["fault crash us-east/n3"]);
     player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));

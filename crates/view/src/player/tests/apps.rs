@@ -27,7 +27,7 @@ fn play_until(player: &mut Player, wanted: impl Fn(&ViewModel) -> bool) -> ViewM
 
 /// Returns the first picture after an action.
 fn first_picture(player: &mut Player) -> ViewModel {
-    player.finish_pending_work();
+    finish_work(&mut player);
     player.view_model()
 }
 
@@ -111,6 +111,6 @@ fn an_added_app_is_selected_and_its_knobs_are_inputs() {
     player.dispatch(PlayerCommand::ApplyInput(crash.turn("worker-1", "often")));
     let model = player.view_model();
     assert!(model.notice.as_ref().unwrap().contains("10%"), "{:?}", model.notice);
-    let inputs = player.playback.timeline().history().branches()[0].inputs.len();
+    let inputs = player.playback.timeline.history().branches()[0].inputs.len();
     assert_eq!(inputs, 2, "adding it and turning one knob");
 }

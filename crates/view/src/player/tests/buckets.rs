@@ -56,7 +56,7 @@ fn a_lost_update_is_marked_and_a_watch_does_not_replace_its_caption() {
     };
     assert!(ms("That update is lost") > 10_000.0, "{told:#?}");
     assert!(ms("That update is lost") > 3.0 * ms("The watch of"), "{told:#?}");
-    let moments = player.playback.timeline().moments().all();
+    let moments = player.playback.timeline.moments().all();
     assert!(moments.iter().any(|moment| moment.label() == "update lost" && moment.is_fault()));
     let row = first_row(&mut player);
     assert!(matches!(words(&row)[..], ["count", "rev", .., "value", _]), "{row:?}");

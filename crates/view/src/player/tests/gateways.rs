@@ -63,7 +63,7 @@ fn a_reply_subject_has_the_gateway_prefix_while_its_subscription_is_new() {
     assert!(lines.iter().any(|line| line.starts_with(&format!("RMSG $G {reply} "))), "{lines:#?}");
 
     player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(3)));
-    player.finish_pending_work();
+    finish_work(&mut player);
     let lines = on_gateways(&mut player, "nats pub -J s b");
     assert!(lines.iter().any(|line| line.starts_with("RMSG $G s _INBOX.")), "{lines:#?}");
     assert!(lines.iter().all(|line| !line.contains("_GR_")), "{lines:#?}");

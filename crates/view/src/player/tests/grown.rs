@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::growth::{one_order, run};
 use super::*;
-use windtunnel_engine::world::what_if::{Analysis, CHANGES, Change, RemarkKind, Repeat, Script};
+use windtunnel_engine::world::what_if::{CHANGES, Change, RemarkKind, Repeat, Script};
 use windtunnel_lesson::link::{Link, SceneRef};
 
 const LEAF: &[&str] = &[
@@ -45,17 +45,17 @@ fn shared_and_undone(lines: &[&str]) -> Arc<Script> {
     }
     let text = player.link(SceneRef::Named("one-order".to_owned())).encode();
     let link = Link::decode(&text).unwrap();
-    let mut opened = Player::for_link(&link).unwrap();
+    let mut opened = Player::open(Source::Link(link.clone())).unwrap();
     assert_eq!(opened.world().digest(), player.world().digest());
     assert_eq!(drawn(&mut opened), drawn(&mut player));
     for (line, was) in lines.iter().zip(before).rev() {
         player.dispatch(PlayerCommand::Undo);
-        player.finish_pending_work();
+        finish_work(&mut player);
         assert_eq!(shape(player.world()), was, "{line}");
         assert_eq!(drawn(&mut player).1, player.world().servers().count(), "{line}");
     }
-    let script = Arc::new(Analysis::new(link.run().unwrap()).unwrap().finish());
-    let same = Repeat::new(Arc::clone(&script), None).unwrap().finish();
+    let script = Arc::new(Script::of(link.run().unwrap()).unwrap());
+    let same = Repeat::whole(Arc::clone(&script), None).unwrap();
     assert_eq!((same.world.digest(), same.remarks), (opened.world().digest(), Vec::new()));
     script
 }
@@ -81,7 +81,7 @@ fn repeats_with(script: &Arc<Script>, wanted: &[&str]) {
     for wanted in wanted {
         let found = offered.iter().find(|(text, _)| text == wanted);
         let (_, change) = found.unwrap_or_else(|| panic!("no {wanted}: {offered:#?}"));
-        let repeated = Repeat::new(Arc::clone(script), Some(change)).unwrap().finish();
+        let repeated = Repeat::whole(Arc::clone(script), Some(change)).unwrap();
         assert_eq!(repeated.remarks, [], "{wanted}");
         let stream = repeated.world.stream(1, "EU").unwrap();
         assert_eq!(stream.best().unwrap().stream.store().len(), 1, "{wanted}");
@@ -105,7 +105,7 @@ fn a_world_with_a_new_gateway_and_a_moved_app_is_shared_undone_and_repeated() {
 #[test]
 fn a_world_with_an_added_and_a_retired_server_is_shared_undone_and_repeated() {
     let script = shared_and_undone(SERVERS);
-    let repeat = |change: &Change| Repeat::new(Arc::clone(&script), Some(change)).unwrap().finish();
+    let repeat = |change: &Change| Repeat::whole(Arc::clone(&script), Some(change)).unwrap();
     for seed in 1..=3 {
         let repeated = repeat(&Change::seed(seed));
         let is_move = |kind: &RemarkKind| matches!(kind, RemarkKind::Moved(_));

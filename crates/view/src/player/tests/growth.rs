@@ -74,10 +74,10 @@ fn one_order_grows_to_three_regions_by_pointing() {
 
     player.dispatch(PlayerCommand::Select(Some(link)));
     player.dispatch(PlayerCommand::Undo);
-    player.finish_pending_work();
+    finish_work(&mut player);
     assert!(player.world().topology().links.iter().all(|link| link.deny_imports.is_empty()));
     player.dispatch(PlayerCommand::First);
-    player.finish_pending_work();
+    finish_work(&mut player);
     assert_eq!(drawn(&mut player), (1, 3));
 }
 

@@ -24,7 +24,7 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
             assert_eq!(model.stage.view, model.stage.window, "{case}");
             no_overlap(&labels(&model), &case);
             player.dispatch(PlayerCommand::HopForward);
-            while matches!(player.playback.mode(), Mode::Run(_)) {
+            while matches!(player.runner.mode, Mode::Run(_)) {
                 player.tick(16.0);
             }
         }

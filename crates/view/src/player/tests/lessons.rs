@@ -165,13 +165,13 @@ fn whoever_acts_in_the_middle_of_what_is_shown_acts_there() {
     let shop = player.world().process("shop").unwrap();
     player.dispatch(PlayerCommand::Press(shop));
     player.tick(16.0);
-    let branches = player.playback.timeline().history().branches().len();
+    let branches = player.playback.timeline.history().branches().len();
     player.dispatch(PlayerCommand::Press(shop));
-    let now = player.playback.timeline().history().branches().len();
+    let now = player.playback.timeline.history().branches().len();
     assert_eq!(now, branches, "nobody has seen what would have been");
     while player.tick(16.0) {}
     assert_eq!(panel(&mut player).next, NextStep::End);
-    let inputs = player.playback.timeline().inputs();
+    let inputs = player.playback.timeline.inputs();
     let presses = |logged: &&LoggedInput<Input>| {
         matches!(
             &logged.input,
@@ -262,17 +262,16 @@ fn the_console_answers_in_every_step_and_on_every_branch() {
 }
 
 fn shared(player: &Player) -> Link {
-    let timeline = player.playback.timeline();
+    let timeline = &player.playback.timeline;
     let scene = SceneRef::Own(Box::new(small_lesson().initial_world().unwrap().topology().clone()));
-    let place = player.playback.lesson().place(timeline);
+    let place = player.playback.lesson.place(timeline);
     let link = Link::new(scene, timeline.inputs(), player.world()).in_lesson(place);
     Link::decode(&link.encode()).unwrap()
 }
 
 fn opened(link: &Link) -> Player {
-    let place = link.lesson.clone().unwrap();
-    assert_eq!(place.file, "test.md");
-    Player::resume(small_lesson(), &place, &link.inputs(), link.position).unwrap()
+    assert_eq!(link.lesson.as_ref().unwrap().file, "test.md");
+    Player::open(Source::Lesson(small_lesson(), LessonStart::Link(link.clone()))).unwrap()
 }
 
 #[test]
@@ -301,7 +300,7 @@ fn a_link_from_anywhere_in_a_lesson_leads_there() {
     assert!(
         link.is_reproduced_by(again.world()),
         "{:?} {}",
-        player.playback.timeline().cursor(),
+        player.playback.timeline.cursor(),
         again.world().position()
     );
     assert!(!panel(&mut again).is_free);

@@ -17,7 +17,7 @@ const STEPS: u64 = 30_000;
 /// Returns a player after a run with a crash early in it.
 fn player(interval: u64) -> Player {
     let timeline = Timeline::with_interval(World::new(work_queue()).unwrap(), interval);
-    let mut player = Player::with_playback(Playback::with_timeline(timeline));
+    let mut player = Player::with_playback(Playback::new(timeline, LessonRunner::default()));
     let hints = LayoutHints { diagram_width: 900.0, diagram_height: 300.0, ..player.hints() };
     player.dispatch(PlayerCommand::SetHints(hints));
     advance(&mut player, 5_000);
@@ -35,7 +35,7 @@ fn advance(player: &mut Player, steps: u64) {
 /// Jumps, and returns the picture there.
 fn jump(player: &mut Player, command: PlayerCommand) -> ViewModel {
     player.dispatch(command);
-    while player.playback.mode() == Mode::Recompute {
+    while player.runner.is_working() {
         assert!(player.view_model().playback.busy.is_some_and(|busy| busy.done.is_some()));
         player.tick(0.0);
     }
@@ -75,7 +75,7 @@ fn a_forgotten_moment_looks_as_in_a_player_that_forgets_nothing() {
 fn of_the_forgotten_stretch_the_index_keeps_only_what_matters() {
     let forgets = player(INTERVAL);
     let remembers = player(KEYFRAME_INTERVAL);
-    let [few, all] = [&forgets, &remembers].map(|player| player.playback.timeline().index());
+    let [few, all] = [&forgets, &remembers].map(|player| player.playback.timeline.index());
     assert!(few.items().len() < all.items().len() * 2 / 3 && all.items().ends_with(few.items()));
     let [few, all] =
         [few, all].map(|index| Vec::from_iter(index.hops().iter().filter(|h| h.fault)));
@@ -87,7 +87,7 @@ fn a_jump_can_be_given_up() {
     let mut player = player(INTERVAL);
     let before = player.view_model().status;
     player.dispatch(PlayerCommand::First);
-    assert_eq!(player.playback.mode(), Mode::Recompute);
+    assert!(matches!(player.runner.mode, Mode::Seek(_)));
     player.dispatch(PlayerCommand::Cancel);
     player.tick(16.0);
     let model = player.view_model();
@@ -103,7 +103,7 @@ fn undo_leads_back_to_a_forgotten_moment_of_another_branch() {
     let end = jump(&mut player, PlayerCommand::SwitchBranch(BranchId(0))).playback.end;
     assert_eq!(jump(&mut player, PlayerCommand::Last).playback.position, end);
     jump(&mut player, PlayerCommand::Undo);
-    assert_eq!(player.playback.timeline().branch(), BranchId(1));
+    assert_eq!(player.playback.timeline.branch(), BranchId(1));
     assert_eq!(jump(&mut player, PlayerCommand::Undo).status, before);
 }
 
@@ -125,7 +125,7 @@ fn a_fast_clock_draws_the_stage_ten_times_a_second_and_exactly_when_it_stops() {
 #[test]
 fn a_frame_that_is_held_up_is_not_forgotten() {
     let timeline = Timeline::with_interval(World::new(work_queue()).unwrap(), 2);
-    let mut player = Player::with_playback(Playback::with_timeline(timeline));
+    let mut player = Player::with_playback(Playback::new(timeline, LessonRunner::default()));
     player.playback.apply_input(BLACK_HOLE.between("us-east/n1", "us-east/n2"));
     advance(&mut player, 1_000);
     let sim = player.world().sim();

@@ -24,3 +24,10 @@ mod tracing;
 use super::*;
 use windtunnel_engine::kernel::{LoggedInput, Span};
 use windtunnel_engine::world::Input;
+
+/// Lets a player finish the work for its commands, without any screen time.
+fn finish_work(player: &mut Player) {
+    while player.runner.is_working() {
+        player.tick(0.0);
+    }
+}

@@ -59,7 +59,7 @@ impl User {
     fn waits(&mut self, seconds: u64) {
         let until = self.0.world().now() + Span::secs(seconds);
         self.0.dispatch(PlayerCommand::SeekTime(until));
-        self.0.finish_pending_work();
+        finish_work(&mut self.0);
         assert!(self.0.world().now() >= until);
     }
 

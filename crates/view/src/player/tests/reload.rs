@@ -19,7 +19,8 @@ fn panel(player: &mut Player) -> LessonView {
 
 fn reloaded(player: &Player, lesson: &Arc<Lesson>) -> Player {
     let stored = serde_json::to_string(&player.save_lesson().unwrap()).unwrap();
-    Player::reopen(lesson, &serde_json::from_str(&stored).unwrap()).unwrap()
+    let start = LessonStart::Saved(serde_json::from_str(&stored).unwrap(), 0);
+    Player::open(Source::Lesson(Arc::clone(lesson), start)).unwrap()
 }
 
 #[test]

@@ -5,6 +5,7 @@ use crate::Class;
 use crate::inspect::inspect;
 use crate::model::{ArrowState, Rect, Section};
 use crate::player::playback::ANNOUNCE_MS;
+use windtunnel_lesson::link::SceneRef;
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind};
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::scenes::{one_order, two_regions, whole_picture};
@@ -44,7 +45,7 @@ fn hop_to_end(player: &mut Player) -> Vec<(u64, u64, String)> {
 
 fn settle(player: &mut Player) {
     for _ in 0..1_000 {
-        if !matches!(player.playback.mode(), Mode::Run(_)) {
+        if !matches!(player.runner.mode, Mode::Run(_)) {
             return;
         }
         player.tick(16.0);
@@ -205,7 +206,7 @@ fn acting_in_the_past_keeps_both_pasts() {
     assert_eq!(player.world().digest(), other, "undo goes back to the other branch");
     player.dispatch(PlayerCommand::Undo);
     assert_eq!(player.world().digest(), half, "and then to before the press");
-    assert_eq!(player.playback.timeline().branch(), BranchId(0));
+    assert_eq!(player.playback.timeline.branch(), BranchId(0));
 }
 
 #[test]
@@ -263,9 +264,8 @@ fn a_recorded_session_is_the_same_again() {
     player.dispatch(PlayerCommand::SeekFraction(0.4));
     let position = player.world().position();
     let digest = player.world().digest();
-    let inputs = &player.playback.timeline().history().branches()[0].inputs;
-    let world = World::new(one_order()).unwrap();
-    let again = Player::replay(world, inputs, Some(position));
+    let link = player.talk_link(SceneRef::Named("one-order".to_owned())).unwrap();
+    let again = Player::open(Source::Link(link.from_start(position))).unwrap();
     assert_eq!(again.world().digest(), digest);
 }
 
@@ -274,15 +274,15 @@ fn shown_heartbeats_are_steps_and_hidden_ones_are_not() {
     let mut player = player();
     press(&mut player);
     let few = hop_to_end(&mut player).len();
-    let hops = player.playback.timeline().hops().len();
+    let hops = player.playback.timeline.hops().len();
     player.dispatch(PlayerCommand::ShowClass(Class::Heartbeat, true));
-    assert!(player.playback.timeline().hops().len() > hops);
+    assert!(player.playback.timeline.hops().len() > hops);
     player.dispatch(PlayerCommand::ShowClass(Class::Heartbeat, false));
-    assert_eq!(player.playback.timeline().hops().len(), hops);
+    assert_eq!(player.playback.timeline.hops().len(), hops);
     // After the last hop, only hidden events may be left.
     assert!((hops - 1..=hops).contains(&few), "{few} of {hops}");
     player.dispatch(PlayerCommand::ShowClass(Class::Replicate, false));
-    assert!(player.playback.timeline().hops().len() < hops);
+    assert!(player.playback.timeline.hops().len() < hops);
 }
 
 #[test]
@@ -366,7 +366,7 @@ fn why_leads_from_an_acknowledgement_back_to_the_press() {
     press(&mut player);
     player.dispatch(PlayerCommand::StepOver);
     settle(&mut player);
-    let hop = player.playback.timeline().hop().unwrap();
+    let hop = player.playback.timeline.hop().unwrap();
     let ended = hop.end.0 - 1;
     player.dispatch(PlayerCommand::Select(Some(Entity::Event(EventId(ended)))));
     let inspection = player.view_model().inspection.unwrap();

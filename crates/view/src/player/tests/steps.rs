@@ -23,13 +23,13 @@ fn step(player: &mut Player) -> String {
 
 fn settle(player: &mut Player) {
     for _ in 0..2_000 {
-        player.playback.keep_playing(false);
+        player.runner.keep_playing(false);
         if !player.is_showing() {
             return;
         }
         player.tick(16.0);
     }
-    panic!("it never rests: {:?}", player.playback.mode());
+    panic!("it never rests: {:?}", player.runner.mode);
 }
 
 /// Steps until a caption has one of these words. Returns the captions on the way.
@@ -215,7 +215,7 @@ fn three_clicks_lead_to_a_duplicate_after_a_timeout() {
 fn a_typed_command_ends_the_wait_for_a_condition() {
     let mut player = player(one_order());
     player.enter("until event redelivered");
-    assert!(matches!(player.playback.mode(), Mode::Run(_)));
+    assert!(matches!(player.runner.mode, Mode::Run(_)));
     player.enter("nats pub -J orders.new mine");
     settle(&mut player);
     assert_eq!(player.view_model().notice, None);
@@ -267,7 +267,7 @@ fn time_waits_for_an_answer_by_hand() {
     let (_, receive) = cli.ops().next_back().unwrap();
     let passed = player.world().now().since(receive.started);
     assert!(passed < Span::secs(1), "{passed} of the ack wait have passed");
-    assert_eq!(player.playback.mode(), Mode::Paused);
+    assert!(player.runner.mode.is_paused());
     let received = player.world().now();
     // While one steps, time stops when the answer has arrived.
     player.dispatch(PlayerCommand::SetReducedMotion(true));

@@ -12,7 +12,7 @@ fn player() -> Player {
 fn watch(player: &mut Player) {
     for _ in 0..5_000 {
         let is_over = player.terminal().waiting() == 0 || player.terminal().question().is_some();
-        if !player.tick(100.0) || is_over && player.playback.mode() == Mode::Clock {
+        if !player.tick(100.0) || is_over && matches!(player.runner.mode, Mode::Clock(_)) {
             return;
         }
     }

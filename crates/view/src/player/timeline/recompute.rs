@@ -4,13 +4,16 @@ use crate::events::step_index::StepIndex;
 use windtunnel_engine::kernel::{BranchId, EventId, Replay, Time};
 use windtunnel_engine::world::World;
 
-use super::Timeline;
+use super::{Cursor, Timeline};
 
 /// A moment of a branch to go to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Destination {
+    /// A position, as it was when it was first reached.
     Position(u64),
-    /// The last moment at or before a time.
+    /// A position, after some time has passed there.
+    Cursor(Cursor),
+    /// The last moment of the current branch at or before a time.
     Time(Time),
     /// The position just after an event.
     Event(EventId),
@@ -20,7 +23,9 @@ impl Destination {
     /// Returns whether this world has yet to get there, or cannot know that it is there.
     fn is_ahead_of(self, world: &World) -> bool {
         match self {
-            Self::Position(position) => world.position() < position,
+            Self::Position(position) | Self::Cursor(Cursor { position, .. }) => {
+                world.position() < position
+            }
             Self::Time(at) => world.now() <= at,
             Self::Event(event) => world.sim().trace().len() <= event.0,
         }
@@ -44,10 +49,10 @@ impl Recompute {
         (done as f64 / all.max(1) as f64).min(1.0)
     }
 
-    /// Computes at most this many steps. Returns true if it is finished.
-    pub(crate) fn run(&mut self, timeline: &Timeline, steps: u32) -> bool {
+    /// Computes for the rest of the slice. Returns true if it is finished.
+    pub(crate) fn run(&mut self, timeline: &Timeline) -> bool {
         let destination = self.destination;
-        for _ in 0..steps {
+        while timeline.world().meter().admits_more() {
             if !self.replay.forward(|world| destination.is_ahead_of(world)) {
                 return true;
             }
@@ -59,6 +64,11 @@ impl Recompute {
 }
 
 impl Timeline {
+    /// Returns whether a moment of the current branch can be reached from a keyframe.
+    pub(crate) fn remembers(&self, destination: Destination) -> bool {
+        self.history.remembers(self.branch(), |world| destination.is_ahead_of(world))
+    }
+
     /// Begins to compute the stretch around a destination; none if the branch remembers it.
     pub(crate) fn recompute(
         &self,
@@ -81,13 +91,5 @@ impl Timeline {
         state.index.restore(finished.index);
         state.filtered = Some(finished.filtered);
         self.refilter();
-    }
-
-    /// Computes the stretch around a destination at once, if it is forgotten.
-    pub(super) fn recompute_now(&mut self, branch: BranchId, destination: Destination) {
-        if let Some(mut recompute) = self.recompute(branch, destination) {
-            while !recompute.run(self, u32::MAX) {}
-            self.restore(recompute);
-        }
     }
 }

@@ -9,8 +9,9 @@ use crate::model::lesson::LessonView;
 use crate::model::{
     Caption, Diagram, Faults, Inspection, Programs, Stage, TimelineEvent, WireLine,
 };
-use crate::player::playback::Standstill;
 use windtunnel_engine::kernel::{BranchId, Time};
+
+use super::bar::Standstill;
 
 /// The moment that a part of the picture shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

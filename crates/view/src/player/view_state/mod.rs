@@ -1,5 +1,6 @@
 //! The state of the view, such as the selection and the size, and the view model that follows from it.
 
+mod bar;
 mod cache;
 
 use std::sync::Arc;
@@ -28,9 +29,11 @@ use crate::stage::motion;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::Topology;
 
-use super::playback::{Mode, Playback, Standstill};
+use super::playback::Playback;
+use super::runner::{Runner, Style};
 use super::timeline::Timeline;
 use super::timeline_scale::Scale;
+use bar::Standstill;
 use cache::{Cache, Cached, Key, Moment};
 
 /// The number of lines in the wire view.
@@ -140,14 +143,19 @@ impl ViewState {
         self.version += 1;
     }
 
-    /// Returns the picture of the current moment, without a notice.
-    pub(super) fn view_model(&mut self, playback: &mut Playback) -> ViewModel {
-        self.slice = playback.clock_slice();
-        let stage = self.stage(playback.timeline());
-        let motion = self.motion(playback, &stage);
-        let timeline = playback.timeline();
-        let caption = caption(playback);
-        let details = self.details(playback);
+    /// Returns the picture of the current moment, without a notice. `is_playing`: it moves, or is about to.
+    pub(super) fn view_model(
+        &mut self,
+        playback: &mut Playback,
+        runner: &Runner,
+        is_playing: bool,
+    ) -> ViewModel {
+        self.slice = bar::clock_slice(playback, runner);
+        let stage = self.stage(&playback.timeline);
+        let motion = self.motion(playback, runner, &stage, is_playing);
+        let timeline = &playback.timeline;
+        let caption = caption(playback, is_playing);
+        let details = self.details(timeline, runner.style);
         let world = timeline.world();
         ViewModel {
             motion,
@@ -161,7 +169,7 @@ impl ViewState {
             inspection: self.inspection(timeline),
             lesson: self.lesson_panel(playback),
             sliders: self.sliders(timeline, &stage),
-            playback: self.playback_bar(playback),
+            playback: self.playback_bar(playback, runner, is_playing),
             classes: self.cache.classes.get(self.sliced_key(timeline), || classes(timeline)),
             inner: timeline.filter().shows_inner(),
             faults: self.faults(timeline),
@@ -174,7 +182,7 @@ impl ViewState {
                 digest: format!("{:016x}", world.digest()).chars().take(8).collect(),
                 now: world.now(),
             },
-            announcement: playback.feedback().announcement().clone(),
+            announcement: playback.feedback.announcement().clone(),
             notice: None,
             stage,
         }
@@ -220,7 +228,7 @@ impl ViewState {
         if playback.is_in_lesson() {
             return Vec::new();
         }
-        let timeline = playback.timeline();
+        let timeline = &playback.timeline;
         let end = caption.event.map_or(0, |event| event.0);
         let key =
             Key { hover: None, selection: None, hints: None, end, ..self.sliced_key(timeline) };
@@ -269,9 +277,8 @@ impl ViewState {
     }
 
     /// Returns the exact sentence for the latest hop, if it was asked for, or hops or Raft's messages were.
-    fn details(&mut self, playback: &Playback) -> Option<Caption> {
-        let timeline = playback.timeline();
-        if !self.details && !playback.is_stepping() && !timeline.filter().shows_inner() {
+    fn details(&mut self, timeline: &Timeline, style: Style) -> Option<Caption> {
+        if !self.details && style != Style::ByHop && !timeline.filter().shows_inner() {
             return None;
         }
         let key = Key { hover: None, selection: None, hints: None, ..self.key(timeline) };
@@ -279,12 +286,12 @@ impl ViewState {
         self.cache.details.get(key, || timeline.hop().map(|hop| caption::hop(names, &hop)))
     }
 
-    fn playback_bar(&mut self, playback: &Playback) -> PlaybackView {
-        let timeline = playback.timeline();
+    fn playback_bar(&mut self, playback: &Playback, runner: &Runner, is_playing: bool) -> PlaybackView {
+        let timeline = &playback.timeline;
         let width = self.hints.width;
         let key = Key { hover: None, selection: None, ..self.key(timeline) };
         let moments = timeline.moments();
-        let seen = playback.seen_until();
+        let seen = playback.recorder.seen_until(timeline);
         let passed = moments.until(timeline.world().position()).len();
         // The marks change only from moment to moment.
         let moment = Moment::Position(passed as u64);
@@ -292,38 +299,40 @@ impl ViewState {
         let of_events = Key { moment, end, version: moments.version(), ..key.clone() };
         let events = || Arc::new(Scale::of(timeline).events(passed, seen, width));
         let events = self.cache.events.get(of_events, events);
-        if playback.mode() != Mode::Paused || playback.is_playing() {
-            return playback.view(events, Standstill::default());
+        if !runner.mode.is_paused() || is_playing {
+            let bar = bar::build(playback, runner, events, Standstill::default());
+            return PlaybackView { playing: is_playing, ..bar };
         }
         let now = Some(timeline.world().now());
         let end = timeline.history().end_position();
-        let key = Key { now, end, version: key.version + playback.lesson().version(), ..key };
-        playback.view(events, self.cache.standstill.get(key, || playback.standstill()))
+        let key = Key { now, end, version: key.version + playback.lesson.version(), ..key };
+        let still = self.cache.standstill.get(key, || Standstill::of(playback));
+        bar::build(playback, runner, events, still)
     }
 
-    fn motion(&self, playback: &mut Playback, stage: &Stage) -> Motion {
-        let mut flights = playback.flights().to_vec();
-        let is_over = playback.timeline().at_head() || playback.is_in_lesson();
-        let rests = is_over && !playback.is_playing() && !playback.is_stepping();
-        if rests && matches!(playback.pace(), Pace::Highlights { .. }) {
+    fn motion(&self, playback: &mut Playback, runner: &Runner, stage: &Stage, is_playing: bool) -> Motion {
+        let mut flights = playback.timeline.flights().to_vec();
+        let is_over = playback.timeline.at_head() || playback.is_in_lesson();
+        let rests = is_over && !is_playing && runner.style != Style::ByHop;
+        if rests && matches!(runner.pace, Pace::Highlights { .. }) {
             // Frames still in flight don't belong to the story that was told.
             flights.retain(|flight| flight.arrives == Time::MAX);
         }
-        let world = playback.timeline().world();
+        let world = playback.timeline.world();
         let still = self.reduced_motion;
         let selected = Related::new(world, &self.selection);
         let pointed = Related::new(world, &self.hover);
         Motion {
             packets: motion::packets(world, stage, &flights, &selected, &pointed, still),
-            pulses: playback.feedback().pulses(world, stage, still),
+            pulses: playback.feedback.pulses(world, stage, still),
             rings: ack_timers::rings(world, stage, &selected),
             expiries: ack_timers::expiries(world.now(), stage, still),
         }
     }
 
     fn lesson_panel(&mut self, playback: &Playback) -> Option<Arc<LessonView>> {
-        let timeline = playback.timeline();
-        let lesson = playback.lesson();
+        let timeline = &playback.timeline;
+        let lesson = &playback.lesson;
         let version = lesson.version();
         let key = Key { hover: None, selection: None, hints: None, version, ..self.key(timeline) };
         self.cache.lesson.get(key, || lesson.view(timeline))
@@ -333,7 +342,7 @@ impl ViewState {
     fn wire(&mut self, timeline: &Timeline) -> Arc<Vec<WireLine>> {
         let key = Key { hints: None, ..self.sliced_key(timeline) };
         let world = timeline.world();
-        let this = timeline.hop().filter(|hop| hop.position == world.position());
+        let this = timeline.exact_hop();
         let step_index = timeline.index();
         let selection = &self.selection;
         let hover = &self.hover;
@@ -402,13 +411,13 @@ impl ViewState {
 }
 
 /// Returns the story of the current moment. Before the first one, a lesson has words of its own.
-fn caption(playback: &Playback) -> Caption {
-    let timeline = playback.timeline();
+fn caption(playback: &Playback, is_playing: bool) -> Caption {
+    let timeline = &playback.timeline;
     match playback.current_moment().and_then(|moment| moment.story.as_ref()) {
         Some(story) => story.caption.clone(),
-        None if playback.lesson().is_active() => Caption::default(),
+        None if playback.lesson.is_active() => Caption::default(),
         None => {
-            let invites = timeline.talk().is_none() && !playback.is_playing();
+            let invites = timeline.talk().is_none() && !is_playing;
             caption::beginning(Names::new(timeline.world()), invites)
         }
     }

@@ -81,7 +81,7 @@ fn a_heal_keeps_its_mark_while_a_program_goes_on() {
     page.play(1_000);
     page.player.dispatch(PlayerCommand::Pause);
     let marks = page.player.view_model().playback.events;
-    let moments = page.player.playback.timeline().moments().all().len();
+    let moments = page.player.playback.timeline.moments().all().len();
     assert!(moments > marks.len(), "not all {moments} moments have a mark");
     let captions: Vec<&String> = marks.iter().filter_map(|mark| mark.caption.as_ref()).collect();
     assert!(captions.iter().any(|text| text.contains("work again")), "{captions:#?}");
@@ -169,14 +169,14 @@ fn an_action_after_the_last_moment_does_not_run_a_waiting_program_again() {
     page.start("connect\nsleep 1000\nagain");
     let has_looked_ahead = (0..2_000).any(|_| {
         page.play(1);
-        page.player.lookahead.is_none()
+        !page.player.runner.is_working()
     });
     assert!(has_looked_ahead);
-    let timeline = page.player.playback.timeline();
+    let timeline = &page.player.playback.timeline;
     let last = timeline.moments().all().last().unwrap().cursor.at;
     page.player.dispatch(PlayerCommand::SeekTime(last + Span::millis(500)));
     let here = page.player.world().position();
-    assert!(page.player.playback.timeline().has_turns_since(here), "its timer was run ahead");
+    assert!(page.player.playback.timeline.has_turns_since(here), "its timer was run ahead");
     apply(&mut page, CUT.between(NAME, "us-east"));
     page.play(20);
     assert_eq!(page.spawned, 1);

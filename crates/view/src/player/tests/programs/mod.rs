@@ -48,7 +48,7 @@ fn scene() -> SceneRef {
 
 /// Goes back to the moment at which the program has just published its last order.
 fn seek_last_order(page: &mut Page) {
-    let moments = page.player.playback.timeline().moments().all();
+    let moments = page.player.playback.timeline.moments().all();
     let last = moments.iter().rfind(|moment| moment.label() == "published").unwrap();
     page.player.dispatch(PlayerCommand::SeekPosition(last.cursor.position));
 }
@@ -63,7 +63,7 @@ fn a_run_is_told_like_any_action_and_comes_to_rest() {
         program.output.text(Stream::Note),
         "localhost:4222 leads to the simulated cluster us-east.\n"
     );
-    let moments = page.player.playback.timeline().moments().all().iter();
+    let moments = page.player.playback.timeline.moments().all().iter();
     let told: Vec<String> =
         moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
     for sentence in
@@ -76,7 +76,7 @@ fn a_run_is_told_like_any_action_and_comes_to_rest() {
     assert!(pill.connected_to.is_some());
     assert_eq!(page.player.world().results().count(Count::Acknowledged), 2);
     assert!(page.player.console_output().is_empty());
-    let hops = page.player.playback.timeline().hops();
+    let hops = page.player.playback.timeline.hops();
     assert_eq!(hops.iter().filter(|hop| hop.input).count(), 1, "a reply is no action");
     page.player.dispatch(PlayerCommand::Undo);
     let model = page.player.view_model();
@@ -86,7 +86,7 @@ fn a_run_is_told_like_any_action_and_comes_to_rest() {
 #[test]
 fn calls_of_the_same_kind_are_all_told() {
     let page = ran("connect\norder\norder\norder");
-    let moments = page.player.playback.timeline().moments().all().iter();
+    let moments = page.player.playback.timeline.moments().all().iter();
     let told: Vec<String> =
         moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
     assert_eq!(told.iter().filter(|text| text.contains("gets the ack")).count(), 3, "{told:#?}");
@@ -293,7 +293,7 @@ fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
     page.start(FOR_EVER);
     page.go_to(page.player.reached() + Span::millis(2_500));
     let link = Link::decode(&page.player.link(scene()).encode()).unwrap();
-    let mut other = Page::of(Player::for_link(&link).unwrap());
+    let mut other = Page::of(Player::open(Source::Link(link.clone())).unwrap());
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!(other.player.view_model().notice, None);
     let later = other.player.reached() + Span::secs(5);
@@ -317,11 +317,11 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     page.command(ProgramCommand::Run { program: NAME.to_owned(), code });
     page.go_to(page.player.reached() + Span::millis(1_200));
     let link = Link::decode(&page.player.link(scene()).encode()).unwrap();
-    let mut other = Page::of(Player::for_link(&link).unwrap());
+    let mut other = Page::of(Player::open(Source::Link(link.clone())).unwrap());
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
     let (saved, shown) = page.player.save(scene()).unwrap();
-    for player in [&mut other.player, &mut Player::restore(&saved, shown, false).unwrap()] {
+    for player in [&mut other.player, &mut Player::open(Source::Saved { link: saved, shown, is_talk: false }).unwrap()] {
         assert!(player.view_model().notice.unwrap().contains("only its code"));
     }
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });
@@ -334,7 +334,7 @@ fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) 
     let mut what_if = WhatIf::default();
     let scene = &mut scene();
     change(&mut what_if, &mut OnStage { scene, player: &mut page.player, reduced_motion: false });
-    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }, 500)
+    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false })
     {
         assert!(page.serve() || !what_if.waits_for_worker());
     }
@@ -368,7 +368,7 @@ fn a_what_if_runs_the_program_again_in_the_changed_world() {
 #[test]
 fn a_what_if_does_not_run_code_from_a_link() {
     let link = ran(TWO_ORDERS).player.link(scene());
-    let mut page = Page::of(Player::for_link(&link).unwrap());
+    let mut page = Page::of(Player::open(Source::Link(link.clone())).unwrap());
     what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
     assert_eq!(page.spawned, 0);
     assert!(page.player.view_model().notice.unwrap().contains("Press Run first"));

@@ -21,7 +21,7 @@ fn a_source_needs_only_a_name_crosses_the_gateway_and_takes_no_detour() {
     assert!(!outlook(&mut user).contains("Press Play"));
 
     user.0.dispatch(PlayerCommand::Undo);
-    user.0.finish_pending_work();
+    finish_work(&mut user.0);
     let undone = outlook(&mut user);
     assert!(undone.starts_with("Undone: ") && undone.contains("cut"), "{undone}");
 }

@@ -1,6 +1,8 @@
 //! What is still under way in a world. An action runs until nothing of that will end soon, and the page
 //! names the rest.
 
+mod reachability;
+
 use crate::base::format::{count, list, time_left};
 use crate::base::names::Names;
 use crate::events::routine::{busy_apps, is_busy};
@@ -17,10 +19,10 @@ use windtunnel_engine::server::GroupRaft;
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::{ConsumerView, StreamView, World};
 
-use super::reachability::{are_joined, describe_broken_gateway, describe_cut, is_cut_off};
+use reachability::{are_joined, describe_broken_gateway, describe_cut, is_cut_off};
 
 /// The longest wait that counts as soon.
-pub(super) const SOON: Span = Span::secs(60);
+pub(crate) const SOON: Span = Span::secs(60);
 /// The longest time that a press of *Play* waits for the timer of a program.
 const LONGEST_SLEEP: Span = Span::secs(600);
 /// The number of messages by which a copy may always be behind while applications publish.
@@ -30,7 +32,7 @@ const RECENT_CALLS: usize = 20;
 
 /// The time at which something ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Due {
+pub(crate) enum Due {
     /// Soon: it is an effect of what the user did.
     Soon,
     /// At this time, which only comes when the user asks for it: they may want to act before.
@@ -41,14 +43,14 @@ pub(super) enum Due {
 
 /// Something that is under way.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct UnderWay {
-    pub(super) due: Due,
+pub(crate) struct UnderWay {
+    pub(crate) due: Due,
     /// A sentence about it, without a full stop.
     what: String,
 }
 
 /// Returns everything that is under way, the earliest first.
-pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
+pub(crate) fn under_way(world: &World) -> Vec<UnderWay> {
     let mut found = Collector { world, busy: is_busy(world), all: Vec::new() };
     found.unfenced_origins();
     found.clients();
@@ -69,12 +71,12 @@ pub(super) fn under_way(world: &World) -> Vec<UnderWay> {
 }
 
 /// Returns whether anything happens if time passes.
-pub(super) fn goes_on(world: &World) -> bool {
+pub(crate) fn goes_on(world: &World) -> bool {
     is_busy(world) || under_way(world).first().is_some_and(|first| first.due != Due::Blocked)
 }
 
 /// Returns a line that tells the user what is under way, if anything is.
-pub(super) fn describe(world: &World) -> Option<String> {
+pub(crate) fn describe(world: &World) -> Option<String> {
     let all = under_way(world);
     let Some(first) = all.first() else {
         let apps: Vec<String> = busy_apps(world).map(|app| world.name(app).to_owned()).collect();
@@ -95,7 +97,7 @@ pub(super) fn describe(world: &World) -> Option<String> {
 
 /// Returns whether messages are on their way because of an input since then, and not of a timer. One that is
 /// not shown can have effects that are.
-pub(super) fn is_spreading(world: &World, since: Time) -> bool {
+pub(crate) fn is_spreading(world: &World, since: Time) -> bool {
     let names = Names::new(world);
     world.sim().in_flight().into_iter().any(|(sent, arrives)| {
         let root = causes(names, sent).last().filter(|_| arrives < Time::MAX);
@@ -104,20 +106,20 @@ pub(super) fn is_spreading(world: &World, since: Time) -> bool {
 }
 
 /// Returns whether a link is faulty or a server frozen: then what is under way may never end.
-pub(super) fn is_obstructed(world: &World) -> bool {
+pub(crate) fn is_obstructed(world: &World) -> bool {
     world.servers().any(|(_, state, _)| state == ProcState::Paused)
         || world.sim().links().any(|(_, link)| link.is_faulty())
 }
 
 /// Returns whether every mirror and source is up to date, or cannot be because of a fault.
-pub(super) fn are_sourcings_settled(world: &World) -> bool {
+pub(crate) fn are_sourcings_settled(world: &World) -> bool {
     let mut found = Collector { world, busy: false, all: Vec::new() };
     found.sourcings();
     is_obstructed(world) || found.all.iter().all(|one| one.due != Due::Soon)
 }
 
 /// Returns whether a user's program goes on by itself, or is about to react to something.
-pub(super) fn are_programs_at_work(world: &World) -> bool {
+pub(crate) fn are_programs_at_work(world: &World) -> bool {
     world.programs().any(|(_, state, program)| {
         state == ProcState::Up && (program.is_busy(world.now()) || program.is_awake(world.now()))
     })

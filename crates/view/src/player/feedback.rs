@@ -1,11 +1,15 @@
 //! Feedback on what has just happened: pulses and announcements.
 
+use crate::base::names::Names;
+use crate::caption;
 use crate::events::step_index::Hop;
 use crate::model::{Announcement, Pulse, Stage};
-use crate::player::timeline::Timeline;
 use crate::stage::motion;
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::World;
+
+use super::moments::Moment;
+use super::timeline::Timeline;
 
 /// The duration of a pulse, in screen milliseconds.
 const PULSE_MS: f64 = 650.0;
@@ -24,6 +28,10 @@ pub(crate) struct Feedback {
     announcement: Announcement,
     to_announce: Option<String>,
     announced_ms: f64,
+    /// The position of the latest caption …
+    caption_at: Option<u64>,
+    /// … and the screen time since it appeared, in milliseconds.
+    caption_ms: f64,
 }
 
 impl Feedback {
@@ -74,10 +82,33 @@ impl Feedback {
     /// Lets screen time pass.
     pub(super) fn pass(&mut self, ms: f64) {
         self.screen_ms += ms;
+        self.caption_ms += ms;
     }
 
-    /// Announces a text in the live region.
-    pub(super) fn announce(&mut self, text: String) {
+    /// Returns the screen time since the caption appeared, in milliseconds.
+    pub(super) const fn caption_ms(&self) -> f64 {
+        self.caption_ms
+    }
+
+    /// Announces the caption in the live region, if it has changed: the exact sentence for a hop, else the
+    /// story of a moment, else `otherwise`.
+    pub(super) fn announce(
+        &mut self,
+        world: &World,
+        hop: Option<Hop>,
+        moment: Option<&Moment>,
+        otherwise: Option<&str>,
+    ) {
+        let position = hop.map(|hop| hop.position).or(moment.map(|moment| moment.cursor.position));
+        if position == self.caption_at {
+            return;
+        }
+        (self.caption_at, self.caption_ms) = (position, 0.0);
+        let text = match (hop, moment.and_then(|moment| moment.story.as_ref())) {
+            (Some(hop), _) => caption::hop(Names::new(world), &hop).text(),
+            (None, Some(story)) => story.caption.text(),
+            (None, None) => otherwise.unwrap_or_default().to_owned(),
+        };
         if !text.is_empty() {
             self.to_announce = Some(text);
         }

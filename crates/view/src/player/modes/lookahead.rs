@@ -3,28 +3,27 @@
 //! moments can be picked by the outcome.
 //!
 //! Events that were run ahead and not shown yet are provisional: an action in the middle of the highlights
-//! replaces them.
+//! replaces them. A burst of messages, or more than history remembers, is not shown afterwards but *live*.
 
 use std::collections::BTreeSet;
 
 use crate::events::routine::is_busy;
-use crate::model::Busy;
+use crate::model::{Busy, ViewModel};
+use crate::player::lesson_runner::{Divergence, Need};
+use crate::player::moments::{Moment, Reason};
+use crate::player::pick_moments::{self, SLIGHT};
+use crate::player::playback::Playback;
+use crate::player::timeline::{Cursor, Destination};
+use crate::query::burst::Burst;
+use crate::under_way::{self, Due, SOON, is_obstructed, is_spreading, under_way};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
 
-use super::highlights::Cursor;
-use super::lesson_runner::Divergence;
-use super::moments::{Moment, Reason};
-use super::pick_moments::{self, SLIGHT};
-use super::playback::Playback;
-use super::under_way::{self, Due, SOON, is_obstructed, is_spreading, under_way};
-
-/// The most engine steps per tick.
-const SLICE: u32 = 1_500;
-/// The screen time after which its progress is shown, in milliseconds: after an action …
-const FELT_MS: f64 = 200.0;
-/// … and while the user only watches.
+/// The screen time after which its progress is shown while the user only watches, in milliseconds.
 const FELT_WATCHING_MS: f64 = 1_000.0;
+/// The time that passes when an action has come to rest. It tells the user's next action from the next
+/// request of the same command, which follows its answer at once.
+const REST: Span = Span::micros(1);
 /// The longest time a lesson is run until it waits for the user.
 const LESSON_LIMIT: Span = Span::secs(600);
 /// The longest time an awaited command is run at once.
@@ -41,7 +40,7 @@ const CHECK_EVERY: u32 = 8;
 
 /// The reason for looking ahead, which decides where it stops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Until {
+pub(crate) enum Until {
     /// The lesson waits for the user.
     LessonWaits,
     /// The same, or the effects of an action are complete.
@@ -50,28 +49,44 @@ pub(super) enum Until {
     Next,
 }
 
+/// The way in which its moments are shown.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) enum Showing {
+    /// As highlights, after a caption that still needs this many milliseconds.
+    Highlights { first_ms: f64 },
+    /// The cursor stops at the first.
+    FirstMoment,
+}
+
+impl Default for Showing {
+    fn default() -> Self {
+        Self::Highlights { first_ms: 0.0 }
+    }
+}
+
 /// The result of looking ahead.
 #[derive(Debug)]
-pub(super) enum Outcome {
-    /// These moments lead from its start to `to`. If the lesson fails after that, `then` says where.
-    Moments { moments: Vec<Moment>, to: Cursor, then: Option<Divergence> },
+pub(crate) enum Outcome {
+    /// These moments lead from its start to `to`.
+    Moments { moments: Vec<Moment>, to: Cursor },
     /// Nothing happens; the cursor is at the start again.
     Nothing,
-    /// The lesson failed in the learner's world, and goes on in that of the reference run. `in_task`: the
-    /// open task must be done there.
-    SwitchedWorld { in_task: bool },
+    /// The lesson failed in the learner's world, and must go on in that of the reference run.
+    Failed(Divergence),
 }
 
 /// A lookahead under way.
 #[derive(Debug)]
-pub(super) struct Lookahead {
+pub(crate) struct Lookahead {
+    pub(crate) showing: Showing,
+    /// The picture that is shown meanwhile. While it is live, only its lesson is.
+    pub(crate) picture: Option<ViewModel>,
+    is_live: bool,
     until: Until,
     from: Cursor,
     /// The length of the lesson's log before the action.
     log_len: usize,
     steps: u32,
-    /// The screen time that it has taken so far, in milliseconds.
-    waited_ms: f64,
     /// True if applications run by themselves.
     busy: bool,
     /// True if the page has offered to let the time pass: then it passes, even with nothing to tell.
@@ -98,14 +113,14 @@ pub(super) struct Lookahead {
     has_looked_enough: bool,
     /// The number of inputs at its beginning.
     inputs: usize,
-    /// True if it must end where it is.
-    is_cut_short: bool,
+    /// True if it takes no more steps.
+    has_ended: bool,
 }
 
 impl Lookahead {
     /// Creates a lookahead from the cursor of a playback that records moments.
-    pub(super) fn new(until: Until, playback: &Playback, log_len: usize) -> Self {
-        let timeline = playback.timeline();
+    pub(crate) fn new(until: Until, playback: &Playback, log_len: usize) -> Self {
+        let timeline = &playback.timeline;
         let world = timeline.world();
         let from = timeline.cursor();
         let last = timeline.last_action();
@@ -116,18 +131,20 @@ impl Lookahead {
             Until::Next if busy => (ONE_MESSAGE, SOON),
             Until::Next => (next_due(world), next_due(world)),
             // The goal of a task may be reached long after the action.
-            _ if playback.lesson().is_on_branch(timeline) => (SOON, SOON),
+            _ if playback.is_in_lesson() => (SOON, SOON),
             _ => (
                 if last.is_some_and(is_fault) { NOTICED } else { Span::ZERO },
                 if is_obstructed(world) { NOTICED } else { SOON },
             ),
         };
         Self {
+            showing: Showing::default(),
+            picture: None,
+            is_live: false,
             until,
             from,
             log_len,
             steps: 0,
-            waited_ms: 0.0,
             busy,
             is_promised: until == Until::Next && under_way::goes_on(world),
             is_call,
@@ -141,63 +158,87 @@ impl Lookahead {
             settled: None,
             has_looked_enough: false,
             inputs: timeline.inputs().len(),
-            is_cut_short: false,
+            has_ended: false,
         }
     }
 
-    pub(super) const fn until(&self) -> Until {
-        self.until
+    /// Returns whether it searches for the next thing that happens by itself.
+    pub(crate) fn is_search(&self) -> bool {
+        self.until == Until::Next
+    }
+
+    /// Returns whether the user sees the world while it runs.
+    pub(crate) const fn is_live(&self) -> bool {
+        self.is_live
     }
 
     /// Returns the place at which it began.
-    pub(super) const fn start(&self) -> Cursor {
+    pub(crate) const fn start(&self) -> Cursor {
         self.from
     }
 
-    /// Returns how far it has come with this world, if it takes a while.
-    pub(super) fn progress(&self, world: &World) -> Option<Busy> {
+    /// Returns how far it has come with this world, unless a wait of this length is not felt.
+    pub(crate) fn progress(&self, world: &World, waited_ms: f64) -> Option<Busy> {
+        if let Some(burst) = Burst::find(world).filter(|_| self.is_live) {
+            return Some(burst.progress());
+        }
         let whole = self.horizon.since(self.from.at).0.max(1) as f64;
         // Beyond the horizon, the end is unknown.
         let done =
             Some(world.now().since(self.from.at).0 as f64 / whole).filter(|done| *done <= 1.0);
-        let felt_ms = if self.until == Until::Next { FELT_WATCHING_MS } else { FELT_MS };
-        (self.waited_ms >= felt_ms).then(|| Busy { what: "Letting the time pass".to_owned(), done })
-    }
-
-    /// Counts screen time in which the user has waited for it.
-    pub(super) fn pass_screen_time(&mut self, ms: f64) {
-        self.waited_ms += ms;
+        let is_felt = !self.is_search() || waited_ms >= FELT_WATCHING_MS;
+        is_felt.then(|| Busy { what: "Letting the time pass".to_owned(), done })
     }
 
     /// Makes it stop where it is.
-    pub(super) const fn cut_short(&mut self) {
-        self.is_cut_short = true;
+    pub(crate) const fn cut_short(&mut self) {
+        self.has_ended = true;
     }
 
-    /// Runs one slice, or until a worker has to reply. Returns true if it has come to where it stops.
-    pub(super) fn run_slice(&mut self, playback: &mut Playback) -> bool {
-        for _ in 0..SLICE {
-            if self.is_cut_short || self.is_far_enough(playback) {
-                return true;
+    /// Advances until it has come far enough, or a worker has to reply. If the user `is_waiting` with a
+    /// command, it does not wait for that.
+    pub(crate) fn run(&mut self, playback: &mut Playback, is_waiting: bool) -> bool {
+        while !self.has_ended {
+            if !playback.admits_more() {
+                self.is_live |= !playback.is_in_lesson() && Burst::find(playback.timeline.world()).is_some();
+                break;
             }
-            if playback.waits_for_worker() {
-                return false;
+            if self.is_far_enough(playback) {
+                self.has_ended = true;
+            } else if !playback.timeline.waits_for_worker() {
+                self.has_ended = !playback.advance_or_wake();
+                self.steps = self.steps.saturating_add(1);
+            } else if is_waiting {
+                self.has_ended = true;
+            } else {
+                break;
             }
-            if !playback.advance_or_wake() {
-                return true;
-            }
-            self.steps = self.steps.saturating_add(1);
         }
-        false
+        self.is_live |= !playback.timeline.remembers(Destination::Cursor(self.from));
+        // What the learner has done is compared with what the author does.
+        let lesson = &mut playback.lesson;
+        self.has_ended
+            && (!lesson.has_learner_progress(&playback.timeline, self.log_len)
+                || lesson.prepare(Need::Step(lesson.step()), playback.timeline.filter()))
+    }
+
+    /// Ends the recording at once, and keeps all that has happened.
+    pub(crate) fn keep(self, playback: &mut Playback) {
+        let moments = playback.recorder.take();
+        let moments = playback.recorder.pick(&playback.timeline, &moments, self.busy);
+        let to = playback.timeline.cursor();
+        playback.timeline.moments_mut().add(self.from, to, &moments);
     }
 
     /// Ends the recording, and discards the events that are not worth showing.
-    pub(super) fn finish(self, playback: &mut Playback) -> Outcome {
-        let mut moments = playback.stop_recording();
+    pub(crate) fn finish(self, playback: &mut Playback) -> Outcome {
+        let mut moments = playback.recorder.take();
         let is_routine = self.until == Until::Next && self.labels.is_empty();
         // A worker cannot take its turns back, and a new one takes seconds to start.
         let can_discard = |after: Cursor| {
-            self.has_looked_enough && !playback.timeline().has_turns_since(after.position)
+            self.has_looked_enough
+                && playback.timeline.remembers(Destination::Cursor(after))
+                && !playback.timeline.has_turns_since(after.position)
         };
         if is_routine && !self.busy && !self.is_promised && can_discard(self.from) {
             playback.discard_after(self.from);
@@ -205,33 +246,36 @@ impl Lookahead {
         }
         if let Some(end) = self.settled.or(self.calm).filter(|end| !is_routine && can_discard(*end))
         {
-            playback.rest_at(end);
+            if end != playback.timeline.cursor() {
+                playback.discard_after(end);
+            }
+            playback.timeline.idle_until(end.at + REST);
         }
-        let mut to = playback.timeline().cursor();
+        let mut to = playback.timeline.cursor();
         moments.retain(|moment| moment.cursor.position <= to.position);
-        let then = playback.check_lesson(self.log_len);
-        if let Some(divergence) = then {
+        if let Some(divergence) = playback.lesson.check_progress(&playback.timeline, self.log_len) {
             if self.until == Until::Effects && divergence.log_len > self.log_len {
                 // The learner has done the task, and sees its effects before the lesson leaves their world.
                 moments.retain(|moment| moment.reason == Reason::Action);
                 to = moments.last().map_or(self.from, |last| last.cursor);
-            } else if playback.switch_world(divergence.log_len, self.from) {
-                return Outcome::SwitchedWorld { in_task: divergence.in_task };
+                playback.lesson.postpone(divergence);
+            } else if playback.lesson.can_switch_world(divergence.log_len) {
+                return Outcome::Failed(divergence);
             }
         }
-        let moments = if playback.lesson().is_on_branch(playback.timeline()) {
+        let moments = if playback.is_in_lesson() {
             // After a call, what happens by itself would only replace its caption.
             moments.retain(|moment| !self.is_call || moment.matters(false));
             pick_moments::for_lesson(moments)
         } else {
-            playback.pick(&moments, self.busy)
+            playback.recorder.pick(&playback.timeline, &moments, self.busy)
         };
-        Outcome::Moments { moments, to, then }
+        Outcome::Moments { moments, to }
     }
 
     fn is_far_enough(&mut self, playback: &mut Playback) -> bool {
-        let timeline = playback.timeline();
-        let lesson = playback.lesson();
+        let timeline = &playback.timeline;
+        let lesson = &playback.lesson;
         let from = self.from.at;
         let now = timeline.world().now();
         if !timeline.at_head() {
@@ -247,7 +291,7 @@ impl Lookahead {
             return now > from + LESSON_LIMIT;
         }
         let goes_on = lesson.log_len() > self.log_len;
-        if (self.until == Until::LessonWaits || goes_on) && playback.is_explained_by_lesson() {
+        if (self.until == Until::LessonWaits || goes_on) && lesson.explains(timeline) {
             return true;
         }
         if timeline.inputs().len().saturating_sub(self.inputs) >= MOST_TURNS {
@@ -276,8 +320,8 @@ impl Lookahead {
 
     /// Examines the new moments and inputs: after one that matters, the effects are not complete yet.
     fn examine(&mut self, playback: &Playback) {
-        let moments = playback.recorded();
-        let inputs = playback.timeline().inputs();
+        let moments = playback.recorder.recorded();
+        let inputs = playback.timeline.inputs();
         let mut goes_on =
             inputs.iter().skip(self.examined_inputs).any(|logged| !logged.input.is_reply());
         for moment in moments.iter().skip(self.examined_moments) {
@@ -300,9 +344,9 @@ impl Lookahead {
 
     /// Checks whether the effects are complete at the cursor.
     fn check(&mut self, playback: &mut Playback) {
-        let flies = !self.busy && playback.has_flights();
-        let world = playback.timeline().world();
-        let cursor = playback.timeline().cursor();
+        let flies = !self.busy && playback.timeline.has_flights();
+        let world = playback.timeline.world();
+        let cursor = playback.timeline.cursor();
         if flies || is_spreading(world, self.from.at) {
             return;
         }

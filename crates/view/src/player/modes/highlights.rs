@@ -1,12 +1,14 @@
 //! Highlights: the events between two moments, shown by the few steps that matter. The time between them
 //! passes quickly, and its length is shown.
-//!
-//! They only convert screen time to virtual time; the playback advances the history.
 
+use crate::base::names::Names;
+use crate::base::traffic_class::Class;
 use crate::caption::Story;
+use crate::events::step_index::Hop;
+use crate::player::moments::{Moment, leaves};
+use crate::player::playback::Playback;
+use crate::player::timeline::{Cursor, Destination, Timeline};
 use windtunnel_engine::kernel::{Span, Time};
-
-use super::moments::Moment;
 
 /// The shortest and the longest duration of the flight that leads to a moment, in screen milliseconds.
 const FLIGHT_MS: (f64, f64) = (400.0, 700.0);
@@ -17,28 +19,25 @@ const READ_MS: (f64, f64) = (1_000.0, 3_000.0);
 /// … and the time to read a letter: 200 words a minute.
 const LETTER_MS: f64 = 55.0;
 /// The duration of a worker's work, in screen milliseconds: long enough to kill the worker meanwhile.
-pub(super) const WORK_MS: f64 = 5_000.0;
+pub(crate) const WORK_MS: f64 = 5_000.0;
 /// The shortest stretch whose length is shown.
 const WORTH_A_CAPTION: Span = Span::secs(1);
-
-/// A place on a branch: a position, and a time at or after it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Cursor {
-    pub(super) position: u64,
-    pub(super) at: Time,
-}
+/// The most steps that are taken one by one to the next moment. Longer stretches are jumped over.
+const MOST_STEPS: u64 = 1_000;
+/// The most messages of Raft that are shown in one part.
+const MOST_INNER: usize = 40;
 
 /// The place at which the cursor must be at a point of screen time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Target {
+struct Target {
     /// The position that must be reached.
-    pub(super) floor: u64,
+    floor: u64,
     /// The position that must not be passed yet.
-    pub(super) ceiling: u64,
+    ceiling: u64,
     /// The virtual time.
-    pub(super) at: Time,
+    at: Time,
     /// The length of the stretch that is passing quickly now.
-    pub(super) passing: Option<Span>,
+    passing: Option<Span>,
 }
 
 /// The screen time that highlights may take.
@@ -56,18 +55,18 @@ pub(crate) struct Timing {
 
 impl Timing {
     /// The timing while a lesson's reader waits for the text that follows.
-    pub(super) const LESSON: Self =
+    pub(crate) const LESSON: Self =
         Self { first_ms: 0.0, most_ms: 4_300.0, is_unhurried: false, lingers: false };
     /// The timing while the user can act at any moment.
-    pub(super) const FREE: Self = Self { most_ms: 7_000.0, is_unhurried: true, ..Self::LESSON };
+    pub(crate) const FREE: Self = Self { most_ms: 7_000.0, is_unhurried: true, ..Self::LESSON };
 
     /// Returns the same after a caption that still needs this many milliseconds.
-    pub(super) const fn after(self, first_ms: f64) -> Self {
+    pub(crate) const fn after(self, first_ms: f64) -> Self {
         Self { first_ms, ..self }
     }
 
     /// Returns the same with or without reading time for the last moment.
-    pub(super) const fn lingering(self, lingers: bool) -> Self {
+    pub(crate) const fn lingering(self, lingers: bool) -> Self {
         Self { lingers, ..self }
     }
 
@@ -82,7 +81,7 @@ impl Timing {
 }
 
 /// Returns the time to read a story, in screen milliseconds.
-pub(super) fn reading_ms(story: &Story) -> f64 {
+pub(crate) fn reading_ms(story: &Story) -> f64 {
     (story.caption.text().len() as f64 * LETTER_MS).clamp(READ_MS.0, READ_MS.1)
 }
 
@@ -103,18 +102,39 @@ pub(crate) struct Highlights {
     keyframes: Vec<Keyframe>,
     /// The screen time and the position of each moment.
     landings: Vec<(f64, u64)>,
-    /// The screen time at which a worker first begins to work.
-    work_ms: Option<f64>,
+    /// The moment at which a worker first begins to work.
+    first_work: Option<Cursor>,
     /// The part already shown, in screen milliseconds.
     clock_ms: f64,
 }
 
 impl Highlights {
-    /// Creates highlights of these moments.
-    pub(super) fn new(from: Cursor, to: Cursor, moments: &[Moment], timing: Timing) -> Self {
+    /// Creates highlights of these moments after the cursor, with Raft's messages if they were asked for.
+    pub(crate) fn ahead(
+        timeline: &Timeline,
+        to: Cursor,
+        mut moments: Vec<Moment>,
+        timing: Timing,
+    ) -> Self {
+        if timeline.filter().shows_inner() {
+            let hops = timeline.later_hops().iter().take_while(|hop| hop.position <= to.position);
+            let inner = hops.filter(|hop| hop.class.is_some_and(|of| Class::INNER.contains(&of)));
+            moments.extend(inner.take(MOST_INNER).map(|hop| silent_moment(timeline, *hop)));
+            moments.sort_by_key(|moment| moment.cursor.position);
+        }
+        Self::new(timeline.cursor(), to, &moments, timing)
+    }
+
+    /// Creates the way from the cursor to a known hop.
+    pub(crate) fn to_hop(timeline: &Timeline, hop: Hop) -> Self {
+        let moment = silent_moment(timeline, hop);
+        Self::new(timeline.cursor(), moment.cursor, &[moment], Timing::FREE)
+    }
+
+    fn new(from: Cursor, to: Cursor, moments: &[Moment], timing: Timing) -> Self {
         let keyframes = vec![Keyframe { ms: 0.0, at: from.at, is_fast: false }];
         let mut new =
-            Self { from, to, keyframes, landings: Vec::new(), work_ms: None, clock_ms: 0.0 };
+            Self { from, to, keyframes, landings: Vec::new(), first_work: None, clock_ms: 0.0 };
         let share = timing.share(moments);
         let mut read_ms = timing.first_ms;
         for (n, moment) in moments.iter().enumerate() {
@@ -125,7 +145,7 @@ impl Highlights {
             }
             if let Some(until) = moment.works_until.filter(|_| timing.is_unhurried) {
                 let next = moments.get(n + 1).map_or(to.at, |next| next.leaves);
-                new.work_ms = new.work_ms.or(Some(new.last().ms));
+                new.first_work = new.first_work.or(Some(moment.cursor));
                 new.add(WORK_MS, Time(until.0.saturating_sub(1)).min(next), false);
             }
         }
@@ -163,27 +183,57 @@ impl Highlights {
     }
 
     /// Returns the moment at which they end.
-    pub(super) const fn end(&self) -> Cursor {
+    pub(crate) const fn end(&self) -> Cursor {
         self.to
     }
 
     /// Returns whether they were shown to their end.
-    pub(super) fn is_over(&self) -> bool {
+    pub(crate) fn is_over(&self) -> bool {
         self.clock_ms >= self.last().ms
     }
 
-    /// Returns the screen time until a worker first begins to work, if one does.
-    pub(super) const fn work_ms(&self) -> Option<f64> {
-        self.work_ms
+    /// Returns the moment at which a worker first begins to work, if one does.
+    pub(crate) const fn first_work(&self) -> Option<Cursor> {
+        self.first_work
+    }
+
+    /// Returns the length of the stretch that is passing quickly now.
+    pub(crate) fn passing(&self) -> Option<Span> {
+        self.target().passing
     }
 
     /// Lets screen time pass.
-    pub(super) fn pass(&mut self, ms: f64) {
+    pub(crate) fn pass(&mut self, ms: f64) {
         self.clock_ms = (self.clock_ms + ms).min(self.last().ms);
     }
 
+    /// Moves the cursor to where it must be now. Returns whether their screen time is over.
+    pub(crate) fn run(&self, playback: &mut Playback) -> bool {
+        let target = self.target();
+        let timeline = &mut playback.timeline;
+        let before = Destination::Position(target.floor.saturating_sub(1));
+        if target.floor > timeline.world().position() + MOST_STEPS && timeline.remembers(before) {
+            timeline.go_to(timeline.branch(), before);
+        }
+        let mut landed = None;
+        while playback.admits_more() {
+            let here = playback.timeline.world().position();
+            let is_due = playback.timeline.next_at().is_some_and(|next| next <= target.at);
+            if here >= target.floor && (here >= target.ceiling || !is_due) {
+                break;
+            }
+            let Some(hop) = playback.advance() else { break };
+            landed = hop.or(landed);
+        }
+        playback.timeline.idle_until(target.at);
+        if let Some(hop) = landed.filter(|_| target.passing.is_none()) {
+            playback.feedback.pulse(&playback.timeline, hop);
+        }
+        self.is_over()
+    }
+
     /// Returns the place at which the cursor must be now.
-    pub(super) fn target(&self) -> Target {
+    fn target(&self) -> Target {
         let next = self.keyframes.partition_point(|keyframe| keyframe.ms <= self.clock_ms);
         let Some([before, after]) = self.keyframes.get(next.saturating_sub(1)..=next) else {
             let Cursor { position, at } = self.to;
@@ -201,6 +251,11 @@ impl Highlights {
             passing: Some(span).filter(|span| after.is_fast && *span >= WORTH_A_CAPTION),
         }
     }
+}
+
+fn silent_moment(timeline: &Timeline, hop: Hop) -> Moment {
+    let names = Names::new(timeline.history().ahead_of(hop.position));
+    Moment::silent(Cursor { position: hop.position, at: hop.at }, leaves(names, hop))
 }
 
 #[cfg(test)]

@@ -3,13 +3,11 @@
 
 use std::sync::Arc;
 
-use crate::{LessonCommand, PlayerCommand};
-use windtunnel_engine::world::TopologyError;
+use crate::player::command::{LessonCommand, PlayerCommand};
+use crate::player::{OpenError, Player};
 use windtunnel_lesson::model::Part;
 use windtunnel_lesson::prose::{Block, plain};
 use windtunnel_lesson::{Lesson, WaitReason};
-
-use super::Player;
 
 /// The longest time a lesson may keep its reader waiting after an action, in milliseconds.
 pub const LONGEST_WAIT_MS: f64 = 6_000.0;
@@ -63,7 +61,7 @@ impl Pacing {
 ///
 /// # Errors
 /// If the lesson's world is invalid.
-pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, TopologyError> {
+pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, OpenError> {
     let mut player = Player::for_lesson(Arc::clone(lesson))?;
     let mut pacing = Pacing::default();
     let mut after = "opening";
@@ -73,8 +71,7 @@ pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, TopologyError> {
         while player.is_showing() {
             player.tick(TICK_MS);
             ms += TICK_MS;
-            let story = player.playback.current_moment().and_then(|moment| moment.story.as_ref());
-            let said = story.map(|story| story.caption.text());
+            let said = player.story().map(|story| story.caption.text());
             told.extend(said.filter(|said| told.last() != Some(said)));
         }
         let Some(play) = player.playthrough() else { break };

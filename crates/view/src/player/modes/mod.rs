@@ -1,0 +1,68 @@
+//! The modes of the player: the ways in which it advances its world. Each holds its own data, and has a
+//! method `run` that works for the rest of the slice and returns whether it has ended.
+
+mod clock;
+mod highlights;
+mod lookahead;
+mod run;
+mod seek;
+
+use super::lesson_runner::Need;
+use super::recorder::Purpose;
+
+pub(super) use clock::Clock;
+pub(super) use highlights::{Highlights, Timing, reading_ms};
+pub(super) use lookahead::{Lookahead, Outcome, Showing, Until};
+pub(super) use run::{CONDITION_LIMIT, Goal, Run};
+pub(super) use seek::Seek;
+
+#[cfg(test)]
+pub(super) use highlights::WORK_MS;
+
+/// What the player does now.
+#[derive(Debug, Default)]
+pub(super) enum Mode {
+    /// Virtual time stands still.
+    #[default]
+    Paused,
+    /// The same, and until the user's next command not even a lesson goes on.
+    Stopped,
+    /// Virtual time passes at a fixed rate.
+    Clock(Clock),
+    /// Known events are shown by their highlights.
+    Highlights(Highlights),
+    /// It runs to a goal as fast as possible.
+    Run(Box<Run>),
+    /// It runs the effects of an action, to show their highlights afterwards.
+    Lookahead(Box<Lookahead>),
+    /// It goes to a known moment.
+    Seek(Box<Seek>),
+    /// It plays the lesson ahead, in other worlds.
+    Prepare(Need),
+}
+
+impl Mode {
+    /// Returns whether it is a part of a command: then whatever comes next waits for its end.
+    pub(super) fn is_work(&self) -> bool {
+        match self {
+            Self::Lookahead(_) | Self::Seek(_) | Self::Prepare(_) => true,
+            Self::Run(run) => run.awaits_answer(),
+            Self::Paused | Self::Stopped | Self::Clock(_) | Self::Highlights(_) => false,
+        }
+    }
+
+    /// Returns whether virtual time stands still.
+    pub(super) const fn is_paused(&self) -> bool {
+        matches!(self, Self::Paused | Self::Stopped)
+    }
+
+    /// Returns why it records moments.
+    pub(super) fn purpose(&self) -> Purpose {
+        match self {
+            Self::Lookahead(_) => Purpose::Lookahead,
+            Self::Run(run) if run.awaits_condition() => Purpose::Condition,
+            Self::Run(_) => Purpose::Run,
+            _ => Purpose::Watching,
+        }
+    }
+}

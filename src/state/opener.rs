@@ -1,0 +1,82 @@
+//! Opens scenes, links, saved work and lessons beside the stage, with their progress and a button that stops
+//! it.
+
+use leptos::prelude::*;
+
+use windtunnel_view::base::format::rounded;
+use windtunnel_view::model::Busy;
+use windtunnel_view::{OpenError, Opened, Opening, Source};
+
+use super::slices::{now_ms, work_briefly, yield_to_browser};
+
+/// The time after which the progress is shown, in milliseconds.
+const FELT_MS: f64 = 300.0;
+
+/// Opens one thing after the other.
+#[derive(Clone, Copy)]
+pub(crate) struct Opener {
+    /// The work under way.
+    current: StoredValue<Option<Opening>, LocalStorage>,
+    /// Its progress, once it takes a while.
+    progress: RwSignal<Option<Busy>>,
+}
+
+impl Opener {
+    /// Creates one that is idle.
+    pub(crate) fn new() -> Self {
+        Self { current: StoredValue::new_local(None), progress: RwSignal::new(None) }
+    }
+
+    /// Opens something. If the user stops that, the result has the run so far, if there is any.
+    pub(crate) async fn open(self, source: Source) -> Result<Opened, OpenError> {
+        while self.current.with_value(Option::is_some) {
+            yield_to_browser().await;
+        }
+        self.current.set_value(Some(Opening::new(source)));
+        let felt_at = now_ms() + FELT_MS;
+        loop {
+            let slice = || self.current.try_update_value(|it| it.as_mut()?.run_slice()).flatten();
+            if let Some(result) = work_briefly(slice) {
+                self.current.set_value(None);
+                self.progress.set(None);
+                // Drawing it takes a while, too.
+                yield_to_browser().await;
+                return result;
+            }
+            if now_ms() >= felt_at {
+                self.progress.set(self.current.with_value(|it| it.as_ref().map(Opening::progress)));
+            }
+            yield_to_browser().await;
+        }
+    }
+
+    /// Makes the work under way end soon.
+    pub(crate) fn stop(self) {
+        self.current.with_value(|current| current.iter().for_each(Opening::stop));
+    }
+
+    /// Draws the progress. It lies above the still, which covers the page until that has a world.
+    pub(crate) fn view(self) -> impl IntoView {
+        progress_view(self.progress.into(), "busy opening", move || self.stop())
+    }
+}
+
+/// Draws long work while there is any, with a button that stops it. The button stays while the progress
+/// changes, so that it can be pressed.
+pub(crate) fn progress_view(
+    busy: Signal<Option<Busy>>,
+    class: &'static str,
+    stop: impl Fn() + Copy + Send + Sync + 'static,
+) -> impl IntoView {
+    let what = Memo::new(move |_| busy.read().as_ref().map(|busy| busy.what.clone()));
+    let done = move || Some(rounded(busy.read().as_ref()?.done?, 3).to_string());
+    view! {
+        <Show when=move || what.read().is_some()>
+            <p class=class role="status">
+                <span>{what}</span>
+                <progress max="1" value=done aria-label=what></progress>
+                <button type="button" class="btn" on:click=move |_| stop()>"Stop"</button>
+            </p>
+        </Show>
+    }
+}

@@ -1,0 +1,28 @@
+//! Long work beside the stage: it is done in slices, and the browser gets its turn between them.
+
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::window;
+
+/// The time of work after which the browser gets its turn, in milliseconds.
+const TURN_MS: f64 = 20.0;
+
+/// Returns the time since the page began to load, in milliseconds.
+pub(crate) fn now_ms() -> f64 {
+    window().performance().map_or(f64::INFINITY, |clock| clock.now())
+}
+
+/// Calls `slice` until it has a result, or the browser needs its turn.
+pub(crate) fn work_briefly<T>(mut slice: impl FnMut() -> Option<T>) -> Option<T> {
+    let end = now_ms() + TURN_MS;
+    loop {
+        let result = slice();
+        if result.is_some() || now_ms() >= end {
+            return result;
+        }
+    }
+}
+
+/// Lets the browser draw, and handle what the user has done.
+pub(crate) async fn yield_to_browser() {
+    TimeoutFuture::new(0).await;
+}
