@@ -58,7 +58,9 @@ impl Lesson {
                 }
             };
             let calls = &mut run.topology.setup;
-            if let Err(why) = complete(&mut session, submission.inputs, &mut world, budget, calls).await {
+            if let Err(why) =
+                complete(&mut session, submission.inputs, &mut world, budget, calls).await
+            {
                 run.overrun = Some(Diagnostic::new(action.line, why));
                 break;
             }

@@ -162,7 +162,8 @@ fn a_step_begins_again_after_a_reload() {
     learner.player.dispatch(PlayerCommand::NextPart);
     assert!(learner.player.is_showing());
     let state = learner.player.save_lesson().unwrap();
-    learner.player = Player::open(Source::Lesson(Arc::clone(&lesson), LessonStart::Saved(state, 0))).unwrap();
+    learner.player =
+        Player::open(Source::Lesson(Arc::clone(&lesson), LessonStart::Saved(state, 0))).unwrap();
     assert_eq!(said(&mut learner), before);
     learner.dispatch(PlayerCommand::NextPart);
     assert_eq!(learner.panel().next, NextStep::End);

@@ -87,10 +87,7 @@ impl World {
         let topology = Arc::clone(&self.topology);
         self.settle(SETTLE, limit).await?;
         // The first campaign ends before distant clusters are connected, and the next takes seconds.
-        while !self.is_ready()
-            && self.has_gateways()
-            && self.now() < topology.start + SETUP_LIMIT
-        {
+        while !self.is_ready() && self.has_gateways() && self.now() < topology.start + SETUP_LIMIT {
             self.settle(Span::millis(500), limit).await?;
         }
         for client in &topology.clients {

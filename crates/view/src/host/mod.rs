@@ -150,8 +150,8 @@ impl Content {
                     return Ok(Wanted::Markdown(text, step));
                 }
                 let text = address.rsplit("s=").next().unwrap_or_default();
-                let link =
-                    Link::decode(text).map_err(|why| format!("The link cannot be opened: {why}."))?;
+                let link = Link::decode(text)
+                    .map_err(|why| format!("The link cannot be opened: {why}."))?;
                 Ok(Wanted::World(Box::new(Source::Link(link))))
             }
         }

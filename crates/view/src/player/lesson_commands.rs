@@ -64,7 +64,9 @@ impl Player {
     pub(super) fn follow_lesson(&mut self) {
         self.playback.poll_lesson();
         let timeline = &self.playback.timeline;
-        if self.is_resting() && timeline.at_head() && self.playback.lesson.waits_for_engine(timeline)
+        if self.is_resting()
+            && timeline.at_head()
+            && self.playback.lesson.waits_for_engine(timeline)
         {
             self.look_ahead(Until::LessonWaits, Showing::default(), |_| {});
         }

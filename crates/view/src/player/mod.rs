@@ -57,8 +57,8 @@ use timeline_scale::Scale;
 use view_state::ViewState;
 
 pub(crate) use opening::open;
-pub(crate) use replay::Status;
 pub use opening::{LessonStart, OpenError, Opened, Opening, Source};
+pub(crate) use replay::Status;
 pub use replay::is_talk;
 pub use session::SavedLesson;
 

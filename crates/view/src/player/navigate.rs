@@ -7,7 +7,9 @@ use windtunnel_lesson::WaitReason;
 
 use super::Player;
 use super::command::LessonCommand;
-use super::modes::{Clock, Highlights, Lookahead, Mode, Outcome, Showing, Timing, Until, reading_ms};
+use super::modes::{
+    Clock, Highlights, Lookahead, Mode, Outcome, Showing, Timing, Until, reading_ms,
+};
 use super::moments::{Moment, Part};
 use super::recorder::Purpose;
 use super::runner::Style;
@@ -79,7 +81,8 @@ impl Player {
             return self.play_by_clock();
         }
         let story = self.playback.current_moment().and_then(|moment| moment.story.as_ref());
-        let first_ms = (story.map_or(0.0, reading_ms) - self.playback.feedback.caption_ms()).max(0.0);
+        let first_ms =
+            (story.map_or(0.0, reading_ms) - self.playback.feedback.caption_ms()).max(0.0);
         if self.play_known(self.timing().after(first_ms)) {
             return;
         }
@@ -251,7 +254,8 @@ impl Player {
         };
         let timeline = &mut self.playback.timeline;
         let world = timeline.world();
-        if world.programs().next().is_some() && !is_busy(world) && !timeline.filter().shows_inner() {
+        if world.programs().next().is_some() && !is_busy(world) && !timeline.filter().shows_inner()
+        {
             // The code has run to its end, so these highlights are the last, and can be skipped.
             self.runner.keep_playing(false);
         }

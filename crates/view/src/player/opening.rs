@@ -33,7 +33,8 @@ const ONLY_CODE: &str = "The program's run was too long to keep, so only its cod
 const OTHER_LESSON: &str =
     "The lesson has changed since this link was made. You see what was shared, without the lesson.";
 /// The notice if the user has not waited for the end.
-const STOPPED: &str = "You stopped restoring, so this is the run up to that point. Reload to get all of it.";
+const STOPPED: &str =
+    "You stopped restoring, so this is the run up to that point. Reload to get all of it.";
 
 /// Something that can be opened.
 #[derive(Debug, Clone)]
@@ -272,7 +273,10 @@ impl Opener<'_> {
 
     async fn linked(self, begin: impl Fn() -> Player, link: &Link, at: &LessonPosition) -> Player {
         let mut player = begin();
-        if !self.replay(link, async |it| it.run_in_lesson(&mut player.playback, at, &[]).await).await {
+        if !self
+            .replay(link, async |it| it.run_in_lesson(&mut player.playback, at, &[]).await)
+            .await
+        {
             player = begin();
             player.playback.leave_lesson();
             self.replay(link, async |replay| replay.run(&mut player.playback).await).await;

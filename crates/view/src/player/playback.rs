@@ -3,9 +3,9 @@
 //!
 //! It has no loop and knows nothing of modes: these decide how many steps are taken, and when.
 
+use crate::base::traffic_class::Class;
 use crate::events::step_index::Hop;
 use crate::under_way::goes_on;
-use crate::base::traffic_class::Class;
 use windtunnel_console::TRACES;
 use windtunnel_engine::client::Note as ClientNote;
 use windtunnel_engine::kernel::{EventId, EventKind, Time};

@@ -210,7 +210,8 @@ fn is_usual(timeline: &Timeline, story: &Story) -> bool {
     let mut recent = timeline.inputs().iter().rev().take_while(|logged| now < logged.at + LONGEST);
     let mut told = timeline.moments().all().iter().rev().take(RECENT);
     told.any(|moment| moment.label() == story.label)
-        && recent.all(|logged| matches!(logged.input, Input::Call { .. }) || logged.input.is_reply())
+        && recent
+            .all(|logged| matches!(logged.input, Input::Call { .. }) || logged.input.is_reply())
 }
 
 /// Returns the reason to tell the story of an event, which is the first of these causes.

@@ -15,7 +15,11 @@ impl Player {
     /// Begins to go to a known moment of a branch. The cursor is there in [`Self::then`].
     pub(super) fn go_to(&mut self, branch: BranchId, destination: Destination) {
         self.playback.flush_moments();
-        self.set_mode(Mode::Seek(Box::new(Seek::new(&self.playback.timeline, branch, destination))));
+        self.set_mode(Mode::Seek(Box::new(Seek::new(
+            &self.playback.timeline,
+            branch,
+            destination,
+        ))));
     }
 
     /// Pauses, and goes to a known moment of a branch. If that takes long, the next command gives it up.

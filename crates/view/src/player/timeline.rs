@@ -16,7 +16,8 @@ use windtunnel_engine::client::Note as ClientNote;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
 use windtunnel_engine::world::{
-    Awaited, EventKind, Gate, Growth, History, Input, KEYFRAME_INTERVAL, Note, Role, WorkerCommand, Workers, World,
+    Awaited, EventKind, Gate, Growth, History, Input, KEYFRAME_INTERVAL, Note, Role, WorkerCommand,
+    Workers, World,
 };
 
 use super::moments::Moments;

@@ -132,7 +132,7 @@ mod tests {
     use super::*;
     use crate::caption::Story;
     use crate::model::Caption;
-    use crate::player::highlights::Cursor;
+    use crate::player::moments::Cursor;
     use windtunnel_engine::kernel::Time;
 
     fn moments(count: u64) -> Vec<Moment> {

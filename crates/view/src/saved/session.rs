@@ -102,7 +102,7 @@ mod tests {
     fn a_stored_session_is_read_as_it_was() {
         let read = read(&serde_json::to_string(&session(7)).unwrap()).unwrap();
         assert_eq!(read, session(7));
-        assert_eq!(read.link(), Some(link()));
+        assert_eq!(read.link().ok(), Some(link()));
         assert_eq!(read.selection(), Some(Entity::Cluster(1)));
     }
 
@@ -110,7 +110,7 @@ mod tests {
     fn damaged_sessions_are_not_restored() {
         assert_eq!(read(&format!("{}\n7\n0100\nc:1", link().encode())), None);
         let damaged = read(r#"{"link":"?","position":7,"panels":{},"selection":"?"}"#).unwrap();
-        assert_eq!((damaged.link(), damaged.selection()), (None, None));
+        assert_eq!((damaged.link().ok(), damaged.selection()), (None, None));
     }
 
     #[test]

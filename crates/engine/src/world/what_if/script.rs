@@ -45,7 +45,11 @@ impl Script {
     ///
     /// # Errors
     /// Why its world is invalid.
-    pub async fn analyse(run: Run, meter: &Meter, report: impl Fn(u64)) -> Result<Self, TopologyError> {
+    pub async fn analyse(
+        run: Run,
+        meter: &Meter,
+        report: impl Fn(u64),
+    ) -> Result<Self, TopologyError> {
         let world = World::build(run.topology.clone(), meter, World::MAX_SETUP).await?;
         let mut analysis = Analysis::new(run, world);
         while analysis.advance() {

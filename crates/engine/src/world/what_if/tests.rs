@@ -59,9 +59,7 @@ impl Recorder {
     fn script(&self) -> Arc<Script> {
         let topology = self.topology.clone();
         let inputs = self.inputs.clone();
-        Arc::new(
-            Script::of(Run { topology, inputs, end: self.world.position() }).unwrap(),
-        )
+        Arc::new(Script::of(Run { topology, inputs, end: self.world.position() }).unwrap())
     }
 }
 

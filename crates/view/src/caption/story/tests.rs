@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::base::names::Names;
 use crate::events::filter::Filter;
 use crate::events::step_index::StepIndex;
-use crate::player::pacing;
+use crate::pacing;
 use windtunnel_lesson::{Lesson, LessonEvent, check};
 
 use super::{Story, story};

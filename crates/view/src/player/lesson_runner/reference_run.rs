@@ -53,7 +53,8 @@ impl ReferenceRun {
     /// Returns the length of its log up to an event of a step, including the answers after it.
     fn log_len_after(&self, step: usize, event: &LessonEvent) -> Option<usize> {
         let play = self.autoplay.play();
-        let place = play.log_by_step().position(|(of, entry)| of == step && entry.event == *event)?;
+        let place =
+            play.log_by_step().position(|(of, entry)| of == step && entry.event == *event)?;
         let after = play.log().iter().skip(place + 1);
         let answers = after.take_while(|one| matches!(one.event, LessonEvent::Answered(..)));
         Some(place + 1 + answers.count())

@@ -19,7 +19,7 @@ const READ_MS: (f64, f64) = (1_000.0, 3_000.0);
 /// … and the time to read a letter: 200 words a minute.
 const LETTER_MS: f64 = 55.0;
 /// The duration of a worker's work, in screen milliseconds: long enough to kill the worker meanwhile.
-pub(crate) const WORK_MS: f64 = 5_000.0;
+const WORK_MS: f64 = 5_000.0;
 /// The shortest stretch whose length is shown.
 const WORTH_A_CAPTION: Span = Span::secs(1);
 /// The most steps that are taken one by one to the next moment. Longer stretches are jumped over.

@@ -200,7 +200,8 @@ impl Lookahead {
     pub(crate) fn run(&mut self, playback: &mut Playback, is_waiting: bool) -> bool {
         while !self.has_ended {
             if !playback.admits_more() {
-                self.is_live |= !playback.is_in_lesson() && Burst::find(playback.timeline.world()).is_some();
+                self.is_live |=
+                    !playback.is_in_lesson() && Burst::find(playback.timeline.world()).is_some();
                 break;
             }
             if self.is_far_enough(playback) {

@@ -16,9 +16,6 @@ pub(super) use lookahead::{Lookahead, Outcome, Showing, Until};
 pub(super) use run::{CONDITION_LIMIT, Goal, Run};
 pub(super) use seek::Seek;
 
-#[cfg(test)]
-pub(super) use highlights::WORK_MS;
-
 /// What the player does now.
 #[derive(Debug, Default)]
 pub(super) enum Mode {

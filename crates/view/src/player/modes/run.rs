@@ -84,7 +84,8 @@ impl Run {
     pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
         while playback.admits_more() {
             self.has_arrived = self.is_at_goal(&mut playback.timeline);
-            if self.has_arrived || playback.timeline.next_at().is_none_or(|next| next > self.limit) {
+            if self.has_arrived || playback.timeline.next_at().is_none_or(|next| next > self.limit)
+            {
                 if let Goal::Time(at) = self.goal {
                     playback.timeline.idle_until(at);
                 }

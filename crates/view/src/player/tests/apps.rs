@@ -27,7 +27,7 @@ fn play_until(player: &mut Player, wanted: impl Fn(&ViewModel) -> bool) -> ViewM
 
 /// Returns the first picture after an action.
 fn first_picture(player: &mut Player) -> ViewModel {
-    finish_work(&mut player);
+    finish_work(player);
     player.view_model()
 }
 

@@ -26,7 +26,7 @@ fn publish(player: &mut Player) {
 
 fn wait(player: &mut Player, seconds: u64) {
     player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(seconds)));
-    finish_work(&mut player);
+    finish_work(player);
 }
 
 /// Presses Play as long as the page asks for it, and returns what it says then.

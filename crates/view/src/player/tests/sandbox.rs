@@ -4,11 +4,11 @@ use super::*;
 use crate::Class;
 use crate::inspect::inspect;
 use crate::model::{ArrowState, Rect, Section};
-use crate::player::playback::ANNOUNCE_MS;
-use windtunnel_lesson::link::SceneRef;
+use crate::player::feedback::ANNOUNCE_MS;
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind};
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::scenes::{one_order, two_regions, whole_picture};
+use windtunnel_lesson::link::SceneRef;
 
 fn player() -> Player {
     let mut player = Player::new(World::new(one_order()).unwrap());

@@ -286,7 +286,12 @@ impl ViewState {
         self.cache.details.get(key, || timeline.hop().map(|hop| caption::hop(names, &hop)))
     }
 
-    fn playback_bar(&mut self, playback: &Playback, runner: &Runner, is_playing: bool) -> PlaybackView {
+    fn playback_bar(
+        &mut self,
+        playback: &Playback,
+        runner: &Runner,
+        is_playing: bool,
+    ) -> PlaybackView {
         let timeline = &playback.timeline;
         let width = self.hints.width;
         let key = Key { hover: None, selection: None, ..self.key(timeline) };
@@ -310,7 +315,13 @@ impl ViewState {
         bar::build(playback, runner, events, still)
     }
 
-    fn motion(&self, playback: &mut Playback, runner: &Runner, stage: &Stage, is_playing: bool) -> Motion {
+    fn motion(
+        &self,
+        playback: &mut Playback,
+        runner: &Runner,
+        stage: &Stage,
+        is_playing: bool,
+    ) -> Motion {
         let mut flights = playback.timeline.flights().to_vec();
         let is_over = playback.timeline.at_head() || playback.is_in_lesson();
         let rests = is_over && !is_playing && runner.style != Style::ByHop;

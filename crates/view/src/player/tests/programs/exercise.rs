@@ -158,7 +158,13 @@ fn a_program_that_never_rests_fails() {
 fn a_reload_keeps_the_place_and_runs_nothing() {
     let reload = |page: &Page| {
         let saved = page.player.save_lesson().unwrap();
-        let mut page = Page::of(Player::open(Source::Lesson(lesson(LESSON), LessonStart::Saved(saved, 0))).unwrap());
+        let mut page = Page::of(
+            Player::open(crate::Source::Lesson(
+                lesson(LESSON),
+                crate::LessonStart::Saved(saved, 0),
+            ))
+            .unwrap(),
+        );
         page.settle();
         assert_eq!(page.spawned, 0);
         page

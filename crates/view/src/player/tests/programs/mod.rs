@@ -293,7 +293,7 @@ fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
     page.start(FOR_EVER);
     page.go_to(page.player.reached() + Span::millis(2_500));
     let link = Link::decode(&page.player.link(scene()).encode()).unwrap();
-    let mut other = Page::of(Player::open(Source::Link(link.clone())).unwrap());
+    let mut other = Page::of(Player::open(crate::Source::Link(link.clone())).unwrap());
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!(other.player.view_model().notice, None);
     let later = other.player.reached() + Span::secs(5);
@@ -317,11 +317,14 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     page.command(ProgramCommand::Run { program: NAME.to_owned(), code });
     page.go_to(page.player.reached() + Span::millis(1_200));
     let link = Link::decode(&page.player.link(scene()).encode()).unwrap();
-    let mut other = Page::of(Player::open(Source::Link(link.clone())).unwrap());
+    let mut other = Page::of(Player::open(crate::Source::Link(link.clone())).unwrap());
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
     let (saved, shown) = page.player.save(scene()).unwrap();
-    for player in [&mut other.player, &mut Player::open(Source::Saved { link: saved, shown, is_talk: false }).unwrap()] {
+    for player in [
+        &mut other.player,
+        &mut Player::open(crate::Source::Saved { link: saved, shown, is_talk: false }).unwrap(),
+    ] {
         assert!(player.view_model().notice.unwrap().contains("only its code"));
     }
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });
@@ -334,8 +337,7 @@ fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) 
     let mut what_if = WhatIf::default();
     let scene = &mut scene();
     change(&mut what_if, &mut OnStage { scene, player: &mut page.player, reduced_motion: false });
-    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false })
-    {
+    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }) {
         assert!(page.serve() || !what_if.waits_for_worker());
     }
     page.player.dispatch(PlayerCommand::Last);
@@ -368,7 +370,7 @@ fn a_what_if_runs_the_program_again_in_the_changed_world() {
 #[test]
 fn a_what_if_does_not_run_code_from_a_link() {
     let link = ran(TWO_ORDERS).player.link(scene());
-    let mut page = Page::of(Player::open(Source::Link(link.clone())).unwrap());
+    let mut page = Page::of(Player::open(crate::Source::Link(link.clone())).unwrap());
     what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
     assert_eq!(page.spawned, 0);
     assert!(page.player.view_model().notice.unwrap().contains("Press Run first"));
