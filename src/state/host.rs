@@ -110,7 +110,8 @@ impl Connection {
                 let (source, its_reporter) =
                     player.with_own(|scene, own| Reporter::restore(scene, own, &state))?;
                 let opened = player.opener.open(source).await;
-                let opened = opened.map_err(|why| format!("The state cannot be restored: {why}."))?;
+                let opened =
+                    opened.map_err(|why| format!("The state cannot be restored: {why}."))?;
                 reporter.set_value(its_reporter);
                 player.open_world(opened);
             }
@@ -150,7 +151,8 @@ impl Connection {
         }
         let what = if link.is_some() { "link" } else { "scene" };
         let opened = self.player.opener.open(source).await;
-        self.player.open_world(opened.map_err(|why| format!("The {what} cannot be opened: {why}."))?);
+        self.player
+            .open_world(opened.map_err(|why| format!("The {what} cannot be opened: {why}."))?);
         if let Some(link) = link {
             self.player.command_what_if(|what_if, stage| what_if.open_link(stage, &link));
         }

@@ -5,7 +5,7 @@ pub(crate) mod catalog;
 pub(crate) mod drafts;
 pub(crate) mod handle;
 pub(crate) mod host;
-pub(crate) pub(crate) mod initial_world;
+pub(crate) mod initial_world;
 pub(crate) mod keys;
 pub(crate) mod language;
 pub(crate) mod lesson_loader;

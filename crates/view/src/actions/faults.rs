@@ -324,6 +324,9 @@ mod tests {
         let give = |player: &mut Player, input| {
             player.dispatch(PlayerCommand::ApplyInput(input));
             player.dispatch(PlayerCommand::Skip);
+            while player.is_showing() {
+                player.tick(0.0);
+            }
             let model = player.view_model();
             let server = player.world().process("us-east/n1").unwrap();
             let hex = model.stage.servers.iter().find(|hex| hex.process == server).unwrap();

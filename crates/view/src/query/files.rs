@@ -124,12 +124,6 @@ pub(crate) fn transfer(world: &World, process: ProcId, op: OpId) -> Option<Trans
     Some(Transfer { op, what: format!("{verb} {}", call.name), done, all })
 }
 
-/// Returns whether an operation is a download.
-pub(crate) fn is_get(world: &World, process: ProcId, op: OpId) -> bool {
-    let record = world.client(process).and_then(|client| client.op(op));
-    record.is_some_and(|it| matches!(&*it.call, Call::Object(call) if call.act == OpKind::Get))
-}
-
 /// Returns whether a file can be dropped on a stream: it is an object store, it is not sealed, and there is a
 /// client for the upload.
 pub(crate) fn takes_files(world: &World, cluster: usize, config: &StreamConfig) -> bool {

@@ -86,7 +86,7 @@ fn of_the_forgotten_stretch_the_index_keeps_only_what_matters() {
 fn a_jump_can_be_given_up() {
     let mut player = player(INTERVAL);
     let before = player.view_model().status;
-    player.dispatch(PlayerCommand::First);
+    player.dispatch(PlayerCommand::SeekPosition(STEPS / 2));
     assert!(matches!(player.runner.mode, Mode::Seek(_)));
     player.dispatch(PlayerCommand::Cancel);
     player.tick(16.0);
