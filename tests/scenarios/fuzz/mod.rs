@@ -18,7 +18,7 @@ use windtunnel_engine::world::{Topology, World, scenes};
 use windtunnel_lesson::link::{Link, VERSION};
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
 use windtunnel_testing::fuzzer::Target;
-use windtunnel_view::Player;
+use windtunnel_view::{Player, Source};
 
 use client::{RawClient, pass};
 use look::look;

@@ -13,7 +13,7 @@ use windtunnel_lesson::index::{self, DEMOS, LessonSummary};
 use windtunnel_lesson::{Lesson, Part};
 use windtunnel_view::model::lesson::{LessonItem, NextStep};
 use windtunnel_view::model::{CellKind, Stage};
-use windtunnel_view::{LessonCommand, Player, PlayerCommand};
+use windtunnel_view::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
 
 use super::learner::Learner;
 

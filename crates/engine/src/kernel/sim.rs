@@ -38,6 +38,10 @@ pub struct Sim<P: Process> {
     pub(super) slots: Vec<Slot<P>>,
     pub(super) core: Core<P>,
     seed: Rng,
+    /// The position at the last call of [`Self::forget`] …
+    forgot_at: u64,
+    /// … and at the one before.
+    known_from: u64,
 }
 
 impl<P: Process> Sim<P> {
@@ -49,6 +53,8 @@ impl<P: Process> Sim<P> {
             slots: Vec::new(),
             core: Core::new(seed, rng.fork("net"), link, keep_events),
             seed: rng,
+            forgot_at: 0,
+            known_from: 0,
         }
     }
 
@@ -95,6 +101,12 @@ impl<P: Process> Sim<P> {
     pub fn forget(&mut self) {
         let oldest = self.in_flight().into_iter().map(|(sent, _)| sent).min();
         self.core.trace.forget(oldest);
+        self.known_from = std::mem::replace(&mut self.forgot_at, self.core.position);
+    }
+
+    /// Returns the position from which on nothing was forgotten.
+    pub const fn known_from(&self) -> u64 {
+        self.known_from
     }
 
     /// Returns all processes, in the order of their numbers.

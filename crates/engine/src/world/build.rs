@@ -19,7 +19,7 @@ const SETUP_LIMIT: Span = Span::secs(20);
 const SETUPS_LIMIT: Span = Span::secs(300);
 
 impl World {
-    /// The most work that building a world may take: ten times that of the largest scene.
+    /// The most work that building a world may take, far more than any scene or lesson needs.
     pub const MAX_SETUP: Work = Work { events: 300_000, bytes: 128 << 20 };
 
     /// Does all of [`Self::build`] at once.
@@ -77,6 +77,7 @@ impl World {
             next_restarts: Arc::default(),
             record: Some(Box::default()),
             meter: meter.clone(),
+            memory: 0,
         };
         world.sim.idle_until(topology.start);
         world.start_new_servers();

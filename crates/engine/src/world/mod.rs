@@ -9,6 +9,7 @@ mod build;
 mod consumer_view;
 mod input;
 mod limits;
+mod memory;
 mod meta_view;
 mod node;
 mod ready;
@@ -49,9 +50,11 @@ pub type EventKind = crate::kernel::EventKind<Node>;
 /// A world with its whole history.
 pub type History = crate::kernel::History<World>;
 
-/// The number of steps between keyframes: a seek replays at most this many, which takes about a
-/// millisecond.
-pub const KEYFRAME_INTERVAL: u64 = 1_000;
+/// The effort between keyframes: about 1,000 usual steps, or 3 MiB of large messages. A seek replays at most
+/// that, which takes some milliseconds.
+pub const KEYFRAME_INTERVAL: u64 = 3_500;
+/// The bytes that take as much effort as an event.
+const BYTES_PER_EVENT: u64 = 1_024;
 
 /// A whole simulated deployment.
 #[derive(Debug, Clone)]
@@ -74,6 +77,8 @@ pub struct World {
     /// What its results are computed from; `None` if they are not wanted.
     record: Option<Box<results::Record>>,
     meter: Meter,
+    /// See [`Self::memory`].
+    memory: u64,
 }
 
 impl World {
@@ -245,7 +250,7 @@ impl World {
         }
         let before = self.sim.work();
         let stepped = self.sim.step();
-        self.meter.add(self.sim.work() - before);
+        self.count_since(before);
         self.with_record(results::Record::read);
         stepped
     }
@@ -273,7 +278,7 @@ impl World {
         self.with_record(|record, world| record.pass_time(world, world.now()));
         let before = self.sim.work();
         let event = input::apply(self, input)?;
-        self.meter.add(self.sim.work() - before);
+        self.count_since(before);
         self.with_record(|record, world| record.read_input(world, input));
         Ok(event)
     }
@@ -291,6 +296,13 @@ impl Machine for World {
 
     fn position(&self) -> u64 {
         self.sim.position()
+    }
+    fn effort(&self) -> u64 {
+        let work = self.sim.work();
+        self.sim.position() + work.events + work.bytes / BYTES_PER_EVENT
+    }
+    fn known_from(&self) -> u64 {
+        self.sim.known_from()
     }
     fn now(&self) -> Time {
         self.sim.now()

@@ -43,7 +43,7 @@ impl Player {
     /// the progress of a large transfer.
     pub(super) fn run_operation(&mut self, client: ProcId, input: Input) {
         let op = self.next_op(client);
-        if self.playback.is_in_lesson() {
+        if self.playback.is_in_lesson() || self.playback.timeline.is_full() {
             self.apply_input(input);
         } else if self.accepts(&input) {
             self.pause();
@@ -58,6 +58,9 @@ impl Player {
     /// Performs an action at the moment that the user sees, and plays its effects. A `typed` line is
     /// answered at any pace.
     pub(super) fn act(&mut self, typed: bool, action: impl FnOnce(&mut Self)) {
+        if self.playback.timeline.is_full() {
+            return self.stop_for_memory();
+        }
         let was_playing = self.runner.style == Style::Continuous;
         let apps: Vec<ProcId> = busy_apps(self.world()).collect();
         self.pause();

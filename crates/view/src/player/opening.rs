@@ -79,6 +79,9 @@ pub enum OpenError {
     /// The world of the scene or lesson cannot be built.
     #[error(transparent)]
     World(#[from] TopologyError),
+    /// The messages of the session do not fit into memory.
+    #[error("its messages need more than the {} MB of memory that a run may have", World::MAX_MEMORY / 1_000_000)]
+    TooLarge,
     /// The user stopped it before there was a world.
     #[error("you stopped it")]
     Stopped,
@@ -166,6 +169,7 @@ pub(crate) async fn open(
     status: &Status,
 ) -> Result<Opened, OpenError> {
     let opener = Opener { meter, status };
+    let is_users_own = matches!(source, Source::Saved { .. } | Source::Lesson(_, LessonStart::Saved(..)));
     let mut opened = match source {
         Source::Scene(scene) => {
             let world = World::build(scene.topology()?, meter, World::MAX_SETUP).await?;
@@ -175,6 +179,11 @@ pub(crate) async fn open(
         Source::Saved { link, shown, is_talk } => opener.session(link, shown, is_talk).await?,
         Source::Lesson(lesson, start) => opener.lesson(lesson, start).await?,
     };
+    if status.is_too_large.get() {
+        let why = OpenError::TooLarge;
+        opened.player.notice = Some(format!("This is only the first part of your run: {why}."));
+        return if is_users_own { Ok(opened) } else { Err(why) };
+    }
     if status.is_stopped.get() {
         opened.player.notice = Some(STOPPED.to_owned());
     }

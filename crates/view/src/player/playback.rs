@@ -47,9 +47,14 @@ impl Playback {
         }
     }
 
-    /// Returns whether the slice has room for another step.
+    /// Returns whether the slice and the memory have room for another step.
     pub(super) fn admits_more(&self) -> bool {
-        self.timeline.world().meter().admits_more()
+        self.timeline.world().meter().admits_more() && !self.is_out_of_memory()
+    }
+
+    /// Returns whether the next step would be a new one, for which there is no memory.
+    pub(super) fn is_out_of_memory(&self) -> bool {
+        self.timeline.at_head() && self.timeline.is_full()
     }
 
     /// Returns whether the current branch is that of a lesson.

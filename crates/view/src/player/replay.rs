@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use windtunnel_engine::kernel::{LoggedInput, Meter};
-use windtunnel_engine::world::Input;
+use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::WaitReason;
 use windtunnel_lesson::link::LessonPosition;
 
@@ -13,6 +13,8 @@ use super::recorder::Purpose;
 
 /// The limit of engine steps and stops while a lesson is replayed; far more than any lesson has.
 const LESSON_STEPS: usize = 2_000_000;
+/// The bytes by which the last step of a session, and the inputs that follow from it, may exceed its memory.
+const LAST_STEPS_MEMORY: u64 = 50_000_000;
 
 /// What a replay and its owner tell each other between two slices.
 #[derive(Debug, Default)]
@@ -21,6 +23,8 @@ pub(crate) struct Status {
     pub(super) done: Cell<Option<f64>>,
     /// True if the replay must end where it is.
     pub(super) is_stopped: Cell<bool>,
+    /// True if it has stopped itself, because the session needs too much memory.
+    pub(super) is_too_large: Cell<bool>,
 }
 
 /// The inputs of a session, and the position at which it ends.
@@ -130,7 +134,7 @@ impl Replay<'_> {
         playback.recorder.purpose = Purpose::Lookahead;
         let mut lookahead = Lookahead::new(Until::Effects, playback, 0);
         while !lookahead.run(playback, true) {
-            if !self.await_turn(playback).await {
+            if !self.await_turn(playback).await || playback.is_out_of_memory() {
                 lookahead.cut_short();
             }
         }
@@ -147,6 +151,10 @@ impl Replay<'_> {
         let all = self.end.max(last).saturating_sub(start).max(1) as f64;
         self.status.done.set(Some((done / all).min(1.0)));
         self.meter.pause().await;
+        if playback.timeline.world().memory() > World::MAX_MEMORY + LAST_STEPS_MEMORY {
+            self.status.is_too_large.set(true);
+            self.status.is_stopped.set(true);
+        }
         !self.status.is_stopped.get()
     }
 }

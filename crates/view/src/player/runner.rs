@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use crate::model::{Busy, Pace};
+use windtunnel_engine::world::World;
 
 use super::Player;
 use super::modes::Mode;
@@ -172,6 +173,11 @@ impl Player {
             Mode::Seek(seek) => seek.run(&mut playback.timeline),
             Mode::Prepare(need) => playback.lesson.prepare(*need, playback.timeline.filter()),
         };
+        let goes_on = matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_) | Mode::Lookahead(_));
+        if !has_ended && goes_on && self.playback.is_out_of_memory() {
+            self.stop_for_memory();
+            return true;
+        }
         if !has_ended {
             return false;
         }
@@ -200,9 +206,30 @@ impl Player {
 
     /// Ends all work where the user sees it, and drops the commands that wait.
     pub(super) fn stop_work(&mut self) {
-        self.runner.drop_tasks();
         self.give_up_lookahead();
-        // One that cannot be taken back has to record what it has shown.
+        self.stop_here();
+    }
+
+    /// Ends all work at the cursor, and says that the memory is used up.
+    pub(super) fn stop_for_memory(&mut self) {
+        self.stop_here();
+        self.runner.mode = Mode::Stopped;
+        let megabytes = World::MAX_MEMORY / 1_000_000;
+        self.notice = Some(match self.world().memory() > World::MAX_MEMORY {
+            true => format!(
+                "Paused: the messages of this run have used up its {megabytes} MB of memory. You can go \
+                 back, and go on differently from there."
+            ),
+            false => format!(
+                "Paused: this run and the others that you tried have used up {} MB of memory. Reload \
+                 the page to keep only this one.",
+                2 * megabytes
+            ),
+        });
+    }
+
+    fn stop_here(&mut self) {
+        self.runner.drop_tasks();
         if let Mode::Lookahead(lookahead) = std::mem::take(&mut self.runner.mode) {
             lookahead.keep(&mut self.playback);
         }

@@ -36,12 +36,15 @@ struct BranchState {
     filtered: Option<u64>,
     console: Session,
     moments: Moments,
+    /// The memory that it shares with the branch that it has left, in bytes.
+    shared_memory: u64,
 }
 
 impl BranchState {
     /// Creates the state of a branch with these hops and an empty console.
     fn new(index: StepIndex) -> Self {
-        Self { index, filtered: None, console: Session::new(CONSOLE), moments: Moments::default() }
+        let console = Session::new(CONSOLE);
+        Self { index, filtered: None, console, moments: Moments::default(), shared_memory: 0 }
     }
 
     /// Returns the state of a branch that leaves this one at a place.
@@ -78,7 +81,7 @@ impl Timeline {
         Self::with_interval(world, KEYFRAME_INTERVAL)
     }
 
-    /// Creates a timeline with a keyframe every `interval` positions. The fewer, the sooner it forgets.
+    /// Creates a timeline with a keyframe after each `interval` of effort. The less, the sooner it forgets.
     pub(super) fn with_interval(world: World, interval: u64) -> Self {
         Self {
             branches: vec![BranchState::new(StepIndex::new(&world))],
@@ -109,6 +112,15 @@ impl Timeline {
     pub(super) fn end(&self) -> Cursor {
         let head = self.history.head();
         Cursor { position: head.position(), at: head.now() }
+    }
+
+    /// Returns whether there is no memory to go on from here: for this run, or for all branches together.
+    pub(super) fn is_full(&self) -> bool {
+        let branches = self.history.branches().iter().zip(&self.branches).enumerate();
+        let others = branches.filter(|(n, _)| BranchId(*n) != self.branch());
+        let others = others.map(|(_, (it, state))| it.head().memory().saturating_sub(state.shared_memory));
+        let own = self.world().memory();
+        own > World::MAX_MEMORY || own + others.sum::<u64>() > World::MAX_MEMORY * 2
     }
 
     /// Returns the current branch.
@@ -332,8 +344,9 @@ impl Timeline {
         }
         let before = self.branch();
         let left = self.cursor();
+        let memory = self.world().memory();
         self.history.apply_input(input);
-        self.copy_state(before, left);
+        self.copy_state(before, left, memory);
         self.record()
     }
 
@@ -342,7 +355,7 @@ impl Timeline {
         let before = self.branch();
         let left = self.cursor();
         self.history.fork();
-        self.copy_state(before, left);
+        self.copy_state(before, left, self.world().memory());
     }
 
     /// Adds the branch of another history with the same beginning. The cursor stays where it is.
@@ -415,10 +428,10 @@ impl Timeline {
         &mut self.branches[self.history.current().0]
     }
 
-    /// Copies the state of the former branch if history has left it at this place.
-    fn copy_state(&mut self, before: BranchId, left: Cursor) {
+    /// Copies the state of the former branch if history has left it at this place, with this much memory.
+    fn copy_state(&mut self, before: BranchId, left: Cursor, shared_memory: u64) {
         if self.branch() != before {
-            self.branches.push(self.branches[before.0].fork(left));
+            self.branches.push(BranchState { shared_memory, ..self.branches[before.0].fork(left) });
             self.forget();
         }
     }

@@ -49,11 +49,6 @@ impl<M: Machine> Branch<M> {
         self.checkpoints.first().map_or(0, |start| start.position())
     }
 
-    /// Returns the position at which the remembered stretch begins, if there is one.
-    pub(super) fn remembered_from(&self) -> Option<u64> {
-        self.keyframes.first().map(|frame| frame.position())
-    }
-
     /// Returns the input that is applied at a position.
     pub(super) fn input_at(&self, position: u64) -> Option<&LoggedInput<M::Input>> {
         let index = self.inputs.partition_point(|logged| logged.position < position);
@@ -84,7 +79,7 @@ impl<M: Machine> Branch<M> {
         }
         self.checkpoints.push(Arc::new(without_past(state)));
         if self.checkpoints.len() > CHECKPOINTS {
-            let gaps = self.checkpoints.windows(3).map(|all| all[2].position() - all[0].position());
+            let gaps = self.checkpoints.windows(3).map(|all| all[2].effort() - all[0].effort());
             if let Some((before, _)) = gaps.enumerate().min_by_key(|(_, gap)| *gap) {
                 self.checkpoints.remove(before + 1);
             }
@@ -103,7 +98,7 @@ impl<M: Machine> Branch<M> {
 
     /// Forgets the remembered stretch, if the branch is too long to be remembered as a whole.
     pub(super) fn forget_if_long(&mut self, interval: u64) {
-        let length = self.head.position() - self.start_position();
+        let length = self.head.effort() - self.checkpoints.first().map_or(0, |it| it.effort());
         if length > KEYFRAMES as u64 * interval && !self.keyframes.is_empty() {
             self.keyframes = Vec::new();
             self.head = Arc::new(without_past(&*self.head));

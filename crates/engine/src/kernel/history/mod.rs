@@ -5,6 +5,9 @@
 //! nearest keyframe at or before it and steps forward from there. An input before the end of a branch
 //! makes a new one; the old stays.
 //!
+//! Keyframes are spaced by [`Machine::effort`], not by positions. So a seek costs the same among large messages
+//! as among small ones.
+//!
 //! A run can last for hours, so memory must not grow with it. After each *period* the machine forgets the
 //! period before. A branch has keyframes only for a stretch of a few periods around the cursor; of the rest
 //! it keeps the inputs and a few *checkpoints*, from which a [`Replay`] computes any other stretch again.
@@ -29,6 +32,10 @@ pub trait Machine: Clone + Debug {
     type Input: Clone + Debug;
     /// Returns the number of steps and inputs so far.
     fn position(&self) -> u64;
+    /// Returns a measure of the work that they took. It grows with each of them.
+    fn effort(&self) -> u64;
+    /// Returns the position from which on it still has a record of what happened.
+    fn known_from(&self) -> u64;
     /// Returns its virtual time.
     fn now(&self) -> Time;
     /// Returns the time of its next step, if there is one.
@@ -64,12 +71,12 @@ pub struct History<M: Machine> {
     branches: Vec<Branch<M>>,
     current: BranchId,
     cursor: M,
-    /// Positions between keyframes: few enough that stepping from one to the next is not felt.
+    /// The effort between keyframes: so little that stepping from one to the next is not felt.
     interval: u64,
 }
 
 impl<M: Machine> History<M> {
-    /// Creates a history that begins with this machine and keeps a keyframe every `interval` positions.
+    /// Creates a history that begins with this machine and keeps a keyframe after each `interval` of effort.
     pub fn new(machine: M, interval: u64) -> Self {
         Self {
             branches: vec![Branch::new(Arc::new(machine.clone()))],
@@ -109,8 +116,12 @@ impl<M: Machine> History<M> {
     pub fn ahead_of(&self, position: u64) -> &M {
         let branch = self.branch();
         let period = self.period();
-        let limit = (position.saturating_sub(period / 2) / period + 2) * period;
-        let is_early = |state: &M| state.position() < limit;
+        let near = branch.keyframe(|frame| frame.position() <= position);
+        let limit = match near.position() <= position {
+            true => (near.effort().saturating_sub(period / 2) / period + 2) * period,
+            false => (near.effort() / period + 1) * period,
+        };
+        let is_early = |state: &M| state.effort() < limit;
         if (branch.reaches_head || self.at_head()) && is_early(self.head()) {
             return self.head();
         }
@@ -121,9 +132,7 @@ impl<M: Machine> History<M> {
 
     /// Returns the first position of a branch whose events a keyframe still knows; none if it has none.
     pub fn known_from(&self, branch: BranchId) -> Option<u64> {
-        let first = self.branches.get(branch.0)?.remembered_from()?;
-        let period = self.period();
-        Some((first / period).saturating_sub(1) * period)
+        Some(self.branches.get(branch.0)?.keyframes.first()?.known_from())
     }
 
     /// Returns whether the cursor is at the end of its branch.
@@ -153,14 +162,14 @@ impl<M: Machine> History<M> {
     /// Advances by one position: replays the branch, or continues it at its end. Returns false if there is
     /// nothing to do.
     pub fn forward(&mut self) -> bool {
-        let position = self.cursor.position();
-        if let Some(logged) = self.branch().input_at(position).cloned() {
+        let effort = self.cursor.effort();
+        if let Some(logged) = self.branch().input_at(self.cursor.position()).cloned() {
             self.cursor.idle_until(logged.at);
             self.cursor.apply_input(&logged.input);
         } else if !self.cursor.step() {
             return false;
         }
-        self.moved_from(position);
+        self.moved_from(effort);
         true
     }
 
@@ -219,11 +228,12 @@ impl<M: Machine> History<M> {
             self.fork();
         }
         let position = self.cursor.position();
+        let effort = self.cursor.effort();
         let logged = LoggedInput { position, at: self.cursor.now(), input };
         self.cursor.apply_input(&logged.input);
         let branch = &mut self.branches[self.current.0];
         branch.inputs.push(logged);
-        self.moved_from(position);
+        self.moved_from(effort);
         self.save_head();
         self.current
     }
@@ -273,7 +283,7 @@ impl<M: Machine> History<M> {
         &self.branches[self.current.0]
     }
 
-    /// Returns the length of a period, in positions.
+    /// Returns the length of a period, in effort.
     const fn period(&self) -> u64 {
         PERIOD * self.interval
     }
@@ -288,11 +298,11 @@ impl<M: Machine> History<M> {
         }
     }
 
-    /// Keeps and forgets what is due after a step or an input. That depends only on the positions, so a
+    /// Keeps and forgets what is due after a step or an input. That depends only on the effort, so a
     /// moment is the same however it is reached.
     fn moved_from(&mut self, before: u64) {
-        let position = self.cursor.position();
-        let has_begun = |length: u64| position % length < position - before;
+        let effort = self.cursor.effort();
+        let has_begun = |length: u64| effort / length > before / length;
         if !has_begun(self.interval) {
             return;
         }

@@ -14,9 +14,9 @@ pub struct Replay<M: Machine> {
     /// A history with only that branch, whose cursor began at a checkpoint.
     scratch: History<M>,
     branch: BranchId,
-    /// The position of that checkpoint.
+    /// The effort at that checkpoint.
     from: u64,
-    /// The position at which it ends at the latest.
+    /// The effort at which it ends at the latest.
     until: u64,
 }
 
@@ -29,11 +29,11 @@ impl<M: Machine> Replay<M> {
     /// Advances by one position. Returns false if it has come far enough. `is_before` is that of
     /// [`History::replay`].
     pub fn forward(&mut self, is_before: impl Fn(&M) -> bool) -> bool {
-        let position = self.cursor().position();
+        let effort = self.cursor().effort();
         if !is_before(self.cursor()) {
-            self.until = self.until.min(position + MARGIN * self.scratch.interval);
+            self.until = self.until.min(effort + MARGIN * self.scratch.interval);
         }
-        position < self.until && self.scratch.forward()
+        effort < self.until && self.scratch.forward()
     }
 
     /// Returns the first position whose events it still knows.
@@ -41,9 +41,9 @@ impl<M: Machine> Replay<M> {
         self.scratch.known_from(BranchId(0)).unwrap_or(0)
     }
 
-    /// Returns the steps that are done, and the most that it takes in all.
+    /// Returns the effort so far, and the most that it takes in all.
     pub fn progress(&self) -> (u64, u64) {
-        (self.cursor().position() - self.from, self.until.saturating_sub(self.from))
+        (self.cursor().effort() - self.from, self.until.saturating_sub(self.from))
     }
 }
 
@@ -67,11 +67,11 @@ impl<M: Machine> History<M> {
     /// `is_before` tells whether a state is before that moment.
     pub fn replay(&self, branch: BranchId, is_before: impl Fn(&M) -> bool) -> Option<Replay<M>> {
         let of = self.branches.get(branch.0)?;
-        let end = if branch == self.current { self.end_position() } else { of.head.position() };
+        let end = if branch == self.current { self.head().effort() } else { of.head.effort() };
         let next = of.checkpoints.partition_point(|checkpoint| is_before(checkpoint));
         // Not the last one before it: a checkpoint lacks a past until a period has gone by.
         let from = of.checkpoints.get(next.saturating_sub(2))?;
-        let latest = of.checkpoints.get(next).map_or(end, |checkpoint| checkpoint.position());
+        let latest = of.checkpoints.get(next).map_or(end, |checkpoint| checkpoint.effort());
         let copy = Branch { keyframes: vec![Arc::clone(from)], ..of.clone() };
         Some(Replay {
             scratch: Self {
@@ -81,7 +81,7 @@ impl<M: Machine> History<M> {
                 interval: self.interval,
             },
             branch,
-            from: from.position(),
+            from: from.effort(),
             until: end.min(latest + MARGIN * self.interval),
         })
     }
@@ -90,9 +90,9 @@ impl<M: Machine> History<M> {
     pub fn restore(&mut self, replay: Replay<M>) {
         let Replay { scratch: Self { mut branches, cursor, .. }, branch, from, .. } = replay;
         let Some(Branch { mut keyframes, .. }) = branches.pop() else { return };
-        if from > self.start_position() {
+        if from > self.start().effort() {
             let period = self.period();
-            keyframes.retain(|frame| frame.position() / period > from / period);
+            keyframes.retain(|frame| frame.effort() / period > from / period);
         }
         self.save_head();
         self.enter(branch);

@@ -17,6 +17,10 @@ struct Counter {
     record: Vec<u64>,
     /// The length of the record at the last call of `forget`.
     mark: usize,
+    /// The effort beyond one for each position.
+    extra: u64,
+    /// The positions at the last two calls of `forget`.
+    forgot_at: [u64; 2],
 }
 
 impl Counter {
@@ -34,6 +38,12 @@ impl Machine for Counter {
     fn position(&self) -> u64 {
         self.position
     }
+    fn effort(&self) -> u64 {
+        self.position + self.extra
+    }
+    fn known_from(&self) -> u64 {
+        self.forgot_at[0]
+    }
     fn now(&self) -> Time {
         self.now
     }
@@ -48,10 +58,13 @@ impl Machine for Counter {
     fn idle_until(&mut self, _: Time) {}
     fn apply_input(&mut self, input: &u64) {
         self.add(*input, *input);
+        // Some take longer than several intervals.
+        self.extra += input * input;
     }
     fn forget(&mut self) {
         self.record.drain(..self.mark);
         self.mark = self.record.len();
+        self.forgot_at = [self.forgot_at[1], self.position];
     }
 }
 
@@ -61,12 +74,12 @@ const INTERVAL: u64 = 2;
 fn expected(history: &History<Counter>, position: u64) -> Counter {
     let mut state = Counter::default();
     while state.position < position {
-        let before = state.position;
-        match history.branch().inputs.iter().find(|logged| logged.position == before) {
+        let before = state.effort();
+        match history.branch().inputs.iter().find(|logged| logged.position == state.position) {
             Some(logged) => state.apply_input(&logged.input),
             None => drop(state.step()),
         }
-        if before / history.period() != state.position / history.period() {
+        if before / history.period() != state.effort() / history.period() {
             state.forget();
         }
     }

@@ -10,8 +10,8 @@ use windtunnel_engine::world::KEYFRAME_INTERVAL;
 use windtunnel_engine::world::faults::{BLACK_HOLE, CRASH};
 use windtunnel_engine::world::scenes::{whole_picture, work_queue};
 
-/// So few positions between keyframes that a short run is a long one.
-const INTERVAL: u64 = 100;
+/// So little effort between keyframes that a short run is a long one.
+const INTERVAL: u64 = 350;
 const STEPS: u64 = 30_000;
 
 /// Returns a player after a run with a crash early in it.

@@ -1,0 +1,162 @@
+// Tries to freeze the built page, in headless Chromium: with big numbers, large messages, a flooding program
+// and hostile links. For each try it prints the longest task of the page's thread, and the peak memory of the
+// module and the scripts. `cargo xtask bench --overload` runs it; $DIST names another build than dist/, and
+// $ONLY a part of the names of some tries.
+//
+// Times are wall time, so the machine should be idle.
+
+import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
+import { startHost } from "../tests/e2e/support/host.mjs";
+import { endlessSetup, hugeHeader } from "../tests/e2e/support/hostile.mjs";
+import { button, openTab, rest, type, visit } from "../tests/e2e/support/page.mjs";
+import { control, runCode, state } from "../tests/e2e/support/program.mjs";
+import { started } from "../tests/e2e/support/wait.mjs";
+
+const SCENE = "scene-one-order.html";
+const BURST = "nats pub orders.new hi --count 10000";
+const FLOOD = 'for i in range(100000):\n    await nc.publish("orders.new", b"x")';
+
+/** Runs in the page before its own scripts: notes the longest task, and finds the module's memory. */
+function instrument() {
+  globalThis.bench = { longest: 0 };
+  new PerformanceObserver((list) => {
+    // Compiling the module and drawing the first picture are measured by the benchmark of loading.
+    const tasks = list.getEntries().filter((task) => task.startTime >= bench.since);
+    bench.longest = Math.max(bench.longest, ...tasks.map((task) => task.duration));
+  }).observe({ type: "longtask" });
+  const instantiate = WebAssembly.instantiateStreaming;
+  WebAssembly.instantiateStreaming = async (...args) => {
+    const result = await instantiate(...args);
+    Object.assign(bench, { memory: result.instance.exports.memory, since: performance.now() });
+    return result;
+  };
+}
+
+const isBusy = (page) => page.locator(".busy").waitFor();
+const notice = async (page) => (await page.getByTestId("notice").innerText()).replace("Dismiss", "").trim();
+
+/** Types a line, and returns the seconds until the page rests. */
+async function timed(page, line) {
+  await openTab(page, "Console");
+  const start = Date.now();
+  await type(page, line);
+  await rest(page);
+  return `${((Date.now() - start) / 1000).toFixed(1)} s`;
+}
+
+/** Each try gets a page with the scene, unless it has an address. It may return a remark. */
+const TRIES = [
+  { name: "10,000 publishes", act: (page) => timed(page, BURST) },
+  {
+    name: "10,000 publishes, Ctrl+C, reload",
+    async act(page, reload) {
+      await type(page, BURST);
+      await isBusy(page);
+      await page.locator("#console-input").press("Control+c");
+      await rest(page);
+      await reload();
+    },
+  },
+  {
+    name: "a message of 1 MB, reload",
+    async act(page, reload) {
+      await timed(page, "nats kv add mine");
+      await timed(page, "nats bench pub orders.new --msgs 1 --size 1MB");
+      await reload();
+      await page.locator('.tape [aria-label*="mine"]').first().waitFor();
+    },
+  },
+  {
+    name: "Python publishes 100,000 times, Stop",
+    async act(page) {
+      await openTab(page, "Program");
+      await runCode(page, FLOOD);
+      await page.locator(".cell.live").first().waitFor();
+      await page.waitForTimeout(5000);
+      await control(page, "Stop").click();
+      await rest(page);
+      return state(page).innerText();
+    },
+  },
+  { name: "a link whose setup publishes 2 million times", address: endlessSetup, act: notice },
+  { name: "a link with 10,000 headers of 500 kB", address: hugeHeader, act: notice },
+  {
+    name: "30,000 publishes, to the beginning and back, reload",
+    async act(page, reload) {
+      for (let times = 0; times < 3; times += 1) await timed(page, BURST);
+      for (const key of ["Home", "End"]) {
+        await page.getByRole("slider", { name: "Timeline" }).press(key);
+        await rest(page);
+      }
+      await reload();
+    },
+  },
+  {
+    name: "10,000 deliveries",
+    async act(page) {
+      await timed(page, BURST);
+      await timed(page, "nats consumer add ORDERS all --pull --max-pending 10000 --defaults");
+      return timed(page, "nats consumer next ORDERS all --count 10000");
+    },
+  },
+  {
+    name: "a what-if of 10,000 publishes",
+    async act(page) {
+      await timed(page, BURST);
+      await page.locator(".popover.what-if > summary").click();
+      await page.locator(".popover.what-if .popover__panel button").first().click();
+      await page.getByRole("button", { name: "Stop" }).waitFor();
+      await button(page, "Stop").waitFor({ state: "detached" });
+      await rest(page);
+    },
+  },
+  {
+    name: "messages of 1 MB until the memory is full, reload",
+    async act(page, reload) {
+      while (!(await notice(page))) await timed(page, "nats bench pub orders.new --msgs 60 --size 1MB");
+      const said = await notice(page);
+      await reload();
+      return said;
+    },
+  },
+];
+
+async function measure({ name, address, act }) {
+  const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
+  await context.addInitScript(instrument);
+  await context.addInitScript(hideServiceWorkers);
+  const page = await context.newPage();
+  page.setDefaultTimeout(180_000);
+  page.on("pageerror", (error) => {
+    throw error;
+  });
+  const worst = { longest: 0, bytes: 0 };
+  async function note() {
+    const now = await page.evaluate(() => ({
+      longest: bench.longest,
+      // The module's memory never shrinks.
+      bytes: bench.memory.buffer.byteLength + performance.memory.totalJSHeapSize,
+    }));
+    for (const key of Object.keys(worst)) worst[key] = Math.max(worst[key], now[key]);
+  }
+  async function reload() {
+    await note();
+    await page.reload();
+    await started(page);
+  }
+  await visit(page, host.url + (address?.() ?? SCENE));
+  if (!address) await page.evaluate(() => Object.assign(bench, { longest: 0, since: performance.now() }));
+  const remark = await act(page, reload);
+  await note();
+  const longest = worst.longest ? `${Math.round(worst.longest)} ms` : "under 50 ms";
+  console.log(`| ${name} | ${longest} | ${Math.round(worst.bytes / 1e6)} MB | ${remark ?? ""} |`);
+  await context.close();
+}
+
+const [host, browser] = await Promise.all([startHost(), launch()]);
+try {
+  console.log("| | longest task | peak memory | |\n|---|---:|---:|---|");
+  for (const one of TRIES.filter(({ name }) => name.includes(process.env.ONLY ?? ""))) await measure(one);
+} finally {
+  await Promise.all([browser.close(), host.stop()]);
+}
