@@ -55,7 +55,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
         (_, true) => PlayButton { label: "Show again", icon: Icon::Restart },
         _ => PlayButton { label: "Play", icon: Icon::Play },
     };
-    let is_busy = flag(|bar| bar.playing || bar.busy.is_some());
+    let is_busy = flag(|bar| bar.playing || bar.working || bar.busy.is_some());
     let clock = Memo::new(move |_| player.model.read().playback.clock.clone());
     let can_back = flag(|bar| bar.can_back);
     view! {

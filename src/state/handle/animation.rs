@@ -1,4 +1,4 @@
-//! Keeps the view model up to date: after each command, and in each animation frame while the player is active.
+//! Keeps the view model up to date: after each command, and in each frame while the player is active.
 
 use std::sync::Arc;
 

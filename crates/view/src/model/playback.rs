@@ -13,7 +13,9 @@ pub struct PlaybackView {
     pub can_skip: bool,
     /// The time that is passing quickly right now: "30 s".
     pub passing: Option<String>,
-    /// The current background work, if any.
+    /// True while a command is not finished, however briefly.
+    pub working: bool,
+    /// The work that the user waits for, if that is felt.
     pub busy: Option<Busy>,
     /// The time in minutes, seconds and milliseconds: `00:04.312`.
     pub clock: String,

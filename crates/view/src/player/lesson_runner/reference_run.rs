@@ -145,7 +145,8 @@ impl LessonRunner {
     }
 
     /// Compares what has happened in the lesson since its log had this length with the reference run, which
-    /// must be past this step. If they agree and the learner has finished a task, starts the trial of the rest.
+    /// must be past this step. If they agree and the learner has finished a task, starts the trial of the
+    /// rest.
     pub(crate) fn check_progress(
         &mut self,
         timeline: &Timeline,

@@ -65,6 +65,7 @@ pub(super) fn build(
         playing: runner.is_playing(),
         can_skip: shown.is_some() && runner.style == Style::ByAction,
         passing: shown.and_then(|shown| shown.passing()).map(brief),
+        working: runner.is_working(),
         busy: None,
         clock: clock(world.now()),
         now: world.now(),
