@@ -91,7 +91,6 @@ pub(crate) fn Files() -> impl IntoView {
         if let Some(panel) = player.files_of(&store)
             && let Some(client) = panel.client
         {
-            player.select(Some(store));
             files.upload(Some(list), &panel.bucket, &client);
         }
     });

@@ -46,6 +46,11 @@ fn LinkTab() -> impl IntoView {
     let has_only_code = |text: &str| Link::decode(text).is_ok_and(|link| link.has_only_code);
     let is_moment_cut = has_only_code(&shared);
     let is_talk_cut = talk.as_deref().is_some_and(has_only_code);
+    let refusal = |text: &str| {
+        Some(format!("This run does not fit into a link: {}.", Link::decode(text).err()?))
+    };
+    let moment_refusal = refusal(&shared);
+    let talk_refusal = talk.as_deref().and_then(refusal);
     let moment = address("", &shared);
     // The link to a moment cannot hold a third-party lesson as well.
     let lesson = untrack(|| loader.shown_third_party());
@@ -68,10 +73,16 @@ fn LinkTab() -> impl IntoView {
         let is_cut = if is_whole.get() { is_talk_cut } else { is_moment_cut };
         if is_cut { ONLY_CODE } else { WHOLE }
     };
+    let refusal =
+        Memo::new(
+            move |_| if is_whole.get() { talk_refusal.clone() } else { moment_refusal.clone() },
+        );
     view! {
-        <p>{contents} " Nothing is stored on a server."</p>
+        <p>{move || refusal.get().unwrap_or_else(|| format!("{} Nothing is stored on a server.", contents()))}</p>
         {choice}
-        <CopyField text label="The link"/>
+        <Show when=move || refusal.read().is_none()>
+            <CopyField text label="The link"/>
+        </Show>
     }
 }
 

@@ -10,5 +10,6 @@ pub(crate) mod host;
 pub(crate) mod programs;
 pub(crate) mod read_file;
 pub(crate) mod screen;
+pub(crate) mod storage;
 pub(crate) mod theme;
 pub(crate) mod url_options;

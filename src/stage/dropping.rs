@@ -68,6 +68,8 @@ impl Dropping {
         event.prevent_default();
         let store = store_under(event).and_then(|id| Entity::from_id(&id));
         if let (Some(store), Some(files)) = (store, data.files()) {
+            // The store's inspector uploads them.
+            player.select(Some(store.clone()));
             player.dropped_files.set(Some((store, files)));
         }
     }

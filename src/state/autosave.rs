@@ -1,33 +1,38 @@
-//! Saves the session or the state of the lesson whenever the page is hidden or left.
+//! Saves the session or the state of the lesson soon after each action, and when the page is hidden or left.
+//! If that fails, the user hears of it at once.
 
-use codee::string::JsonSerdeCodec;
+use gloo_timers::future::TimeoutFuture;
 use leptos::ev;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
-use leptos_use_storage::use_session_storage;
 
+use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::Link;
-use windtunnel_view::SavedLesson;
-use windtunnel_view::saved::SavedSession;
+use windtunnel_view::saved::{SaveError, SavedSession};
+use windtunnel_view::{PlayerCommand, SavedLesson};
 
 use super::handle::PlayerHandle;
 use super::panels::Panels;
 use super::session::SessionStore;
+use crate::browser::storage::Area;
 use crate::browser::url_options::{UrlOptions, is_framed, is_revisit, path_and_query};
 
 /// The beginning of the key of a lesson's state, in the storage of the browser's tab. The address follows.
 const LESSON_KEY: &str = "windtunnel.lesson";
 /// The same for the two runs that are compared.
 const WHAT_IF_KEY: &str = "windtunnel.what-if";
+/// The time after an action until it is saved, with those that follow it, in milliseconds.
+const DELAY_MS: u32 = 1_000;
 
 /// Saves the session of the sandbox from now on.
 pub(crate) fn session(player: PlayerHandle, panels: Panels, store: SessionStore) {
-    on_hidden(move || {
-        if let Some((link, position)) = player.session() {
-            let session =
-                SavedSession::new(&link, position, panels.open(), player.selection().as_ref());
-            store.save(session, !link.inputs().is_empty());
-        }
+    keep_saved(player, move |has_acted| {
+        let Some((link, position)) = player.session() else { return Ok(()) };
+        let session =
+            SavedSession::new(&link, position, panels.open(), player.selection().as_ref())?;
+        store.save(&session, !link.inputs().is_empty(), has_acted)?;
+        if link.has_only_code { Err(SaveError::OnlyCode) } else { Ok(()) }
     });
 }
 
@@ -40,14 +45,13 @@ pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
     let location = window().location();
     let address = path_and_query();
     let shared = location.hash().ok().filter(|hash| hash.starts_with("#s=")).unwrap_or_default();
-    let (saved, save, _) =
-        use_session_storage::<_, JsonSerdeCodec>(format!("{LESSON_KEY}{address}{shared}"));
-    on_hidden(move || {
-        if let Some(state) = player.save_lesson() {
-            save.set(Some(state));
-        }
+    let key = StoredValue::new(format!("{LESSON_KEY}{address}{shared}"));
+    keep_saved(player, move |_| {
+        let Some(state) = player.save_lesson() else { return Ok(()) };
+        state.link()?;
+        Area::Tab.write(&key.read_value(), &state)
     });
-    saved.get_untracked()
+    key.with_value(|key| Area::Tab.read(key))
 }
 
 /// Saves the two runs that are compared from now on. Returns the link to those to show: after a reload the
@@ -58,16 +62,52 @@ pub(crate) fn what_if(player: PlayerHandle, addressed: Option<&str>) -> Option<L
     }
     let address = path_and_query();
     let fragment = window().location().hash().unwrap_or_default();
-    let key = format!("{WHAT_IF_KEY}{address}{fragment}");
-    let (saved, save, _) = use_session_storage::<Option<String>, JsonSerdeCodec>(key);
-    // An empty text says that the comparison in the address was ended.
+    let key = StoredValue::new(format!("{WHAT_IF_KEY}{address}{fragment}"));
     on_hidden(move || {
-        save.set(Some(player.pair_link().map(|link| link.encode()).unwrap_or_default()))
+        // An empty text says that the comparison in the address was ended.
+        let text = player.pair_link().and_then(|link| link.encode_within(Limits::SAVED).ok());
+        // The original run is saved by itself, and a comparison can be made again from it.
+        let _ = Area::Tab.write(&key.read_value(), &text.unwrap_or_default());
     });
-    match saved.get_untracked().filter(|_| is_revisit()) {
-        Some(text) => Link::decode_saved(&text).ok(),
+    match key.with_value(|key| Area::Tab.read::<String>(key)).filter(|_| is_revisit()) {
+        Some(text) => Link::decode_within(&text, Limits::SAVED).ok(),
         None => Link::decode(addressed?).ok(),
     }
+}
+
+/// Calls `save` from now on, and tells it whether the user has acted since the last call.
+fn keep_saved(player: PlayerHandle, save: impl Fn(bool) -> Result<(), SaveError> + Copy + 'static) {
+    let revision = move || player.with_own(|_, own| own.revision());
+    let saved = StoredValue::new(revision());
+    let reported = StoredValue::new(None);
+    let is_due = StoredValue::new(false);
+    let save_now = move || {
+        if player.is_partly_restored() {
+            return;
+        }
+        let has_acted = saved.get_value() != revision();
+        saved.set_value(revision());
+        let error = save(has_acted).err();
+        let kind = error.as_ref().map(std::mem::discriminant);
+        if let Some(error) = error.filter(|_| has_acted && reported.get_value() != kind) {
+            player.dispatch(PlayerCommand::ShowNotice(error.to_string()));
+        }
+        reported.set_value(kind);
+    };
+    on_hidden(save_now);
+    Effect::new(move || {
+        player.model.track();
+        if saved.get_value() != revision() && !is_due.get_value() {
+            is_due.set_value(true);
+            spawn_local(async move {
+                TimeoutFuture::new(DELAY_MS).await;
+                // Another lesson may have taken the place of this one.
+                if is_due.try_set_value(false).is_none() {
+                    save_now();
+                }
+            });
+        }
+    });
 }
 
 /// Returns whether this is an embed. Several may have the same address, so `src/js/host.js` keeps their states.

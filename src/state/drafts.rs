@@ -7,7 +7,10 @@ use std::collections::BTreeMap;
 
 use codee::string::JsonSerdeCodec;
 use leptos::prelude::*;
-use leptos_use_storage::{UseStorageOptions, use_local_storage_with_options, use_session_storage};
+use leptos_use_storage::{
+    UseStorageError, UseStorageOptions, use_local_storage_with_options,
+    use_session_storage_with_options,
+};
 use serde::{Deserialize, Serialize};
 
 use windtunnel_engine::client::user_program::Language;
@@ -21,6 +24,8 @@ use crate::browser::url_options::{is_framed, path_and_query};
 
 /// The key of the last draft. That of a tab's drafts is followed by its address.
 const KEY: &str = "windtunnel.program";
+/// The notice if the browser refuses a draft.
+const CODE_NOT_SAVED: &str = "Your code cannot be saved, because this browser's storage is full.";
 /// The name of the draft for a new program.
 pub(crate) const NEW: &str = "";
 /// The name of the draft for Python that was typed at the console.
@@ -97,7 +102,13 @@ impl Drafts {
     pub(crate) fn new(player: PlayerHandle) -> Self {
         let fragment = window().location().hash().unwrap_or_default();
         let key = format!("{KEY}{}{fragment}", path_and_query());
-        let (stored, store, _) = use_session_storage::<Stored, JsonSerdeCodec>(key);
+        let options = UseStorageOptions::default().on_error(move |why| {
+            if matches!(why, UseStorageError::SetItemFailed(_)) && !is_framed() {
+                player.dispatch(PlayerCommand::ShowNotice(CODE_NOT_SAVED.to_owned()));
+            }
+        });
+        let (stored, store, _) =
+            use_session_storage_with_options::<Stored, JsonSerdeCodec>(key, options);
         let (last, store_last) = Self::last();
         let programs = Memo::new(move |_| player.model.read().programs.clone());
         // A link's program is shown without being asked for.

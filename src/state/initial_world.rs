@@ -29,6 +29,8 @@ pub(crate) async fn open(
             opener.open(scene(scenes::ALL[0].name)).await?
         }
     };
+    // A session that was saved has not been restored.
+    opened.is_whole &= saved.is_none();
     if let Some(notice) = notice {
         opened.player.dispatch(PlayerCommand::ShowNotice(notice));
     }

@@ -1,11 +1,10 @@
 //! Keeps the sandbox's sessions in the browser's storage: that of this tab, and the last one of any tab.
 
-use codee::string::JsonSerdeCodec;
 use leptos::prelude::*;
-use leptos_use_storage::{use_local_storage, use_session_storage};
 
-use windtunnel_view::saved::{SavedSession, Sessions, Visit};
+use windtunnel_view::saved::{SaveError, SavedSession, Sessions, Visit};
 
+use crate::browser::storage::Area;
 use crate::browser::url_options::{UrlOptions, path_and_query};
 
 /// The key of the last session. That of a tab is followed by its address.
@@ -14,25 +13,19 @@ const KEY: &str = "windtunnel.session";
 /// The stored sessions. Whatever else is under their keys counts as no session.
 #[derive(Clone, Copy)]
 pub(crate) struct SessionStore {
-    of_tab: Signal<Option<SavedSession>>,
-    store_of_tab: WriteSignal<Option<SavedSession>>,
-    last: Signal<Option<SavedSession>>,
-    store_last: WriteSignal<Option<SavedSession>>,
+    tab_key: StoredValue<String>,
 }
 
 impl SessionStore {
-    /// Reads the session of this tab at this address, and the last one of any tab.
+    /// Creates the store of this tab at this address.
     pub(crate) fn new() -> Self {
-        let address = path_and_query();
         let fragment = window().location().hash().unwrap_or_default();
-        let (of_tab, store_of_tab, _) =
-            use_session_storage::<_, JsonSerdeCodec>(format!("{KEY}{address}{fragment}"));
-        let (last, store_last, _) = use_local_storage::<_, JsonSerdeCodec>(KEY);
-        Self { of_tab, store_of_tab, last, store_last }
+        Self { tab_key: StoredValue::new(format!("{KEY}{}{fragment}", path_and_query())) }
     }
 
     fn read(self) -> Sessions {
-        Sessions { of_tab: self.of_tab.get_untracked(), last: self.last.get_untracked() }
+        let of_tab = Area::Tab.read(&self.tab_key.read_value());
+        Sessions { of_tab, last: Area::Browser.read(KEY) }
     }
 
     /// Returns the session that this visit continues, if any.
@@ -41,19 +34,20 @@ impl SessionStore {
         self.read().to_restore(Visit { is_sandbox, is_revisit, resume: options.resume }).cloned()
     }
 
-    /// Stores a session, by the rules of [`Sessions::save`].
-    pub(crate) fn save(self, session: SavedSession, has_inputs: bool) {
-        let mut sessions = self.read();
-        sessions.save(session, has_inputs);
-        // Other tabs write there, too.
-        if sessions.last != self.last.get_untracked() {
-            self.store_last.set(sessions.last);
-        }
-        self.store_of_tab.set(sessions.of_tab);
+    /// Stores a session for a reload of this tab. If it has inputs, it may also become the last one.
+    pub(crate) fn save(
+        self,
+        session: &SavedSession,
+        has_inputs: bool,
+        has_acted: bool,
+    ) -> Result<(), SaveError> {
+        let is_last = has_inputs && self.read().becomes_last(has_acted);
+        let of_tab = Area::Tab.write(&self.tab_key.read_value(), session);
+        of_tab.and(if is_last { Area::Browser.write(KEY, session) } else { Ok(()) })
     }
 
     /// Returns whether there is a last session.
     pub(crate) fn has_last(self) -> bool {
-        self.last.read_untracked().is_some()
+        self.read().last.is_some()
     }
 }

@@ -154,7 +154,9 @@ impl Budget {
             Call::Publish { message, count }
             | Call::JsPublish { message, count, .. }
             | Call::JsPublishAll { message, count, .. } => {
-                (u64::from(*count), u64::from(*count) * message.text.len() as u64)
+                let headers = message.headers.iter().map(|(name, value)| name.len() + value.len());
+                let each = message.text.len() + headers.sum::<usize>();
+                (u64::from(*count), u64::from(*count) * each as u64)
             }
             Call::Upload(upload) => {
                 let size = upload.content.size();

@@ -11,7 +11,7 @@
 //! * [`attempt`]: what a learner's try at a task leads to; [`wrong_answers`]: tries that should not count.
 //! * [`third_party`]: lessons from other authors, which are checked within limits before they are shown.
 //! * [`index`]: the list of published lessons; [`page`]: the names of their pages.
-//! * [`link`]: a session as a link.
+//! * [`link`]: a session as a link; [`limits`]: how large links, saved work and lessons may be.
 //! * `focus`: the events a step is about, and the panels it needs.
 //!
 //! This crate knows the engine and the console: nothing of drawing, playback or the browser. It gets texts
@@ -30,6 +30,7 @@ mod error;
 mod focus;
 pub mod guessing;
 pub mod index;
+pub mod limits;
 pub mod link;
 #[cfg(test)]
 mod link_tests;

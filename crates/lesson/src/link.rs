@@ -5,11 +5,6 @@
 //! notices. Its text is `<version>.<body>`; the body is deflated JSON in base64url, so that nothing in it
 //! needs escaping.
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use miniz_oxide::deflate::compress_to_vec;
-use miniz_oxide::inflate::decompress_to_vec_with_limit;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
 use windtunnel_engine::client::user_program::ProgramInput;
@@ -18,17 +13,10 @@ use windtunnel_engine::nats::go_json::is_default;
 use windtunnel_engine::world::what_if::{Change, Run};
 use windtunnel_engine::world::{Input, Role, Topology, TopologyError, World, scenes};
 
+use super::limits::{Limits, PackError, pack};
+
 /// The version of links that this page writes, and the only one that it reads.
 pub const VERSION: u32 = 3;
-/// The maximum number of characters of a link.
-const MAX_CHARS: usize = 65_536;
-/// The maximum number of bytes of a link's decompressed body.
-const MAX_JSON_BYTES: usize = 1 << 20;
-/// The compression level, up to 10.
-const COMPRESSION_LEVEL: u8 = 9;
-/// The maximum number of steps to replay when a link is opened: about a second in a browser.
-const MAX_STEPS: u64 = 200_000;
-
 /// The maximum number of replies of programs in a link. More would hardly fit, and take long to compress.
 const MAX_REPLIES: usize = 2_000;
 
@@ -160,9 +148,9 @@ pub enum LinkError {
         /// The text in place of the version.
         found: String,
     },
-    /// It is too long.
-    #[error("this link is too long: it has {0} characters, and the limit is {MAX_CHARS}")]
-    TooLong(usize),
+    /// It exceeds a limit of size.
+    #[error(transparent)]
+    TooLarge(PackError),
     /// It is truncated or altered.
     #[error("this link is damaged; copy the whole link, from beginning to end")]
     Damaged,
@@ -173,8 +161,22 @@ pub enum LinkError {
     #[error("the world of this link cannot be built: {0}")]
     Topology(#[from] TopologyError),
     /// It has too many steps.
-    #[error("this link goes {0} steps into its session, and the limit is {MAX_STEPS}")]
-    TooFar(u64),
+    #[error("it has {found} steps, and the limit is {limit}")]
+    TooFar {
+        /// Their number.
+        found: u64,
+        /// The most that are allowed.
+        limit: u64,
+    },
+}
+
+impl From<PackError> for LinkError {
+    fn from(error: PackError) -> Self {
+        match error {
+            PackError::Damaged => Self::Damaged,
+            PackError::TooLong { .. } | PackError::TooLarge { .. } => Self::TooLarge(error),
+        }
+    }
 }
 
 impl Link {
@@ -214,14 +216,14 @@ impl Link {
         Self { position: start, digest: String::new(), ..self }
     }
 
-    /// Returns the same link if `decode` accepts it, or it has no program. Else it ends where the first
+    /// Returns the same link if it is within limits, or it has no program. Else it ends where the first
     /// program is about to run, and has the code of all programs in place of what they did.
     #[must_use]
-    pub fn or_only_code(self, decode: fn(&str) -> Result<Self, LinkError>) -> Self {
+    pub fn or_only_code(self, limits: Limits) -> Self {
         let is_reply = |delta: &InputDelta| delta.input.is_reply();
         let Some(first) = self.inputs.iter().position(is_reply) else { return self };
         let replies = self.inputs.iter().filter(|delta| is_reply(delta)).count();
-        if replies <= MAX_REPLIES && decode(&self.encode()).is_ok() {
+        if replies <= MAX_REPLIES && self.encode_within(limits).is_ok() {
             return self;
         }
         let mut inputs = self.inputs;
@@ -254,30 +256,33 @@ impl Link {
 
     /// Returns the text of the link, to be put after `#s=`.
     pub fn encode(&self) -> String {
-        format!("{VERSION}.{}", pack(self))
+        format!("{VERSION}.{}", pack(&serde_json::to_vec(self).unwrap_or_default()))
     }
 
-    /// Parses the text of a link.
+    /// Returns the same text, after reading it back within these limits.
+    ///
+    /// # Errors
+    /// Why it could not be opened.
+    pub fn encode_within(&self, limits: Limits) -> Result<String, LinkError> {
+        let json = serde_json::to_vec(self).map_err(|_| LinkError::Damaged)?;
+        let text = format!("{VERSION}.{}", limits.pack(&json)?);
+        Self::decode_within(&text, limits)?;
+        Ok(text)
+    }
+
+    /// Parses the text of a share link.
     ///
     /// # Errors
     /// Why it cannot be opened.
     pub fn decode(text: &str) -> Result<Self, LinkError> {
-        let link = Self::decode_saved(text)?;
-        let last = link.inputs.iter().fold(0, |last: u64, delta| last.saturating_add(delta.steps));
-        match link.position.max(last) {
-            furthest if furthest > MAX_STEPS => Err(LinkError::TooFar(furthest)),
-            _ => Ok(link),
-        }
+        Self::decode_within(text, Limits::LINK)
     }
 
-    /// Parses the text of a link that this browser kept itself: the session may have any number of steps.
+    /// Does the same within these limits.
     ///
     /// # Errors
     /// Why it cannot be opened.
-    pub fn decode_saved(text: &str) -> Result<Self, LinkError> {
-        if text.len() > MAX_CHARS {
-            return Err(LinkError::TooLong(text.len()));
-        }
+    pub fn decode_within(text: &str, limits: Limits) -> Result<Self, LinkError> {
         let (version, body) = text.split_once('.').ok_or(LinkError::Damaged)?;
         if let Ok(older @ 1..VERSION) = version.parse() {
             return Err(LinkError::OlderVersion(older));
@@ -286,7 +291,13 @@ impl Link {
             let found = version.chars().take(20).collect();
             return Err(LinkError::OtherVersion { found });
         }
-        unpack(body).ok_or(LinkError::Damaged)
+        let link: Self =
+            serde_json::from_slice(&limits.unpack(body)?).map_err(|_| LinkError::Damaged)?;
+        let last = link.inputs.iter().fold(0, |last: u64, delta| last.saturating_add(delta.steps));
+        match link.position.max(last) {
+            found if found > limits.steps => Err(LinkError::TooFar { found, limit: limits.steps }),
+            _ => Ok(link),
+        }
     }
 
     /// Returns the session up to the position that is shown, as a run.
@@ -314,18 +325,6 @@ impl Link {
         let is_same = self.digest.is_empty() || self.digest == digest_text(world);
         self.position == world.position() && is_same
     }
-}
-
-/// Returns a value as deflated JSON in base64url.
-pub fn pack(value: &impl Serialize) -> String {
-    let json = serde_json::to_vec(value).unwrap_or_default();
-    URL_SAFE_NO_PAD.encode(compress_to_vec(&json, COMPRESSION_LEVEL))
-}
-
-/// Reads what [`pack`] has written; none if it is damaged or too large.
-pub fn unpack<T: DeserializeOwned>(text: &str) -> Option<T> {
-    let packed = URL_SAFE_NO_PAD.decode(text).ok()?;
-    serde_json::from_slice(&decompress_to_vec_with_limit(&packed, MAX_JSON_BYTES).ok()?).ok()
 }
 
 fn digest_text(world: &World) -> String {
@@ -413,7 +412,7 @@ mod tests {
 
     #[test]
     fn a_link_of_an_older_version_is_refused() {
-        let body = pack(&link_of(&session()));
+        let body = pack(&serde_json::to_vec(&link_of(&session())).unwrap());
         for version in [1, 2] {
             let error = Link::decode(&format!("{version}.{body}")).unwrap_err();
             assert_eq!(error, LinkError::OlderVersion(version));
@@ -431,13 +430,17 @@ mod tests {
         let cut = &text[..text.len() / 2];
         assert_eq!(Link::decode(cut).unwrap_err(), LinkError::Damaged);
         assert_eq!(Link::decode("nonsense").unwrap_err(), LinkError::Damaged);
-        let long = "3.".to_owned() + &"A".repeat(MAX_CHARS);
-        assert_eq!(Link::decode(&long).unwrap_err(), LinkError::TooLong(MAX_CHARS + 2));
+        let long = "3.".to_owned() + &"A".repeat(Limits::LINK.chars + 1);
+        assert!(Link::decode(&long).unwrap_err().to_string().ends_with("the limit is 65536"));
         let mut link = link_of(&session());
         link.scene = SceneRef::Named("nowhere".to_owned());
         assert!(matches!(link.scene.topology(), Err(LinkError::UnknownScene(_))));
-        link.position = MAX_STEPS + 1;
-        assert_eq!(Link::decode(&link.encode()).unwrap_err(), LinkError::TooFar(MAX_STEPS + 1));
+        let limit = Limits::LINK.steps;
+        link.position = limit + 1;
+        assert_eq!(
+            Link::decode(&link.encode()).unwrap_err(),
+            LinkError::TooFar { found: limit + 1, limit }
+        );
         link.scene = SceneRef::Own(Box::new(Topology::single("a b", &["n1"])));
         assert!(World::new(link.scene.topology().unwrap()).is_err());
     }

@@ -46,4 +46,6 @@ pub use model::lesson::LessonView;
 pub use model::{LayoutHints, Pace, ViewModel};
 pub use pacing::{LONGEST_WAIT_MS, Pacing, Wait, pacing};
 pub use player::command::{LessonCommand, PlayerCommand, ProgramCommand};
-pub use player::{LessonStart, OpenError, Opened, Opening, Player, SavedLesson, Source, is_talk};
+pub use player::{
+    LessonStart, OpenError, Opened, Opening, Player, Revision, SavedLesson, Source, is_talk,
+};

@@ -18,6 +18,7 @@ use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::scenes::{self, Scene};
+use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
@@ -25,7 +26,7 @@ use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::query::calls::Calls;
 use windtunnel_view::query::files::{self, FilePanel};
 use windtunnel_view::what_if::{WhatIf, WhatIfModel};
-use windtunnel_view::{Entity, Opened, Player, PlayerCommand, Source, ViewModel};
+use windtunnel_view::{Entity, Opened, Player, PlayerCommand, Revision, Source, ViewModel};
 
 use super::opener::Opener;
 use crate::browser::url_options::{UrlOptions, was_presenting};
@@ -36,6 +37,8 @@ struct PlayerState {
     /// The scene in which the session began.
     scene: SceneRef,
     player: Player,
+    /// Its first revision, if it has less than the user has saved.
+    partly_restored: Option<Revision>,
     /// The time of the last animation frame, in milliseconds.
     last_ms: Option<f64>,
     /// True while the next animation frame is requested.
@@ -82,12 +85,13 @@ pub(crate) struct PlayerHandle {
 impl PlayerHandle {
     /// Creates the handle of the page's first player.
     pub(crate) fn new(options: &UrlOptions, first: Opened, opener: Opener) -> Self {
-        let Opened { mut player, scene } = first;
+        let Opened { mut player, scene, is_whole } = first;
         let reduced_motion = options.reduce_motion;
         player.dispatch(PlayerCommand::SetReducedMotion(reduced_motion));
         let model = RwSignal::new(Arc::new(player.view_model()));
         let state = PlayerState {
             scene,
+            partly_restored: (!is_whole).then(|| player.revision()),
             player,
             last_ms: None,
             looping: false,
@@ -122,13 +126,14 @@ impl PlayerHandle {
     }
 
     fn replace_player(self, opened: Opened) {
-        let Opened { scene, mut player } = opened;
+        let Opened { scene, mut player, is_whole } = opened;
         player.dispatch(PlayerCommand::SetReducedMotion(self.reduced_motion.get_untracked()));
         self.state.update_value(|state| {
             player.dispatch(PlayerCommand::SetHints(state.player.hints()));
             state.what_if = WhatIf::default();
             state.workers.terminate_all();
             state.scene = scene;
+            state.partly_restored = (!is_whole).then(|| player.revision());
             state.player = player;
         });
         self.refresh();
@@ -154,6 +159,11 @@ impl PlayerHandle {
         self.with_own(|scene, player| player.save(scene.clone()))
     }
 
+    /// Returns whether restoring has failed or was stopped, and the user has done nothing since.
+    pub(crate) fn is_partly_restored(self) -> bool {
+        self.state.with_value(|state| state.partly_restored == Some(state.player.revision()))
+    }
+
     /// Begins the scene again; nothing of the session is left.
     pub(crate) fn restart(self) {
         self.command_what_if(WhatIf::end);
@@ -176,7 +186,7 @@ impl PlayerHandle {
     /// Returns the text of a link to the current moment.
     pub(crate) fn share_link(self) -> String {
         let own = || self.state.with_value(|state| state.player.link(state.scene.clone()));
-        self.pair_link().map_or_else(own, |link| link.or_only_code(Link::decode)).encode()
+        self.pair_link().map_or_else(own, |link| link.or_only_code(Limits::LINK)).encode()
     }
 
     /// Returns the text of a link to the beginning of this branch, with everything that follows; none in a

@@ -29,10 +29,8 @@ export async function runCode(page, text) {
   await control(page, "Run").click();
 }
 
-/** Waits until the program has come to this state. With reduced motion, a long run needs Play. */
+/** Waits until the program has come to this state. */
 export async function ends(page, text) {
-  await rest(page);
-  if ((await state(page).innerText()).includes("Press Play")) await page.getByTestId("play").click();
   await state(page).getByText(text).waitFor();
   await rest(page);
 }

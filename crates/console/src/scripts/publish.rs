@@ -253,7 +253,7 @@ pub(super) fn numbered(message: &Draft, n: u64) -> Draft {
     }
 }
 
-/// Returns the value of `--count`, up to the number that the CLI takes for "without end".
+/// Returns the value of `--count`, at least 1.
 fn count(line: &Invocation) -> u32 {
-    line.number("count").map_or(1, |n| u32::try_from(n.clamp(1, 32_767)).unwrap_or(1))
+    line.number("count").map_or(1, |n| u32::try_from(n.max(1)).unwrap_or(u32::MAX))
 }

@@ -98,13 +98,17 @@ fn number(verb: &str, count: u32) -> Result<(), String> {
     Err(format!("{verb} 1 to {MAX_COUNT} messages, not {count}"))
 }
 
-/// Limits the size of all messages of a call: they are kept in memory.
+/// Limits the size of all messages of a call: they are kept in memory, with their subjects and headers.
 fn size(message: &Draft, count: u32) -> Result<(), String> {
-    let bytes = message.text.len() as u64 * u64::from(count);
-    if bytes <= MAX_SIZE {
+    let Draft { subject, reply, headers, text } = message;
+    let headers: usize = headers.iter().map(|(name, value)| name.len() + value.len()).sum();
+    let each = subject.len() + reply.as_ref().map_or(0, String::len) + headers + text.len();
+    let bytes = each as u64 * u64::from(count);
+    // The margin lets payloads of exactly that size have usual subjects and headers.
+    if bytes <= MAX_SIZE + (MAX_SIZE >> 6) {
         return Ok(());
     }
-    Err(format!("publish at most {} MiB at once, not {}", MAX_SIZE >> 20, bytes >> 20))
+    Err(format!("publish at most {} MiB at once, not {}", MAX_SIZE >> 20, bytes.div_ceil(1 << 20)))
 }
 
 fn published(subject: &str) -> Result<(), String> {

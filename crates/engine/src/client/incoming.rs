@@ -38,10 +38,9 @@ impl Client {
             return;
         }
         let waits = |record: &OpRecord| {
-            let awaited = &record.progress.awaited;
             record.outcome.is_none()
                 && (record.progress.reply.as_ref() == Some(&message.subject)
-                    || awaited.iter().any(|(to, _)| *to == message.subject))
+                    || record.progress.find_awaited(&message.subject).is_some())
         };
         let found = self.ops.iter().rev().find(|(_, record)| waits(record)).map(|(id, _)| *id);
         // A late answer belongs to no open operation, and is ignored.

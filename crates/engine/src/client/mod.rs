@@ -30,6 +30,7 @@ mod open_op;
 mod operations;
 mod outcome;
 mod publish;
+mod send_buffer;
 pub(crate) mod template;
 mod transfer;
 mod unanswered;

@@ -86,20 +86,14 @@ impl Client {
             return;
         }
         let next = match op.call {
+            _ if !op.progress.unsent.is_empty() => op.send_more(),
             Call::Publish { message, count } => {
-                for n in 1..=*count {
-                    op.connection.send(op.cx, ClientOp::Pub(message.fill(n, None)));
-                }
-                Next::End(Outcome::Sent { messages: u64::from(*count) })
+                op.send_all((1..=*count).map(|n| message.fill(n, None)))
             }
             Call::JsPublish { message, .. } => return op.publish_next(message),
             Call::JsPublishAll { message, count, from, atomic } => {
                 let messages = (*from..from + count).map(|n| message.fill(n, None)).collect();
-                return if *atomic {
-                    op.publish_batch(messages);
-                } else {
-                    op.publish_all(messages);
-                };
+                if *atomic { op.publish_batch(messages) } else { op.publish_all(messages) }
             }
             Call::Request { message, timeout, .. } => {
                 return op.request(message.fill(1, None), *timeout);
@@ -286,6 +280,7 @@ impl Client {
         let progress = &mut record.progress;
         progress.reply = None;
         progress.awaited = Vec::new();
+        progress.unsent = VecDeque::new();
         if let Some(timer) = progress.timer.take() {
             cx.cancel_timer(timer);
         }

@@ -3,6 +3,7 @@
 //! The client looks an operation up once for each event. Code that gets an [`OpenOp`] need not check again
 //! that it exists and has not ended.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Time, TimerId};
@@ -31,11 +32,22 @@ pub(super) struct Progress {
     pub(super) replies: Vec<Message>,
     /// The expected acknowledgements, if there are several: their subjects, and those that have arrived.
     pub(super) awaited: Vec<(Subject, Option<Message>)>,
+    /// The messages for which the connection's buffer had no room yet.
+    pub(super) unsent: VecDeque<Message>,
     pub(super) timer: Option<TimerId>,
     /// The time at which it gives up, if it has a limit.
     pub(super) deadline: Option<Time>,
     /// True if it waits for a connection before it can continue.
     pub(super) waits_for_connection: bool,
+}
+
+impl Progress {
+    /// Returns the index of the expected acknowledgement with this subject. Most come in order, so the search
+    /// begins after those that have arrived.
+    pub(super) fn find_awaited(&self, subject: &Subject) -> Option<usize> {
+        let arrived = self.awaited.len().min(self.done as usize);
+        (arrived..self.awaited.len()).chain(0..arrived).find(|n| self.awaited[*n].0 == *subject)
+    }
 }
 
 /// An operation that has not ended.

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use crate::nats::protocol::ClientOp;
 use crate::nats::{Headers, Message, NO_RESPONDERS};
 
 use super::open_op::{Next, OpenOp};
@@ -63,48 +62,46 @@ impl OpenOp<'_> {
     }
 
     /// Publishes an atomic batch. The last message commits it, and is acknowledged.
-    pub(super) fn publish_batch(&mut self, messages: Vec<Message>) {
+    pub(super) fn publish_batch(&mut self, messages: Vec<Message>) -> Next {
         let id = self.cx.rng().base62(22);
         let count = messages.len();
-        for (n, message) in messages.into_iter().enumerate() {
+        self.send_all((1..).zip(messages).map(|(n, message)| {
             let headers =
                 message.headers.unwrap_or_else(|| Headers::new([("Nats-Batch-Id", id.as_str())]));
             let headers = headers.with("Nats-Batch-Id", &id);
-            let headers = headers.with("Nats-Batch-Sequence", &(n + 1).to_string());
-            if n + 1 < count {
-                let message = Message { headers: Some(headers), ..message };
-                self.connection.send(self.cx, ClientOp::Pub(message));
-            } else {
-                let headers = Some(headers.with("Nats-Batch-Commit", "1"));
-                self.request(Message { headers, ..message }, API_TIMEOUT);
-            }
-        }
+            let headers = headers.with("Nats-Batch-Sequence", &n.to_string());
+            let headers = if n < count { headers } else { headers.with("Nats-Batch-Commit", "1") };
+            Message { headers: Some(headers), ..message }
+        }))
     }
 
-    /// Publishes these messages at once, each with its own reply subject.
-    pub(super) fn publish_all(&mut self, messages: Vec<Message>) {
+    /// Publishes these messages without waiting, each with its own reply subject.
+    pub(super) fn publish_all(&mut self, messages: Vec<Message>) -> Next {
         self.progress.awaited.clear();
-        for message in messages {
+        self.progress.done = 0;
+        let with_reply = |message: Message| {
             let reply = self.connection.new_reply(self.cx);
             self.progress.awaited.push((Arc::clone(&reply), None));
-            self.connection.send(self.cx, ClientOp::Pub(message.with_reply(reply)));
-        }
-        self.wait_for(API_TIMEOUT);
+            message.with_reply(reply)
+        };
+        let messages: Vec<Message> = messages.into_iter().map(with_reply).collect();
+        self.send_all(messages)
     }
 
     /// Handles the acknowledgement of one of many messages.
     pub(super) fn on_async_ack(&mut self, ack: Message) -> Next {
-        let awaited = &mut self.progress.awaited;
-        match awaited.iter_mut().find(|(to, _)| *to == ack.subject) {
-            Some((_, came)) => *came = Some(ack),
+        let progress = &mut *self.progress;
+        let index = progress.find_awaited(&ack.subject).unwrap_or_else(|| {
             // The acknowledgement of a batch.
-            None => awaited.push((Arc::clone(&ack.subject), Some(ack))),
-        }
-        if awaited.iter().any(|(_, came)| came.is_none()) {
+            progress.awaited.push((Arc::clone(&ack.subject), None));
+            progress.awaited.len() - 1
+        });
+        progress.done += u32::from(progress.awaited[index].1.replace(ack).is_none());
+        if (progress.done as usize) < progress.awaited.len() {
             return Next::Wait;
         }
-        let acks = std::mem::take(awaited).into_iter().filter_map(|(_, came)| came).collect();
-        Next::End(Outcome::Acked { acks, retries: 0 })
+        let acks = std::mem::take(&mut progress.awaited).into_iter().filter_map(|(_, came)| came);
+        Next::End(Outcome::Acked { acks: acks.collect(), retries: 0 })
     }
 
     /// Publishes the first chunk, as nats-py does, or all, as nats.go does.
@@ -120,10 +117,9 @@ impl OpenOp<'_> {
             return Next::End(Outcome::Acked { acks: Vec::new(), retries: 0 });
         }
         if upload.at_once {
-            self.publish_all((0..upload.messages()).map(|n| upload.message(n)).collect());
-        } else {
-            self.upload_next(upload);
+            return self.publish_all((0..upload.messages()).map(|n| upload.message(n)).collect());
         }
+        self.upload_next(upload);
         Next::Wait
     }
 
@@ -135,8 +131,10 @@ impl OpenOp<'_> {
     /// Handles the acknowledgement of a chunk.
     pub(super) fn on_chunk_ack(&mut self, upload: &Upload, ack: Message) -> Next {
         if upload.at_once {
-            // Every acknowledgement restarts the timeout.
-            self.wait_for(API_TIMEOUT);
+            // Every acknowledgement restarts the timeout, which begins when all chunks are sent.
+            if self.progress.unsent.is_empty() {
+                self.wait_for(API_TIMEOUT);
+            }
             return self.on_async_ack(ack);
         }
         let refused = is_error(&ack);

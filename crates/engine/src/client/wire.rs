@@ -110,24 +110,30 @@ impl Wire {
 
     /// Handles bytes from outside. They are parsed here, not in the server, so protocol errors are also
     /// detected here, and answered with the server's text.
-    pub fn bytes(&mut self, cx: &mut Context<'_>, bytes: &[u8]) {
+    /// Returns the number of operations that it has sent.
+    pub fn bytes(&mut self, cx: &mut Context<'_>, bytes: &[u8]) -> usize {
         if self.closed {
-            return;
+            return 0;
         }
         if !self.open {
             self.waiting.extend_from_slice(bytes);
-            return;
+            return 0;
         }
         self.parser.feed(bytes);
+        let mut sent = 0;
         loop {
             match self.parser.read() {
                 Ok(Some(op)) => {
                     if let Some(conn) = self.conn {
                         cx.send(conn, Frame::Client(op));
+                        sent += 1;
                     }
                 }
-                Ok(None) => return,
-                Err(error) => return self.fail(cx, &error),
+                Ok(None) => return sent,
+                Err(error) => {
+                    self.fail(cx, &error);
+                    return sent;
+                }
             }
         }
     }

@@ -6,6 +6,7 @@
 
 pub mod bucket;
 mod build;
+mod burst;
 mod consumer_view;
 mod input;
 mod limits;
@@ -31,6 +32,7 @@ use crate::client::{Client, Wire};
 use crate::kernel::{EventId, Machine, Meter, ProcId, ProcState, Sim, Span, Time};
 use crate::server::Server;
 
+pub use burst::Burst;
 pub use consumer_view::{ConsumerReplica, ConsumerView};
 pub use input::{Consequence, FAULTS, Fault, FaultKind, Input, InputError, faults};
 pub use meta_view::MetaView;

@@ -223,7 +223,7 @@ impl Process for Node {
                 Stimulus::Opened { .. } => wire.opened(cx),
                 Stimulus::Closed { .. } => wire.connection_closed(),
                 Stimulus::Frame { frame, .. } => wire.frame(frame),
-                Stimulus::Input(NodeInput::Bytes(bytes)) => wire.bytes(cx, &bytes),
+                Stimulus::Input(NodeInput::Bytes(bytes)) => _ = wire.bytes(cx, &bytes),
                 Stimulus::Input(NodeInput::Read(n)) => {
                     wire.forget(usize::try_from(n).unwrap_or(usize::MAX));
                 }

@@ -6,11 +6,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::player::{LessonStart, Player, SavedLesson, Source};
-use windtunnel_lesson::link::{Link, SceneRef, pack, unpack};
+use windtunnel_lesson::limits::{Limits, PackError};
+use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
-
-/// The maximum length of a state: that of `cmi.suspend_data` in SCORM 1.2.
-pub(crate) const MAX_STATE_CHARS: usize = 4_096;
 
 const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
 
@@ -35,9 +33,17 @@ enum State {
 }
 
 impl State {
+    fn decode(text: &str) -> Result<Self, String> {
+        let json = Limits::HOST_STATE.unpack(text).map_err(|why| match why {
+            PackError::Damaged => DAMAGED.to_owned(),
+            why => format!("The state cannot be restored: {why}."),
+        })?;
+        serde_json::from_slice(&json).map_err(|_| DAMAGED.to_owned())
+    }
+
     /// Returns its text, if that is short enough.
     fn encode(&self) -> Option<String> {
-        Some(pack(self)).filter(|text| text.len() <= MAX_STATE_CHARS)
+        Limits::HOST_STATE.pack(&serde_json::to_vec(self).ok()?).ok()
     }
 }
 
@@ -54,8 +60,7 @@ pub(super) fn of_lesson(player: &Player, play: &Playthrough, answers: &Answers) 
 
 /// Returns the state of a scene: this moment, or else the beginning.
 pub(super) fn of_scene(scene: &SceneRef, player: &Player) -> String {
-    let link = Some(player.link(scene.clone()).encode());
-    let link = link.filter(|link| Link::decode(link).is_ok());
+    let link = player.link(scene.clone()).encode_within(Limits::LINK).ok();
     link.and_then(|link| State::Scene(link).encode()).unwrap_or_default()
 }
 
@@ -65,11 +70,7 @@ pub(super) fn restore(
     shown: &Player,
     text: &str,
 ) -> Result<(Source, Answers), String> {
-    let state = match text.len() {
-        0 => None,
-        1..=MAX_STATE_CHARS => Some(unpack::<State>(text).ok_or(DAMAGED)?),
-        _ => return Err(DAMAGED.to_owned()),
-    };
+    let state = (!text.is_empty()).then(|| State::decode(text)).transpose()?;
     let other = |what: &str| format!("The state belongs to {what}. Open that first.");
     match (state, shown.playthrough().map(Playthrough::lesson)) {
         (None, Some(lesson)) => Ok((at_step(lesson, 0, None), Answers::new())),

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use serde_json::json;
 
-use super::state::MAX_STATE_CHARS;
 use super::*;
 use crate::sample_lesson::small_lesson;
 use LessonCommand::{Again, Back, Choose, DoIt, GoTo, Next};
 use windtunnel_lesson::Lesson;
+use windtunnel_lesson::limits::Limits;
 
 /// A player with its host.
 struct Embed {
@@ -180,9 +180,9 @@ fn a_state_that_would_be_too_long_keeps_step_and_score() {
     embed.act(Next);
     embed.player.enter(&format!("nats pub other {}", noise()));
     embed.rest();
-    assert!(embed.player.link(SceneRef::default()).encode().len() > MAX_STATE_CHARS);
+    assert!(embed.player.link(SceneRef::default()).encode().len() > Limits::HOST_STATE.chars);
     let state = embed.get_state();
-    assert!(state.len() <= MAX_STATE_CHARS);
+    assert!(state.len() <= Limits::HOST_STATE.chars);
     let mut later = Embed::of(&small_lesson());
     assert_eq!(later.set_state(&state).unwrap(), [step(2)]);
     assert_eq!(later.act(DoIt), [completed(1)]);

@@ -60,7 +60,7 @@ pub(crate) use opening::open;
 pub use opening::{LessonStart, OpenError, Opened, Opening, Source};
 pub(crate) use replay::Status;
 pub use replay::is_talk;
-pub use session::SavedLesson;
+pub use session::{Revision, SavedLesson};
 
 /// The longest time a tick can advance. A longer gap does not mean a slow machine: the page was hidden.
 const LONGEST_TICK_MS: f64 = 100.0;

@@ -94,6 +94,8 @@ pub struct Opened {
     pub player: Player,
     /// The scene in which its session began.
     pub scene: SceneRef,
+    /// False if it has less than the user has saved: then that must not be replaced without need.
+    pub is_whole: bool,
 }
 
 /// The work of opening something.
@@ -169,16 +171,18 @@ pub(crate) async fn open(
     status: &Status,
 ) -> Result<Opened, OpenError> {
     let opener = Opener { meter, status };
-    let is_users_own = matches!(source, Source::Saved { .. } | Source::Lesson(_, LessonStart::Saved(..)));
+    let is_users_own =
+        matches!(source, Source::Saved { .. } | Source::Lesson(_, LessonStart::Saved(..)));
     let mut opened = match source {
         Source::Scene(scene) => {
             let world = World::build(scene.topology()?, meter, World::MAX_SETUP).await?;
-            Opened { player: Player::new(world), scene }
+            Opened { player: Player::new(world), scene, is_whole: true }
         }
         Source::Link(link) => opener.shared(link).await?,
         Source::Saved { link, shown, is_talk } => opener.session(link, shown, is_talk).await?,
         Source::Lesson(lesson, start) => opener.lesson(lesson, start).await?,
     };
+    opened.is_whole = !status.is_stopped.get();
     if status.is_too_large.get() {
         let why = OpenError::TooLarge;
         opened.player.notice = Some(format!("This is only the first part of your run: {why}."));
@@ -216,7 +220,7 @@ impl Opener<'_> {
         if self.status.is_stopped.get() {
             player.playback.timeline.set_talk(false);
         }
-        Ok(Opened { player, scene: link.scene })
+        Ok(Opened { player, scene: link.scene, is_whole: true })
     }
 
     async fn lesson(self, lesson: Arc<Lesson>, start: LessonStart) -> Result<Opened, OpenError> {
@@ -264,7 +268,7 @@ impl Opener<'_> {
                 self.meter.pause().await;
             }
         }
-        Ok(Opened { player, scene })
+        Ok(Opened { player, scene, is_whole: true })
     }
 
     async fn at_step(self, player: Player, step: usize) -> Player {
@@ -314,6 +318,11 @@ impl Opener<'_> {
             let last = saved.finished.checked_sub(1);
             let event = last.map_or(LessonEvent::Entered(saved.furthest), LessonEvent::Passed);
             player = self.after_event(begin(), saved.furthest, event).await;
+        }
+        if saved.has_passed {
+            player.return_to_lesson();
+            player.then(|player| player.playback.pass_exercise());
+            self.settle(&mut player).await;
         }
         if player.playback.is_in_lesson() && saved.step < saved.furthest {
             player.dispatch_lesson(LessonCommand::GoTo(saved.step));

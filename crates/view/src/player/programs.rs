@@ -273,7 +273,10 @@ impl Player {
         let Some((program, state)) = self.program(name) else { return Vec::new() };
         let timeline = &self.playback.timeline;
         let process = self.world().process(name);
-        let is_deaf = !timeline.workers().may_run(program) || self.silent_program() == Some(name);
+        // A program that floods would get its interrupt only after all that it has written.
+        let is_deaf = program.is_held_back()
+            || !timeline.workers().may_run(program)
+            || self.silent_program() == Some(name);
         let does = match state {
             _ if !state.is_alive() => return Vec::new(),
             // A frozen process gets no input.

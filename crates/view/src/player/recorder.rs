@@ -49,6 +49,8 @@ struct Recording {
     moments: Vec<Moment>,
     /// True if applications run by themselves.
     busy: bool,
+    /// True once a burst has begun. What its messages do is then not told.
+    has_burst: bool,
 }
 
 /// Records moments, and makes parts of them.
@@ -67,6 +69,11 @@ impl Recorder {
     /// Returns the moments that were recorded so far.
     pub(super) fn recorded(&self) -> &[Moment] {
         self.recording.as_ref().map_or(&[], |recording| &recording.moments)
+    }
+
+    /// Returns whether a burst has begun among them.
+    pub(super) fn has_burst(&self) -> bool {
+        self.recording.as_ref().is_some_and(|recording| recording.has_burst)
     }
 
     /// Returns the place at which they begin.
@@ -132,12 +139,15 @@ impl Recorder {
             from: before,
             moments: Vec::new(),
             busy: is_busy(world),
+            has_burst: false,
         });
+        recording.has_burst = recording.has_burst || world.burst().is_some();
         if step.input || step.fault {
             recording.busy = is_busy(world);
         }
         let is_explained = lesson.explains(timeline);
-        let is_full = recording.busy && recording.moments.len() >= MOST_ROUTINE;
+        let most = if recording.has_burst { 1 } else { MOST_ROUTINE };
+        let is_full = (recording.busy || recording.has_burst) && recording.moments.len() >= most;
         // A lesson or a condition may be about any of them.
         let skips = is_full && !is_explained && self.purpose != Purpose::Condition;
         if skips && step.events(world).all(|event| is_routine(world, event)) {

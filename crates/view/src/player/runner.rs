@@ -173,7 +173,8 @@ impl Player {
             Mode::Seek(seek) => seek.run(&mut playback.timeline),
             Mode::Prepare(need) => playback.lesson.prepare(*need, playback.timeline.filter()),
         };
-        let goes_on = matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_) | Mode::Lookahead(_));
+        let goes_on =
+            matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_) | Mode::Lookahead(_));
         if !has_ended && goes_on && self.playback.is_out_of_memory() {
             self.stop_for_memory();
             return true;

@@ -2,9 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use windtunnel_engine::kernel::LoggedInput;
+use windtunnel_engine::kernel::{BranchId, LoggedInput};
 use windtunnel_engine::world::Input;
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::{Link, LinkError, SceneRef};
 use windtunnel_lesson::{ItemId, Lesson};
 
 use super::Player;
@@ -22,32 +23,58 @@ pub struct SavedLesson {
     /// has changed their order.
     #[serde(default)]
     pub(super) choices: Vec<String>,
+    /// True if the learner's program has passed the test of the step's exercise.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) has_passed: bool,
     /// The text of a link with the inputs.
     link: String,
 }
 
+/// Tells whether the user has done something since another moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Revision {
+    branch: BranchId,
+    inputs: usize,
+    /// The position of the last input, which may have taken the place of another.
+    last: Option<u64>,
+}
+
 impl SavedLesson {
-    /// Returns its inputs and its place; none if it is damaged, or belongs to another lesson.
+    /// Returns its inputs and its place.
+    ///
+    /// # Errors
+    /// Why they cannot be read.
+    pub fn link(&self) -> Result<Link, LinkError> {
+        Link::decode_within(&self.link, Limits::SAVED)
+    }
+
+    /// Returns the same; none if it is damaged, or belongs to another lesson.
     pub(super) fn link_in(&self, lesson: &Lesson) -> Option<Link> {
-        let link = Link::decode(&self.link).ok()?;
+        let link = self.link().ok()?;
         link.lesson.as_ref().is_some_and(|place| place.file == *lesson.file).then_some(link)
     }
 }
 
 impl Player {
+    /// Returns a value that changes with every action of the user.
+    pub fn revision(&self) -> Revision {
+        let last = self.inputs().last().map(|logged| logged.position);
+        Revision { branch: self.playback.timeline.branch(), inputs: self.inputs().len(), last }
+    }
+
     /// Returns a link to the current moment. `scene` is the one in which the session began.
     pub fn link(&self, scene: SceneRef) -> Link {
         // Another browser could not load a third-party lesson by its name.
         let is_ours = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
         let place = self.playback.lesson.place(&self.playback.timeline).filter(|_| is_ours);
-        Link::new(scene, self.inputs(), self.world()).in_lesson(place).or_only_code(Link::decode)
+        Link::new(scene, self.inputs(), self.world()).in_lesson(place).or_only_code(Limits::LINK)
     }
 
     /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
     /// has an address of its own.
     pub fn talk_link(&self, scene: SceneRef) -> Option<Link> {
         let history = self.playback.timeline.history();
-        let link = || Link::new(scene, self.inputs(), history.head()).or_only_code(Link::decode);
+        let link = || Link::new(scene, self.inputs(), history.head()).or_only_code(Limits::LINK);
         self.playthrough().is_none().then(|| link().from_start(history.start_position()))
     }
 
@@ -60,10 +87,10 @@ impl Player {
         // After a reload, a talk goes on.
         if let Some((inputs, left)) = self.interrupted_talk() {
             let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
-            return Some((Link::up_to(scene, inputs, end).or_only_code(Link::decode_saved), left));
+            return Some((Link::up_to(scene, inputs, end).or_only_code(Limits::SAVED), left));
         }
         let head = self.playback.timeline.history().head();
-        let link = Link::new(scene, self.inputs(), head).or_only_code(Link::decode_saved);
+        let link = Link::new(scene, self.inputs(), head).or_only_code(Limits::SAVED);
         Some((link, self.world().position()))
     }
 
@@ -97,9 +124,10 @@ impl Player {
         let inputs = &timeline.history().branches().get(branch.0)?.inputs;
         // The lesson knows its scene.
         let link = Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place));
-        let link = link.or_only_code(Link::decode).encode();
+        let link = link.or_only_code(Limits::SAVED).encode();
         let ItemId { step: furthest, item: finished } = play.place();
         let choices = play.chosen_texts();
-        Some(SavedLesson { step: play.step(), furthest, finished, choices, link })
+        let has_passed = lesson.has_passed_test();
+        Some(SavedLesson { step: play.step(), furthest, finished, choices, has_passed, link })
     }
 }

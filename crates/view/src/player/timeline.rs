@@ -118,7 +118,8 @@ impl Timeline {
     pub(super) fn is_full(&self) -> bool {
         let branches = self.history.branches().iter().zip(&self.branches).enumerate();
         let others = branches.filter(|(n, _)| BranchId(*n) != self.branch());
-        let others = others.map(|(_, (it, state))| it.head().memory().saturating_sub(state.shared_memory));
+        let others =
+            others.map(|(_, (it, state))| it.head().memory().saturating_sub(state.shared_memory));
         let own = self.world().memory();
         own > World::MAX_MEMORY || own + others.sum::<u64>() > World::MAX_MEMORY * 2
     }

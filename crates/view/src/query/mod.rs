@@ -2,7 +2,6 @@
 
 pub(crate) mod activity;
 pub(crate) mod bucket;
-pub(crate) mod burst;
 pub mod calls;
 pub(crate) mod causes;
 pub(crate) mod fence;

@@ -3,5 +3,26 @@
 mod progress;
 mod session;
 
+use windtunnel_lesson::link::LinkError;
+
 pub use progress::{LessonProgress, Progress};
 pub use session::{SavedSession, Sessions, Visit};
+
+/// The reason why the latest work is not saved. What was saved before stays.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum SaveError {
+    /// It could not be read back.
+    #[error(
+        "Your latest actions cannot be saved with this run, because {0}. A reload would lose them."
+    )]
+    Unreadable(#[from] LinkError),
+    /// The browser has refused it.
+    #[error(
+        "Your latest work cannot be saved, because this browser's storage is full or turned off. Use \
+         Share to keep it."
+    )]
+    Storage,
+    /// All but the run of its programs is saved.
+    #[error("The program's run is too long to save. After a reload, only its code will be here.")]
+    OnlyCode,
+}

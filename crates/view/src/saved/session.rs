@@ -2,6 +2,7 @@
 //! one another day. An address that names a scene or a link begins anew.
 
 use serde::{Deserialize, Serialize};
+use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, LinkError};
 
 use crate::Entity;
@@ -22,8 +23,17 @@ pub struct SavedSession {
 
 impl SavedSession {
     /// Creates the stored form of a session.
-    pub fn new(link: &Link, position: u64, panels: OpenPanels, selection: Option<&Entity>) -> Self {
-        Self { link: link.encode(), position, panels, selection: selection.map(Entity::id) }
+    ///
+    /// # Errors
+    /// Why it could not be read back.
+    pub fn new(
+        link: &Link,
+        position: u64,
+        panels: OpenPanels,
+        selection: Option<&Entity>,
+    ) -> Result<Self, LinkError> {
+        let link = link.encode_within(Limits::SAVED)?;
+        Ok(Self { link, position, panels, selection: selection.map(Entity::id) })
     }
 
     /// Returns its scene and inputs.
@@ -31,7 +41,7 @@ impl SavedSession {
     /// # Errors
     /// Why they cannot be read.
     pub fn link(&self) -> Result<Link, LinkError> {
-        Link::decode_saved(&self.link)
+        Link::decode_within(&self.link, Limits::SAVED)
     }
 
     /// Returns the selected thing.
@@ -70,12 +80,10 @@ impl Sessions {
         of_tab.or_else(|| self.last.as_ref().filter(|_| visit.resume))
     }
 
-    /// Keeps a session for a reload of this tab. If something was done in it, it also becomes the last one.
-    pub fn save(&mut self, session: SavedSession, has_inputs: bool) {
-        if has_inputs {
-            self.last = Some(session.clone());
-        }
-        self.of_tab = Some(session);
+    /// Returns whether a session with inputs also becomes the last one: if the user has just acted in it, or
+    /// it is the last one already. So a tab that only lies open does not replace the work in another.
+    pub fn becomes_last(&self, has_acted: bool) -> bool {
+        has_acted || self.last.is_some() && self.last == self.of_tab
     }
 }
 
@@ -83,6 +91,9 @@ impl Sessions {
 mod tests {
     use super::*;
     use crate::drawer::DrawerTab;
+    use windtunnel_engine::client::{Call, Draft};
+    use windtunnel_engine::kernel::{LoggedInput, Time};
+    use windtunnel_engine::world::Input;
     use windtunnel_lesson::link::SceneRef;
 
     fn link() -> Link {
@@ -91,7 +102,7 @@ mod tests {
 
     fn session(position: u64) -> SavedSession {
         let panels = OpenPanels { tab: Some(DrawerTab::Wire), height: Some(40) };
-        SavedSession::new(&link(), position, panels, Some(&Entity::Cluster(1)))
+        SavedSession::new(&link(), position, panels, Some(&Entity::Cluster(1))).unwrap()
     }
 
     fn read(stored: &str) -> Option<SavedSession> {
@@ -114,11 +125,34 @@ mod tests {
     }
 
     #[test]
+    fn an_idle_tab_does_not_replace_the_work_of_another() {
+        let overtaken = Sessions { of_tab: Some(session(1)), last: Some(session(2)) };
+        assert!(!overtaken.becomes_last(false) && overtaken.becomes_last(true));
+        assert!(Sessions { last: Some(session(1)), ..overtaken }.becomes_last(false));
+    }
+
+    #[test]
+    fn a_session_is_saved_only_if_it_can_be_read_back() {
+        let with_message = |bytes: usize| {
+            let message =
+                Draft { subject: "a".into(), text: "x".repeat(bytes), ..Draft::default() };
+            let input =
+                Input::Call { client: "cli".into(), call: Call::Publish { message, count: 1 } };
+            let link = Link::up_to(
+                link().scene,
+                &[LoggedInput { position: 1, at: Time::ZERO, input }],
+                40,
+            );
+            SavedSession::new(&link, 0, OpenPanels { tab: None, height: None }, None)
+                .map(|saved| saved.link() == Ok(link))
+        };
+        assert_eq!(with_message(1 << 20), Ok(true));
+        assert!(with_message(5 << 20).unwrap_err().to_string().contains("the limit is 4000 kB"));
+    }
+
+    #[test]
     fn the_address_and_the_kind_of_visit_choose_the_session() {
-        let mut sessions = Sessions::default();
-        sessions.save(session(1), true);
-        // Only looking at a scene does not replace the last session.
-        sessions.save(session(2), false);
+        let sessions = Sessions { of_tab: Some(session(2)), last: Some(session(1)) };
         let restored = |visit| sessions.to_restore(visit).map(|saved| saved.position);
         let plain = Visit { is_sandbox: true, is_revisit: false, resume: false };
         let resume = Visit { resume: true, ..plain };

@@ -37,7 +37,7 @@ impl Parked {
         let link = source.link();
         let saved = player::Source::Saved { shown: shown.min(link.position), link, is_talk: false };
         let opened = player::open(saved, meter, &Status::default()).await;
-        let Opened { scene, player } = opened.map_err(|why| why.to_string())?;
+        let Opened { scene, player, .. } = opened.map_err(|why| why.to_string())?;
         Ok(Self { scene, player })
     }
 

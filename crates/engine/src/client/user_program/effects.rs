@@ -1,8 +1,9 @@
 //! Executes the effects of a reply, each at its time. A worker is not trusted: effects that make no sense do
-//! nothing, and a flood of them takes many small steps.
+//! nothing, and a flood of them takes many small steps and some time, as through a real socket.
 
 use std::sync::Arc;
 
+use crate::client::send_buffer::{BUFFER_MESSAGES, DRAIN};
 use crate::client::{Context, Note};
 use crate::kernel::Span;
 
@@ -40,7 +41,11 @@ impl UserProgram {
     /// Executes the effects whose time has come, as far as they fit into one step.
     pub(super) fn perform(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
+        if now < self.memory.writable_at {
+            return;
+        }
         let mut room = STEP_BYTES;
+        let mut sent = 0;
         for _ in 0..STEP_ACTS {
             let effects = &mut self.memory.effects;
             let Some(mut effect) = effects.pop_front_if(|effect| effect.at <= now && room > 0)
@@ -48,19 +53,30 @@ impl UserProgram {
                 break;
             };
             if let EffectKind::Bytes { conn, bytes, source } = &mut effect.kind {
-                if bytes.len() > room {
+                // Each operation ends a line, so this many lines fill the buffer at most twice.
+                let mut ends =
+                    bytes.windows(2).take(room).enumerate().filter(|(_, it)| *it == b"\r\n");
+                let fits = ends.nth(2 * BUFFER_MESSAGES).map_or(room, |(at, _)| room.min(at + 2));
+                if bytes.len() > fits {
                     let conn = *conn;
                     let source = *source;
-                    let kind = EffectKind::Bytes { conn, bytes: bytes.split_off(room), source };
+                    let kind = EffectKind::Bytes { conn, bytes: bytes.split_off(fits), source };
                     effects.push_front(Effect { at: now, kind });
                 }
                 room -= bytes.len();
             }
-            self.execute(cx, effect.kind);
+            sent += self.execute(cx, effect.kind);
+            if sent >= BUFFER_MESSAGES && !self.memory.effects.is_empty() {
+                self.memory.writable_at = now + DRAIN;
+                self.memory.is_held_back = true;
+                return;
+            }
         }
+        self.memory.is_held_back &= !self.memory.effects.is_empty();
     }
 
-    fn execute(&mut self, cx: &mut Context<'_>, effect: EffectKind) {
+    /// Returns the number of operations that it has sent.
+    fn execute(&mut self, cx: &mut Context<'_>, effect: EffectKind) -> usize {
         if !effect.is_waiting() {
             self.memory.active_at = cx.now();
         }
@@ -81,8 +97,9 @@ impl UserProgram {
                     let note = cx.note(Note::Program(ProgramNote::Sends { fragment, line }));
                     cx.because(note);
                 }
-                self.sockets.send(cx, conn, &bytes);
+                let sent = self.sockets.send(cx, conn, &bytes);
                 cx.because(before);
+                return sent;
             }
             EffectKind::Close { conn } => self.sockets.close(cx, conn),
             EffectKind::Output { stream, text } => {
@@ -92,9 +109,10 @@ impl UserProgram {
                 }
             }
             EffectKind::Done { fragment, error, hint } => {
-                self.end_fragment(cx, fragment, error, hint)
+                self.end_fragment(cx, fragment, error, hint);
             }
         }
+        0
     }
 
     fn end_fragment(

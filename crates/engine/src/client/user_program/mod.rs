@@ -67,6 +67,10 @@ struct VolatileState {
     begun: usize,
     /// The effects whose time has not come yet.
     effects: VecDeque<Effect>,
+    /// The time until which the buffer of its sockets is full.
+    writable_at: Time,
+    /// True while effects wait that have found it full.
+    is_held_back: bool,
     until: Option<Time>,
     waits: Option<Source>,
     /// The timer that is set, and its time.
@@ -143,6 +147,10 @@ impl UserProgram {
     /// Returns whether it was interrupted since its last fragment was run.
     pub const fn is_interrupted(&self) -> bool {
         self.memory.is_interrupted
+    }
+    /// Returns whether it has written more than its sockets have taken so far.
+    pub const fn is_held_back(&self) -> bool {
+        self.memory.is_held_back
     }
     /// Returns whether a fragment has yet to end.
     pub fn is_running(&self) -> bool {
@@ -331,7 +339,7 @@ impl UserProgram {
         let VolatileState { turns, effects, events, until, .. } = &self.memory;
         match effects.front() {
             _ if turns.due().is_some() => None,
-            Some(effect) => Some(effect.at.max(now)),
+            Some(effect) => Some(effect.at.max(now).max(self.memory.writable_at)),
             None if !events.is_empty() || self.sockets.has_events() => Some(now),
             None => until.map(|at| at.max(now)),
         }

@@ -97,16 +97,18 @@ impl Sockets {
         named.is_none()
     }
 
-    /// Sends bytes. A protocol error in them ends the connection, with the server's text.
-    pub(super) fn send(&mut self, cx: &mut Context<'_>, conn: u32, bytes: &[u8]) {
-        let Some(socket) = self.open.get_mut(&conn) else { return };
-        socket.wire.bytes(cx, bytes);
+    /// Sends bytes. A protocol error in them ends the connection, with the server's text. Returns the
+    /// number of operations that were complete.
+    pub(super) fn send(&mut self, cx: &mut Context<'_>, conn: u32, bytes: &[u8]) -> usize {
+        let Some(socket) = self.open.get_mut(&conn) else { return 0 };
+        let sent = socket.wire.bytes(cx, bytes);
         if socket.wire.is_closed()
             && let Some(socket) = self.open.remove(&conn)
         {
             socket.wire.received_since(0).iter().for_each(|op| self.receive(conn, op));
             self.unread.events.push(Event::Closed { conn });
         }
+        sent
     }
 
     /// Closes a connection for the program.

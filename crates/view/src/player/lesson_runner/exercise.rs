@@ -28,9 +28,14 @@ impl LessonRunner {
         self.clear_remarks();
     }
 
+    /// Returns whether the learner has seen their program pass the test.
+    pub(crate) fn has_passed_test(&self) -> bool {
+        self.judgement().is_some_and(|judgement| judgement.has_passed)
+    }
+
     /// Forgets the test. Returns whether the learner has seen their program pass it.
     pub(crate) fn end_test(&mut self) -> bool {
-        let has_passed = self.judgement().is_some_and(|judgement| judgement.has_passed);
+        let has_passed = self.has_passed_test();
         if self.test.take().is_some() {
             self.clear_remarks();
         }

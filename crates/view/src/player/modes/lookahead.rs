@@ -7,6 +7,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::base::format::count;
 use crate::events::routine::is_busy;
 use crate::model::{Busy, ViewModel};
 use crate::player::lesson_runner::{Divergence, Need};
@@ -14,7 +15,6 @@ use crate::player::moments::{Moment, Reason};
 use crate::player::pick_moments::{self, SLIGHT};
 use crate::player::playback::Playback;
 use crate::player::timeline::{Cursor, Destination};
-use crate::query::burst::Burst;
 use crate::under_way::{self, Due, SOON, is_obstructed, is_spreading, under_way};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
@@ -179,8 +179,11 @@ impl Lookahead {
 
     /// Returns how far it has come with this world, unless a wait of this length is not felt.
     pub(crate) fn progress(&self, world: &World, waited_ms: f64) -> Option<Busy> {
-        if let Some(burst) = Burst::find(world).filter(|_| self.is_live) {
-            return Some(burst.progress());
+        if let Some(burst) = world.burst().filter(|_| self.is_live) {
+            let many =
+                burst.all.map_or_else(|| "many messages".to_owned(), |all| count(all, "message"));
+            let what = format!("{} publishes {many}", world.name(burst.process));
+            return Some(Busy { what, done: burst.all.map(|all| burst.done as f64 / all as f64) });
         }
         let whole = self.horizon.since(self.from.at).0.max(1) as f64;
         // Beyond the horizon, the end is unknown.
@@ -200,8 +203,7 @@ impl Lookahead {
     pub(crate) fn run(&mut self, playback: &mut Playback, is_waiting: bool) -> bool {
         while !self.has_ended {
             if !playback.admits_more() {
-                self.is_live |=
-                    !playback.is_in_lesson() && Burst::find(playback.timeline.world()).is_some();
+                self.is_live |= playback.recorder.has_burst() && !playback.is_in_lesson();
                 break;
             }
             if self.is_far_enough(playback) {

@@ -12,6 +12,7 @@ mod lessons;
 mod long_run;
 mod outages;
 mod outcomes;
+mod overload;
 pub(crate) mod programs;
 mod regions;
 mod reload;

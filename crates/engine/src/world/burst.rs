@@ -1,0 +1,30 @@
+//! Bursts: many messages for one call. They take many steps, so the page shows them as they are stored, and
+//! tells them as one moment.
+
+use crate::kernel::{ProcId, ProcState};
+
+use super::World;
+
+/// An application in the middle of sending many messages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Burst {
+    /// The application.
+    pub process: ProcId,
+    /// The number of messages that it has sent; 0 for a program.
+    pub done: u64,
+    /// The number of all of them; none for a program, which may write for ever.
+    pub all: Option<u64>,
+}
+
+impl World {
+    /// Returns the first burst that is under way, if any is.
+    pub fn burst(&self) -> Option<Burst> {
+        let of_client = self.clients().find_map(|(process, state, client)| {
+            let (done, all) = client.burst().filter(|_| state == ProcState::Up)?;
+            Some(Burst { process, done, all: Some(all) })
+        });
+        let mut programs = self.programs().filter(|(.., program)| program.is_held_back());
+        of_client
+            .or_else(|| programs.next().map(|(process, ..)| Burst { process, done: 0, all: None }))
+    }
+}

@@ -1,0 +1,114 @@
+//! The limits of everything that enters the page as packed text, in one table, and the code that packs and
+//! unpacks within them. So whatever could be packed can be unpacked.
+//!
+//! What such a text describes has two more limits, the same for all: `World::MAX_SETUP` for building its
+//! world, and `World::MAX_MEMORY` for its run.
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use miniz_oxide::deflate::compress_to_vec;
+use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
+
+/// The size in bytes up to which a text is compressed as well as possible. Beyond it, speed matters more.
+const SMALL: usize = 200_000;
+
+/// The limits of one kind of text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Limits {
+    /// The most characters of the packed text.
+    pub chars: usize,
+    /// The most bytes of its content.
+    pub bytes: usize,
+    /// The most steps of the session in it.
+    pub steps: u64,
+}
+
+impl Limits {
+    /// A share link, which must pass through browsers, mail and chat.
+    pub const LINK: Self = Self { chars: 65_536, bytes: 4_000_000, steps: 2_000_000 };
+    /// Work that this browser has saved. Two of them fit into its storage.
+    pub const SAVED: Self = Self { chars: 1_000_000, bytes: 4_000_000, steps: u64::MAX };
+    /// The state of an embed, which must fit into `cmi.suspend_data` of SCORM 1.2.
+    pub const HOST_STATE: Self = Self { chars: 4_096, ..Self::LINK };
+    /// A third-party lesson: five times our longest one. `budget.rs` limits what playing it may cost.
+    pub const LESSON: Self = Self { chars: 70_000, bytes: 50_000, steps: 0 };
+
+    /// Returns content as deflated bytes in base64url, so that nothing in it needs escaping.
+    ///
+    /// # Errors
+    /// The limit that it exceeds.
+    pub fn pack(self, content: &[u8]) -> Result<String, PackError> {
+        if content.len() > self.bytes {
+            return Err(PackError::TooLarge { limit: self.bytes });
+        }
+        let text = pack(content);
+        self.check_length(&text)?;
+        Ok(text)
+    }
+
+    /// Reads what [`Self::pack`] has written.
+    ///
+    /// # Errors
+    /// It is damaged, or exceeds a limit.
+    pub fn unpack(self, text: &str) -> Result<Vec<u8>, PackError> {
+        self.check_length(text)?;
+        let packed = URL_SAFE_NO_PAD.decode(text).map_err(|_| PackError::Damaged)?;
+        decompress_to_vec_with_limit(&packed, self.bytes).map_err(|why| match why.status {
+            TINFLStatus::HasMoreOutput => PackError::TooLarge { limit: self.bytes },
+            _ => PackError::Damaged,
+        })
+    }
+
+    const fn check_length(self, text: &str) -> Result<(), PackError> {
+        match text.len() {
+            found if found > self.chars => Err(PackError::TooLong { found, limit: self.chars }),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Does what [`Limits::pack`] does, without any limit.
+pub(crate) fn pack(content: &[u8]) -> String {
+    let level = if content.len() <= SMALL { 9 } else { 2 };
+    URL_SAFE_NO_PAD.encode(compress_to_vec(content, level))
+}
+
+/// The reason why something cannot be packed or unpacked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum PackError {
+    /// The text has too many characters.
+    #[error("it is too long: it has {found} characters, and the limit is {limit}")]
+    TooLong {
+        /// Their number.
+        found: usize,
+        /// The most that are allowed.
+        limit: usize,
+    },
+    /// The content has too many bytes.
+    #[error("its content is too large: the limit is {} kB", limit / 1_000)]
+    TooLarge {
+        /// The most that are allowed.
+        limit: usize,
+    },
+    /// It is truncated or altered.
+    #[error("it is damaged")]
+    Damaged,
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    const TIGHT: Limits = Limits { chars: 100, bytes: 150, steps: 0 };
+
+    proptest! {
+        #[test]
+        fn exactly_what_can_be_packed_can_be_unpacked(content in prop::collection::vec(0..9_u8, 0..200)) {
+            let unpacked = TIGHT.unpack(&pack(&content));
+            prop_assert_ne!(&unpacked, &Err(PackError::Damaged));
+            prop_assert_eq!(unpacked.ok(), TIGHT.pack(&content).ok().map(|_| content));
+        }
+    }
+}
