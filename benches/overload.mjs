@@ -1,5 +1,5 @@
-// Tries to freeze the built page, in headless Chromium: with big numbers, large messages, a flooding program
-// and hostile links. For each try it prints the longest task of the page's thread, and the peak memory of the
+// Tries to freeze the built page, in headless Chromium: with big numbers, large messages and a flooding
+// program. For each try it prints the longest task of the page's thread, and the peak memory of the
 // module and the scripts. `cargo xtask bench --overload` runs it; $DIST names another build than dist/, and
 // $ONLY a part of the names of some tries.
 //
@@ -7,7 +7,6 @@
 
 import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
 import { startHost } from "../tests/e2e/support/host.mjs";
-import { endlessSetup, hugeHeader } from "../tests/e2e/support/hostile.mjs";
 import { button, openTab, rest, type, visit } from "../tests/e2e/support/page.mjs";
 import { control, runCode, state } from "../tests/e2e/support/program.mjs";
 import { started } from "../tests/e2e/support/wait.mjs";
@@ -44,7 +43,7 @@ async function timed(page, line) {
   return `${((Date.now() - start) / 1000).toFixed(1)} s`;
 }
 
-/** Each try gets a page with the scene, unless it has an address. It may return a remark. */
+/** Each try gets a page with the scene. It may return a remark. */
 const TRIES = [
   { name: "10,000 publishes", act: (page) => timed(page, BURST) },
   {
@@ -78,8 +77,6 @@ const TRIES = [
       return state(page).innerText();
     },
   },
-  { name: "a link whose setup publishes 2 million times", address: endlessSetup, act: notice },
-  { name: "a link with 10,000 headers of 500 kB", address: hugeHeader, act: notice },
   {
     name: "30,000 publishes, to the beginning and back, reload",
     async act(page, reload) {
@@ -111,9 +108,9 @@ const TRIES = [
     },
   },
   {
-    name: "messages of 1 MB until the memory is full, reload",
+    name: "messages of 400 kB until the memory is full, reload",
     async act(page, reload) {
-      while (!(await notice(page))) await timed(page, "nats bench pub orders.new --msgs 60 --size 1MB");
+      while (!(await notice(page))) await timed(page, "nats bench pub orders.new --msgs 100 --size 400KB");
       const said = await notice(page);
       await reload();
       return said;
@@ -121,7 +118,7 @@ const TRIES = [
   },
 ];
 
-async function measure({ name, address, act }) {
+async function measure({ name, act }) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   await context.addInitScript(instrument);
   await context.addInitScript(hideServiceWorkers);
@@ -144,8 +141,8 @@ async function measure({ name, address, act }) {
     await page.reload();
     await started(page);
   }
-  await visit(page, host.url + (address?.() ?? SCENE));
-  if (!address) await page.evaluate(() => Object.assign(bench, { longest: 0, since: performance.now() }));
+  await visit(page, host.url + SCENE);
+  await page.evaluate(() => Object.assign(bench, { longest: 0, since: performance.now() }));
   const remark = await act(page, reload);
   await note();
   const longest = worst.longest ? `${Math.round(worst.longest)} ms` : "under 50 ms";

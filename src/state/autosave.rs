@@ -1,6 +1,8 @@
 //! Saves the session or the state of the lesson soon after each action, and when the page is hidden or left.
 //! If that fails, the user hears of it at once.
 
+use std::mem::discriminant;
+
 use gloo_timers::future::TimeoutFuture;
 use leptos::ev;
 use leptos::prelude::*;
@@ -85,14 +87,16 @@ fn keep_saved(player: PlayerHandle, save: impl Fn(bool) -> Result<(), SaveError>
         if player.is_partly_restored() {
             return;
         }
-        let has_acted = saved.get_value() != revision();
+        let has_acted = revision().has_action_since(saved.get_value());
         saved.set_value(revision());
-        let error = save(has_acted).err();
-        let kind = error.as_ref().map(std::mem::discriminant);
-        if let Some(error) = error.filter(|_| has_acted && reported.get_value() != kind) {
-            player.dispatch(PlayerCommand::ShowNotice(error.to_string()));
+        match save(has_acted) {
+            Ok(()) => reported.set_value(None),
+            Err(error) if reported.get_value() != Some(discriminant(&error)) => {
+                reported.set_value(Some(discriminant(&error)));
+                player.dispatch(PlayerCommand::ShowNotice(error.to_string()));
+            }
+            Err(_) => {}
         }
-        reported.set_value(kind);
     };
     on_hidden(save_now);
     Effect::new(move || {

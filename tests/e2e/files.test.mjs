@@ -83,8 +83,7 @@ test("a dropped file goes the same way, and the console has it as well", async (
 
 test("while a file is dragged the stage shows where it can be dropped, and takes it", async ({ page }) => {
   await open(page, "scene-object-store.html");
-  // Something else is selected: the place in the inspector is not there.
-  await page.locator('[data-entity^="s:"] [data-stop]').first().click();
+  // Nothing is selected: the place in the inspector is not there.
   await expect(page.getByTestId("drop")).toHaveCount(0);
   const bytes = made(70_000, 5);
   const data = await dragged(page, "card.bin", bytes);

@@ -23,6 +23,9 @@ pub(crate) struct BenchArgs {
     /// Measure the built page (dist/, or the folder in $DIST): frames, memory after an hour, size
     #[arg(long)]
     page: bool,
+    /// Try to freeze the built page: the longest task and the peak memory of each try
+    #[arg(long)]
+    overload: bool,
     /// Load the built page on slow 4G: bytes, and the times until it can be read and used
     #[arg(long)]
     loading: bool,
@@ -43,6 +46,8 @@ pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
         in_browser(sh)
     } else if args.page {
         built_page(sh, "benches/page.mjs")
+    } else if args.overload {
+        built_page(sh, "benches/overload.mjs")
     } else if args.loading {
         built_page(sh, "benches/loading.mjs")
     } else if args.programs {

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use windtunnel_lesson::index::{LAST_LESSON, LessonSummary};
 use windtunnel_view::model::lesson::NextStep;
+use windtunnel_view::model::lesson::TestState;
 use windtunnel_view::saved::LessonProgress;
 use windtunnel_view::{LessonCommand, PlayerCommand};
 
@@ -30,8 +31,12 @@ pub(super) fn Navigation(lesson: CurrentLesson) -> impl IntoView {
     Effect::new(move |_| {
         let Some(view) = lesson.get().filter(|view| !view.is_third_party) else { return };
         let reached = view.steps.iter().filter(|step| step.entered).count();
+        let has_passed = matches!(view.test, TestState::Passed { .. });
         let progress = match view.next {
             NextStep::End => LessonProgress::Done,
+            NextStep::Next if has_passed && view.step + 1 == view.steps.len() => {
+                LessonProgress::Done
+            }
             _ => LessonProgress::Reached { step: reached, of: view.steps.len() },
         };
         store.record(view.order, progress);

@@ -211,10 +211,7 @@ impl<'a, P: ProcessTypes> Context<'a, P> {
             return None;
         }
         let to = open.ends[1 - side];
-        let len = match self.core.net.link(self.me, to) {
-            Some(link) if link.spec.bandwidth > 0 => P::wire_len(&frame),
-            _ => 0,
-        };
+        let len = P::wire_len(&frame);
         let me = self.me;
         let cause = self.cause;
         let mut event = None;

@@ -30,13 +30,20 @@ pub struct SavedLesson {
     link: String,
 }
 
-/// Tells whether the user has done something since another moment.
+/// Tells whether there is something new to save.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Revision {
     branch: BranchId,
     inputs: usize,
-    /// The position of the last input, which may have taken the place of another.
-    last: Option<u64>,
+    /// The position of the last input that is no reply of a program.
+    action: Option<u64>,
+}
+
+impl Revision {
+    /// Returns whether the user has acted since an earlier one, and not only their programs.
+    pub fn has_action_since(self, earlier: Self) -> bool {
+        (self.branch, self.action) != (earlier.branch, earlier.action)
+    }
 }
 
 impl SavedLesson {
@@ -56,10 +63,10 @@ impl SavedLesson {
 }
 
 impl Player {
-    /// Returns a value that changes with every action of the user.
+    /// Returns a value that changes with every input.
     pub fn revision(&self) -> Revision {
-        let last = self.inputs().last().map(|logged| logged.position);
-        Revision { branch: self.playback.timeline.branch(), inputs: self.inputs().len(), last }
+        let action = self.inputs().iter().rfind(|it| !it.input.is_reply()).map(|it| it.position);
+        Revision { branch: self.playback.timeline.branch(), inputs: self.inputs().len(), action }
     }
 
     /// Returns a link to the current moment. `scene` is the one in which the session began.

@@ -280,7 +280,7 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     let page = Page::sandbox();
     let (start, at) = (page.player.world().position(), page.player.world().now());
     let input = Input::Call { client: client(), call: publish(60, 1_000_000) };
-    let logged = |n| LoggedInput { position: start + n * 2_000, at, input: input.clone() };
+    let logged = |n: u64| LoggedInput { position: start + n * 2_000, at, input: input.clone() };
     let link = Link::up_to(page.scene, &Vec::from_iter((0..50).map(logged)), u64::MAX);
     let why = open_within_budget(Source::Link(link), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("400 MB"), "{why}");

@@ -1,0 +1,43 @@
+// Big numbers and large messages: the page goes on answering, and a reload brings the work back.
+
+import { expect, test } from "./support/fixtures.mjs";
+import { enter, open, rest, status, type } from "./support/page.mjs";
+import { appears, started } from "./support/wait.mjs";
+
+async function expectSameAfterReload(page) {
+  const before = await status(page);
+  await page.reload();
+  await started(page);
+  expect(await status(page)).toEqual(before);
+}
+
+test("a burst shows its progress, Ctrl+C ends it, and a reload brings back what it did", async ({ page }) => {
+  await open(page, "scene-one-order.html");
+  const burst = () => type(page, "nats pub orders.new hi --count 10000");
+  await appears(page, ".busy", burst, { text: "publishes 10,000 messages" });
+  await page.locator("#console-input").press("Control+c");
+  await rest(page);
+  await expectSameAfterReload(page);
+});
+
+test("a message of 1 MB is saved with the work before it", async ({ page }) => {
+  await open(page, "scene-one-order.html");
+  await enter(page, "nats kv add mine");
+  await enter(page, "nats bench pub orders.new --msgs 1 --size 1MB");
+  await expectSameAfterReload(page);
+});
+
+test("with full storage, the page says at once that an action is not saved", async ({ page }) => {
+  await open(page, "scene-one-order.html");
+  await page.evaluate(() => {
+    for (let size = 1 << 22; size >= 1; size >>= 1) {
+      try {
+        for (;;) localStorage.setItem(`filler ${localStorage.length}`, "x".repeat(size));
+      } catch {
+        // Smaller entries may still fit.
+      }
+    }
+  });
+  await enter(page, "nats kv add mine");
+  await expect(page.getByTestId("notice")).toContainText("storage is full");
+});
