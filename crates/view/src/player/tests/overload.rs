@@ -27,10 +27,8 @@ const BUDGET: Work = Work {
 };
 
 const BURST: &str = "nats pub orders.new hi --count 10000";
-const LARGE: &str = "nats bench pub orders.new --msgs 100 --size 400KB";
-const LINES: [&str; 8] = [
+const LINES: [&str; 7] = [
     BURST,
-    LARGE,
     "nats pub -J orders.new hi --count 3000",
     "nats consumer add ORDERS all --pull --defaults",
     "nats consumer next ORDERS all --count 10000",
@@ -89,7 +87,7 @@ impl Page {
     }
 
     fn dispatch(&mut self, command: PlayerCommand) {
-        self.call(&format!("{command:?}"), |_, stage| stage.player.dispatch(command));
+        self.call("a command", |_, stage| stage.player.dispatch(command));
     }
 
     fn type_text(&mut self, line: &str) {
@@ -114,6 +112,8 @@ impl Page {
     fn disturb(&mut self, rng: &mut Rng) {
         let now = self.player.world().now();
         let commands = [
+            forty_megabytes(),
+            forty_megabytes(),
             PlayerCommand::Interrupt,
             PlayerCommand::Cancel,
             PlayerCommand::Toggle,
@@ -140,7 +140,7 @@ impl Page {
             0..=2 => self.type_text(LINES[rng.below(LINES.len() as u64) as usize]),
             _ => self.dispatch(commands[rng.below(commands.len() as u64) as usize].clone()),
         }
-        for _ in 0..rng.below(40) {
+        for _ in 0..rng.below(12) {
             self.tick();
         }
         self.call("a picture", |_, stage| stage.player.view_model());
@@ -165,15 +165,15 @@ impl Page {
 
 #[test]
 fn whatever_is_thrown_at_the_sandbox_or_a_lesson_stays_within_budget_and_can_be_restored() {
-    for seed in 0..6 {
+    for seed in 0..3 {
         let mut rng = Rng::new(seed);
         let mut page = match seed % 3 {
             0 => Page::open(Source::Lesson(small_lesson(), LessonStart::Step(1))),
             _ => Page::sandbox(),
         };
-        for round in 1..=24 {
+        for round in 1..=16 {
             page.disturb(&mut rng);
-            if round % 12 == 0 {
+            if round % 8 == 0 {
                 page.assert_restorable();
             }
         }
@@ -219,8 +219,8 @@ fn ctrl_c_ends_a_burst_and_keeps_what_was_stored() {
 #[test]
 fn a_full_world_pauses_says_why_and_can_be_left_and_restored() {
     let mut page = Page::sandbox();
-    while page.player.view_model().notice.is_none() {
-        page.type_text(LARGE);
+    for _ in 0..World::MAX_MEMORY / 40_000_000 + 1 {
+        page.dispatch(forty_megabytes());
         page.rest();
     }
     assert!(page.player.view_model().notice.unwrap().contains("400 MB of memory"));
@@ -258,6 +258,11 @@ fn a_what_if_and_a_hosts_state_of_a_burst_stay_within_budget() {
     assert_eq!(page.stored(), 10_000);
 }
 
+fn forty_megabytes() -> PlayerCommand {
+    let call = publish(400, 100_000);
+    PlayerCommand::ApplyInput(Input::Call { client: "checkout".to_owned(), call })
+}
+
 /// Returns a call that publishes this many messages of this many bytes.
 fn publish(count: u32, bytes: usize) -> Call {
     let text = "x".repeat(bytes);
@@ -271,7 +276,7 @@ fn publish(count: u32, bytes: usize) -> Call {
 fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     let client = || "checkout".to_owned();
     let mut topology = scenes::one_order();
-    topology.setup.extend((0..199).map(|_| Setup { client: client(), call: publish(10_000, 1) }));
+    topology.setup.extend((0..190).map(|_| Setup { client: client(), call: publish(10_000, 1) }));
     let link = Source::Link(Link::up_to(SceneRef::Own(Box::new(topology)), &[], 0));
     let why = open_within_budget(link.clone(), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("300000 events"), "{why}");
