@@ -232,6 +232,7 @@ fn a_full_world_pauses_says_why_and_can_be_left_and_restored() {
     }
     page.assert_restorable();
     page.dispatch(PlayerCommand::First);
+    page.rest();
     page.type_text("nats pub -J orders.new again");
     page.rest();
     assert_eq!(page.stored(), 1);
