@@ -177,6 +177,83 @@ test("time.sleep stops all tasks, and a program that polls lets time pass", asyn
   assert.equal(output, "slept\nother\n");
 });
 
+/** Code whose functions sleep, and are therefore rewritten, with what plain Python prints for it. */
+const REWRITTEN = {
+  "a property with a setter and a deleter": [
+    "5\ngone\n",
+    `
+    class Lamp:
+        @property
+        def level(self): time.sleep(1); return self._level
+        @level.setter
+        def level(self, value): time.sleep(1); self._level = value
+        @level.deleter
+        def level(self): time.sleep(1); print("gone")
+    lamp = Lamp()
+    lamp.level = 5
+    print(lamp.level)
+    del lamp.level`,
+  ],
+  "default values are evaluated once, in order, and shared": [
+    "decorator\nfirst\nsecond\n[1, 2, 3]\n",
+    `
+    @(print("decorator") or (lambda function: function))
+    def collect(item, items=print("first") or [], *, last=print("second"), pause):
+        time.sleep(pause)
+        items.append(item)
+        return items
+    collect(1, pause=1)
+    (lambda: collect(2, pause=1))()
+    print(collect(3, pause=1))`,
+  ],
+  "a definition uses the earlier meaning of its name": [
+    "old new\n",
+    `
+    def greet(): return "old"
+    def greet(earlier=greet): time.sleep(1); return earlier() + " new"
+    print(greet())`,
+  ],
+  "a decorator defines a function that sleeps, or fails": [
+    "kept\n2 double\n",
+    `
+    import functools
+    def slowly(function):
+        @functools.wraps(function)
+        def wrapper(*args): time.sleep(1); return function(*args)
+        return wrapper
+    double = "kept"
+    try:
+        @int
+        def double(n): time.sleep(1)
+    except TypeError:
+        print(double)
+    @slowly
+    def double(n): time.sleep(1); return 2 * n
+    print(double(1), double.__name__)`,
+  ],
+  "a class has its own __new__ or metaclass": [
+    "new 1\ninit 1\nonce\nTrue\n",
+    `
+    class Sized:
+        def __new__(cls, size): print("new", size); return super().__new__(cls)
+        def __init__(self, size): time.sleep(1); print("init", size)
+    class Singleton(type):
+        def __call__(cls):
+            if not hasattr(cls, "only"): cls.only = super().__call__()
+            return cls.only
+    class Settings(metaclass=Singleton):
+        def __init__(self): time.sleep(1); print("once")
+    Sized(1)
+    print(Settings() is Settings())`,
+  ],
+};
+
+for (const [name, [printed, code]] of Object.entries(REWRITTEN)) {
+  test(`sleeping changes no meaning: ${name}`, async () => {
+    assert.equal((await runToEnd(code)).output, printed);
+  });
+}
+
 /** Programs that run until they are interrupted: the line at which each waits, and what it prints then. */
 const ENDLESS = {
   "a top-level await": [

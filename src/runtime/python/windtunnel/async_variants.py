@@ -13,30 +13,54 @@ import types
 in_thread = contextvars.ContextVar("in_thread", default=False)
 
 _variants = {}
+# The user's functions whose variants are about to be defined. A decorator may define more in between.
+_originals = []
 
 
-def has_variant(variant):
+def has_variant(coroutine_function):
     """Returns a decorator that gives a function this variant."""
 
     def register(function):
-        _variants[function] = variant
+        _variants[function] = coroutine_function
         return function
+
+    return register
+
+
+def original(function):
+    """Notes one of the user's functions, before its own decorators get it."""
+    _originals.append(function)
+    return function
+
+
+def variant(decorated):
+    """Returns the decorator for the variant of the last original. Their name goes on meaning `decorated`."""
+    function = _originals.pop()
+
+    def register(coroutine_function):
+        # Default values are evaluated once, and a mutable one is shared by all calls.
+        coroutine_function.__defaults__ = function.__defaults__
+        coroutine_function.__kwdefaults__ = function.__kwdefaults__
+        _variants[function] = coroutine_function
+        return decorated
 
     return register
 
 
 def _variant_of(function):
     if isinstance(function, types.MethodType):
-        variant = _variant_of(function.__func__)
-        return variant and types.MethodType(variant, function.__self__)
-    if isinstance(function, type):
+        unbound = _variant_of(function.__func__)
+        return unbound and types.MethodType(unbound, function.__self__)
+    # A metaclass may construct in its own way, as that of a singleton does.
+    if isinstance(function, type) and type(function).__call__ is type.__call__:
         return _variant_of(function.__init__) and functools.partial(_construct, function)
     return _variants.get(function) if isinstance(function, types.FunctionType) else None
 
 
 async def _construct(cls, /, *args, **kwargs):
-    instance = cls.__new__(cls)
-    await _variant_of(instance.__init__)(*args, **kwargs)
+    instance = cls.__new__(cls, *args, **kwargs)
+    if isinstance(instance, cls):
+        await awaitable(instance.__init__)(*args, **kwargs)
     return instance
 
 

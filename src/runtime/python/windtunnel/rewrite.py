@@ -11,7 +11,11 @@ import warnings
 from . import async_variants, blocking
 
 # The names that rewritten code needs.
-BUILTINS = {"__awaitable__": async_variants.awaitable, "__has_variant__": async_variants.has_variant}
+BUILTINS = {
+    "__awaitable__": async_variants.awaitable,
+    "__original__": async_variants.original,
+    "__variant__": async_variants.variant,
+}
 
 _FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 # In these, `await` is not allowed, or would change the meaning.
@@ -96,11 +100,15 @@ class Rewriter(ast.NodeTransformer):
     def visit_FunctionDef(self, node):
         if not self._blocks(node):
             return self._visit_scope(node)
-        # The variant comes first, under the same name, so that tracebacks show that name.
+        # The variant has the same name, so that tracebacks show that name. It comes second, because the
+        # original's decorators and default values may use what the name meant before, as `@x.setter` does.
         variant = ast.AsyncFunctionDef(node.name, node.args, node.body, [], type_params=node.type_params)
         variant = self._visit_coroutine(ast.copy_location(copy.deepcopy(variant), node), self._blocking)
-        node.decorator_list.append(_call("__has_variant__", ast.Name(node.name, ast.Load())))
-        return [variant, self._visit_scope(node)]
+        variant.args.defaults = []
+        variant.args.kw_defaults = [None] * len(variant.args.kwonlyargs)
+        variant.decorator_list.append(_call("__variant__", ast.Name(node.name, ast.Load())))
+        node.decorator_list.append(ast.Name("__original__", ast.Load()))
+        return [self._visit_scope(node), variant]
 
     def visit_Await(self, node):
         # What is awaited already does not block.
