@@ -3,6 +3,7 @@
 
 import { Clock, installClock } from "./clock.js";
 import { Effects, fromBase64 } from "./effects.js";
+import { installLocale } from "./locale.js";
 import { installRandom } from "./random.js";
 
 /** @import { LoadLanguage } from "./types.js" */
@@ -26,6 +27,7 @@ async function start(load, files) {
   // First of all, because a language may keep what it finds while it loads.
   const clock = new Clock();
   installClock(clock);
+  installLocale();
   const seed = installRandom();
   const effects = new Effects();
   const language = await load(files, {
