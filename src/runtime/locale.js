@@ -15,8 +15,8 @@ const PARTS = /** @type {const} */ ([
 ]);
 /** ISO's format without a time, which means UTC. */
 const ISO_DATE = /^(\d{4}|[+-]\d{6})(-\d\d){0,2}$/;
-/** ISO's format with a time and without a zone, which means local time. */
-const ISO_LOCAL_TIME = /^[\d+-]+T[\d:.]+$/i;
+/** ISO's format with a time and without a zone, which means local time. A space may stand for the T. */
+const ISO_LOCAL_TIME = /^(\d{4}|[+-]\d{6})(-\d\d){0,2}[T ]\d\d:\d\d(:\d\d(\.\d+)?)?$/i;
 /** A zone in any format: a name that browsers know, or an offset after the time. */
 const ZONE = /(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)(?![a-z])|:[\d.]+\s*([AP]M\s*)?[+-]\d/i;
 /** A comment in a date, such as the long name of its zone. */
@@ -46,7 +46,7 @@ function withZone(text) {
   if (ISO_DATE.test(text)) return `${text}T00:00Z`;
   const bare = text.replace(COMMENT, " ").trim();
   if (ZONE.test(bare)) return text;
-  return ISO_LOCAL_TIME.test(bare) ? `${bare}Z` : `${bare} GMT`;
+  return ISO_LOCAL_TIME.test(bare) ? `${bare.replace(" ", "T")}Z` : `${bare} GMT`;
 }
 
 /**
