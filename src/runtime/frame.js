@@ -27,7 +27,10 @@ function passToSandboxedCopy(script, ports) {
   const copy = document.createElement("iframe");
   copy.sandbox = "allow-scripts";
   copy.srcdoc = document.documentElement.outerHTML;
-  copy.onload = () => copy.contentWindow?.postMessage(script, "*", ports);
+  copy.onload = () => {
+    // Its result must not be returned. After such a tail call, WebKit no longer knows which window has sent.
+    copy.contentWindow?.postMessage(script, "*", ports);
+  };
   document.body.append(copy);
 }
 

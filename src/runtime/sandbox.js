@@ -27,8 +27,11 @@ const STUCK = "The program's runtime does not start. Perhaps memory is short: cl
 function addFrame(script, port) {
   const frame = document.createElement("iframe");
   Object.assign(frame, { src: new URL("frame.html", import.meta.url), hidden: true, title: "Program" });
-  // Its origin is opaque if the page is in a sandbox itself.
-  frame.addEventListener("load", () => frame.contentWindow?.postMessage(script, "*", [port]), { once: true });
+  frame.onload = () => {
+    frame.onload = null;
+    // Its origin is opaque if the page is in a sandbox itself. No tail call: see frame.js.
+    frame.contentWindow?.postMessage(script, "*", [port]);
+  };
   document.body.append(frame);
   return frame;
 }

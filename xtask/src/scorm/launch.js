@@ -103,7 +103,10 @@ let isRunning = false;
  * Posts to any origin, because the frame has none if the platform sandboxes this page.
  * @param {object} message
  */
-const send = (message) => frame.contentWindow?.postMessage({ windtunnel: 1, ...message }, "*");
+function send(message) {
+  // Its result must not be returned. After such a tail call, WebKit may not know which window has sent.
+  frame.contentWindow?.postMessage({ windtunnel: 1, ...message }, "*");
+}
 
 /** @type {{ [R in Report as R["type"]]?: (report: R) => void }} */
 const HANDLERS = {
