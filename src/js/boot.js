@@ -216,6 +216,12 @@
     again.append("Try again");
     byId("loading")?.toggleAttribute("hidden", true);
     errorBox().replaceChildren(`Windtunnel could not start. ${message} `, again);
+    if (isFramed) {
+      // What stops a frame seldom stops a page of its own.
+      const link = Object.assign(document.createElement("a"), { href: location.href, target: "_blank" });
+      link.append("open this page in a new tab");
+      errorBox().append(" or ", link, ".");
+    }
     errorBox().hidden = false;
     dispatchEvent(new CustomEvent("windtunnel:failed", { detail: message }));
   }

@@ -226,6 +226,7 @@ for (const [what, reason, options, sandbox = ""] of [
     await options.prepare?.(page);
     const { ours } = await load(`${LESSON}?embed=1&start=auto`, { frame, host: options.host });
     await expect(ours.locator("#panic, #no-script").filter({ hasText: reason })).toBeVisible();
+    await expect(ours.getByRole("link", { name: "in a new tab" })).toHaveJSProperty("href", ours.url());
     await expect(picture(ours)).toBeVisible();
     await expect(ours.getByRole("heading", { name: TITLE })).toBeVisible();
     expect(await ours.getByRole("progressbar").count()).toBe(0);

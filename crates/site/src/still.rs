@@ -108,8 +108,9 @@ fn body(title: &str, picture: &Markup, start: &str, text: &Markup) -> Markup {
     html! {
         main #still .still {
             h1 .still__title { (title) }
-            div .still__picture { (picture) }
-            button type="button" #start .btn.pri.still__start { (start) }
+            // Where a browser blocks the page's files, these would be black boxes and a dead button.
+            div .still__picture.needs-styles hidden { (picture) }
+            button type="button" #start .btn.pri.still__start.needs-styles hidden { (start) }
             div .still__text { (text) }
         }
     }
