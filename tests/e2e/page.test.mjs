@@ -43,9 +43,12 @@ test("its content security policy lets in nothing but its own files", async () =
     }),
   );
   expect(directives["default-src"]).toBe("'none'");
-  expect(directives["script-src"]).toBe("'self' 'wasm-unsafe-eval'");
-  expect(directives["style-src"]).toBe("'self'");
-  expect(directives["connect-src"]).toBe("'self'");
+  // A site that was built with SITE_URL also names that address.
+  const address = html.match(/<link rel="canonical" href="([^"]+)"/)?.[1];
+  const own = address ? `'self' ${address}` : "'self'";
+  expect(directives["script-src"]).toBe(`${own} 'wasm-unsafe-eval'`);
+  expect(directives["style-src"]).toBe(own);
+  expect(directives["connect-src"]).toBe(own);
   expect(html).not.toMatch(/\sintegrity=/);
   expect(html, "no inline script").not.toMatch(/<script(?![^>]*\ssrc=)/);
 });

@@ -67,12 +67,29 @@ fn write_pages(sh: &Shell, folder: &Path, is_whole: bool) -> Result<()> {
     }
     let site = build_binary(sh, "site", "test")?;
     let url = sh.var("SITE_URL").ok().filter(|url| !url.is_empty());
+    if let Some(url) = &url {
+        let index = folder.join("index.html");
+        sh.write_file(&index, allow_own_address(&sh.read_file(&index)?, url)?)?;
+    }
     let url = url.map(|url| format!("--url={url}"));
     cmd!(sh, "{site} {folder} {url...}").quiet().run()?;
 
     let preview = build_binary(sh, "preview", "test")?;
     let stills = files_ending_in(sh, &folder.join("stills"), ".svg")?;
     Ok(cmd!(sh, "{preview} {stills...}").quiet().run()?)
+}
+
+/// Names the site's address wherever the page's content security policy has `'self'`. In a frame without an
+/// origin, WebKit does not always take that word for the host of the page.
+fn allow_own_address(html: &str, url: &str) -> Result<String> {
+    // Other characters could end the source, the directive or the attribute.
+    let is_plain = url.chars().all(|it| it.is_ascii_alphanumeric() || "-._~:/%".contains(it));
+    ensure!(
+        is_plain && (url.starts_with("https://") || url.starts_with("http://")),
+        "SITE_URL must be like https://example.org/path/, with other characters percent-encoded"
+    );
+    // With a slash at its end, a source allows all files below its path.
+    Ok(html.replace("'self'", &format!("'self' {}/", url.trim_end_matches('/'))))
 }
 
 /// Adds the folder `programs`, with the editor and the runtimes. The rest of the page works without it.
@@ -89,4 +106,20 @@ fn fill_in(sh: &Shell, folder: &Path, attribute: &str, value: &str) -> Result<()
     let empty = format!(r#"{attribute}="""#);
     ensure!(html.contains(&empty), "{} has no {empty}", index.display());
     Ok(sh.write_file(index, html.replace(&empty, &format!(r#"{attribute}="{value}""#)))?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_policy_names_the_address_of_the_site_and_nothing_else() {
+        let page = include_str!("../../index.html");
+        let html = allow_own_address(page, "https://example.org/a").unwrap();
+        assert!(html.contains("; style-src 'self' https://example.org/a/; "));
+        assert_eq!(html.replace("'self' https://example.org/a/", "'self'"), page);
+        for wrong in ["example.org", "https://*", "https://example.org/; script-src data:"] {
+            assert!(allow_own_address(page, wrong).is_err(), "{wrong}");
+        }
+    }
 }
