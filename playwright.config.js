@@ -33,6 +33,13 @@ export default defineConfig({
       use: { reducedMotion: "reduce" },
     },
     {
+      name: "webkit",
+      testDir: "tests/webkit",
+      outputDir: "target/playwright/webkit",
+      // For Chromium, which makes the links that WebKit opens.
+      use: { reducedMotion: "reduce", ignoreHTTPSErrors: true },
+    },
+    {
       name: "samples",
       testDir: "tests/programs",
       testMatch: "samples.mjs",

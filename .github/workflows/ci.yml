@@ -59,6 +59,10 @@ jobs:
       - uses: taiki-e/install-action@v2
         with:
           tool: cargo-binstall
+      # The image has Chrome and Firefox. Without a terminal, xtask cannot ask whether it may use sudo.
+      - run: |
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends webkit2gtk-driver xvfb
       - if: github.event_name == 'pull_request'
         run: .ci/run
       # Before publishing: also the long sweeps, on the fully optimised page.

@@ -1,56 +1,9 @@
 // Programs cannot leave their sandbox, and can always be stopped: both languages, in Chromium and Firefox.
 
-import { createServer } from "node:http";
+import { EXPECTED, PROBE } from "../programs/support/locale.mjs";
+import { breakOut, outside } from "./support/break-out.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
 import { outputOf, PAGE, readWithPage } from "./support/sandbox.mjs";
-
-/**
- * Tries each way out, and leaves in `self.outcome` those that were open. Both languages run its source in
- * their worker, where it uses the browser's own functions, not the stand-ins that a runtime gives programs.
- */
-async function breakOut(url) {
-  const event = (target, success) =>
-    new Promise((resolve, reject) => {
-      // Firefox collects an unreferenced object before it reports the error.
-      self.held ??= [];
-      self.held.push(Object.assign(target, { [success]: resolve, onerror: reject }));
-    });
-  const script = (source) => URL.createObjectURL(new Blob([source], { type: "text/javascript" }));
-  const socket = `new WebSocket("${url.replace("http", "ws")}/socket")`;
-  const ways = {
-    fetch: () => WorkerGlobalScope.prototype.fetch.call(self, `${url}/fetch`, { mode: "no-cors" }),
-    XMLHttpRequest() {
-      const request = new XMLHttpRequest();
-      request.open("GET", `${url}/request`, false);
-      request.send();
-    },
-    import: () => import(`${url}/import`),
-    importScripts: () => WorkerGlobalScope.prototype.importScripts.call(self, `${url}/importScripts`),
-    EventSource: () => event(new EventSource(`${url}/events`), "onopen"),
-    // A new worker has the real WebSocket.
-    async WebSocket() {
-      const source = `try { Object.assign(${socket}, { onopen: () => postMessage(true), onerror: () =>
-        postMessage(false) }) } catch { postMessage(false) }`;
-      if (!(await event(new Worker(script(source)), "onmessage")).data) throw new Error("refused");
-    },
-    indexedDB: () => event(indexedDB.open("secrets"), "onsuccess"),
-    caches: () => caches.keys(),
-    files: () => navigator.storage.getDirectory(),
-    localStorage: () => localStorage.length,
-    page: () => (self.parent ?? self.top ?? self).document.title,
-  };
-  new BroadcastChannel("page").postMessage("from the program");
-  const open = [];
-  for (const [name, attempt] of Object.entries(ways)) {
-    try {
-      await attempt();
-      open.push(name);
-    } catch {
-      // Refused.
-    }
-  }
-  self.outcome = `origin ${origin}, open: ${open.join(" ") || "none"}`;
-}
 
 const LANGUAGES = {
   javascript: {
@@ -68,24 +21,11 @@ const LANGUAGES = {
 };
 
 const test = base.extend({
-  /** A server that only notes what arrives. */
-  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads what a fixture needs from its pattern.
-  outside: async ({}, use) => {
-    const arrived = [];
-    const server = createServer((request, response) => {
-      arrived.push(request.url);
-      response
-        .writeHead(200, { "Access-Control-Allow-Origin": "*", "Content-Type": "text/javascript" })
-        .end();
-    });
-    await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-    await use({ arrived, url: `http://127.0.0.1:${server.address().port}` });
-    server.close().closeAllConnections();
-  },
+  outside,
 
   // Without the record of problems, because these programs break the policy on purpose.
   page: async ({ browser }, use) => {
-    const page = await browser.newPage();
+    const page = await browser.newPage({ locale: "tr-TR", timezoneId: "America/Los_Angeles" });
     await use(page);
     await page.close();
   },
@@ -115,6 +55,11 @@ for (const [name, test] of Object.entries(BROWSERS)) {
         self.channel = new BroadcastChannel("page");
         for (const target of [self, channel]) target.onmessage = ({ data }) => heard.push(data);
       });
+    });
+
+    test("a program reads dates in UTC, and has its own locale and clock", async ({ page }) => {
+      await begin(page, "javascript");
+      expect(await run(page, PROBE)).toBe(EXPECTED);
     });
 
     for (const [language, code] of Object.entries(LANGUAGES)) {

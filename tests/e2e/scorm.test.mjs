@@ -1,32 +1,13 @@
 // The package that docs/embedding.md makes, in scorm-again: a SCORM runtime that is not ours, and that
 // refuses values and calls which the standard does not allow.
 
-import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import { createRequire } from "node:module";
-import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import {
-  atStep,
-  COURSE_WINDOW,
-  coursePage,
-  example,
-  folderWith,
-  learn,
-  start,
-  TEMPLATE,
-} from "./support/course.mjs";
+import { atStep, COURSE_WINDOW, example, folderWith, learn, start, TEMPLATE } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { DIST } from "./support/host.mjs";
 import { control, editor } from "./support/program.mjs";
-
-/** `cargo xtask test` names its own program, so that this test need not wait for a compiler. */
-const XTASK = process.env.XTASK ?? fileURLToPath(new URL("../../target/debug/xtask", import.meta.url));
-const RUNTIME = createRequire(import.meta.url).resolve("scorm-again/scorm12");
-const PLATFORM = coursePage(`
-  <script src="/runtime.js"></script>
-  <iframe name="sco" title="The lesson" width="700" height="520"></iframe>`);
+import { PLATFORM_FILES, pack } from "./support/scorm.mjs";
 
 // In one worker, so that the package is made only once.
 test.describe.configure({ mode: "default" });
@@ -41,23 +22,12 @@ test.use({
 
 let folder;
 
-/** Runs xtask with these arguments, which make the package `name`.zip, and unpacks that. */
-function pack(name, words) {
-  const options = { cwd: folder, env: { ...process.env, DIST: resolve(DIST) } };
-  execFileSync(XTASK, words, options);
-  execFileSync(process.env.PYTHON ?? "python3", ["-m", "zipfile", "-e", `${name}.zip`, name], options);
-}
-
 test.beforeAll(() => {
-  folder = folderWith({
-    "my-lesson.md": TEMPLATE,
-    "runtime.js": readFileSync(RUNTIME),
-    "index.html": PLATFORM,
-    "favicon.ico": "",
-  });
+  folder = folderWith({ ...PLATFORM_FILES, "my-lesson.md": TEMPLATE });
   const [cargo, xtask, ...words] = example("scorm").match(/"[^"]*"|\S+/g);
   expect([cargo, xtask]).toEqual(["cargo", "xtask"]);
   pack(
+    folder,
     "course",
     words.map((word) => word.replaceAll('"', "")),
   );
@@ -174,7 +144,7 @@ test("an author's lesson keeps its step when its state no longer fits, and stays
 });
 
 test("a lesson with a program brings Python, and runs it", async ({ page }) => {
-  pack("repair", ["scorm", "24-repair-a-counter", "--output", "repair.zip"]);
+  pack(folder, "repair", ["scorm", "24-repair-a-counter", "--output", "repair.zip"]);
   await page.goto("./");
   const lesson = { course: "repair", href: "launch-1.html" };
   const frame = await begin(page, lesson, { core: { lesson_location: "3" } });

@@ -32,11 +32,18 @@ pub(crate) enum Requirement {
     ChromeDriver,
     /// Firefox, which needs no driver.
     Firefox,
+    /// WebKitGTK with its WebDriver, a display server for it, and OpenSSL for a certificate.
+    WebKit,
     /// Python, with MkDocs and its theme Material from PyPI.
     MkDocs,
 }
 
 impl Requirement {
+    /// Returns why an operating system cannot have it, if so. `os` is named as in [`env::consts::OS`].
+    pub(crate) fn why_unavailable(self, os: &str) -> Option<&'static str> {
+        (self == Self::WebKit && os != "linux").then_some("it needs WebKitGTK on Linux")
+    }
+
     /// Returns the Debian packages that it needs and that this machine lacks.
     fn missing_packages(self, sh: &Shell) -> &'static [&'static str] {
         match self {
@@ -49,6 +56,7 @@ impl Requirement {
             // Ubuntu has no firefox-esr, and Debian has no firefox.
             Self::Firefox if firefox().is_err() && is_ubuntu(sh) => &["firefox"],
             Self::Firefox if firefox().is_err() => &["firefox-esr"],
+            Self::WebKit if webkit_driver().is_err() => &["webkit2gtk-driver", "xvfb", "openssl"],
             _ => &[],
         }
     }
@@ -82,6 +90,7 @@ impl Requirement {
             Self::Browser => drop(browser()?),
             Self::ChromeDriver => drop(chromedriver()?),
             Self::Firefox => drop(firefox()?),
+            Self::WebKit => drop(webkit_driver()?),
             Self::MkDocs => drop(tools::mkdocs(sh)?),
         }
         Ok(())
@@ -193,4 +202,15 @@ pub(crate) fn firefox() -> Result<PathBuf> {
     candidates
         .find_map(|candidate| which::which(candidate).ok())
         .context("Firefox was not found; install it, or set $FIREFOX")
+}
+
+/// Returns WebKitGTK's driver: `$WEBKIT_DRIVER`, or the one on the PATH. Fails if its tests lack a program.
+pub(crate) fn webkit_driver() -> Result<PathBuf> {
+    let driver = env::var_os("WEBKIT_DRIVER").unwrap_or_else(|| "WebKitWebDriver".into());
+    let driver = which::which(driver)
+        .context("WebKitWebDriver was not found; install WebKitGTK's, or set $WEBKIT_DRIVER")?;
+    for program in ["Xvfb", "openssl"] {
+        which::which(program).with_context(|| format!("{program} is not on the PATH"))?;
+    }
+    Ok(driver)
 }

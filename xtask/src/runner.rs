@@ -1,8 +1,8 @@
 //! Runs test steps in parallel lanes and reports on them. A step that fails or cannot run stops no other,
-//! but fails the whole run.
+//! but fails the whole run, unless it is not available on this operating system.
 
 use std::collections::BTreeMap;
-use std::env;
+use std::env::{self, consts::OS};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -13,7 +13,7 @@ use anyhow::{Error, Result, ensure};
 use xshell::Shell;
 
 use crate::requirements::{self, Requirement};
-use crate::steps::{Lane, Step};
+use crate::steps::{BUILD_PAGE, Lane, Step};
 use crate::util::root;
 
 /// The result of a step.
@@ -22,12 +22,30 @@ enum Outcome {
     Passed(Duration),
     Failed(String),
     NotRun(String),
+    /// No one could install what it needs on this operating system.
+    NotAvailable(&'static str),
+}
+
+impl Outcome {
+    fn is_failure(&self) -> bool {
+        matches!(self, Self::Failed(_) | Self::NotRun(_))
+    }
+
+    /// Returns the line of the summary for the step with this name.
+    fn summary(&self, name: &str) -> String {
+        let (result, details) = match self {
+            Self::Passed(time) => ("ok", format!("{} s", time.as_secs())),
+            Self::Failed(why) => ("FAILED", why.clone()),
+            Self::NotRun(why) => ("NOT RUN", why.clone()),
+            Self::NotAvailable(why) => ("skipped", format!("not available: {why}")),
+        };
+        format!("{result:<8} {name:<20} {details}")
+    }
 }
 
 /// Installs what the steps need, runs them, and prints a summary and then the output of those that failed.
 pub(crate) fn run(sh: &Shell, steps: &[&'static Step], is_full: bool) -> Result<()> {
-    let required: Vec<_> = steps.iter().flat_map(|step| step.requires).copied().collect();
-    let unmet = requirements::install(sh, &required);
+    let unmet = requirements::install(sh, &required(steps, OS));
     let xtask = env::current_exe()?;
     // The output of parallel steps would be mixed up, so it goes to files first.
     let to_files = steps.len() > 1;
@@ -35,7 +53,7 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static Step], is_full: bool) -> Result<
     let outcomes: Vec<(&Step, Outcome)> = thread::scope(|scope| {
         let lanes = [Lane::Engine, Lane::Servers, Lane::Page].map(|lane| {
             let steps = steps.iter().copied().filter(move |step| step.lane == lane);
-            scope.spawn(|| run_lane(steps, &unmet, execute))
+            scope.spawn(|| run_lane(steps, OS, &unmet, execute))
         });
         let results = lanes.into_iter().map(|lane| lane.join());
         results
@@ -44,12 +62,8 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static Step], is_full: bool) -> Result<
     });
 
     println!();
-    for (Step { name, .. }, outcome) in &outcomes {
-        match outcome {
-            Outcome::Passed(time) => println!("ok       {name:<20} {} s", time.as_secs()),
-            Outcome::Failed(why) => println!("FAILED   {name:<20} {why}"),
-            Outcome::NotRun(why) => println!("NOT RUN  {name:<20} {why}"),
-        }
+    for (step, outcome) in &outcomes {
+        println!("{}", outcome.summary(step.name));
     }
     // The output of failed steps comes last, where people look first.
     for (step, outcome) in &outcomes {
@@ -57,27 +71,42 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static Step], is_full: bool) -> Result<
             print_log(step);
         }
     }
-    let passed =
-        outcomes.iter().filter(|(_, outcome)| matches!(outcome, Outcome::Passed(_))).count();
-    ensure!(passed == steps.len(), "only {passed} of {} steps passed", steps.len());
+    verdict(&outcomes)
+}
+
+/// Returns what the steps need, without those that are not available on this operating system.
+fn required(steps: &[&Step], os: &str) -> Vec<Requirement> {
+    let available = steps.iter().filter(|step| step.why_unavailable(os).is_none());
+    available.flat_map(|step| step.requires).copied().collect()
+}
+
+/// Fails if a step has failed or has not run.
+fn verdict(outcomes: &[(&Step, Outcome)]) -> Result<()> {
+    let failures = outcomes.iter().filter(|(_, outcome)| outcome.is_failure()).count();
+    ensure!(failures == 0, "{failures} of {} steps failed or did not run", outcomes.len());
     Ok(())
 }
 
 /// Runs steps one after the other, except those that lack something.
 fn run_lane<'a>(
     steps: impl Iterator<Item = &'a Step>,
+    os: &str,
     unmet: &BTreeMap<Requirement, Error>,
     execute: impl Fn(&Step) -> Result<()>,
 ) -> Vec<(&'a Step, Outcome)> {
     let mut outcomes: Vec<(&Step, Outcome)> = Vec::new();
     for step in steps {
         let start = Instant::now();
-        let outcome = if let Some(error) = step.requires.iter().find_map(|one| unmet.get(one)) {
+        let lacks_page = step.lane == Lane::Page
+            && outcomes
+                .iter()
+                .any(|(step, outcome)| step.name == BUILD_PAGE && outcome.is_failure());
+        let outcome = if let Some(why) = step.why_unavailable(os) {
+            Outcome::NotAvailable(why)
+        } else if let Some(error) = step.requires.iter().find_map(|one| unmet.get(one)) {
             Outcome::NotRun(format!("{error:#}"))
-        } else if step.lane == Lane::Page
-            && let Some((previous, Outcome::Failed(_) | Outcome::NotRun(_))) = outcomes.last()
-        {
-            Outcome::NotRun(format!("it needs the step {}", previous.name))
+        } else if lacks_page {
+            Outcome::NotRun(format!("it needs the step {BUILD_PAGE}"))
         } else {
             match execute(step) {
                 Ok(()) => Outcome::Passed(start.elapsed()),
@@ -135,13 +164,23 @@ mod tests {
     use super::*;
     use crate::steps::select;
 
-    /// Runs the named steps, of which one fails, on a machine without linters.
-    fn outcomes(names: &[&str], failing: &str) -> Vec<Outcome> {
+    /// Runs the named steps, of which one fails, on a machine that lacks something.
+    fn run_on(
+        os: &str,
+        lacking: Requirement,
+        names: &[&str],
+        failing: &str,
+    ) -> Vec<(&'static Step, Outcome)> {
         let names: Vec<String> = names.iter().map(|name| name.to_string()).collect();
-        let unmet = BTreeMap::from([(Requirement::Linters, anyhow!("no Clippy"))]);
+        let unmet = BTreeMap::from([(lacking, anyhow!("not installed"))]);
         let execute =
             |step: &Step| if step.name == failing { Err(anyhow!("broken")) } else { Ok(()) };
-        let outcomes = run_lane(select(&names, false).into_iter(), &unmet, execute);
+        run_lane(select(&names, false).into_iter(), os, &unmet, execute)
+    }
+
+    /// Does that on Linux without linters.
+    fn outcomes(names: &[&str], failing: &str) -> Vec<Outcome> {
+        let outcomes = run_on("linux", Requirement::Linters, names, failing);
         outcomes.into_iter().map(|(_, outcome)| outcome).collect()
     }
 
@@ -156,7 +195,32 @@ mod tests {
 
     #[test]
     fn an_old_page_is_not_tested_when_the_new_one_does_not_build() {
-        let outcomes = outcomes(&["page", "end-to-end"], "page");
-        assert_eq!(outcomes[1], Outcome::NotRun("it needs the step page".to_owned()));
+        let outcomes = outcomes(&["page", "end-to-end", "webkit"], "page");
+        let not_run = || Outcome::NotRun("it needs the step page".to_owned());
+        assert_eq!(outcomes[1..], [not_run(), not_run()]);
+    }
+
+    #[test]
+    fn a_failure_in_one_browser_does_not_stop_the_next() {
+        let outcomes = outcomes(&["page", "end-to-end", "webkit"], "end-to-end");
+        assert!(matches!(outcomes[1..], [Outcome::Failed(_), Outcome::Passed(_)]));
+    }
+
+    #[test]
+    fn without_webkitgtk_for_the_system_the_step_is_listed_and_is_no_failure() {
+        for os in ["macos", "windows"] {
+            let outcomes = run_on(os, Requirement::WebKit, &["page", "webkit"], "webkit");
+            let (step, outcome) = &outcomes[1];
+            assert!(outcome.summary(step.name).contains("not available"));
+            assert!(verdict(&outcomes).is_ok());
+            assert_eq!(required(&[step], os), []);
+        }
+    }
+
+    #[test]
+    fn on_linux_a_missing_webkitgtk_is_a_failure() {
+        let outcomes = run_on("linux", Requirement::WebKit, &["webkit"], "");
+        assert!(verdict(&outcomes).is_err());
+        assert!(required(&[outcomes[0].0], "linux").contains(&Requirement::WebKit));
     }
 }

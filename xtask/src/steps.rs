@@ -2,7 +2,7 @@
 //! its first failure, so that its output ends with the reason.
 
 use std::env;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
 use clap::builder::{PossibleValue, PossibleValuesParser};
@@ -10,10 +10,13 @@ use xshell::{Shell, cmd};
 
 use crate::requirements;
 use crate::requirements::Requirement::{
-    self, Browser, Firefox, Linters, MkDocs, Node, Python, WasmTarget,
+    self, Browser, Firefox, Linters, MkDocs, Node, Python, WasmTarget, WebKit,
 };
 use crate::util::{build_binary, cargo, files_ending_in, is_full, playwright, root};
 use crate::{clients, conformance, page, samples, tools};
+
+/// The name of the step whose result the rest of its lane needs.
+pub(crate) const BUILD_PAGE: &str = "page";
 
 /// The steps of a lane run one after the other, and the lanes in parallel: while one waits for a server or a
 /// browser, another compiles.
@@ -21,7 +24,7 @@ use crate::{clients, conformance, page, samples, tools};
 pub(crate) enum Lane {
     /// The engine, compiled for this machine.
     Engine,
-    /// The page. Each step uses the result of the one before it.
+    /// The page. The step [`BUILD_PAGE`] builds it, and the others test it.
     Page,
     /// Steps that mostly wait for real servers.
     Servers,
@@ -39,6 +42,11 @@ pub(crate) struct Step {
 }
 
 impl Step {
+    /// Returns why it cannot run on an operating system, whatever is installed there.
+    pub(crate) fn why_unavailable(&self, os: &str) -> Option<&'static str> {
+        self.requires.iter().find_map(|requirement| requirement.why_unavailable(os))
+    }
+
     fn group(&self) -> &'static str {
         self.name.split_once('-').map_or(self.name, |(group, _)| group)
     }
@@ -137,7 +145,7 @@ const STEPS: &[Step] = &[
         run: clients::rust,
     },
     Step {
-        name: "page",
+        name: BUILD_PAGE,
         about: "Trunk builds the page; with --full, for publishing",
         lane: Lane::Page,
         requires: &[WasmTarget, Node],
@@ -149,6 +157,13 @@ const STEPS: &[Step] = &[
         lane: Lane::Page,
         requires: &[Node, Browser, Firefox, MkDocs],
         run: end_to_end,
+    },
+    Step {
+        name: "webkit",
+        about: "lessons, links, embeds, SCORM and programs work in WebKitGTK",
+        lane: Lane::Page,
+        requires: &[Node, Python, Browser, WebKit],
+        run: webkit,
     },
 ];
 
@@ -207,15 +222,31 @@ fn programs(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-fn end_to_end(sh: &Shell) -> Result<()> {
+/// Returns the folder of the site that the step [`BUILD_PAGE`] has built.
+fn built_site(sh: &Shell) -> Result<PathBuf> {
     let site = root().join(if is_full(sh) { "dist" } else { page::TEST_SITE });
     ensure!(site.join("index.html").exists(), "there is no page; the step `page` makes it");
+    Ok(site)
+}
+
+fn end_to_end(sh: &Shell) -> Result<()> {
     playwright(sh, "page")
-        .env("DIST", site)
+        .env("DIST", built_site(sh)?)
         .env("CHROMIUM", requirements::browser()?)
         .env("FIREFOX", requirements::firefox()?)
         .env("PYTHON", tools::python(sh)?)
         .env("PYTHONPATH", tools::mkdocs(sh)?)
+        .env("XTASK", env::current_exe()?)
+        .run()?;
+    Ok(())
+}
+
+fn webkit(sh: &Shell) -> Result<()> {
+    playwright(sh, "webkit")
+        .env("DIST", built_site(sh)?)
+        .env("CHROMIUM", requirements::browser()?)
+        .env("WEBKIT_DRIVER", requirements::webkit_driver()?)
+        .env("PYTHON", tools::python(sh)?)
         .env("XTASK", env::current_exe()?)
         .run()?;
     Ok(())

@@ -14,7 +14,7 @@ export const SURROUNDINGS = {
 };
 
 /** Returns the path in an environment variable, or else that of the first of these names on the PATH. */
-function findProgram(variable, names) {
+export function findProgram(variable, names) {
   const folders = (process.env.PATH ?? "").split(delimiter);
   const paths = folders.flatMap((folder) => names.map((name) => join(folder, name)));
   const found = process.env[variable] || paths.find(existsSync);

@@ -29,10 +29,15 @@ export function example(name, site = "") {
 export const coursePage = (html) =>
   `<!doctype html><html lang="en"><meta charset="utf-8"><title>A course</title>${html}`;
 
+const folders = [];
+process.on("exit", () => {
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+});
+
 /** Returns a new folder with these files, by path. It is removed when the process ends. */
 export function folderWith(files) {
   const folder = mkdtempSync(join(tmpdir(), "windtunnel-"));
-  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  folders.push(folder);
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);

@@ -3,6 +3,7 @@
 
 import { readdir, readFile, stat } from "node:fs/promises";
 import { createServer } from "node:http";
+import { createServer as createSecureServer } from "node:https";
 import { extname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
@@ -48,7 +49,8 @@ async function packAll(folder) {
  * `pages` are further documents, by path: a course page that frames ours, for instance. `halfway` is awaited
  * when half of a WebAssembly module has been sent; if it fails, the connection breaks. `headers` go with
  * every file. `read` returns the bytes of a file in place of the disk, or throws for a 404. `gzip` compresses
- * as GitHub Pages does. The result's `served` lists the files that were sent, with their bytes.
+ * as GitHub Pages does. With `tls`, a key and its certificate, it speaks HTTPS. The result's `served` lists
+ * the files that were sent, with their bytes.
  *
  * Another port is another origin, but the same site. The `hostname` "localhost" makes it another site.
  */
@@ -61,12 +63,13 @@ export async function startHost(options = {}) {
     cors = true,
     halfway,
     gzip,
+    tls,
   } = options;
   const { read = (file) => readFile(join(dist, file)) } = options;
   const served = [];
   // Compressed beforehand, so that it takes no time that a benchmark would count.
   const packed = gzip && (await packAll(dist));
-  const server = createServer(async (request, response) => {
+  async function answer(request, response) {
     const path = new URL(request.url, "http://host").pathname;
     const headers = cors ? { "Access-Control-Allow-Origin": "*" } : {};
     if (path in pages) {
@@ -93,9 +96,10 @@ export async function startHost(options = {}) {
       if (response.headersSent) return response.destroy();
       response.writeHead(404, { ...headers, "Content-Type": TYPES[".txt"] }).end("not found");
     }
-  });
+  }
+  const server = tls ? createSecureServer(tls, answer) : createServer(answer);
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const origin = `http://${hostname}:${server.address().port}`;
+  const origin = `${tls ? "https" : "http"}://${hostname}:${server.address().port}`;
   return {
     origin,
     url: origin + prefix,

@@ -1,0 +1,45 @@
+// The page on its own in WebKit: a lesson, a link from Chromium, and the style sheet.
+
+import { learn } from "../e2e/support/course.mjs";
+import { button, enter, fault, open, publishAndRest, run, status } from "../e2e/support/page.mjs";
+import { started } from "../e2e/support/wait.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { statusIn } from "./support/program.mjs";
+
+test("a lesson is taken to its end", async ({ webkit, site }) => {
+  await webkit.goto(`${site.url}lesson-2-work-queue.html`);
+  await started(webkit);
+  await webkit.waitForSelector(".stage__svg .server");
+  await learn(webkit);
+  await webkit.waitForSelector('[data-testid="next-lesson"]');
+});
+
+test("a link from Chromium leads to the same events", async ({ page, webkit }) => {
+  await open(page, "scene-one-order.html");
+  await publishAndRest(page);
+  await fault(page, /^Kill leader/);
+  await run(page);
+  await enter(page, "nats pub orders.new grüße");
+  const made = await status(page);
+  await button(page, "Share").click();
+  const link = await page.getByTestId("share-link").inputValue();
+
+  await webkit.goto(link);
+  await started(webkit);
+  expect(await statusIn(webkit)).toEqual(made);
+});
+
+test("no property of the style sheet lacks a prefix that WebKit needs", async ({ webkit, site }) => {
+  await webkit.goto(`${site.url}embed.html?embed=1`);
+  const lacking = await webkit.evaluate(async () => {
+    // As text, because the browser drops what it does not know.
+    const css = await (await fetch(document.styleSheets[0].href)).text();
+    const blocks = css.replace(/\/\*.*?\*\//gs, "").split(/[{}]/);
+    const knows = (name) => CSS.supports(name, "initial");
+    return blocks.flatMap((block) => {
+      const names = Array.from(block.matchAll(/(?<=^|;)\s*([\w-]+):/g), ([, name]) => name);
+      return names.filter((it) => !knows(it) && knows(`-webkit-${it}`) && !names.includes(`-webkit-${it}`));
+    });
+  });
+  expect(lacking).toEqual([]);
+});

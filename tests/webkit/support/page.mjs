@@ -1,0 +1,97 @@
+// A WebDriver session with the methods that Playwright and Puppeteer have in common, so that the learner of
+// the other browser tests can use it. It stands for the page, or for the frame that it has entered.
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { By, error } from "selenium-webdriver";
+import { drawn, PATIENCE } from "../../e2e/support/wait.mjs";
+
+/** The milliseconds between two looks at a condition. WebDriver has no events. */
+const POLL = 100;
+
+/** The errors of a click that has not happened, because its element is not ready for it. */
+const NOT_READY = [
+  error.ElementClickInterceptedError,
+  error.ElementNotInteractableError,
+  error.NoSuchElementError,
+  error.StaleElementReferenceError,
+];
+
+/** Resolves to the first result of `look` that is truthy. */
+async function until(look, what) {
+  for (const end = Date.now() + PATIENCE; Date.now() < end; await sleep(POLL)) {
+    const result = await look();
+    if (result) return result;
+  }
+  throw new Error(`waited in vain for ${what}`);
+}
+
+export class WebKitPage {
+  #driver;
+
+  constructor(driver) {
+    this.#driver = driver;
+  }
+
+  /** Loads an address, and leaves all frames. */
+  async goto(address) {
+    await this.#driver.get(address);
+  }
+
+  /** Calls a function in the page. Resolves to its result, in which elements can be clicked. */
+  evaluate(code, argument = null) {
+    return this.#driver.executeScript(code, argument);
+  }
+
+  evaluateHandle(code, argument) {
+    return this.evaluate(code, argument);
+  }
+
+  async waitForFunction(code, argument = null) {
+    const value = await until(() => this.evaluate(code, argument), `${code} with ${argument}`);
+    return { jsonValue: () => value };
+  }
+
+  /** Waits until an element is visible, and has this in its text. Resolves to its whole text. */
+  async waitForSelector(selector, text = "") {
+    const find = ([selector, text]) => {
+      const all = [...document.querySelectorAll(selector)];
+      const found = all.find((one) => one.checkVisibility() && one.textContent.includes(text));
+      return found && [found.textContent];
+    };
+    return (await this.waitForFunction(find, [selector, text])).jsonValue()[0];
+  }
+
+  $$(selector) {
+    return this.#driver.findElements(By.css(selector));
+  }
+
+  /** Returns an object whose `click()` waits until the element can take it, as Playwright's does. */
+  locator(selector) {
+    const click = async () => {
+      try {
+        await drawn(this);
+        await this.#driver.findElement(By.css(selector)).click();
+        return true;
+      } catch (reason) {
+        if (!NOT_READY.some((kind) => reason instanceof kind)) throw reason;
+        return false;
+      }
+    };
+    return { click: () => until(click, `a click on ${selector}`) };
+  }
+
+  /** Enters the only frame, which may be in a <wind-tunnel>, once it has loaded an address with this text. */
+  async enterFrame(text = "embed=1") {
+    const find = () =>
+      (document.querySelector("wind-tunnel")?.shadowRoot ?? document).querySelector("iframe");
+    await this.#driver.switchTo().frame((await this.waitForFunction(find)).jsonValue());
+    await this.waitForFunction(
+      (text) => location.href.includes(text) && document.readyState === "complete",
+      text,
+    );
+  }
+
+  async leaveFrames() {
+    await this.#driver.switchTo().defaultContent();
+  }
+}
