@@ -325,6 +325,8 @@
   }
 
   root.dataset.scripted = "";
+  // A skip link counts as one only if it is the first link of its page.
+  parsed.then(() => byId("no-script")?.remove());
   if (isEmbed) root.dataset.embed = "";
   showTheme();
   const page = otherPage();
