@@ -98,7 +98,9 @@ test("a program shares no cache with the page or with another program", async ({
         return found;
       })().catch(() => []).then((found) => (self.outcome = found));`);
     expect(await outcomeOf(runAlone)).toBe("[]\n");
-    await webkit.evaluate(async () => void (self.program = await start("javascript")));
+    await webkit.evaluate(async () => {
+      self.program = await start("javascript");
+    });
   }
   expect(await webkit.evaluate(() => caches.keys())).toEqual(["page"]);
 });

@@ -34,7 +34,13 @@ export class WebKitPage {
 
   /** Loads an address, and leaves all frames. */
   async goto(address) {
+    await this.leaveFrames();
+    await this.evaluate(() => {
+      globalThis.isOldPage = true;
+    });
     await this.#driver.get(address);
+    // On a busy machine, the driver can answer before the page has loaded.
+    await this.waitForFunction(() => !globalThis.isOldPage && document.readyState === "complete");
   }
 
   /** Calls a function in the page. Resolves to its result, in which elements can be clicked. */
@@ -47,7 +53,12 @@ export class WebKitPage {
   }
 
   async waitForFunction(code, argument = null) {
-    const value = await until(() => this.evaluate(code, argument), `${code} with ${argument}`);
+    const look = () =>
+      this.evaluate(code, argument).catch((reason) => {
+        // As with Playwright, a wait goes on in the next document.
+        if (!reason.message.includes("before the unload event")) throw reason;
+      });
+    const value = await until(look, `${code} with ${argument}`);
     return { jsonValue: () => value };
   }
 
