@@ -76,7 +76,7 @@ test.describe(() => {
 
   test("says what it is to a reader without scripts", async ({ page }) => {
     await page.goto("./");
-    await expect(page.locator("body")).toHaveText(/See JetStream flow.*needs JavaScript/s, AS_SHOWN);
+    await expect(page.locator("body")).toHaveText(/needs JavaScript.*See JetStream flow/s, AS_SHOWN);
   });
 });
 
