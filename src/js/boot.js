@@ -216,6 +216,12 @@
     again.append("Try again");
     byId("loading")?.toggleAttribute("hidden", true);
     errorBox().replaceChildren(`Windtunnel could not start. ${message} `, again);
+    if (isFramed) {
+      // What stops a frame seldom stops a page of its own.
+      const link = Object.assign(document.createElement("a"), { href: location.href, target: "_blank" });
+      link.append("open this page in a new tab");
+      errorBox().append(" or ", link, ".");
+    }
     errorBox().hidden = false;
     dispatchEvent(new CustomEvent("windtunnel:failed", { detail: message }));
   }
@@ -319,6 +325,8 @@
   }
 
   root.dataset.scripted = "";
+  // A skip link counts as one only if it is the first link of its page.
+  parsed.then(() => byId("no-script")?.remove());
   if (isEmbed) root.dataset.embed = "";
   showTheme();
   const page = otherPage();
