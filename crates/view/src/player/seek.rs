@@ -26,7 +26,7 @@ impl Player {
     pub(super) fn seek_on(&mut self, branch: BranchId, destination: Destination) {
         self.pause();
         let seek = Seek::new(&self.playback.timeline, branch, destination);
-        self.set_mode(Mode::Seek(Box::new(seek.as_whole_command())));
+        self.set_mode(Mode::Seek(Box::new(seek.into_whole_command())));
     }
 
     /// Does the same for a position of this branch, exactly as it was when it was first reached.
@@ -127,7 +127,7 @@ impl Player {
         let context = Context::now(self.world());
         match condition.changes_at(&context) {
             Some(at) => self.seek_time(at),
-            None => self.run_to(Goal::Condition(condition, context)),
+            None => self.run_to(Goal::Condition(Box::new(condition), context)),
         }
     }
 

@@ -36,7 +36,7 @@ pub(crate) enum Goal {
     Idle,
     Time(Time),
     /// A condition, and the moment to which it refers.
-    Condition(Condition, Context),
+    Condition(Box<Condition>, Context),
 }
 
 /// A run under way.

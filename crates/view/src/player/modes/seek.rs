@@ -23,7 +23,7 @@ impl Seek {
     }
 
     /// Returns the same as a command of its own.
-    pub(crate) fn as_whole_command(self) -> Self {
+    pub(crate) fn into_whole_command(self) -> Self {
         Self { is_whole_command: true, ..self }
     }
 
