@@ -12,7 +12,7 @@ import { findProgram, SURROUNDINGS } from "../../e2e/support/browser.mjs";
 import { folderWith } from "../../e2e/support/course.mjs";
 import { PATIENCE } from "../../e2e/support/wait.mjs";
 
-/** Not Chromium's zone and locale, so that a run that depends on them differs. This locale is always there. */
+/** Not Chromium's zone and locale, so that a run that depends on them differs. */
 const ABROAD = { TZ: "Pacific/Auckland", LC_ALL: "C.UTF-8" };
 
 /** Starts an X server without a screen. Resolves to its name for $DISPLAY, and `stop()`. */

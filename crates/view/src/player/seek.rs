@@ -127,7 +127,7 @@ impl Player {
         let context = Context::now(self.world());
         match condition.changes_at(&context) {
             Some(at) => self.seek_time(at),
-            None => self.run_to(Goal::Condition(Box::new(condition), context)),
+            None => self.run_to(Goal::Condition(Box::new(condition), Box::new(context))),
         }
     }
 

@@ -36,7 +36,7 @@ pub(crate) enum Goal {
     Idle,
     Time(Time),
     /// A condition, and the moment to which it refers.
-    Condition(Box<Condition>, Context),
+    Condition(Box<Condition>, Box<Context>),
 }
 
 /// A run under way.

@@ -215,7 +215,7 @@ fn a_recorded_talk_tells_each_action_and_its_end() {
     }
     player.dispatch(PlayerCommand::Skip);
     let link = player.talk_link(SceneRef::Named("one-order".to_owned())).unwrap();
-    let mut talk = Player::open(Source::Link(link.clone())).unwrap();
+    let mut talk = Player::open(Source::Link(link)).unwrap();
     let mut told = Told::new();
     let mut shows_output = false;
     for _ in 0..8 {

@@ -370,7 +370,7 @@ fn a_what_if_runs_the_program_again_in_the_changed_world() {
 #[test]
 fn a_what_if_does_not_run_code_from_a_link() {
     let link = ran(TWO_ORDERS).player.link(scene());
-    let mut page = Page::of(Player::open(crate::Source::Link(link.clone())).unwrap());
+    let mut page = Page::of(Player::open(crate::Source::Link(link)).unwrap());
     what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
     assert_eq!(page.spawned, 0);
     assert!(page.player.view_model().notice.unwrap().contains("Press Run first"));
