@@ -312,10 +312,10 @@ fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
 #[test]
 fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     let mut page = ran("connect\norder");
-    let noise = windtunnel_engine::kernel::Rng::new(1).base62(1_000);
+    let noise = windtunnel_engine::kernel::Rng::new(1).base62(5_000);
     let code = format!("sleep 1\nprint {noise}\nsleep 1\nagain");
     page.command(ProgramCommand::Run { program: NAME.to_owned(), code });
-    page.go_to(page.player.reached() + Span::millis(1_200));
+    page.go_to(page.player.reached() + Span::millis(1_800));
     let link = Link::decode(&page.player.link(scene()).encode()).unwrap();
     let mut other = Page::of(Player::open(crate::Source::Link(link.clone())).unwrap());
     assert!(link.is_reproduced_by(other.player.world()));
