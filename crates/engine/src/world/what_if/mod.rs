@@ -3,8 +3,8 @@
 //! A run holds only inputs and their positions, which mean nothing in a world that goes another way. So it
 //! is repeated in two passes, both in slices:
 //!
-//! 1. An [`Script::analyse`] replays it, and writes a [`Script`]: for each input, what it waited for (`trigger`) and what
-//!    its servers were at that moment (`roles`). That needs nothing but the run, so it works from any link.
+//! 1. [`Script::analyse`] replays it, and notes for each input what it waited for (`trigger`) and what its
+//!    servers were at that moment (`roles`). That needs nothing but the run, so it works from any link.
 //! 2. A [`Repeat`] replays the script in a world with a [`Change`]. Without one, it gives the same digest.
 
 pub(crate) mod changes;
