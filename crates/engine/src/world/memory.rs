@@ -22,8 +22,20 @@ impl World {
 
     /// Counts the work and the memory of the step or input before which the simulation had done this much.
     pub(super) fn count_since(&mut self, before: Work) {
-        self.meter.add(self.sim.work() - before);
-        self.memory += self.sim.trace().since(EventId(before.events)).map(memory_of).sum::<u64>();
+        let events = || self.sim.trace().since(EventId(before.events));
+        let received = Work { events: 0, bytes: events().map(|event| self.received(event)).sum() };
+        self.meter.add(self.sim.work() - before + received);
+        self.memory += events().map(memory_of).sum::<u64>();
+    }
+
+    /// Returns the bytes that arrive at a built-in client in an event. It may hash them, many steps after a
+    /// server has sent a whole window at once, so they count once more.
+    fn received(&self, event: &Event) -> u64 {
+        let EventKind::Arrived { sent, .. } = event.kind else { return 0 };
+        match self.client(event.place).and_then(|_| self.sim.trace().get(sent)) {
+            Some(Event { kind: EventKind::Sent { frame, .. }, .. }) => frame.wire_len(),
+            _ => 0,
+        }
     }
 }
 
