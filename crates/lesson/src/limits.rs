@@ -1,7 +1,7 @@
 //! The limits of everything that enters the page as packed text, in one table, and the code that packs and
 //! unpacks within them. So whatever could be packed can be unpacked.
 //!
-//! What such a text describes has two more limits, the same for all: `World::MAX_SETUP` for building its
+//! The session in such a text has two more limits, the same for all: `World::MAX_SETUP` for building its
 //! world, and `World::MAX_MEMORY` for its run.
 
 use base64::Engine;

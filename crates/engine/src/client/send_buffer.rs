@@ -1,4 +1,4 @@
-//! Sends many messages a few at a time, as the buffer of a socket would. So no step is long, the first
+//! Sends many messages a few at a time, as the buffer of a socket would. So the steps are short, the first
 //! messages are stored while others still wait, and a call can be cancelled in between.
 
 use crate::kernel::Span;

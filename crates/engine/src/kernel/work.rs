@@ -49,7 +49,7 @@ impl Sub for Work {
 /// Counts the work of a world and of all its clones, and divides it into slices.
 ///
 /// Clones share their counters. So a seek, a lookahead and a lesson that is played ahead all draw on the
-/// same slice, whoever steps them. It decides only when work pauses, never what happens in a world.
+/// same slice. It decides only when work pauses, never what happens in a world.
 #[derive(Debug, Clone, Default)]
 pub struct Meter(Arc<Counters>);
 

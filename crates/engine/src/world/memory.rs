@@ -11,7 +11,7 @@ use super::{Event, EventKind, Note, World};
 const PER_REPLICA: u64 = 250;
 
 impl World {
-    /// The most memory for a run, in bytes. A page needs up to twice that, with its history.
+    /// The most memory for a run, in bytes. The page's history needs more on top of that.
     pub const MAX_MEMORY: u64 = 400_000_000;
 
     /// Returns the bytes of all messages so far. Deleting them frees nothing, because going back in time

@@ -162,7 +162,7 @@ impl Recorder {
     }
 }
 
-/// What the user has seen.
+/// Tracking of events that were not shown yet.
 impl Recorder {
     /// Notes that the events after a position of a branch were run ahead, and not shown yet.
     pub(super) const fn hide_after(&mut self, branch: BranchId, position: u64) {

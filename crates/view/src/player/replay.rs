@@ -16,7 +16,7 @@ const LESSON_STEPS: usize = 2_000_000;
 /// The bytes by which the last step of a session, and the inputs that follow from it, may exceed its memory.
 const LAST_STEPS_MEMORY: u64 = 50_000_000;
 
-/// What a replay and its owner tell each other between two slices.
+/// The progress and stop flags of a replay, shared with its owner.
 #[derive(Debug, Default)]
 pub(crate) struct Status {
     /// The part of the session that is replayed, 0 to 1; none while its world is being built.

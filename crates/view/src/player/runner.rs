@@ -19,7 +19,7 @@ const FELT_MS: f64 = 200.0;
 /// A command, or a part of one.
 type Task = Box<dyn FnOnce(&mut Player)>;
 
-/// How the user moves through time.
+/// The way in which playback advances.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Style {
     /// The effects of an action are shown, and then time stands still.
@@ -31,7 +31,7 @@ pub(super) enum Style {
     ByHop,
 }
 
-/// What the player does now, and what it does next.
+/// The current mode, and the queue of tasks that wait for it.
 #[derive(Default)]
 pub(super) struct Runner {
     pub(super) mode: Mode,

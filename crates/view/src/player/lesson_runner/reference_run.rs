@@ -15,7 +15,7 @@ use windtunnel_lesson::{
 
 use super::{LessonRunner, cursor_of, difference};
 
-/// How far the lesson must be played ahead.
+/// The point up to which the lesson must be played ahead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Need {
     /// The reference run, to the end of this step.

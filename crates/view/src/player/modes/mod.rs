@@ -16,7 +16,7 @@ pub(super) use lookahead::{Lookahead, Outcome, Showing, Until};
 pub(super) use run::{CONDITION_LIMIT, Goal, Run};
 pub(super) use seek::Seek;
 
-/// What the player does now.
+/// The player's current activity.
 #[derive(Debug, Default)]
 pub(super) enum Mode {
     /// Virtual time stands still.

@@ -21,7 +21,7 @@ const STEP_OVER_LIMIT: Span = Span::secs(30);
 /// The number of steps between two checks of a condition while nothing is noted.
 const CHECK_EVERY: u32 = 64;
 
-/// Where a run stops.
+/// The end condition of a run.
 #[derive(Debug)]
 pub(crate) enum Goal {
     /// The next hop.

@@ -20,7 +20,7 @@ const FAST_CLOCK: f64 = 0.1;
 /// The line below the caption after the last part of a talk.
 const END_OF_TALK: &str = "That was the last part of this talk.";
 
-/// What the page says while time stands still.
+/// The status of the playback bar while it is paused.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Standstill {
     /// True if nothing more happens by itself.
