@@ -1,9 +1,12 @@
 // Tries to freeze the built page, in headless Chromium: with big numbers, large messages and a flooding
 // program. For each try it prints the longest task of the page's thread, and the peak memory of the
 // module and the scripts. `cargo xtask bench --overload` runs it; $DIST names another build than dist/, and
-// $ONLY a part of the names of some tries.
+// $ONLY is a pattern for the names of some tries.
 //
 // Times are wall time, so the machine should be idle.
+
+import { readFileSync } from "node:fs";
+import { deflateRawSync } from "node:zlib";
 
 import { hideServiceWorkers, launch } from "../tests/e2e/support/browser.mjs";
 import { startHost } from "../tests/e2e/support/host.mjs";
@@ -12,6 +15,7 @@ import { control, runCode, state } from "../tests/e2e/support/program.mjs";
 import { started } from "../tests/e2e/support/wait.mjs";
 
 const SCENE = "scene-one-order.html";
+const SESSIONS = "crates/console/src/tests/heavy_sessions.txt";
 const BURST = "nats pub orders.new hi --count 10000";
 const FLOOD = 'for i in range(100000):\n    await nc.publish("orders.new", b"x")';
 
@@ -41,6 +45,32 @@ async function timed(page, line) {
   await type(page, line);
   await rest(page);
   return `${((Date.now() - start) / 1000).toFixed(1)} s`;
+}
+
+/** Opens a link with a world of its own, in which these calls are the setup. Returns the page's notice. */
+async function openLink(page, calls) {
+  const body = JSON.stringify({ name: "S", subjects: ["s"], num_replicas: 3 });
+  const create = { call: "api", subject: "$JS.API.STREAM.CREATE.S", body };
+  const world = {
+    clusters: [{ name: "a", servers: ["n1", "n2", "n3"] }],
+    clients: [{ name: "cli", cluster: "a", role: "console" }],
+    setup: [create, ...calls].map((call) => ({ client: "cli", call })),
+  };
+  const link = deflateRawSync(JSON.stringify({ s: world, p: 0, d: "" })).toString("base64url");
+  await visit(page, `${host.url}?link#s=4.${link}`);
+  return notice(page);
+}
+
+const publishes = (message) => ({ call: "publish", message: { subject: "s", ...message }, count: 10_000 });
+
+/** Returns a try that types the lines of a session, below its title, and reloads. */
+function typed(session) {
+  const [title, ...lines] = session.trim().split("\n");
+  async function act(page, reload) {
+    for (const line of lines) await timed(page, line);
+    await reload();
+  }
+  return { name: `${title.slice(2)}; reload`, act };
 }
 
 /** Each try gets a page with the scene. It may return a remark. */
@@ -89,13 +119,14 @@ const TRIES = [
     },
   },
   {
-    name: "10,000 deliveries",
-    async act(page) {
-      await timed(page, BURST);
-      await timed(page, "nats consumer add ORDERS all --pull --max-pending 10000 --defaults");
-      return timed(page, "nats consumer next ORDERS all --count 10000");
-    },
+    name: "a link with 199 calls of 10,000 publishes",
+    act: (page) => openLink(page, Array(199).fill(publishes({ text: "x" }))),
   },
+  {
+    name: "a link with 10,000 headers of 500 kB",
+    act: (page) => openLink(page, [publishes({ headers: [["A", "x".repeat(500_000)]] })]),
+  },
+  ...readFileSync(SESSIONS, "utf8").split("\n\n").map(typed),
   {
     name: "a what-if of 10,000 publishes",
     async act(page) {
@@ -108,9 +139,9 @@ const TRIES = [
     },
   },
   {
-    name: "messages of 400 kB until the memory is full, reload",
+    name: "messages of 1 MB until the memory is full, reload",
     async act(page, reload) {
-      while (!(await notice(page))) await timed(page, "nats bench pub orders.new --msgs 100 --size 400KB");
+      while (!(await notice(page))) await timed(page, "nats bench pub orders.new --msgs 8 --size 1MB");
       const said = await notice(page);
       await reload();
       return said;
@@ -153,7 +184,8 @@ async function measure({ name, act }) {
 const [host, browser] = await Promise.all([startHost(), launch()]);
 try {
   console.log("| | longest task | peak memory | |\n|---|---:|---:|---|");
-  for (const one of TRIES.filter(({ name }) => name.includes(process.env.ONLY ?? ""))) await measure(one);
+  const chosen = new RegExp(process.env.ONLY ?? "");
+  for (const one of TRIES.filter(({ name }) => chosen.test(name))) await measure(one);
 } finally {
   await Promise.all([browser.close(), host.stop()]);
 }

@@ -44,7 +44,7 @@ pub(crate) fn BlockedDialog() -> impl IntoView {
         }
     });
     let _ = use_event_listener(window(), ev::Custom::<Event>::new(MAY_BE_BLOCKED), move |_| {
-        show(NO_DOWNLOADS, share::address("", &player.share_link()));
+        show(NO_DOWNLOADS, share::moment_address(player));
     });
     let text: Signal<String> = address.into();
     view! {

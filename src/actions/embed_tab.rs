@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::LessonSummary;
-use windtunnel_lesson::link::Link;
 use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::embed::{Embed, Subject};
 
@@ -28,15 +27,20 @@ struct Choice {
 /// The contents of the tab, for the moment at which it is opened.
 #[component]
 pub(super) fn EmbedTab() -> impl IntoView {
-    let link = expect_context::<PlayerHandle>().share_link();
+    let player = expect_context::<PlayerHandle>();
+    let moment = player.share_link();
+    let text = moment.shareable();
     let loader = expect_context::<LessonLoader>();
     let own = untrack(|| loader.shown_third_party()).map(|own| Subject::third_party(&own.text));
-    let subject = RwSignal::new(own.clone().unwrap_or_else(|| Subject::default_for(&link)));
-    let cut =
-        Link::decode(&link).is_ok_and(|link| link.has_only_code).then(|| Subject::moment(&link));
+    let link = text.as_deref().ok();
+    let beginning = || Subject::Scene(player.scene().unwrap_or(&scenes::ALL[0]).name.to_owned());
+    let first = own.clone().or_else(|| link.map(Subject::default_for));
+    let subject = RwSignal::new(first.unwrap_or_else(beginning));
+    let cut = link.filter(|_| moment.has_only_code).map(Subject::moment);
     let is_cut = move || subject.with(|subject| cut.as_ref() == Some(subject));
-    let mut here =
-        vec![Choice { subject: Subject::moment(&link), title: "This moment".to_owned() }];
+    let this_moment =
+        |link| Choice { subject: Subject::moment(link), title: "This moment".to_owned() };
+    let mut here = Vec::from_iter(link.map(this_moment));
     here.extend(own.map(|subject| Choice { subject, title: "This lesson".to_owned() }));
     let lessons = LocalResource::new(catalog::lessons);
     let demos = LocalResource::new(catalog::demonstrations);
@@ -114,6 +118,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
                 {DrawerTab::ALL.iter().map(|&tab| panel_checkbox(tab, panels)).collect_view()}
             </fieldset>
         </div>
+        {text.err().map(|why| view! { <p>{why} " You can embed its beginning."</p> })}
         {move || is_cut().then(|| view! { <p>{ONLY_CODE}</p> })}
         <CopyField text=html label="The HTML for your page" rows=3/>
         // A new frame each time: a new address for the old one would add to the history.

@@ -11,12 +11,13 @@ use windtunnel_engine::client::object::{Content, File};
 use windtunnel_engine::client::{Call, OpId};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Input;
-use windtunnel_view::PlayerCommand;
 use windtunnel_view::query::files::{FileClient, FilePanel, ListedObject, get, put};
+use windtunnel_view::{Entity, PlayerCommand};
 
 use crate::browser::download::save;
 use crate::browser::read_file::read_file;
 use crate::state::handle::PlayerHandle;
+use crate::state::panels::Panels;
 
 /// The largest file, in bytes, whose chunks are shown on their way; a larger one is stored as fast as
 /// possible.
@@ -44,9 +45,10 @@ struct Download {
     op: OpId,
 }
 
-/// The shared state of the panel's parts.
+/// The work on files, as a context. It goes on when the panel is closed.
 #[derive(Clone, Copy)]
-struct FileState {
+pub(crate) struct FileState {
+    panels: Panels,
     player: PlayerHandle,
     work: RwSignal<Option<FileProgress>>,
     /// The reason why a file was refused, or why a download failed.
@@ -59,12 +61,7 @@ struct FileState {
 #[component]
 pub(crate) fn Files() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let files = FileState {
-        player,
-        work: RwSignal::new(None),
-        note: RwSignal::new(None),
-        download: RwSignal::new(None),
-    };
+    let files = expect_context::<FileState>();
     let panel = Memo::new(move |_| {
         player.model.track();
         player.files()
@@ -80,20 +77,6 @@ pub(crate) fn Files() -> impl IntoView {
     });
     let objects =
         Memo::new(move |_| panel.with(|panel| panel.as_ref().map(|panel| panel.objects.clone())));
-    Effect::new(move |_| {
-        player.model.track();
-        files.save_finished_download();
-    });
-    // Files that were dropped on a store on the stage.
-    Effect::new(move |_| {
-        let Some((store, list)) = player.dropped_files.get() else { return };
-        player.dropped_files.set(None);
-        if let Some(panel) = player.files_of(&store)
-            && let Some(client) = panel.client
-        {
-            files.upload(Some(list), &panel.bucket, &client);
-        }
-    });
     view! {
         {move || {
             store
@@ -261,6 +244,38 @@ fn downloads(
 }
 
 impl FileState {
+    /// Creates it, and saves each download from now on when it has ended.
+    pub(crate) fn new(player: PlayerHandle, panels: Panels) -> Self {
+        let files = Self {
+            panels,
+            player,
+            work: RwSignal::new(None),
+            note: RwSignal::new(None),
+            download: RwSignal::new(None),
+        };
+        Effect::new(move |_| {
+            player.model.track();
+            files.save_finished_download();
+        });
+        files
+    }
+
+    /// Uploads the first of some files that were dropped on a store on the stage, and selects that.
+    pub(crate) fn drop_on(self, store: &Entity, list: web_sys::FileList) {
+        self.player.select(Some(store.clone()));
+        if let Some(FilePanel { bucket, client: Some(client), .. }) = self.player.files_of(store) {
+            self.upload(Some(list), &bucket, &client);
+        }
+    }
+
+    /// Shows a problem: in the panel, or on the stage while the inspector is closed.
+    fn report(self, why: String) {
+        match self.panels.inspector.get_untracked() && self.player.selection().is_some() {
+            true => self.note.set(Some(why)),
+            false => self.player.dispatch(PlayerCommand::ShowNotice(why)),
+        }
+    }
+
     /// Reads the first of some files and uploads it to a store.
     fn upload(self, list: Option<web_sys::FileList>, bucket: &str, client: &FileClient) {
         let Some(list) = list else { return };
@@ -281,7 +296,7 @@ impl FileState {
                 }
                 Some(Err(why)) => {
                     self.work.set(None);
-                    self.note.set(Some(why));
+                    self.report(why);
                 }
                 None => {}
             }
@@ -346,7 +361,7 @@ impl FileState {
                     }
                 });
             }
-            Err(why) => self.note.set(Some(why)),
+            Err(why) => self.report(why),
         }
     }
 }

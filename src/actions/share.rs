@@ -18,6 +18,7 @@ const TABS: &[&str] = &[LINK, "Embed"];
 /// The description of a link from which nothing is left out.
 const WHOLE: &str = "Anyone who opens this link sees exactly this moment, and can step back to see how it \
      came about. The link contains all of it.";
+const NO_SERVER: &str = "Nothing is stored on a server.";
 
 #[component]
 pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
@@ -41,52 +42,64 @@ pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
 fn LinkTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<LessonLoader>();
-    let shared = player.share_link();
-    let talk = player.talk_link();
-    let has_only_code = |text: &str| Link::decode(text).is_ok_and(|link| link.has_only_code);
-    let is_moment_cut = has_only_code(&shared);
-    let is_talk_cut = talk.as_deref().is_some_and(has_only_code);
-    let refusal = |text: &str| {
-        Some(format!("This run does not fit into a link: {}.", Link::decode(text).err()?))
-    };
-    let moment_refusal = refusal(&shared);
-    let talk_refusal = talk.as_deref().and_then(refusal);
-    let moment = address("", &shared);
+    let moment = Offer::of(&player.share_link(), "");
     // The link to a moment cannot hold a third-party lesson as well.
     let lesson = untrack(|| loader.shown_third_party());
-    let (label, whole) = match (lesson, talk) {
-        (Some(lesson), _) => (
+    let (label, whole) = match lesson {
+        Some(lesson) => (
             "The lesson from its beginning, instead of this moment without its text",
-            Some(format!("{}{}", site_url(), link::encode(&lesson.text, 0))),
+            Some(Offer {
+                address: Some(format!("{}{}", site_url(), link::encode(&lesson.text, 0))),
+                description: format!("{WHOLE} {NO_SERVER}"),
+            }),
         ),
-        (None, talk) => (
+        None => (
             "From the beginning, with everything that follows (for a talk)",
-            talk.map(|talk| address("?present=1", &talk)),
+            player.talk_link().map(|talk| Offer::of(&talk, "?present=1")),
         ),
     };
     let is_whole = RwSignal::new(false);
     let choice = whole.is_some().then(|| checkbox(is_whole, label));
-    let text = Signal::derive(move || {
-        whole.as_ref().filter(|_| is_whole.get()).unwrap_or(&moment).clone()
-    });
-    let contents = move || {
-        let is_cut = if is_whole.get() { is_talk_cut } else { is_moment_cut };
-        if is_cut { ONLY_CODE } else { WHOLE }
-    };
-    let refusal =
-        Memo::new(
-            move |_| if is_whole.get() { talk_refusal.clone() } else { moment_refusal.clone() },
-        );
+    let offer =
+        Memo::new(move |_| whole.as_ref().filter(|_| is_whole.get()).unwrap_or(&moment).clone());
+    let text = Signal::derive(move || offer.get().address.unwrap_or_default());
     view! {
-        <p>{move || refusal.get().unwrap_or_else(|| format!("{} Nothing is stored on a server.", contents()))}</p>
+        <p>{move || offer.get().description}</p>
         {choice}
-        <Show when=move || refusal.read().is_none()>
+        <Show when=move || offer.read().address.is_some()>
             <CopyField text label="The link"/>
         </Show>
     }
 }
 
+/// A link as the dialog shows it.
+#[derive(Clone, PartialEq)]
+struct Offer {
+    /// Its address; none if it is too large.
+    address: Option<String>,
+    /// What it contains, or the limit that it exceeds.
+    description: String,
+}
+
+impl Offer {
+    fn of(link: &Link, options: &str) -> Self {
+        let contents = if link.has_only_code { ONLY_CODE } else { WHOLE };
+        match link.shareable() {
+            Ok(text) => Self {
+                address: Some(address(options, &text)),
+                description: format!("{contents} {NO_SERVER}"),
+            },
+            Err(description) => Self { address: None, description },
+        }
+    }
+}
+
 /// Returns the address of this page with these options and a session in its fragment.
-pub(crate) fn address(options: &str, link: &str) -> String {
+fn address(options: &str, link: &str) -> String {
     format!("{}{options}#s={link}", base_url())
+}
+
+/// Returns the address of the current moment. If that is too large, the page that it opens says so.
+pub(crate) fn moment_address(player: PlayerHandle) -> String {
+    address("", &player.share_link().encode())
 }

@@ -146,7 +146,7 @@ fn dialog_button(name: &'static str, class: &'static str, open: RwSignal<bool>) 
 /// is about to be used.
 fn sandbox_link(player: PlayerHandle) -> impl IntoView {
     let address = RwSignal::new("./".to_owned());
-    let look = move || address.set(share::address("", &player.share_link()));
+    let look = move || address.set(share::moment_address(player));
     view! {
         <a
             class="btn ghost"

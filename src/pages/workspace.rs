@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use super::about_scene::FirstStepHint;
 use super::drawer::Drawer;
 use super::lesson::{LessonColumn, TaskReminder};
+use crate::actions::files::FileState;
 use crate::inspector::side_panel::SidePanel;
 use crate::playback::{Caption, PlaybackBar};
 use crate::stage::live_region::LiveRegion;
@@ -24,6 +25,7 @@ pub(super) fn Workspace(
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<LessonLoader>();
     let panels = expect_context::<Panels>();
+    provide_context(FileState::new(player, panels));
     let stage = NodeRef::new();
     let diagram = NodeRef::new();
     viewport::watch(player, stage, diagram);

@@ -4,8 +4,8 @@ use leptos::ev;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 
+use crate::actions::files::FileState;
 use crate::browser::dom::closest;
-use crate::state::handle::PlayerHandle;
 use windtunnel_view::Entity;
 
 /// The state of a drag.
@@ -19,7 +19,8 @@ pub(super) struct Dropping {
 
 impl Dropping {
     /// Listens to drags over the page, as long as the calling component lives.
-    pub(super) fn watch(player: PlayerHandle) -> Self {
+    pub(super) fn watch() -> Self {
+        let files = expect_context::<FileState>();
         let dropping = Self { files: RwSignal::new(false), over: RwSignal::new(String::new()) };
         let moved = move |event: web_sys::DragEvent| dropping.moved(&event);
         let left = move |event: web_sys::DragEvent| {
@@ -28,7 +29,7 @@ impl Dropping {
                 dropping.ended();
             }
         };
-        let dropped = move |event: web_sys::DragEvent| dropping.dropped(player, &event);
+        let dropped = move |event: web_sys::DragEvent| dropping.dropped(files, &event);
         let _ = use_event_listener(window(), ev::dragover, moved);
         let _ = use_event_listener(window(), ev::dragleave, left);
         let _ = use_event_listener(window(), ev::drop, dropped);
@@ -59,7 +60,7 @@ impl Dropping {
         }
     }
 
-    fn dropped(self, player: PlayerHandle, event: &web_sys::DragEvent) {
+    fn dropped(self, files: FileState, event: &web_sys::DragEvent) {
         self.ended();
         if event.default_prevented() {
             return;
@@ -67,10 +68,8 @@ impl Dropping {
         let Some(data) = event.data_transfer().filter(has_files) else { return };
         event.prevent_default();
         let store = store_under(event).and_then(|id| Entity::from_id(&id));
-        if let (Some(store), Some(files)) = (store, data.files()) {
-            // The store's inspector uploads them.
-            player.select(Some(store.clone()));
-            player.dropped_files.set(Some((store, files)));
+        if let (Some(store), Some(list)) = (store, data.files()) {
+            files.drop_on(&store, list);
         }
     }
 }

@@ -38,7 +38,7 @@ pub(crate) fn Stage(
 ) -> impl IntoView {
     let screen = expect_context::<Screen>();
     let player = expect_context::<PlayerHandle>();
-    let dropping = files.then(|| Dropping::watch(player));
+    let dropping = files.then(Dropping::watch);
     let over = move || dropping.map_or_else(String::new, |dropping| dropping.over.get());
     let picture = Memo::new(move |_| player.model.read().stage.clone());
     let zoom = Zoom::new(player, picture);

@@ -50,8 +50,9 @@ pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
     let key = StoredValue::new(format!("{LESSON_KEY}{address}{shared}"));
     keep_saved(player, move |_| {
         let Some(state) = player.save_lesson() else { return Ok(()) };
-        state.link()?;
-        Area::Tab.write(&key.read_value(), &state)
+        let link = state.link()?;
+        Area::Tab.write(&key.read_value(), &state)?;
+        if link.has_only_code { Err(SaveError::OnlyCode) } else { Ok(()) }
     });
     key.with_value(|key| Area::Tab.read(key))
 }
@@ -65,11 +66,17 @@ pub(crate) fn what_if(player: PlayerHandle, addressed: Option<&str>) -> Option<L
     let address = path_and_query();
     let fragment = window().location().hash().unwrap_or_default();
     let key = StoredValue::new(format!("{WHAT_IF_KEY}{address}{fragment}"));
-    on_hidden(move || {
+    let save = move || {
+        let text = player.pair_link().map(|link| link.encode_within(Limits::SAVED)).transpose()?;
         // An empty text says that the comparison in the address was ended.
-        let text = player.pair_link().and_then(|link| link.encode_within(Limits::SAVED).ok());
-        // The original run is saved by itself, and a comparison can be made again from it.
-        let _ = Area::Tab.write(&key.read_value(), &text.unwrap_or_default());
+        Area::Tab.write(&key.read_value(), &text.unwrap_or_default())
+    };
+    on_hidden(move || _ = save());
+    let is_compared = Memo::new(move |_| player.what_if.read().pair.is_some());
+    Effect::new(move || {
+        if is_compared.get() && save().is_err() {
+            player.dispatch(PlayerCommand::ShowNotice(SaveError::WhatIf.to_string()));
+        }
     });
     match key.with_value(|key| Area::Tab.read::<String>(key)).filter(|_| is_revisit()) {
         Some(text) => Link::decode_within(&text, Limits::SAVED).ok(),
@@ -91,7 +98,8 @@ fn keep_saved(player: PlayerHandle, save: impl Fn(bool) -> Result<(), SaveError>
         saved.set_value(revision());
         match save(has_acted) {
             Ok(()) => reported.set_value(None),
-            Err(error) if reported.get_value() != Some(discriminant(&error)) => {
+            // Each action hears of it, because the one before has taken the notice away.
+            Err(error) if has_acted || reported.get_value() != Some(discriminant(&error)) => {
                 reported.set_value(Some(discriminant(&error)));
                 player.dispatch(PlayerCommand::ShowNotice(error.to_string()));
             }

@@ -32,7 +32,7 @@ impl Opener {
         while self.current.with_value(Option::is_some) {
             yield_to_browser().await;
         }
-        self.current.set_value(Some(Opening::new(source)));
+        self.current.set_value(Some(Opening::new(source).with_clock(|| now_ms() as u64)));
         let felt_at = now_ms() + FELT_MS;
         loop {
             let slice = || self.current.try_update_value(|it| it.as_mut()?.run_slice()).flatten();

@@ -1,7 +1,8 @@
 // Big numbers and large messages: the page goes on answering, and a reload brings the work back.
 
 import { expect, test } from "./support/fixtures.mjs";
-import { enter, open, rest, status, type } from "./support/page.mjs";
+import { enter, open, openTab, rest, status, type } from "./support/page.mjs";
+import { control, runCode, state } from "./support/program.mjs";
 import { appears, started } from "./support/wait.mjs";
 
 async function expectSameAfterReload(page) {
@@ -40,4 +41,33 @@ test("with full storage, the page says at once that an action is not saved", asy
   });
   await enter(page, "nats kv add mine");
   await expect(page.getByTestId("notice")).toContainText("storage is full");
+  await page.getByTestId("notice").getByRole("button", { name: "Dismiss" }).click();
+  await enter(page, "nats kv add more");
+  await expect(page.getByTestId("notice")).toContainText("storage is full");
+});
+
+test("a program that floods can be stopped", async ({ page }) => {
+  await open(page, "scene-one-order.html");
+  await openTab(page, "Program");
+  await runCode(page, 'for i in range(100000):\n    await nc.publish("orders.new", b"x")');
+  await page.locator(".cell.live").first().waitFor();
+  await control(page, "Stop").click();
+  await rest(page);
+  await expect(state(page)).toContainText(/stopped|ended|interrupted/i);
+});
+
+test("each of two tabs keeps its own work, and the one that acted last is resumed", async ({ page }) => {
+  const other = await page.context().newPage();
+  for (const [tab, bucket] of [
+    [page, "first"],
+    [other, "second"],
+  ]) {
+    await open(tab, "scene-one-order.html");
+    await enter(tab, `nats kv add ${bucket}`);
+    await expectSameAfterReload(tab);
+  }
+  const last = await status(other);
+  await expectSameAfterReload(page);
+  await open(page, "?resume=1");
+  expect(await status(page)).toEqual(last);
 });

@@ -211,6 +211,18 @@ fn nothing_names_a_machine(file: &File) -> Vec<String> {
     })
 }
 
+/// Checks that the page simulates only in slices. These functions do all their work at once.
+fn the_page_never_blocks(file: &File) -> Vec<String> {
+    const AT_ONCE: &[&str] =
+        &["World::new(", "Player::open(", "Player::for_lesson(", "block_on(", ".run_until("];
+    if !file.path.starts_with("src/") || !file.is_rust() {
+        return Vec::new();
+    }
+    file.lines_where("simulates at once; use an Opening or a Job", |line| {
+        AT_ONCE.iter().any(|call| line.contains(call))
+    })
+}
+
 type Rule = fn(&File) -> Vec<String>;
 
 const RULES: &[Rule] = &[
@@ -221,6 +233,7 @@ const RULES: &[Rule] = &[
     nothing_is_left_to_do,
     lines_are_short,
     nothing_names_a_machine,
+    the_page_never_blocks,
 ];
 
 /// Returns the text files of the repository.
@@ -270,6 +283,12 @@ fn the_repository_is_tidy() {
 
 fn found(rule: Rule, path: &str, text: &str) -> usize {
     rule(&File { path: path.to_string(), text: text.to_string() }).len()
+}
+
+#[test]
+fn simulating_at_once_in_the_page_is_noticed() {
+    assert_eq!(found(the_page_never_blocks, "src/main.rs", "World::new(topology)"), 1);
+    assert_eq!(found(the_page_never_blocks, "tests/swarm.rs", "World::new(topology)"), 0);
 }
 
 #[test]

@@ -63,7 +63,7 @@ pub use form::Form;
 pub use format::capitalized;
 pub use growth::consequences;
 pub use history::LineHistory;
-pub use line::{Line, LineKind};
+pub use line::{Line, LineKind, abridged};
 pub use move_app::MoveApp;
 pub use new_app::{example_subject, new_app};
 pub use parse::{Parsed, parse};

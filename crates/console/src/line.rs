@@ -1,5 +1,10 @@
 //! The lines the console prints.
 
+/// The most lines of one command that are shown …
+const MOST_LINES: usize = 1_000;
+/// … and the most bytes of one line.
+const MOST_BYTES: usize = 4_000;
+
 /// A line of output.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Line {
@@ -39,5 +44,37 @@ impl Line {
     /// Creates a remark of this console.
     pub(crate) fn hint(text: impl Into<String>) -> Self {
         Self { kind: LineKind::Hint, text: text.into() }
+    }
+}
+
+/// Returns as much of an output as a page can show without stalling. Hints say what is left out.
+pub fn abridged(mut lines: Vec<Line>) -> Vec<Line> {
+    if lines.len() > MOST_LINES {
+        let middle = MOST_LINES / 2..lines.len() - MOST_LINES / 2;
+        let hint = Line::hint(format!("Lines not shown here: {}.", middle.len()));
+        lines.splice(middle, [hint]);
+    }
+    let shorten = |mut line: Line| {
+        let end = line.text.floor_char_boundary(MOST_BYTES);
+        let rest = line.text.len() - end;
+        line.text.truncate(end);
+        let hint = (rest > 0).then(|| Line::hint(format!("Bytes of that line not shown: {rest}.")));
+        std::iter::once(line).chain(hint)
+    };
+    lines.into_iter().flat_map(shorten).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_output_keeps_its_ends_and_says_what_is_missing() {
+        let shown = abridged((1..=3_000).map(|n| Line::plain(n.to_string())).collect());
+        assert_eq!(shown[500], Line::hint("Lines not shown here: 2000."));
+        assert_eq!((shown.len(), &*shown[1_000].text), (1_001, "3000"));
+
+        let shown = abridged(vec![Line::plain("é".repeat(2_003))]);
+        assert_eq!(shown[1], Line::hint("Bytes of that line not shown: 6."));
     }
 }

@@ -14,6 +14,7 @@ use windtunnel_engine::world::{Input, Topology, TopologyError, World};
 
 use super::autoplay::Autoplay;
 use super::condition::Extent;
+use super::limits::Limits;
 use super::model::{Item, ItemId, Part};
 use super::play::{Playthrough, PollResult};
 
@@ -27,7 +28,7 @@ const MAX_PROCESSES: usize = 60;
 const MAX_STREAMS: usize = 30;
 /// The most consumers in it.
 const MAX_CONSUMERS: usize = 60;
-/// The most that its console may print, in the unit of [`Limits::reads`]: 3,000 short lines.
+/// The most that its console may print, in the unit of [`Allowance::reads`]: 3,000 short lines.
 const MAX_OUTPUT: u64 = 3_000 * LINE;
 
 /// The cost of running the script of a command, of each call that it has made, and of each line that it has
@@ -38,41 +39,37 @@ const LINE: u64 = 200;
 /// The factor for the conditions of a whole step. The page evaluates some of them for every picture.
 const PICTURES: u64 = 10;
 
-/// The limits for a part of a third-party lesson.
+/// A part of a third-party lesson, with its limits.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Limits {
+pub(super) struct Allowance {
     /// The name of that part, for errors.
     part: &'static str,
-    /// The events of the simulator.
-    events: u64,
-    /// The bytes sent over all links. Those of objects are hashed: 10 to 60 ms per MiB in a browser.
-    sent: u64,
+    /// The events, and the bytes sent over all links. Those of objects are hashed: 10 to 60 ms per MiB in a
+    /// browser.
+    work: Work,
     /// The work of conditions and commands, in the unit of [`Extent`].
     reads: u64,
 }
 
-impl Limits {
-    /// Those for building its world, or for typing its setup.
+impl Allowance {
     pub(super) const START: Self =
-        Self { part: "the setup", events: 20_000, sent: 8 << 20, reads: 10_000_000 };
-    /// Those for all its steps.
+        Self { part: "the setup", work: Limits::LESSON_SETUP, reads: 10_000_000 };
     pub(super) const LESSON: Self =
-        Self { part: "the lesson", events: 60_000, sent: 24 << 20, reads: 30_000_000 };
-    /// Those for the examples of all its misses.
+        Self { part: "the lesson", work: Limits::LESSON_STEPS, reads: 30_000_000 };
     pub(super) const MISSES: Self =
-        Self { part: "trying the misses", events: 200_000, sent: 64 << 20, ..Self::LESSON };
-    /// Those for the seconds that a learner lets pass at the end of a step.
+        Self { part: "trying the misses", work: Limits::LESSON_MISSES, ..Self::LESSON };
     pub(super) const PAUSE: Self =
-        Self { part: "a pause after this step", sent: 16 << 20, ..Self::START };
+        Self { part: "a pause after this step", work: Limits::LESSON_PAUSE, ..Self::START };
 }
 
 /// The most events in a lesson of this repository: far more than any of them needs.
-const GENEROUS: Limits = Limits { events: 5_000_000, sent: u64::MAX, ..Limits::LESSON };
+const GENEROUS: Allowance =
+    Allowance { work: Work { events: 5_000_000, bytes: u64::MAX }, ..Allowance::LESSON };
 
 /// The work that was done, and its limits. Each error says which limit is exceeded.
 #[derive(Debug, Clone)]
 pub(super) struct Budget {
-    limits: Limits,
+    limits: Allowance,
     /// False for a lesson of this repository, in which only events are limited.
     is_strict: bool,
     events: u64,
@@ -91,7 +88,7 @@ impl Budget {
     }
 
     /// Returns the budget for a part of a third-party lesson.
-    pub(super) const fn strict(limits: Limits) -> Self {
+    pub(super) const fn strict(limits: Allowance) -> Self {
         Self {
             limits,
             is_strict: true,
@@ -109,8 +106,7 @@ impl Budget {
         topology: Topology,
         meter: &Meter,
     ) -> Result<World, TopologyError> {
-        let limit = Work { events: self.limits.events, bytes: self.limits.sent };
-        let world = World::build(topology, meter, limit).await?;
+        let world = World::build(topology, meter, self.limits.work).await?;
         self.events += world.sim().work().events;
         self.sent += world.sim().work().bytes;
         Ok(world)
@@ -154,9 +150,7 @@ impl Budget {
             Call::Publish { message, count }
             | Call::JsPublish { message, count, .. }
             | Call::JsPublishAll { message, count, .. } => {
-                let headers = message.headers.iter().map(|(name, value)| name.len() + value.len());
-                let each = message.text.len() + headers.sum::<usize>();
-                (u64::from(*count), u64::from(*count) * each as u64)
+                (u64::from(*count), u64::from(*count).saturating_mul(message.size()))
             }
             Call::Upload(upload) => {
                 let size = upload.content.size();
@@ -225,7 +219,7 @@ impl Budget {
 
     /// Counts a step, before which the trace had this many events.
     fn spend(&mut self, world: &World, events_before: u64) -> Result<(), String> {
-        let Limits { part, events, sent, .. } = self.limits;
+        let Allowance { part, work: Work { events, bytes: sent }, .. } = self.limits;
         let trace = world.sim().trace();
         // A step without an event counts too, so that every loop ends.
         self.events += (trace.len() - events_before).max(1);

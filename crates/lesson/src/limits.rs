@@ -1,13 +1,11 @@
-//! The limits of everything that enters the page as packed text, in one table, and the code that packs and
-//! unpacks within them. So whatever could be packed can be unpacked.
-//!
-//! The session in such a text has two more limits, the same for all: `World::MAX_SETUP` for building its
-//! world, and `World::MAX_MEMORY` for its run.
+//! The limits of everything that enters the page, in one table, and the code that packs and unpacks within
+//! them. So whatever could be packed can be unpacked. `docs/limits.md` lists them for users.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
+use windtunnel_engine::kernel::Work;
 
 /// The size in bytes up to which a text is compressed as well as possible. Beyond it, speed matters more.
 const SMALL: usize = 200_000;
@@ -30,8 +28,20 @@ impl Limits {
     pub const SAVED: Self = Self { chars: 1_000_000, bytes: 4_000_000, steps: u64::MAX };
     /// The state of an embed, which must fit into `cmi.suspend_data` of SCORM 1.2.
     pub const HOST_STATE: Self = Self { chars: 4_096, ..Self::LINK };
-    /// A third-party lesson: five times our longest one. `budget.rs` limits what playing it may cost.
+    /// A message from the host of an embed, as JSON. It may hold a link or a lesson.
+    pub const HOST_MESSAGE: Self = Self { chars: 200_000, ..Self::LINK };
+    /// A third-party lesson: five times our longest one.
     pub const LESSON: Self = Self { chars: 70_000, bytes: 50_000, steps: 0 };
+
+    /// Building the world of a third-party lesson, or typing its setup. All other worlds have
+    /// `World::MAX_SETUP`, and every run has `World::MAX_MEMORY`.
+    pub const LESSON_SETUP: Work = Work { events: 20_000, bytes: 8 << 20 };
+    /// All steps of such a lesson.
+    pub const LESSON_STEPS: Work = Work { events: 60_000, bytes: 24 << 20 };
+    /// The examples of all its misses.
+    pub const LESSON_MISSES: Work = Work { events: 200_000, bytes: 64 << 20 };
+    /// The seconds that a learner lets pass at the end of one of its steps.
+    pub const LESSON_PAUSE: Work = Work { events: 20_000, bytes: 16 << 20 };
 
     /// Returns content as deflated bytes in base64url, so that nothing in it needs escaping.
     ///
@@ -59,7 +69,11 @@ impl Limits {
         })
     }
 
-    const fn check_length(self, text: &str) -> Result<(), PackError> {
+    /// Checks the length of a text.
+    ///
+    /// # Errors
+    /// It has too many characters.
+    pub const fn check_length(self, text: &str) -> Result<(), PackError> {
         match text.len() {
             found if found > self.chars => Err(PackError::TooLong { found, limit: self.chars }),
             _ => Ok(()),

@@ -16,7 +16,7 @@ use windtunnel_engine::world::{Input, Role, Topology, TopologyError, World, scen
 use super::limits::{Limits, PackError, pack};
 
 /// The version of links that this page writes, and the only one that it reads.
-pub const VERSION: u32 = 3;
+pub const VERSION: u32 = 4;
 /// The maximum number of replies of programs in a link. More would hardly fit, and take long to compress.
 const MAX_REPLIES: usize = 2_000;
 
@@ -270,6 +270,15 @@ impl Link {
         Ok(text)
     }
 
+    /// Returns the same text for a link that is to be shared.
+    ///
+    /// # Errors
+    /// A sentence that names the limit that it exceeds.
+    pub fn shareable(&self) -> Result<String, String> {
+        let text = self.encode_within(Limits::LINK);
+        text.map_err(|why| format!("This run does not fit into a link: {why}."))
+    }
+
     /// Parses the text of a share link.
     ///
     /// # Errors
@@ -426,11 +435,11 @@ mod tests {
         let body = text.split_once('.').unwrap().1;
         let other = Link::decode(&format!("7.{body}")).unwrap_err();
         assert_eq!(other, LinkError::OtherVersion { found: "7".to_owned() });
-        assert!(other.to_string().contains("this page reads only version 3"), "{other}");
+        assert!(other.to_string().contains("this page reads only version 4"), "{other}");
         let cut = &text[..text.len() / 2];
         assert_eq!(Link::decode(cut).unwrap_err(), LinkError::Damaged);
         assert_eq!(Link::decode("nonsense").unwrap_err(), LinkError::Damaged);
-        let long = "3.".to_owned() + &"A".repeat(Limits::LINK.chars + 1);
+        let long = format!("{VERSION}.") + &"A".repeat(Limits::LINK.chars + 1);
         assert!(Link::decode(&long).unwrap_err().to_string().ends_with("the limit is 65536"));
         let mut link = link_of(&session());
         link.scene = SceneRef::Named("nowhere".to_owned());

@@ -1,4 +1,4 @@
-//! Links of earlier versions of this code, with every kind of input: each still shows the same.
+//! Recorded links, with every kind of input: each still shows the same.
 
 use std::sync::Arc;
 
@@ -60,7 +60,9 @@ fn an_old_link_shows_what_it_showed_when_it_was_made() {
         let link = Link::decode(text).expect(text);
         let world = open(&link);
         assert_eq!(shown(&world), state, "{text}");
-        assert!(link.is_reproduced_by(&world), "another digest: {text}");
+        let again = Link::new(link.scene.clone(), &link.inputs(), &world);
+        let again = again.in_lesson(link.lesson.clone()).encode();
+        assert!(link.is_reproduced_by(&world), "another digest: {text}\nmade again: {again}");
         assert_eq!(Link::decode(&link.encode()), Ok(link), "it is written as it is read");
     }
 }

@@ -71,8 +71,6 @@ pub(crate) struct PlayerHandle {
     pub(crate) prompt: RwSignal<Option<String>>,
     /// The open tab of the drawer, so that a command can show its output.
     pub(crate) drawer_tab: RwSignal<Option<DrawerTab>>,
-    /// Files that were dropped on a store on the stage, for the panel of that store.
-    pub(crate) dropped_files: RwSignal<Option<(Entity, web_sys::FileList)>, LocalStorage>,
     /// The share of its files that a starting worker has, from 0 to 1; none if no worker starts.
     pub(crate) runtime_progress: RwSignal<Option<f64>>,
     /// Notifies when the host of a frame has put another world on the stage.
@@ -110,7 +108,6 @@ impl PlayerHandle {
             asked_for_fullscreen: RwSignal::new(false),
             prompt: RwSignal::new(None),
             drawer_tab: RwSignal::new(None),
-            dropped_files: RwSignal::new_local(None),
             runtime_progress: RwSignal::new(None),
             opened: Trigger::new(),
             state: StoredValue::new_local(state),
@@ -183,18 +180,16 @@ impl PlayerHandle {
         self.state.with_value(|state| state.player.suggested_conditions())
     }
 
-    /// Returns the text of a link to the current moment.
-    pub(crate) fn share_link(self) -> String {
+    /// Returns a link to the current moment.
+    pub(crate) fn share_link(self) -> Link {
         let own = || self.state.with_value(|state| state.player.link(state.scene.clone()));
-        self.pair_link().map_or_else(own, |link| link.or_only_code(Limits::LINK)).encode()
+        self.pair_link().map_or_else(own, |link| link.or_only_code(Limits::LINK))
     }
 
-    /// Returns the text of a link to the beginning of this branch, with everything that follows; none in a
-    /// lesson, which has an address of its own.
-    pub(crate) fn talk_link(self) -> Option<String> {
-        self.state
-            .with_value(|state| state.player.talk_link(state.scene.clone()))
-            .map(|link| link.encode())
+    /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
+    /// has an address of its own.
+    pub(crate) fn talk_link(self) -> Option<Link> {
+        self.state.with_value(|state| state.player.talk_link(state.scene.clone()))
     }
 
     /// Dispatches a command to the player.

@@ -114,7 +114,7 @@ fn a_missing_or_changed_chunk_is_found_by_the_digest() {
     delete_message(&mut app, second);
     let why = app.refused(Op::object(OpKind::Get, "b", "x"));
     let ObjectError::DigestMismatch { expected, found } = &why else { panic!("{why:?}") };
-    assert_eq!(*expected, LARGE.digest());
+    assert_eq!(*expected, windtunnel_engine::client::object::digest(&[LARGE.piece(0, u64::MAX)]));
     assert_ne!(expected, found);
     assert_eq!(why.python(), "DigestMismatchError");
     for seq in app.chunks() {

@@ -70,7 +70,7 @@ fn nats_py_puts_chunk_by_chunk_and_then_the_meta() {
     let content = Content::Generated { size: 300 * 1024, seed: 1 };
     let op = Op { meta: Some(meta.into()), ..Op::put("b", "logo.png", content.clone()) };
     let ObjectResult::Stored(info) = app.done(op) else { panic!("nothing is stored") };
-    let digest = content.digest();
+    let digest = windtunnel_engine::client::object::digest(&[content.piece(0, u64::MAX)]);
     assert_eq!((info.size, info.chunks, info.digest.as_deref()), (307_200, 3, Some(&*digest)));
     let meta = format!(
         concat!(

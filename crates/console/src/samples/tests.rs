@@ -262,7 +262,8 @@ fn a_header_may_have_two_values() {
 #[test]
 fn a_value_that_looks_like_a_flag_comes_last() {
     let text = |text: &str, headers: Vec<(String, String)>| {
-        let draft = Draft { subject: "a".to_owned(), text: text.to_owned(), headers, reply: None };
+        let draft =
+            Draft { subject: "a".to_owned(), text: text.to_owned(), headers, ..Draft::default() };
         cli(&publish(&draft, false))
     };
     assert_eq!(text("-5", Vec::new()), "nats pub a -- -5\n");

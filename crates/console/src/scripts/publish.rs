@@ -23,9 +23,14 @@ const PATIENCE: Span = Span::secs(20);
 const TIMEOUT: Span = Span::secs(5);
 /// The placeholder for the number of a message, which the client fills in.
 const COUNT: &str = "{{Count}}";
+/// The servers' `max_payload` in bytes. The CLI sends nothing larger.
+pub(super) const MAX_PAYLOAD: usize = 1 << 20;
 
 /// `nats pub`
 pub(crate) fn publish(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
+    if let Some(wanted) = line.number("count").filter(|wanted| *wanted > i64::from(u32::MAX)) {
+        return Err(run.fail(format!("--count can be at most {}, not {wanted}", u32::MAX)));
+    }
     let count = count(line);
     let sleep = line.span("sleep").filter(|sleep| *sleep > Span::ZERO && count > 1);
     let is_random =
@@ -78,6 +83,11 @@ fn send(
             run.log(at, format!("Published {size} bytes to {subject}"));
         }
     };
+    if run.is_next_op_new() && message().text.len() > MAX_PAYLOAD {
+        let stop = run.fail("nats: maximum payload exceeded");
+        run.hint("A message can have at most 1 MiB. An object store takes more, in chunks.");
+        return Err(stop);
+    }
     if !line.on("jetstream") {
         let view = run.op_with(|| Call::Publish { message: message(), count })?;
         let outcome = view.outcome.ok_or(Stop::Waiting)?;
@@ -223,6 +233,7 @@ pub(super) fn draft(line: &Invocation) -> Draft {
         reply: line.text("reply").map(str::to_owned),
         headers: line.all("header").iter().map(header).collect(),
         text: line.arg(1).unwrap_or_default().to_owned(),
+        padding: 0,
     }
 }
 
@@ -250,6 +261,7 @@ pub(super) fn numbered(message: &Draft, n: u64) -> Draft {
         reply: message.reply.clone(),
         headers: message.headers.iter().map(|(name, value)| (name.clone(), fill(value))).collect(),
         text: fill(&message.text),
+        padding: message.padding,
     }
 }
 

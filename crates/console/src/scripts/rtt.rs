@@ -10,6 +10,9 @@ use windtunnel_engine::nats::time::go_duration;
 use super::run::describe_failure;
 use super::{Run, ScriptResult, Stop};
 
+/// The most round trips for one line: a client remembers only its latest operations.
+const MOST: u64 = 100;
+
 /// `nats rtt`
 pub(crate) fn rtt(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
     #[derive(Serialize)]
@@ -17,7 +20,11 @@ pub(crate) fn rtt(run: &mut Run<'_>, line: &Invocation) -> ScriptResult {
         url: &'a str,
         rtt: u64,
     }
-    let times = line.arg(0).and_then(|n| n.parse().ok()).unwrap_or(5u64).clamp(1, 100);
+    let wanted = line.arg(0).and_then(|n| n.parse().ok()).unwrap_or(5u64);
+    let times = wanted.clamp(1, MOST);
+    if wanted > MOST {
+        run.hint(format!("At most {MOST} round trips."));
+    }
     let mut all = 0;
     for _ in 0..times {
         let view = run.op(Call::Flush)?;

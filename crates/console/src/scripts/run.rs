@@ -271,6 +271,11 @@ impl<'a> Run<'a> {
         Ok(view)
     }
 
+    /// Returns whether the next operation has yet to be issued.
+    pub(crate) fn is_next_op_new(&self) -> bool {
+        self.used >= self.ops.len()
+    }
+
     /// Runs the next operation and returns its outcome.
     pub(crate) fn ask(&mut self, call: Call) -> ScriptResult<&'a Outcome> {
         let view = self.op(call)?;

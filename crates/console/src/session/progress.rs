@@ -15,6 +15,23 @@ use crate::{meta_leader, world_facts};
 /// The number of a command's latest operations that a poll looks at. It has seen the others end.
 const RECENT: usize = 256;
 
+/// Returns whether a command does nothing but print what its subscription receives. That is asked after every
+/// step, so it must not take the time to print all of it.
+fn only_listens(entry: &ConsoleEntry, world: &World) -> bool {
+    let EntryKind::Script { ops, .. } = &entry.kind else { return false };
+    let last = ops.last().filter(|last| last.position < world.position());
+    let record = last.and_then(|last| {
+        let (_, client) = world_facts::client(world, &entry.client)?;
+        client.op(last.op).filter(|record| *record.call == last.call)
+    });
+    record.is_some_and(|record| {
+        // What these receive may be answered later.
+        let answers = matches!(*record.call, Call::Consume { .. } | Call::Next { .. });
+        let is_open = record.outcome.is_none() && record.runs_until_cancelled();
+        is_open && record.received_total > 0 && !answers
+    })
+}
+
 impl Session {
     /// Runs a new command up to its first call. Returns that, after the lookups that it need not repeat.
     ///
@@ -136,7 +153,9 @@ impl Session {
     /// time.
     pub fn wakes_at(&self, world: &World) -> Option<Time> {
         let wakes = self.entries.iter().filter_map(|entry| match &entry.kind {
-            EntryKind::Script { finished: None, .. } => self.advance(entry, world).wakes_at,
+            EntryKind::Script { finished: None, .. } if !only_listens(entry, world) => {
+                self.advance(entry, world).wakes_at
+            }
             _ => None,
         });
         wakes.filter(|at| *at > world.now()).min()
@@ -150,6 +169,7 @@ impl Session {
             EntryKind::Script { finished: Some((noticed, _)), .. } if *noticed <= position => false,
             // No one waits for its output.
             EntryKind::Script { is_echo: true, .. } => false,
+            EntryKind::Script { .. } if only_listens(entry, world) => false,
             EntryKind::Script { .. } => self.render(entry, world).state == State::Running,
         })
     }

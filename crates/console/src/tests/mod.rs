@@ -5,6 +5,7 @@ mod backup;
 mod balance;
 mod fault;
 mod forms;
+mod heavy;
 mod interrupt;
 mod invocations;
 mod kv;

@@ -7,6 +7,9 @@ use super::draft::MAX_COUNT;
 use super::object::MAX_SIZE;
 use super::{Call, Draft};
 
+/// The most bytes of one message, with its subjects and headers. A server warns of a larger `max_payload`.
+const MAX_MESSAGE: u64 = 8 << 20;
+
 /// Checks whether a call is valid.
 ///
 /// # Errors
@@ -31,9 +34,13 @@ pub(super) fn check(call: &Call) -> Result<(), String> {
             if *timeout == Span::ZERO {
                 return Err("a request needs a timeout of more than nothing".to_owned());
             }
+            single(message.size())?;
             published(&message.subject)
         }
-        Call::Api { subject, .. } => published(subject),
+        Call::Api { subject, body } => {
+            single((subject.len() + body.len()) as u64)?;
+            published(subject)
+        }
         Call::Subscribe { subject, .. } | Call::Reply { subject, .. } => subscribed(subject),
         Call::Next { stream, consumer, batch, .. } => {
             number("ask for", *batch)?;
@@ -66,6 +73,9 @@ pub(super) fn check(call: &Call) -> Result<(), String> {
         Call::Object(op) => op.check(),
         Call::Upload(upload) => {
             upload.check()?;
+            upload.then.iter().try_for_each(|last| single(last.size()))?;
+            // It is repeated with every chunk.
+            size(&Draft { subject: upload.subject.clone(), ..Draft::default() }, MAX_COUNT)?;
             published(&upload.subject)
         }
         Call::Flush | Call::Cancel { .. } => Ok(()),
@@ -100,15 +110,22 @@ fn number(verb: &str, count: u32) -> Result<(), String> {
 
 /// Limits the size of all messages of a call: they are kept in memory, with their subjects and headers.
 fn size(message: &Draft, count: u32) -> Result<(), String> {
-    let Draft { subject, reply, headers, text } = message;
-    let headers: usize = headers.iter().map(|(name, value)| name.len() + value.len()).sum();
-    let each = subject.len() + reply.as_ref().map_or(0, String::len) + headers + text.len();
-    let bytes = each as u64 * u64::from(count);
+    single(message.size())?;
+    let bytes = message.size() * u64::from(count);
     // The margin lets payloads of exactly that size have usual subjects and headers.
     if bytes <= MAX_SIZE + (MAX_SIZE >> 6) {
         return Ok(());
     }
     Err(format!("publish at most {} MiB at once, not {}", MAX_SIZE >> 20, bytes.div_ceil(1 << 20)))
+}
+
+/// Limits the size of one message, which is made and sent in one step.
+fn single(bytes: u64) -> Result<(), String> {
+    if bytes <= MAX_MESSAGE {
+        return Ok(());
+    }
+    let (most, found) = (MAX_MESSAGE >> 20, bytes.div_ceil(1 << 20));
+    Err(format!("a message can have at most {most} MiB, not {found}"))
 }
 
 fn published(subject: &str) -> Result<(), String> {

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::nats::go_json::is_default;
 use crate::nats::{Headers, Message, Subject};
 
 /// The most messages that one call may publish or ask for, so that a typo does not freeze the simulation.
@@ -21,6 +22,9 @@ pub struct Draft {
     /// Its payload, as text.
     #[serde(default)]
     pub text: String,
+    /// The number of bytes of filler after the text. So a large payload takes no room in links and saves.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub padding: u32,
 }
 
 /// The id of a client's operation, numbered from 1 in the order of the calls.
@@ -28,6 +32,14 @@ pub struct Draft {
 pub struct OpId(pub u64);
 
 impl Draft {
+    /// Returns the bytes of one of its messages, with subjects and headers.
+    pub fn size(&self) -> u64 {
+        let Self { subject, reply, headers, text, padding } = self;
+        let headers: usize = headers.iter().map(|(name, value)| name.len() + value.len()).sum();
+        let written = subject.len() + reply.as_ref().map_or(0, String::len) + headers + text.len();
+        written as u64 + u64::from(*padding)
+    }
+
     /// Returns the message, with `{{Count}}` replaced by `n`.
     pub(super) fn fill(&self, n: u32, reply: Option<Subject>) -> Message {
         let fill = |text: &str| {
@@ -39,11 +51,13 @@ impl Draft {
         };
         let headers = (!self.headers.is_empty())
             .then(|| Headers::new(self.headers.iter().map(|(n, v)| (n, fill(v)))));
+        let mut payload = fill(&self.text).into_bytes();
+        payload.resize(payload.len() + self.padding as usize, b'x');
         Message {
             subject: fill(&self.subject).into(),
             reply: reply.or_else(|| self.reply.as_deref().map(Into::into)),
             headers,
-            payload: fill(&self.text).into(),
+            payload: payload.into(),
         }
     }
 }

@@ -86,15 +86,8 @@ impl Client {
             return;
         }
         let next = match op.call {
-            _ if !op.progress.unsent.is_empty() => op.send_more(),
-            Call::Publish { message, count } => {
-                op.send_all((1..=*count).map(|n| message.fill(n, None)))
-            }
+            Call::Publish { .. } | Call::JsPublishAll { .. } => op.send_more(),
             Call::JsPublish { message, .. } => return op.publish_next(message),
-            Call::JsPublishAll { message, count, from, atomic } => {
-                let messages = (*from..from + count).map(|n| message.fill(n, None)).collect();
-                if *atomic { op.publish_batch(messages) } else { op.publish_all(messages) }
-            }
             Call::Request { message, timeout, .. } => {
                 return op.request(message.fill(1, None), *timeout);
             }
@@ -261,7 +254,12 @@ impl Client {
 
     /// Ends an operation that is not needed any more, and returns its outcome.
     pub(super) fn cancel(&mut self, cx: &mut Context<'_>, op: OpId) -> Outcome {
-        let messages = self.ops.get(&op).map_or(0, |record| record.received_total);
+        let handled = |record: &OpRecord| match *record.call {
+            Call::Publish { .. } | Call::JsPublishAll { .. } => u64::from(record.progress.sent),
+            Call::JsPublish { .. } => u64::from(record.progress.done),
+            _ => record.received_total,
+        };
+        let messages = self.ops.get(&op).map_or(0, handled);
         self.end(cx, op, Outcome::Ended { messages });
         Outcome::Ended { messages }
     }
@@ -280,7 +278,7 @@ impl Client {
         let progress = &mut record.progress;
         progress.reply = None;
         progress.awaited = Vec::new();
-        progress.unsent = VecDeque::new();
+        let uploaded = progress.hasher.take();
         if let Some(timer) = progress.timer.take() {
             cx.cancel_timer(timer);
         }
@@ -294,6 +292,9 @@ impl Client {
             {
                 consuming.delete_reader(cx, &record.call, &self.connection);
             }
+        }
+        if let (Some(hasher), Some(whole)) = (uploaded, part_of) {
+            self.keep_digest(whole, *hasher);
         }
         if composite.is_some() {
             self.end_parts(cx, op);

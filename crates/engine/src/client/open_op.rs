@@ -3,7 +3,6 @@
 //! The client looks an operation up once for each event. Code that gets an [`OpenOp`] need not check again
 //! that it exists and has not ended.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Time, TimerId};
@@ -11,6 +10,7 @@ use crate::nats::protocol::{ClientOp, Sid};
 use crate::nats::{Message, Subject};
 
 use super::connection::Connection;
+use super::object::Hasher;
 use super::{Call, Context, OpId, Outcome, Timer};
 
 /// The requests of an operation, and the replies so far.
@@ -32,8 +32,12 @@ pub(super) struct Progress {
     pub(super) replies: Vec<Message>,
     /// The expected acknowledgements, if there are several: their subjects, and those that have arrived.
     pub(super) awaited: Vec<(Subject, Option<Message>)>,
-    /// The messages for which the connection's buffer had no room yet.
-    pub(super) unsent: VecDeque<Message>,
+    /// The number of messages that were written to the connection, of a call that sends many at once.
+    pub(super) sent: u32,
+    /// The id of its atomic batch.
+    pub(super) batch_id: Option<String>,
+    /// The digest of the chunks that it has sent.
+    pub(super) hasher: Option<Box<Hasher>>,
     pub(super) timer: Option<TimerId>,
     /// The time at which it gives up, if it has a limit.
     pub(super) deadline: Option<Time>,

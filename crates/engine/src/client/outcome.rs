@@ -49,9 +49,9 @@ pub enum Outcome {
         /// The replies that did arrive.
         replies: Vec<Message>,
     },
-    /// The subscription has ended.
+    /// The subscription has ended, or the call was cancelled.
     Ended {
-        /// The number of messages it received.
+        /// The number of messages that it has received, or published.
         messages: u64,
     },
     /// The call is invalid; nothing was sent.

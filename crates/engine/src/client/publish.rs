@@ -61,35 +61,28 @@ impl OpenOp<'_> {
         Next::End(Outcome::Acked { acks, retries: self.progress.retries })
     }
 
-    /// Publishes an atomic batch. The last message commits it, and is acknowledged.
-    pub(super) fn publish_batch(&mut self, messages: Vec<Message>) -> Next {
-        let id = self.cx.rng().base62(22);
-        let count = messages.len();
-        self.send_all((1..).zip(messages).map(|(n, message)| {
-            let headers =
-                message.headers.unwrap_or_else(|| Headers::new([("Nats-Batch-Id", id.as_str())]));
-            let headers = headers.with("Nats-Batch-Id", &id);
-            let headers = headers.with("Nats-Batch-Sequence", &n.to_string());
-            let headers = if n < count { headers } else { headers.with("Nats-Batch-Commit", "1") };
-            Message { headers: Some(headers), ..message }
-        }))
+    /// Makes the message that was counted last a part of an atomic batch. The last one commits it.
+    pub(super) fn in_batch(&mut self, message: Message) -> Message {
+        let is_last = !self.has_unsent();
+        let id = self.progress.batch_id.get_or_insert_with(|| self.cx.rng().base62(22));
+        let headers =
+            message.headers.unwrap_or_else(|| Headers::new([("Nats-Batch-Id", id.as_str())]));
+        let headers = headers.with("Nats-Batch-Id", id);
+        let headers = headers.with("Nats-Batch-Sequence", &self.progress.sent.to_string());
+        let headers = if is_last { headers.with("Nats-Batch-Commit", "1") } else { headers };
+        Message { headers: Some(headers), ..message }
     }
 
-    /// Publishes these messages without waiting, each with its own reply subject.
-    pub(super) fn publish_all(&mut self, messages: Vec<Message>) -> Next {
-        self.progress.awaited.clear();
-        self.progress.done = 0;
-        let with_reply = |message: Message| {
-            let reply = self.connection.new_reply(self.cx);
-            self.progress.awaited.push((Arc::clone(&reply), None));
-            message.with_reply(reply)
-        };
-        let messages: Vec<Message> = messages.into_iter().map(with_reply).collect();
-        self.send_all(messages)
+    /// Gives a message its own reply subject, on which an acknowledgement is awaited from now on.
+    pub(super) fn expecting_ack(&mut self, message: Message) -> Message {
+        let reply = self.connection.new_reply(self.cx);
+        self.progress.awaited.push((Arc::clone(&reply), None));
+        message.with_reply(reply)
     }
 
     /// Handles the acknowledgement of one of many messages.
     pub(super) fn on_async_ack(&mut self, ack: Message) -> Next {
+        let has_unsent = self.has_unsent();
         let progress = &mut *self.progress;
         let index = progress.find_awaited(&ack.subject).unwrap_or_else(|| {
             // The acknowledgement of a batch.
@@ -97,7 +90,7 @@ impl OpenOp<'_> {
             progress.awaited.len() - 1
         });
         progress.done += u32::from(progress.awaited[index].1.replace(ack).is_none());
-        if (progress.done as usize) < progress.awaited.len() {
+        if has_unsent || (progress.done as usize) < progress.awaited.len() {
             return Next::Wait;
         }
         let acks = std::mem::take(&mut progress.awaited).into_iter().filter_map(|(_, came)| came);
@@ -117,7 +110,7 @@ impl OpenOp<'_> {
             return Next::End(Outcome::Acked { acks: Vec::new(), retries: 0 });
         }
         if upload.at_once {
-            return self.publish_all((0..upload.messages()).map(|n| upload.message(n)).collect());
+            return self.send_more();
         }
         self.upload_next(upload);
         Next::Wait
@@ -125,14 +118,15 @@ impl OpenOp<'_> {
 
     fn upload_next(&mut self, upload: &Upload) {
         let n = self.progress.replies.len() as u64;
-        self.request(upload.message(n), API_TIMEOUT);
+        let message = upload.message(n, self.progress.hasher.get_or_insert_default());
+        self.request(message, API_TIMEOUT);
     }
 
     /// Handles the acknowledgement of a chunk.
     pub(super) fn on_chunk_ack(&mut self, upload: &Upload, ack: Message) -> Next {
         if upload.at_once {
             // Every acknowledgement restarts the timeout, which begins when all chunks are sent.
-            if self.progress.unsent.is_empty() {
+            if !self.has_unsent() {
                 self.wait_for(API_TIMEOUT);
             }
             return self.on_async_ack(ack);

@@ -15,23 +15,33 @@ const BUFFER_BYTES: usize = 1 << 20;
 /// The time until the buffer is empty again. That makes 100,000 messages or a gigabyte a second.
 pub(super) const DRAIN: Span = Span::millis(1);
 
+impl Call {
+    /// Returns the number of messages that it sends without waiting for an answer in between.
+    fn messages_at_once(&self) -> u32 {
+        match self {
+            Self::Publish { count, .. } | Self::JsPublishAll { count, .. } => *count,
+            Self::Upload(upload) if upload.at_once => {
+                u32::try_from(upload.messages()).unwrap_or(u32::MAX)
+            }
+            _ => 0,
+        }
+    }
+}
+
 impl OpenOp<'_> {
-    /// Begins to send these messages.
-    pub(super) fn send_all(&mut self, messages: impl IntoIterator<Item = Message>) -> Next {
-        self.progress.unsent = messages.into_iter().collect();
-        self.send_more()
+    /// Returns whether some of the messages that the call sends at once still wait for room in the buffer.
+    pub(super) fn has_unsent(&self) -> bool {
+        self.progress.sent < self.call.messages_at_once()
     }
 
     /// Fills the buffer. After the last message, a plain publish ends, and others wait for their answers.
     pub(super) fn send_more(&mut self) -> Next {
         let mut bytes = 0;
         for _ in 0..BUFFER_MESSAGES {
-            let Some(message) = self.progress.unsent.pop_front_if(|_| bytes < BUFFER_BYTES) else {
-                break;
-            };
-            bytes += message.size();
-            let is_last = self.progress.unsent.is_empty();
-            if is_last && matches!(self.call, Call::JsPublishAll { atomic: true, .. }) {
+            let has_room = self.has_unsent() && bytes < BUFFER_BYTES;
+            let Some(message) = has_room.then(|| self.next_message()).flatten() else { break };
+            bytes += message.subject.len() + message.size();
+            if !self.has_unsent() && matches!(self.call, Call::JsPublishAll { atomic: true, .. }) {
                 // It commits the batch, and only it is acknowledged.
                 self.request(message, API_TIMEOUT);
                 return Next::Wait;
@@ -39,13 +49,34 @@ impl OpenOp<'_> {
             self.connection.send(self.cx, ClientOp::Pub(message));
         }
         match self.call {
-            _ if !self.progress.unsent.is_empty() => self.set_timer(DRAIN, Timer::Retry),
+            _ if self.has_unsent() => self.set_timer(DRAIN, Timer::Retry),
             Call::Publish { count, .. } => {
                 return Next::End(Outcome::Sent { messages: u64::from(*count) });
             }
             _ => self.wait_for(API_TIMEOUT),
         }
         Next::Wait
+    }
+
+    /// Makes the next message. None is made before its turn, so those that wait take no memory.
+    fn next_message(&mut self) -> Option<Message> {
+        let index = self.progress.sent;
+        self.progress.sent += 1;
+        Some(match self.call {
+            Call::Publish { message, .. } => message.fill(index + 1, None),
+            Call::JsPublishAll { message, from, atomic: true, .. } => {
+                self.in_batch(message.fill(from + index, None))
+            }
+            Call::JsPublishAll { message, from, .. } => {
+                self.expecting_ack(message.fill(from + index, None))
+            }
+            Call::Upload(upload) => {
+                let hasher = self.progress.hasher.get_or_insert_default();
+                let message = upload.message(u64::from(index), hasher);
+                self.expecting_ack(message)
+            }
+            _ => return None,
+        })
     }
 }
 
@@ -59,8 +90,7 @@ impl Client {
             match *record.call {
                 Call::JsPublish { count, .. } => Some((u64::from(progress.done), u64::from(count))),
                 Call::Publish { count, .. } | Call::JsPublishAll { count, .. } => {
-                    let all = u64::from(count);
-                    Some((all.saturating_sub(progress.unsent.len() as u64), all))
+                    Some((u64::from(progress.sent), u64::from(count)))
                 }
                 _ => None,
             }

@@ -6,7 +6,10 @@ use crate::nats::Message;
 use crate::nats::go_json::is_default;
 
 use super::draft::{Draft, MAX_COUNT};
-use super::object::{Content, MAX_SIZE};
+use super::object::{Content, Hasher, MAX_SIZE};
+
+/// The placeholder in [`Upload::then`].
+pub(super) const DIGEST: &str = "{{Digest}}";
 
 /// Content to publish in chunks.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -18,7 +21,7 @@ pub struct Upload {
     pub content: Content,
     /// The size of a chunk in bytes; the last one may be smaller.
     pub piece: u32,
-    /// The message to publish after the last chunk.
+    /// The message to publish after the last chunk. `{{Digest}}` in its text stands for the chunks' digest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub then: Option<Draft>,
     /// True to publish everything without waiting for acknowledgements in between.
@@ -51,14 +54,16 @@ impl Upload {
         self.content.size().div_ceil(u64::from(self.piece.max(1)))
     }
 
-    /// Returns the n-th message, counted from 0.
-    pub(super) fn message(&self, n: u64) -> Message {
-        match &self.then {
-            Some(last) if n >= self.pieces() => last.fill(1, None),
-            _ => {
-                let size = u64::from(self.piece.max(1));
-                Message::new(self.subject.as_str(), self.content.piece(n * size, size))
-            }
+    /// Returns the n-th message, counted from 0. `hasher` has the chunks before it, and gets this one: hashing
+    /// all of them at once would take too long for one step.
+    pub(super) fn message(&self, n: u64, hasher: &mut Hasher) -> Message {
+        if let Some(last) = self.then.as_ref().filter(|_| n >= self.pieces()) {
+            let text = last.text.replace(DIGEST, &hasher.clone().finish());
+            return Draft { text, ..last.clone() }.fill(1, None);
         }
+        let size = u64::from(self.piece.max(1));
+        let chunk = self.content.piece(n * size, size);
+        hasher.update(&chunk);
+        Message::new(self.subject.as_str(), chunk)
     }
 }

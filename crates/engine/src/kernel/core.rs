@@ -11,6 +11,19 @@ use super::{
 /// The least number of timers set between two searches of the queue for cancelled ones.
 const FEW_TIMERS: usize = 32;
 
+/// The most lost frames that are recorded in one step.
+const STEP_LOSSES: usize = 500;
+
+/// A frame that was in flight when its connection closed.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct LostFrame {
+    sent: EventId,
+    to: ProcId,
+    /// The event that closed the connection.
+    cause: EventId,
+    reason: DropReason,
+}
+
 /// An entry of the event queue.
 #[derive(Debug, Clone)]
 pub(super) enum QueueEntry<P: ProcessTypes> {
@@ -22,6 +35,8 @@ pub(super) enum QueueEntry<P: ProcessTypes> {
     Boot { process: ProcId, id: TimerId, cause: EventId },
     /// A process that was frozen handles the first event of its backlog.
     Backlog { process: ProcId },
+    /// These frames are recorded as lost. There were too many for the step that closed their connection.
+    Losses(Vec<LostFrame>),
 }
 
 /// A process's request to exit.
@@ -143,8 +158,8 @@ impl<P: ProcessTypes> Core<P> {
         self.deliver_later(id, process, Packet::Closed);
     }
 
-    /// Records every frame in flight on a connection as lost.
-    pub(super) fn drop_in_flight(&mut self, id: ConnId, cause: EventId, why: DropReason) {
+    /// Records every frame in flight on a connection as lost: some now, and the others in the next steps.
+    pub(super) fn drop_in_flight(&mut self, id: ConnId, cause: EventId, reason: DropReason) {
         // Each packet with its sender.
         let mut packets: Vec<(ProcId, Packet<P>)> = Vec::new();
         let due =
@@ -159,10 +174,21 @@ impl<P: ProcessTypes> Core<P> {
         for (from, held) in ends.into_iter().zip(&mut conn.held) {
             packets.extend(std::mem::take(held).into_iter().map(|packet| (from, packet)));
         }
-        for (from, packet) in packets {
-            let Packet::Frame { sent, .. } = packet else { continue };
-            let to = ends[usize::from(ends[0] == from)];
-            self.record(to, Some(cause), EventKind::Dropped { sent, reason: why });
+        let lost = packets.into_iter().filter_map(|(from, packet)| {
+            let Packet::Frame { sent, .. } = packet else { return None };
+            Some(LostFrame { sent, to: ends[usize::from(ends[0] == from)], cause, reason })
+        });
+        let lost: Vec<LostFrame> = lost.collect();
+        let mut steps = lost.chunks(STEP_LOSSES);
+        self.record_losses(steps.next().unwrap_or_default());
+        for later in steps {
+            self.queue.push(self.now, QueueEntry::Losses(later.to_vec()));
+        }
+    }
+
+    pub(super) fn record_losses(&mut self, frames: &[LostFrame]) {
+        for &LostFrame { sent, to, cause, reason } in frames {
+            self.record(to, Some(cause), EventKind::Dropped { sent, reason });
         }
     }
 

@@ -80,6 +80,11 @@ impl<T> Queue<T> {
         self.heap.len()
     }
 
+    /// Returns all items, in no particular order.
+    pub(super) fn items(&self) -> impl Iterator<Item = &T> {
+        self.heap.iter().filter_map(|Reverse(entry)| self.items.get(entry.place)?.as_ref())
+    }
+
     /// Returns all items with their times, in order.
     pub(super) fn sorted(&self) -> Vec<(Time, &T)> {
         let mut entries: Vec<_> = self.heap.iter().map(|Reverse(entry)| *entry).collect();

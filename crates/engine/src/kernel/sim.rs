@@ -136,6 +136,11 @@ impl<P: Process> Sim<P> {
         self.slots.get(id.0 as usize).is_some_and(|slot| slot.backlog.iter().any(waits))
     }
 
+    /// Returns the number of events that wait for frozen processes.
+    pub(crate) fn backlog(&self) -> usize {
+        self.slots.iter().map(|slot| slot.backlog.len()).sum()
+    }
+
     /// Returns the link between two processes, if it was ever used or changed.
     pub fn link(&self, a: ProcId, b: ProcId) -> Option<&Link> {
         self.core.net.link(a, b)
@@ -154,19 +159,9 @@ impl<P: Process> Sim<P> {
     /// Returns the frames in flight: the events that sent them, and their arrival times. Frames held back
     /// by a blocked link come last, with [`Time::MAX`].
     pub fn in_flight(&self) -> Vec<(EventId, Time)> {
-        let mut flights: Vec<_> = self
-            .core
-            .queue
-            .sorted()
-            .into_iter()
-            .filter_map(|(at, due)| match due {
-                QueueEntry::Packet { conn, from, packet: Packet::Frame { sent, .. } } => {
-                    let conn = self.core.net.conns.get(conn)?;
-                    conn.open[1 - conn.side(*from)].then_some((*sent, at))
-                }
-                _ => None,
-            })
-            .collect();
+        let queued = self.core.queue.sorted().into_iter();
+        let mut flights: Vec<_> =
+            queued.filter_map(|(at, due)| Some((self.frame_in_flight(due)?, at))).collect();
         for conn in self.core.net.conns.values() {
             for packet in conn.held.iter().flatten() {
                 if let Packet::Frame { sent, .. } = packet {
@@ -175,6 +170,20 @@ impl<P: Process> Sim<P> {
             }
         }
         flights
+    }
+
+    /// Returns the events that sent those of them that will arrive, in no particular order.
+    pub fn arriving(&self) -> impl Iterator<Item = EventId> {
+        self.core.queue.items().filter_map(|due| self.frame_in_flight(due))
+    }
+
+    /// Returns the event that sent the frame of an entry of the queue, if its receiver is still there.
+    fn frame_in_flight(&self, due: &QueueEntry<P>) -> Option<EventId> {
+        let QueueEntry::Packet { conn, from, packet: Packet::Frame { sent, .. } } = due else {
+            return None;
+        };
+        let conn = self.core.net.conns.get(conn)?;
+        conn.open[1 - conn.side(*from)].then_some(*sent)
     }
 
     /// Returns the time of the next step, if there is one.
@@ -258,6 +267,10 @@ impl<P: Process> Sim<P> {
                     self.core.queue.push(self.core.now, QueueEntry::Backlog { process });
                 }
                 self.handle(process, cause, stimulus);
+                true
+            }
+            QueueEntry::Losses(frames) => {
+                self.core.record_losses(&frames);
                 true
             }
         }
@@ -404,5 +417,6 @@ fn is_stale<P: Process>(slots: &[Slot<P>], net: &Net<P>, due: &QueueEntry<P>) ->
         QueueEntry::Backlog { process } => {
             slot(*process).is_none_or(|s| s.state != ProcState::Up || s.backlog.is_empty())
         }
+        QueueEntry::Losses(_) => false,
     }
 }

@@ -1,9 +1,13 @@
-//! The work of simulating, counted and never timed: so every limit holds alike on every machine, and can be
-//! tested.
+//! The work of simulating. It is counted, so every limit holds alike on every machine, and can be tested.
 
 use std::ops::{Add, Sub};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+
+/// The time after which a slice ends even if it has room for more, in milliseconds …
+const SLICE_MS: u64 = 60;
+/// … and the events that it has in any case, so that the work gets on.
+const LEAST_EVENTS: u64 = 16;
 
 /// An amount of simulation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -17,6 +21,10 @@ pub struct Work {
 impl Work {
     /// The work after which a browser must get its turn again: some tens of milliseconds.
     pub const SLICE: Self = Self { events: 6_000, bytes: 2 << 20 };
+
+    /// The most work of one step or input, for each receiver: a server passes a message on to all its
+    /// subscribers and consumers at once, but they share its bytes.
+    pub const STEP: Self = Self { events: 2_500, bytes: 10 << 20 };
 
     /// Returns whether it has more events or more bytes than a limit.
     pub const fn exceeds(self, limit: Self) -> bool {
@@ -60,6 +68,10 @@ struct Counters {
     /// The counts at the beginning of the current slice.
     events_before: AtomicU64,
     bytes_before: AtomicU64,
+    /// See [`Meter::set_clock`] …
+    clock: OnceLock<fn() -> u64>,
+    /// … and its time at the beginning of the current slice.
+    began_ms: AtomicU64,
 }
 
 impl Meter {
@@ -77,11 +89,22 @@ impl Meter {
         self.0.bytes.fetch_add(work.bytes, Ordering::Relaxed);
     }
 
+    /// Gives it a clock, in milliseconds. Then a slice also ends when it has taken long: on a slow device, or
+    /// with steps that search much and record little.
+    pub fn set_clock(&self, now_ms: fn() -> u64) {
+        self.0.clock.get_or_init(|| now_ms);
+    }
+
+    fn now_ms(&self) -> u64 {
+        self.0.clock.get().map_or(0, |now_ms| now_ms())
+    }
+
     /// Begins a new slice of [`Work::SLICE`].
     pub fn begin_slice(&self) {
         let total = self.total();
         self.0.events_before.store(total.events, Ordering::Relaxed);
         self.0.bytes_before.store(total.bytes, Ordering::Relaxed);
+        self.0.began_ms.store(self.now_ms(), Ordering::Relaxed);
     }
 
     /// Returns whether the slice has room for one more round of a loop. The round counts as an event, so
@@ -92,7 +115,9 @@ impl Meter {
             events: self.0.events_before.load(Ordering::Relaxed),
             bytes: self.0.bytes_before.load(Ordering::Relaxed),
         };
-        !(self.total() - before).exceeds(Work::SLICE)
+        let taken_ms = self.now_ms().saturating_sub(self.0.began_ms.load(Ordering::Relaxed));
+        let done = self.total() - before;
+        !done.exceeds(Work::SLICE) && (taken_ms <= SLICE_MS || done.events < LEAST_EVENTS)
     }
 }
 
@@ -108,6 +133,18 @@ mod tests {
         assert!(!meter.admits_more());
         meter.begin_slice();
         assert!(meter.admits_more());
+    }
+
+    #[test]
+    fn a_slice_ends_when_its_clock_has_gone_far() {
+        static NOW_MS: AtomicU64 = AtomicU64::new(1_000);
+        let meter = Meter::default();
+        meter.set_clock(|| NOW_MS.load(Ordering::Relaxed));
+        meter.begin_slice();
+        assert!(meter.admits_more());
+        NOW_MS.fetch_add(SLICE_MS + 1, Ordering::Relaxed);
+        let rounds = (0..).take_while(|_| meter.admits_more()).count();
+        assert!((1..LEAST_EVENTS).contains(&(rounds as u64)), "{rounds}");
     }
 
     #[test]

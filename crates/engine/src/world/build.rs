@@ -77,7 +77,7 @@ impl World {
             next_restarts: Arc::default(),
             record: Some(Box::default()),
             meter: meter.clone(),
-            memory: 0,
+            memory: super::memory::Memory::default(),
         };
         world.sim.idle_until(topology.start);
         world.start_new_servers();

@@ -9,15 +9,52 @@ use super::{Event, EventKind, Note, World};
 
 /// The bytes that a replica needs to find a message, beside the message itself.
 const PER_REPLICA: u64 = 250;
+/// The bytes of a frame that waits, on a link or for a frozen process: each keyframe has its own copy.
+const PER_WAITING: u64 = 4_000;
+
+/// What takes memory in a run.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Memory {
+    /// The bytes of all messages so far.
+    messages: u64,
+    /// The number of frames that were sent, and have neither arrived nor been lost.
+    in_flight: u64,
+}
+
+impl Memory {
+    fn count(&mut self, event: &Event) {
+        match &event.kind {
+            EventKind::Sent { frame, .. } => {
+                self.in_flight += 1;
+                // All replicas and deliveries share the bytes of a message.
+                if let Frame::Client(ClientOp::Pub(message)) = frame {
+                    self.messages += (message.subject.len() + message.size()) as u64;
+                }
+            }
+            EventKind::Arrived { .. } | EventKind::Dropped { .. } => {
+                self.in_flight = self.in_flight.saturating_sub(1);
+            }
+            EventKind::Note(Note::Server(server::Note::Stored { .. })) => {
+                self.messages += PER_REPLICA;
+            }
+            _ => {}
+        }
+    }
+}
 
 impl World {
     /// The most memory for a run, in bytes. The page's history needs more on top of that.
     pub const MAX_MEMORY: u64 = 400_000_000;
 
-    /// Returns the bytes of all messages so far. Deleting them frees nothing, because going back in time
-    /// needs them again.
-    pub const fn memory(&self) -> u64 {
-        self.memory
+    /// Returns the bytes of all messages so far, and of the frames that wait. Deleting messages frees
+    /// nothing, because going back in time needs them again.
+    pub fn memory(&self) -> u64 {
+        self.memory.messages + PER_WAITING * (self.memory.in_flight + self.sim.backlog() as u64)
+    }
+
+    /// Returns the number of frames that were sent, and have neither arrived nor been lost.
+    pub const fn frames_in_flight(&self) -> u64 {
+        self.memory.in_flight
     }
 
     /// Counts the work and the memory of the step or input before which the simulation had done this much.
@@ -25,7 +62,7 @@ impl World {
         let events = || self.sim.trace().since(EventId(before.events));
         let received = Work { events: 0, bytes: events().map(|event| self.received(event)).sum() };
         self.meter.add(self.sim.work() - before + received);
-        self.memory += events().map(memory_of).sum::<u64>();
+        events().for_each(|event| self.memory.count(event));
     }
 
     /// Returns the bytes that arrive at a built-in client in an event. It may hash them, many steps after a
@@ -36,16 +73,5 @@ impl World {
             Some(Event { kind: EventKind::Sent { frame, .. }, .. }) => frame.wire_len(),
             _ => 0,
         }
-    }
-}
-
-fn memory_of(event: &Event) -> u64 {
-    match &event.kind {
-        // All replicas and deliveries share the bytes of a message.
-        EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
-            (message.subject.len() + message.size()) as u64
-        }
-        EventKind::Note(Note::Server(server::Note::Stored { .. })) => PER_REPLICA,
-        _ => 0,
     }
 }

@@ -80,7 +80,7 @@ pub struct World {
     record: Option<Box<results::Record>>,
     meter: Meter,
     /// See [`Self::memory`].
-    memory: u64,
+    memory: memory::Memory,
 }
 
 impl World {

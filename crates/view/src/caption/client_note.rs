@@ -259,7 +259,7 @@ pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
             brief(*after)
         )),
         Outcome::Ended { messages } => {
-            out.text(&format!(" ends its subscription after {}", count(*messages, "message")))
+            out.text(&format!(" stops after {}", count(*messages, "message")))
         }
         Outcome::Invalid(why) => out.fault().text(" cannot do that: ").text(why),
         Outcome::ConnectionLost => {

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::DEMOS;
+use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::{page, third_party};
 
@@ -123,8 +124,10 @@ impl Request {
     /// Parses a message without its envelope.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// What is wrong with it, or the limit that it exceeds.
     pub fn parse(json: &str) -> Result<Self, String> {
+        let length = Limits::HOST_MESSAGE.check_length(json);
+        length.map_err(|why| format!("The message cannot be read: {why}."))?;
         serde_json::from_str(json).map_err(|why| format!("The message cannot be read: {why}."))
     }
 }

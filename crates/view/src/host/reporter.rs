@@ -85,13 +85,18 @@ impl Reporter {
         reports
     }
 
-    /// Returns the state of a player that began in this scene.
+    /// Returns the state of a player that began in this scene, or an error if that is too large.
     pub fn state(&self, scene: &SceneRef, player: &Player) -> Report {
         let state = match player.playthrough() {
-            Some(play) => state::of_lesson(player, play, &self.answers),
+            Some(play) => Ok(state::of_lesson(player, play, &self.answers)),
             None => state::of_scene(scene, player),
         };
-        Report::State { state }
+        match state {
+            Ok(state) => Report::State { state },
+            Err(why) => {
+                Report::Error { message: format!("This run does not fit into a state: {why}.") }
+            }
+        }
     }
 
     /// Returns what to open for a state of the lesson or scene that `shown` plays, and its reporter.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::player::{LessonStart, Player, SavedLesson, Source};
 use windtunnel_lesson::limits::{Limits, PackError};
-use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::link::{Link, LinkError, SceneRef};
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
 
 const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
@@ -41,9 +41,9 @@ impl State {
         serde_json::from_slice(&json).map_err(|_| DAMAGED.to_owned())
     }
 
-    /// Returns its text, if that is short enough.
-    fn encode(&self) -> Option<String> {
-        Limits::HOST_STATE.pack(&serde_json::to_vec(self).ok()?).ok()
+    /// Returns its text, or the limit that it exceeds.
+    fn encode(&self) -> Result<String, PackError> {
+        Limits::HOST_STATE.pack(&serde_json::to_vec(self).map_err(|_| PackError::Damaged)?)
     }
 }
 
@@ -55,13 +55,13 @@ pub(super) fn of_lesson(player: &Player, play: &Playthrough, answers: &Answers) 
         State::Lesson { file: lesson.file.to_string(), step: play.chosen_step(), answers, saved }
             .encode()
     };
-    with(player.save_lesson()).or_else(|| with(None)).unwrap_or_default()
+    with(player.save_lesson()).or_else(|_| with(None)).unwrap_or_default()
 }
 
-/// Returns the state of a scene: this moment, or else the beginning.
-pub(super) fn of_scene(scene: &SceneRef, player: &Player) -> String {
-    let link = player.link(scene.clone()).encode_within(Limits::LINK).ok();
-    link.and_then(|link| State::Scene(link).encode()).unwrap_or_default()
+/// Returns the state of a scene at this moment, or the limit that it exceeds.
+pub(super) fn of_scene(scene: &SceneRef, player: &Player) -> Result<String, LinkError> {
+    let link = player.link(scene.clone()).encode_within(Limits::LINK)?;
+    Ok(State::Scene(link).encode()?)
 }
 
 /// Returns the source of a state of the lesson or scene that `shown` plays, and the first answers.

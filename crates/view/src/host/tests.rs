@@ -245,7 +245,7 @@ fn each_kind_of_content_opens_or_says_why_not() {
     }
     let own = format!("./{}", third_party::link::encode("d", 2));
     assert!(matches!(open("link", &own), Ok(Wanted::Markdown(text, 2)) if text == "d"));
-    assert!(open("link", "3.AAAA").unwrap_err().contains("damaged"));
+    assert!(open("link", "4.AAAA").unwrap_err().contains("damaged"));
     assert!(open("scene", "nowhere").unwrap_err().contains("one-order"));
     assert!(open("film", "x").unwrap_err().contains("markdown"));
 }
@@ -270,4 +270,16 @@ proptest! {
     fn no_text_is_taken_for_a_state(text in "[A-Za-z0-9_-]{1,300}") {
         prop_assert!(Embed::of_scene("one-order").set_state(&text).is_err());
     }
+}
+
+#[test]
+fn what_is_too_large_for_a_host_gets_an_error_that_names_the_limit() {
+    let message = json!({ "type": "open", "markdown": "x".repeat(200_000) }).to_string();
+    assert!(Request::parse(&message).unwrap_err().contains("the limit is 200000"));
+
+    let mut embed = Embed::of_scene("one-order");
+    embed.player.enter("nats pub orders.new '{{Random 9000 9000}}'");
+    embed.rest();
+    let report = embed.reporter.state(&embed.scene, &embed.player);
+    assert!(matches!(&report, Report::Error { message } if message.contains("4096")), "{report:?}");
 }

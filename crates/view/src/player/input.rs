@@ -6,12 +6,27 @@ use crate::actions::add_app::new_app;
 use crate::base::entity::Entity;
 use crate::events::routine::busy_apps;
 use windtunnel_console::Session;
+use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::Input;
+use windtunnel_engine::world::{Input, World};
 
 use super::Player;
 use super::modes::{Goal, Mode, Run, Showing, Until};
 use super::runner::Style;
+
+/// Returns the input that cancels the call of a burst, if one is under way.
+fn cancel_burst(world: &World) -> Option<Input> {
+    let burst = world.burst()?;
+    let (op, _) = world.client(burst.process)?.ops().find(|(_, record)| match *record.call {
+        Call::Publish { count, .. }
+        | Call::JsPublish { count, .. }
+        | Call::JsPublishAll { count, .. } => {
+            record.outcome.is_none() && burst.all == Some(count.into())
+        }
+        _ => false,
+    })?;
+    Some(Input::Call { client: world.name(burst.process).to_owned(), call: Call::Cancel { op } })
+}
 
 impl Player {
     /// Applies an input to the world, now. In the past that starts a new branch.
@@ -173,8 +188,24 @@ impl Player {
         let inputs = console.interrupt(world);
         if inputs.is_empty() {
             *self.playback.timeline.console_mut().0 = console;
+            // After a reload, no line stands for it any more.
+            self.end_burst();
         } else {
             self.act(true, |player| player.apply_console_inputs(console, inputs));
+        }
+    }
+
+    /// Cancels the publishes of a burst that is under way. Else they would go on with the next command.
+    pub(super) fn end_burst(&mut self) {
+        let timeline = &self.playback.timeline;
+        if !timeline.at_head() || timeline.is_full() || self.playback.is_in_lesson() {
+            return;
+        }
+        if let Some(input) = cancel_burst(self.world()) {
+            self.playback.prepare_for_input();
+            self.playback.apply_input(input);
+            self.playback.poll_console();
+            self.playback.flush_moments();
         }
     }
 

@@ -304,6 +304,7 @@ impl Player {
     /// Stays where the work was stopped, until the user's next command.
     fn cancel(&mut self) {
         self.pause();
+        self.end_burst();
         self.runner.mode = Mode::Stopped;
         self.playback.lesson.abandon_test();
         if self.terminal.waiting() > 0 {

@@ -121,6 +121,13 @@ impl Opening {
         Self { job, status, what }
     }
 
+    /// Lets long slices end early, in this work and in the player that it makes: see [`Meter::set_clock`].
+    #[must_use]
+    pub fn with_clock(self, now_ms: fn() -> u64) -> Self {
+        self.job.meter().set_clock(now_ms);
+        self
+    }
+
     /// Works for one slice. Returns the result at the end; after that it must not be called again.
     pub fn run_slice(&mut self) -> Option<Result<Opened, OpenError>> {
         if self.status.is_stopped.get() && self.status.done.get().is_none() {

@@ -73,7 +73,7 @@ impl Playback {
     }
 
     /// Returns whether no hop follows this moment, unless the user acts.
-    pub(super) fn has_no_more_hops(&mut self) -> bool {
+    pub(super) fn has_no_more_hops(&self) -> bool {
         self.timeline.later_hops().is_empty() && !self.timeline.has_flights() && !self.goes_on()
     }
 

@@ -10,7 +10,7 @@ use crate::caption::Story;
 use crate::model::LayoutHints;
 use crate::query::calls::{Calls, calls};
 use crate::query::files::{self, FilePanel};
-use windtunnel_console::{Completion, ConsoleEntry, Form, Output};
+use windtunnel_console::{Completion, ConsoleEntry, Form, Output, abridged};
 use windtunnel_engine::client::object::Download;
 use windtunnel_engine::client::{Client, OpId};
 use windtunnel_engine::kernel::{LoggedInput, ProcId, Time};
@@ -152,7 +152,10 @@ impl Player {
         let mut output: Vec<(ConsoleEntry, Output)> = lesson
             .chain(typed)
             .filter(|(_, entry)| entry.is_visible_at(world.position()))
-            .map(|(session, entry)| (entry.clone(), session.render(entry, world)))
+            .map(|(session, entry)| {
+                let output = session.render(entry, world);
+                (entry.clone(), Output { lines: abridged(output.lines), ..output })
+            })
             .collect();
         output.sort_by_key(|(entry, _)| entry.position);
         output

@@ -37,6 +37,9 @@ pub struct Revision {
     inputs: usize,
     /// The position of the last input that is no reply of a program.
     action: Option<u64>,
+    /// The length of the lesson's log, which has the answers too.
+    lesson_log: usize,
+    has_passed_test: bool,
 }
 
 impl Revision {
@@ -63,10 +66,15 @@ impl SavedLesson {
 }
 
 impl Player {
-    /// Returns a value that changes with every input.
+    /// Returns a value that changes with every input, and with all progress in a lesson.
     pub fn revision(&self) -> Revision {
-        let action = self.inputs().iter().rfind(|it| !it.input.is_reply()).map(|it| it.position);
-        Revision { branch: self.playback.timeline.branch(), inputs: self.inputs().len(), action }
+        Revision {
+            branch: self.playback.timeline.branch(),
+            inputs: self.inputs().len(),
+            action: self.inputs().iter().rfind(|it| !it.input.is_reply()).map(|it| it.position),
+            lesson_log: self.playback.lesson.log_len(),
+            has_passed_test: self.playback.lesson.has_passed_test(),
+        }
     }
 
     /// Returns a link to the current moment. `scene` is the one in which the session began.

@@ -1,6 +1,8 @@
 //! The timeline: all branches of history, each with its hops, console and moments, and the cursor.
 
+mod hops;
 mod recompute;
+mod turns;
 
 use std::sync::Arc;
 
@@ -10,14 +12,12 @@ use crate::events::filter::Filter;
 use crate::events::step_index::{Hop, StepIndex};
 use crate::model::Caption;
 use crate::query::in_use::in_use;
-use crate::stage::motion::{self, Flight};
+use crate::stage::motion::Flight;
 use windtunnel_console::Session;
-use windtunnel_engine::client::Note as ClientNote;
 use windtunnel_engine::client::object::File;
-use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
+use windtunnel_engine::kernel::{BranchId, LoggedInput, Time};
 use windtunnel_engine::world::{
-    Awaited, EventKind, Gate, Growth, History, Input, KEYFRAME_INTERVAL, Note, Role, WorkerCommand,
-    Workers, World,
+    Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, Workers, World,
 };
 
 use super::moments::Moments;
@@ -170,53 +170,6 @@ impl Timeline {
         in_use(world, &caption.entities().cloned().collect::<Vec<_>>(), actor, is_at_work)
     }
 
-    /// Returns the hops and visible events of the current branch.
-    pub(super) fn index(&self) -> &StepIndex {
-        &self.branches[self.branch().0].index
-    }
-
-    /// Returns the hops of the current branch.
-    pub(super) fn hops(&self) -> &[Hop] {
-        self.index().hops()
-    }
-
-    /// Returns the known hops after the cursor.
-    pub(super) fn later_hops(&self) -> &[Hop] {
-        self.hops().get(self.hop_number()..).unwrap_or_default()
-    }
-
-    /// Returns the number of the current hop: the number of hops up to the cursor.
-    pub(super) fn hop_number(&self) -> usize {
-        self.index().hops_until(self.world().position())
-    }
-
-    /// Returns the current hop.
-    pub(super) fn hop(&self) -> Option<Hop> {
-        self.hop_number().checked_sub(1).and_then(|n| self.hops().get(n)).copied()
-    }
-
-    /// Returns the same if the cursor is at its position.
-    pub(super) fn exact_hop(&self) -> Option<Hop> {
-        self.hop().filter(|hop| hop.position == self.world().position())
-    }
-
-    /// Returns whether an operation ends with a known hop.
-    pub(super) fn ends_an_operation(&self, hop: Hop) -> bool {
-        hop.events(self.history.ahead_of(hop.position)).any(|event| {
-            matches!(&event.kind, EventKind::Note(Note::Client(ClientNote::OpEnded { .. })))
-        })
-    }
-
-    /// Returns the shown frames in flight.
-    pub(super) fn flights(&mut self) -> &[Flight] {
-        self.flights.get_or_insert_with(|| motion::flights(self.history.cursor(), &self.filter))
-    }
-
-    /// Returns whether a shown frame is on its way and will arrive.
-    pub(super) fn has_flights(&mut self) -> bool {
-        self.flights().iter().any(|flight| flight.arrives < Time::MAX)
-    }
-
     /// Returns the console of the current branch.
     pub(super) fn console(&self) -> &Session {
         &self.branches[self.branch().0].console
@@ -240,47 +193,6 @@ impl Timeline {
     /// Returns whether the speaker has left the branch of the talk, to try something out.
     pub(super) fn is_off_talk(&self) -> bool {
         self.talk.is_some_and(|talk| talk != self.branch())
-    }
-}
-
-/// The turns of programs.
-impl Timeline {
-    pub(super) const fn workers(&self) -> &Workers {
-        &self.workers
-    }
-
-    pub(super) const fn workers_mut(&mut self) -> &mut Workers {
-        &mut self.workers
-    }
-
-    /// Ends the workers that this branch does not need, and takes the commands for all of them.
-    pub(super) fn take_worker_commands(&mut self) -> Vec<WorkerCommand> {
-        self.workers.retire(self.history.head());
-        self.workers.take_commands()
-    }
-
-    /// Returns the program whose worker has to reply before the branch goes on, and what that does.
-    pub(super) fn awaited(&self) -> Option<(ProcId, Awaited)> {
-        self.workers.awaited(self.history.head())
-    }
-
-    /// Returns whether the cursor cannot advance before a worker has replied; that is then asked.
-    pub(super) fn waits_for_worker(&mut self) -> bool {
-        self.gate() == Gate::Closed
-    }
-
-    /// Returns whether a program has taken a turn at or after a position of this branch, or is taking one.
-    pub(super) fn has_turns_since(&self, position: u64) -> bool {
-        let mut later = self.inputs().iter().rev().take_while(|logged| logged.position >= position);
-        later.any(|logged| logged.input.is_reply()) || self.awaited().is_some()
-    }
-
-    fn gate(&mut self) -> Gate {
-        if self.at_head() { self.workers.gate(self.history.cursor()) } else { Gate::Open }
-    }
-
-    fn is_turn_due(&self) -> bool {
-        self.at_head() && self.workers.due(self.world()).is_some()
     }
 }
 
@@ -377,29 +289,6 @@ impl Timeline {
         self.talk = talk.then(|| self.branch());
     }
 
-    /// Shows or hides classes of traffic. Returns whether that changes anything.
-    pub(super) fn show_classes(&mut self, classes: &[Class], shown: bool) -> bool {
-        let mut changed = false;
-        for class in classes {
-            changed |= self.filter.set(*class, shown);
-        }
-        if changed {
-            self.filter_version += 1;
-            self.refilter();
-        }
-        changed
-    }
-
-    /// Shows all messages of Raft and all heartbeats, or only the usual ones if all are shown.
-    pub(super) fn toggle_inner(&mut self) {
-        let shows_all = !self.filter.shows_inner();
-        let usual = Filter::for_clusters(self.world().topology().clusters.len());
-        let (shown, hidden): (Vec<Class>, Vec<Class>) =
-            Class::INNER.into_iter().partition(|class| shows_all || usual.shows(*class));
-        self.show_classes(&shown, true);
-        self.show_classes(&hidden, false);
-    }
-
     pub(super) fn moments_mut(&mut self) -> &mut Moments {
         &mut self.state_mut().moments
     }
@@ -434,31 +323,6 @@ impl Timeline {
         if self.branch() != before {
             self.branches.push(BranchState { shared_memory, ..self.branches[before.0].fork(left) });
             self.forget();
-        }
-    }
-
-    /// Records the cursor's position in the index of its branch.
-    fn record(&mut self) -> Option<Hop> {
-        self.flights = None;
-        let index = &mut self.branches[self.history.current().0].index;
-        index.forget_until(self.history.known_from(self.history.current()).unwrap_or(0));
-        index.record(self.history.cursor(), &self.filter)
-    }
-
-    /// Rebuilds the current branch's index if the filter has changed since it was made.
-    fn refilter(&mut self) {
-        self.flights = None;
-        self.forget();
-        let state = &mut self.branches[self.history.current().0];
-        if state.filtered.replace(self.filter_version) != Some(self.filter_version) {
-            state.index.refilter(&self.history, &self.filter);
-        }
-    }
-
-    /// Lets the indexes of all branches forget what history has forgotten.
-    fn forget(&mut self) {
-        for (branch, state) in self.branches.iter_mut().enumerate() {
-            state.index.forget_until(self.history.known_from(BranchId(branch)).unwrap_or(u64::MAX));
         }
     }
 }

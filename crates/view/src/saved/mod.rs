@@ -25,4 +25,7 @@ pub enum SaveError {
     /// All but the run of its programs is saved.
     #[error("The program's run is too long to save. After a reload, only its code will be here.")]
     OnlyCode,
+    /// The comparison of two runs is too large, or the browser has refused it.
+    #[error("This comparison cannot be saved. After a reload, choose the what-if again.")]
+    WhatIf,
 }

@@ -24,7 +24,7 @@ const TAIL_STEP: f64 = 0.022;
 /// The distance of a packet to the right of its link, so that the two directions do not meet.
 const KEEP_RIGHT: f64 = 4.0;
 /// The highest number of packets; the least interesting are left out.
-const MOST: usize = 300;
+const MOST: usize = 80;
 /// The place on its link of a packet that is held by a block.
 const HELD_AT: f64 = 0.42;
 /// The part of its way over a gateway that a packet spends in each of the two panels.

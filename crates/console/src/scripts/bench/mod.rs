@@ -10,7 +10,7 @@ use windtunnel_engine::client::{Call, Draft, Outcome};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::time::go_duration;
 
-use super::publish::numbered;
+use super::publish::{MAX_PAYLOAD, numbered};
 use super::{Run, ScriptResult, Stop};
 
 /// The default number of messages; the real CLI's is 100,000.
@@ -57,7 +57,7 @@ impl Bench {
                 "can not parse or invalid the value specified for the message size: {text}"
             )));
         };
-        if size > 1 << 20 {
+        if size > MAX_PAYLOAD as u64 {
             return Err(run.fail("nats: maximum payload exceeded"));
         }
         let sleep = line.span("sleep").unwrap_or(Span::ZERO);
@@ -164,8 +164,8 @@ fn message(line: &Invocation, bench: &Bench) -> Draft {
     } else {
         subject.to_owned()
     };
-    let text = "x".repeat(usize::try_from(bench.size).unwrap_or(0));
-    Draft { subject, reply: None, headers, text }
+    let padding = u32::try_from(bench.size).unwrap_or(u32::MAX);
+    Draft { subject, headers, padding, ..Draft::default() }
 }
 
 /// Returns the subject that receives what is published.

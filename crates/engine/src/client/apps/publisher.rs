@@ -172,6 +172,6 @@ impl Publisher {
         } else {
             Vec::new()
         };
-        Some(Draft { subject, reply: None, headers, text })
+        Some(Draft { subject, headers, text, ..Draft::default() })
     }
 }

@@ -112,18 +112,6 @@ impl Content {
         }
     }
 
-    /// Returns the digest of its bytes. A file that has its bytes has a known digest; others are computed.
-    pub fn digest(&self) -> String {
-        match self {
-            Self::File(file) if file.bytes.is_some() => file.digest.clone(),
-            other => {
-                let mut hasher = Hasher::default();
-                hasher.update(&other.piece(0, u64::MAX));
-                hasher.finish()
-            }
-        }
-    }
-
     /// Returns the file, if its bytes are missing.
     pub fn missing(&self) -> Option<&File> {
         match self {
@@ -243,7 +231,6 @@ mod tests {
                     (0..size.div_ceil(step)).map(|n| content.piece(n * step, step)).collect();
                 prop_assert_eq!(pieces.iter().map(Bytes::len).sum::<usize>() as u64, size);
                 prop_assert_eq!(digest(&pieces), digest(&[content.piece(0, size)]));
-                prop_assert_eq!(content.digest(), digest(&pieces));
                 prop_assert!(content.piece(size, step).is_empty());
             }
         }

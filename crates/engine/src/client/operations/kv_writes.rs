@@ -41,7 +41,7 @@ fn send(
     text: &str,
 ) -> StepResult<Result<u64>> {
     let subject = format!("{}{}", known.writes, op.key);
-    let message = Draft { subject, reply: None, headers, text: text.to_owned() };
+    let message = Draft { subject, headers, text: text.to_owned(), ..Draft::default() };
     let PubAck { error, seq, .. } = script.publish(message)?;
     Ok(match error {
         Some(error) if is_conflict(&error) => Err(KvError::WrongLast(error)),

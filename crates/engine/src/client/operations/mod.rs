@@ -69,7 +69,7 @@ pub(super) struct Script<'a> {
     pub(super) known: Option<bool>,
     /// The stream of a bucket that the client has just looked up, and whether it supports direct gets.
     pub(super) learns: Option<(String, bool)>,
-    /// The digest of the chunks received so far, for an object that is being read.
+    /// The digest of the chunks that were sent, or received so far.
     pub(super) hasher: &'a super::object::Hasher,
 }
 
@@ -135,8 +135,8 @@ pub(super) struct Composite {
     id: Arc<str>,
     known: Option<bool>,
     answers: Vec<Arc<Outcome>>,
-    /// For an object that is being read: the digest of the chunks so far. It is updated with each chunk, so
-    /// that the end needs no long computation.
+    /// The digest of an object's chunks so far. It is updated with each chunk, so that the end needs no long
+    /// computation.
     hasher: super::object::Hasher,
 }
 
@@ -232,6 +232,14 @@ impl Client {
             && let Some(composite) = record.states.composite.as_deref_mut()
         {
             composite.hasher.update(chunk);
+        }
+    }
+
+    /// Gives a call the digest of the chunks that one of its steps has sent.
+    pub(super) fn keep_digest(&mut self, whole: OpId, hasher: super::object::Hasher) {
+        let record = self.ops.get_mut(&whole);
+        if let Some(composite) = record.and_then(|record| record.states.composite.as_deref_mut()) {
+            composite.hasher = hasher;
         }
     }
 

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use crate::client::object::{
     Download, ObjectError, ObjectInfo, ObjectOptions, ObjectResult, Op, name, written_time,
 };
-use crate::client::upload::Upload;
+use crate::client::upload::{DIGEST, Upload};
 use crate::client::{Call, Deliver, Dialect, Outcome};
 use crate::kernel::Time;
 use crate::nats::api::PubAck;
@@ -36,7 +36,7 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
             subject: subject.clone(),
             content: op.content.clone().unwrap_or_default(),
             piece: op.chunk_size(),
-            then: go.then(|| meta_message(op, &object_info(op, id, now))),
+            then: go.then(|| meta_message(op, &object_info(op, id, now, DIGEST))),
             at_once: go,
         }))
     };
@@ -44,9 +44,10 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
         let outcome = script.ask_with(upload)?;
         check(op, script, &subject, outcome)?;
     }
+    let digest = script.hasher.clone().finish();
     if !go {
         let last = || {
-            let message = meta_message(op, &object_info(op, id, now));
+            let message = meta_message(op, &object_info(op, id, now, &digest));
             Call::JsPublish { message, count: 1, retries: 0 }
         };
         let outcome = script.ask_with(last)?;
@@ -56,12 +57,12 @@ pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
         // The libraries ignore whether this succeeds.
         let _ = purge(op, script, &name::chunks(&op.bucket, &old.nuid))?;
     }
-    let info = object_info(op, id, now);
+    let info = object_info(op, id, now, &digest);
     Ok(ObjectResult::Stored(info.into()))
 }
 
 /// Returns the meta of the object to put.
-fn object_info(op: &Op, id: &str, now: Time) -> ObjectInfo {
+fn object_info(op: &Op, id: &str, now: Time, digest: &str) -> ObjectInfo {
     let content = op.content.clone().unwrap_or_default();
     let meta = op.meta.clone().unwrap_or_default();
     ObjectInfo {
@@ -75,7 +76,7 @@ fn object_info(op: &Op, id: &str, now: Time) -> ObjectInfo {
         size: content.size(),
         mtime: written_time(now, op.dialect),
         chunks: content.size().div_ceil(u64::from(op.chunk_size().max(1))),
-        digest: Some(content.digest()),
+        digest: Some(digest.to_owned()),
         deleted: false,
     }
 }

@@ -128,8 +128,13 @@ impl MessageStore {
 
     /// Returns the number of messages from this sequence on that match a pattern.
     pub fn pending(&self, pattern: &str, from: u64) -> u64 {
+        let later = self.messages.len() - self.messages.rank(&from);
         if pattern == ">" {
-            return (self.messages.len() - self.messages.rank(&from)) as u64;
+            return later as u64;
+        }
+        // A watcher of many keys counts again after every rollup, and is usually near the end.
+        if later <= SCAN {
+            return self.iter_from(from).filter(|it| matches(pattern, &it.subject)).count() as u64;
         }
         let all = from <= self.first_seq();
         let left = |entry: &SubjectEntry| {

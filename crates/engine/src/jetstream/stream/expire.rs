@@ -11,6 +11,9 @@ use crate::nats::{Headers, Message};
 
 use super::{Publication, Removed, Stream, StreamCommand};
 
+/// The most messages that expire in one step, if they may leave markers. The others follow at once.
+const STEP_MESSAGES: usize = 200;
+
 /// The effects of the passing of time.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Expired {
@@ -91,7 +94,7 @@ impl Stream {
     fn markers(&self, now: Time, wanted: &dyn Fn(&str) -> bool) -> Vec<StreamCommand> {
         let mut seqs = Vec::new();
         let mut markers = Vec::new();
-        for message in self.too_old(now) {
+        for message in self.too_old(now).into_iter().take(STEP_MESSAGES) {
             let is_last = self.store.last_of(&message.subject).map(|last| last.seq);
             if is_last == Some(message.seq) && !is_marker(message) {
                 let marker = self.marker(message);

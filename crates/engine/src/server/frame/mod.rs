@@ -328,7 +328,8 @@ impl Frame {
     pub fn wire_len(&self) -> u64 {
         const LINE: usize = 40;
         if let Some(message) = self.message() {
-            return (LINE + message.size()) as u64;
+            let subjects = message.subject.len() + message.reply.as_ref().map_or(0, |it| it.len());
+            return (LINE.max(subjects) + message.size()) as u64;
         }
         let len = match self.raft() {
             Some(frame) => match &frame.message {

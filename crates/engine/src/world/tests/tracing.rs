@@ -12,7 +12,7 @@ fn traces(text: String, headers: &[(&str, &str)]) -> Vec<crate::nats::Message> {
     world.run_until(world.now() + Span::secs(1));
     let named = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
     let headers = [("Nats-Trace-Dest", "t")].iter().chain(headers).map(named).collect();
-    let message = Draft { subject: "a".to_owned(), reply: None, headers, text };
+    let message = Draft { subject: "a".to_owned(), headers, text, ..Draft::default() };
     world.try_apply_input(&call("checkout", Call::Publish { message, count: 1 })).unwrap();
     world.run_until(world.now() + Span::secs(1));
     let audit = world.client(world.process("audit").unwrap()).unwrap();

@@ -4,7 +4,7 @@ use crate::events::routine::is_retry;
 use windtunnel_console::TRACES;
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::{
-    Answer, Behaviour, Call, Delivery, KvAppEvent, Note, Task, kv, object,
+    Answer, Behaviour, Call, Delivery, KvAppEvent, Note, Outcome, Task, kv, object,
 };
 use windtunnel_engine::kernel::{CloseReason, EventKind, ProcId, Span};
 use windtunnel_engine::nats::Message;
@@ -21,6 +21,10 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
     match note {
         Note::OpStarted { op, call } => {
             let app_call = AppCall::by(cx, by, *op)?;
+            // A call that is refused at once has begun nothing.
+            if let Some(Outcome::Invalid(_)) = app_call.op.outcome.as_deref() {
+                return None;
+            }
             // The whole call has a story; its steps have none.
             if app_call.op.part_of.is_some() || app_call.is_routine(cx, None) {
                 return None;

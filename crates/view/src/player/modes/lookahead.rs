@@ -36,7 +36,9 @@ const ONE_MESSAGE: Span = Span::millis(1_500);
 /// The most turns of programs that are run at once.
 const MOST_TURNS: usize = 1_000;
 /// The number of steps between two checks whether the effects are complete.
-const CHECK_EVERY: u32 = 8;
+const CHECK_EVERY: u64 = 8;
+/// A check looks at the frames in flight, so for each time this many of them, it comes that much later.
+const FRAMES_PER_CHECK: u64 = 200;
 
 /// The reason for looking ahead, which decides where it stops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,7 +88,7 @@ pub(crate) struct Lookahead {
     from: Cursor,
     /// The length of the lesson's log before the action.
     log_len: usize,
-    steps: u32,
+    steps: u64,
     /// True if applications run by themselves.
     busy: bool,
     /// True if the page has offered to let the time pass: then it passes, even with nothing to tell.
@@ -276,7 +278,7 @@ impl Lookahead {
         Outcome::Moments { moments, to }
     }
 
-    fn is_far_enough(&mut self, playback: &mut Playback) -> bool {
+    fn is_far_enough(&mut self, playback: &Playback) -> bool {
         let timeline = &playback.timeline;
         let lesson = &playback.lesson;
         let from = self.from.at;
@@ -308,7 +310,8 @@ impl Lookahead {
             && !is_busy(timeline.world());
         self.examine(playback);
         let awaits_effects = self.until != Until::Next || !self.labels.is_empty();
-        if awaits_effects && self.settled.is_none() && self.steps.is_multiple_of(CHECK_EVERY) {
+        let interval = CHECK_EVERY * (1 + timeline.world().frames_in_flight() / FRAMES_PER_CHECK);
+        if awaits_effects && self.settled.is_none() && self.steps.is_multiple_of(interval) {
             self.check(playback);
         }
         self.has_looked_enough = now > self.limit
@@ -346,7 +349,7 @@ impl Lookahead {
     }
 
     /// Checks whether the effects are complete at the cursor.
-    fn check(&mut self, playback: &mut Playback) {
+    fn check(&mut self, playback: &Playback) {
         let flies = !self.busy && playback.timeline.has_flights();
         let world = playback.timeline.world();
         let cursor = playback.timeline.cursor();

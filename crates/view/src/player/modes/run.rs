@@ -83,7 +83,7 @@ impl Run {
     /// Advances until it arrives or gives up, or until a worker has to reply.
     pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
         while playback.admits_more() {
-            self.has_arrived = self.is_at_goal(&mut playback.timeline);
+            self.has_arrived = self.is_at_goal(&playback.timeline);
             if self.has_arrived || playback.timeline.next_at().is_none_or(|next| next > self.limit)
             {
                 if let Goal::Time(at) = self.goal {
@@ -131,8 +131,7 @@ impl Run {
         }
     }
 
-    fn is_at_goal(&mut self, timeline: &mut Timeline) -> bool {
-        let flies = matches!(self.goal, Goal::Idle) && timeline.has_flights();
+    fn is_at_goal(&mut self, timeline: &Timeline) -> bool {
         let world = timeline.world();
         match &self.goal {
             Goal::Hop | Goal::OpEnd | Goal::Time(_) => false,
@@ -145,7 +144,7 @@ impl Run {
             Goal::Idle => {
                 timeline.at_head()
                     && world.open_ops() == 0
-                    && !flies
+                    && !timeline.has_flights()
                     && !are_programs_at_work(world)
                     && !timeline.console().is_running(world)
                     && are_sourcings_settled(world)

@@ -10,20 +10,18 @@ use crate::what_if::{OnStage, WhatIf};
 use crate::{LessonCommand, Pace};
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{BranchId, Rng, Work};
-use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::faults::{CRASH, PAUSE};
 use windtunnel_engine::world::what_if::Change;
 use windtunnel_engine::world::{KEYFRAME_INTERVAL, Setup, scenes};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 
-/// The most work of one step or input in these worlds.
-const STEP: Work = Work { events: 1_000, bytes: 4 << 20 };
 /// The most work of one call: a slice, the two seeks from a keyframe with which a lookahead may end, and the
 /// step by which each of these may overshoot.
 const BUDGET: Work = Work {
-    events: Work::SLICE.events + 2 * KEYFRAME_INTERVAL + 3 * STEP.events,
-    bytes: Work::SLICE.bytes + 2 * KEYFRAME_INTERVAL * 1_024 + 3 * STEP.bytes,
+    events: Work::SLICE.events + 2 * KEYFRAME_INTERVAL + 3 * Work::STEP.events,
+    bytes: Work::SLICE.bytes + 2 * KEYFRAME_INTERVAL * 1_024 + 3 * Work::STEP.bytes,
 };
 
 const BURST: &str = "nats pub orders.new hi --count 10000";
@@ -204,16 +202,29 @@ fn a_burst_is_one_moment_whose_messages_appear_as_they_are_stored() {
 }
 
 #[test]
-fn ctrl_c_ends_a_burst_and_keeps_what_was_stored() {
-    let mut page = Page::sandbox();
-    page.type_text(BURST);
-    while page.stored() < 1_000 {
-        page.tick();
+fn ctrl_c_and_stop_end_a_burst_for_good_and_keep_what_was_stored() {
+    for command in [PlayerCommand::Interrupt, PlayerCommand::Cancel] {
+        let mut page = Page::sandbox();
+        page.type_text(BURST);
+        while page.stored() < 1_000 {
+            page.tick();
+        }
+        page.dispatch(command);
+        page.rest();
+        page.type_text("nats stream ls");
+        page.rest();
+        assert!((1_000..3_000).contains(&page.stored()), "{}", page.stored());
+        page.assert_restorable();
     }
-    page.dispatch(PlayerCommand::Interrupt);
+}
+
+#[test]
+fn a_burst_that_is_refused_is_not_told() {
+    let mut page = Page::sandbox();
+    page.type_text("nats pub orders.new hi --count 50000");
     page.rest();
-    assert!((1_000..3_000).contains(&page.stored()), "{}", page.stored());
-    page.assert_restorable();
+    let caption = page.player.view_model().caption.text();
+    assert!(!caption.contains("publishes 50,000"), "{caption}");
 }
 
 #[test]
@@ -265,12 +276,9 @@ fn forty_megabytes() -> PlayerCommand {
 }
 
 /// Returns a call that publishes this many messages of this many bytes.
-fn publish(count: u32, bytes: usize) -> Call {
-    let text = "x".repeat(bytes);
-    Call::Publish {
-        message: Draft { subject: "orders.new".into(), text, ..Draft::default() },
-        count,
-    }
+fn publish(count: u32, padding: u32) -> Call {
+    let message = Draft { subject: "orders.new".into(), padding, ..Draft::default() };
+    Call::Publish { message, count }
 }
 
 #[test]
@@ -290,6 +298,42 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     let link = Link::up_to(page.scene, &Vec::from_iter((0..50).map(logged)), u64::MAX);
     let why = open_within_budget(Source::Link(link), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("400 MB"), "{why}");
+}
+
+#[test]
+fn headers_count_as_much_as_a_payload() {
+    let headers = vec![("A".to_owned(), "x".repeat(500_000))];
+    let message = Draft { subject: "orders.new".into(), headers, ..Draft::default() };
+    let mut topology = scenes::one_order();
+    let call = Call::Publish { message, count: 10_000 };
+    topology.setup.push(Setup { client: "checkout".to_owned(), call });
+    let link = Source::Link(Link::up_to(SceneRef::Own(Box::new(topology)), &[], 0));
+    let why = open_within_budget(link, usize::MAX).unwrap_err().to_string();
+    assert!(why.contains("at most 64 MiB"), "{why}");
+}
+
+#[test]
+fn frames_that_wait_for_a_frozen_server_fill_the_memory_too() {
+    let page = Page::sandbox();
+    let (position, at) = (page.player.world().position(), page.player.world().now());
+    let burst = Input::Call { client: "checkout".to_owned(), call: publish(10_000, 1) };
+    let inputs = std::iter::once(PAUSE.at("us-east/n1")).chain(std::iter::repeat_n(burst, 20));
+    let logged =
+        (position..).zip(inputs).map(|(position, input)| LoggedInput { position, at, input });
+    let link = Link::up_to(page.scene, &Vec::from_iter(logged), 1_000_000);
+    assert_eq!(
+        open_within_budget(Source::Link(link), usize::MAX).unwrap_err(),
+        OpenError::TooLarge
+    );
+}
+
+#[test]
+fn many_large_messages_of_a_benchmark_can_be_saved() {
+    let mut page = Page::sandbox();
+    page.type_text("nats bench js pub sync orders.new --stream ORDERS --msgs 8 --size 1MB");
+    page.rest();
+    assert_eq!(page.stored(), 8);
+    page.assert_restorable();
 }
 
 #[test]

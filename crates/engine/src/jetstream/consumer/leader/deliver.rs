@@ -1,7 +1,7 @@
 //! The delivery loop: picks the next message, finds its receiver, waits for its time, and sends it.
 //!
 //! It runs whenever there may be something to deliver, delivers one message per iteration, and stops when it
-//! must wait for something.
+//! must wait for something. Many deliveries take several steps, all at the same time.
 
 use std::sync::Arc;
 
@@ -23,6 +23,11 @@ use crate::nats::{Headers, Message, Subject};
 
 use super::Leader;
 
+/// The most messages that are delivered or given up in one step …
+const STEP_MESSAGES: usize = 100;
+/// … and the bytes after which no further one is.
+const STEP_BYTES: u64 = 1 << 20;
+
 /// A message with everything that is needed to send it.
 #[derive(Debug, Clone)]
 pub(super) struct Delivery {
@@ -37,6 +42,8 @@ pub(super) struct Delivery {
 enum Next {
     /// A message, and the number of its deliveries, this one included.
     Message(Arc<StoredMessage>, u64),
+    /// A message that was due again, and is not delivered now.
+    Skipped,
     EndOfStream,
     TooManyPending,
 }
@@ -60,7 +67,14 @@ impl Leader<'_, '_> {
 
     /// Delivers messages until there are no more, or it must wait for something.
     fn deliver_all(&mut self) {
+        let mut messages = 0;
+        let mut bytes = 0;
         let is_stalled = loop {
+            if messages == STEP_MESSAGES || bytes >= STEP_BYTES {
+                self.state.wakeup.signal();
+                return self.state.wakeup.postpone(self.cx.now);
+            }
+            messages += 1;
             let ready = match self.state.pacer.deadline() {
                 Some(due) if due > self.cx.now => return,
                 Some(_) => self.state.pacer.release(self.cx.now),
@@ -71,8 +85,10 @@ impl Leader<'_, '_> {
                             break false;
                         };
                         let size = size(&delivery.message);
+                        bytes += size;
                         self.state.pacer.admit(delivery, size, message.at, self.cx.now)
                     }
+                    Next::Skipped => None,
                     Next::EndOfStream => break false,
                     Next::TooManyPending => break true,
                 },
@@ -103,8 +119,8 @@ impl Leader<'_, '_> {
 
     /// Returns the next message: first those to be redelivered, then new ones.
     fn next_message(&mut self) -> Next {
-        if let Some((message, deliveries)) = self.next_redelivery() {
-            return Next::Message(message, deliveries);
+        if let Some(next) = self.next_redelivery() {
+            return next;
         }
         if self.is_full() {
             return Next::TooManyPending;
@@ -130,23 +146,22 @@ impl Leader<'_, '_> {
     /// Returns the next message to be redelivered. Messages that reached `max_deliver` are given up, deleted
     /// ones are terminated. If this server's copy of the stream is behind the consumer, a message that it
     /// does not have yet waits for another ack wait, and so does one that cannot be read from disk.
-    fn next_redelivery(&mut self) -> Option<(Arc<StoredMessage>, u64)> {
+    fn next_redelivery(&mut self) -> Option<Next> {
         let store = self.cx.store;
         let most = self.settings.max_deliver();
-        loop {
-            let (sseq, times) = self.state.acks.next_redelivery()?;
-            if most > 0 && times >= most {
-                self.give_up(sseq, times);
-                continue;
-            }
-            if let Some(message) = store.read(sseq) {
-                return Some((Arc::clone(message), times.saturating_add(1)));
-            }
-            self.state.acks.undo_redelivery(sseq);
-            if sseq <= store.last_seq() && !store.is_damaged(sseq) {
-                self.terminate_deleted(sseq, times);
-            }
+        let (sseq, times) = self.state.acks.next_redelivery()?;
+        if most > 0 && times >= most {
+            self.give_up(sseq, times);
+            return Some(Next::Skipped);
         }
+        if let Some(message) = store.read(sseq) {
+            return Some(Next::Message(Arc::clone(message), times.saturating_add(1)));
+        }
+        self.state.acks.undo_redelivery(sseq);
+        if sseq <= store.last_seq() && !store.is_damaged(sseq) {
+            self.terminate_deleted(sseq, times);
+        }
+        Some(Next::Skipped)
     }
 
     /// Moves the cursor past a message.

@@ -9,6 +9,8 @@ use super::{Leader, LeaderState};
 
 /// The time until an inactive consumer that was not deleted is reported again.
 const AGAIN: Span = Span::secs(5);
+/// The most ack waits that end in one step. The others end in the next, a nanosecond later.
+const STEP_OVERDUE: usize = 500;
 
 impl LeaderState {
     /// Returns the earliest time at which there is something to do.
@@ -72,7 +74,11 @@ impl Leader<'_, '_> {
             self.record_purge();
         }
         let now = self.cx.now;
-        let (mut overdue, wait) = self.state.acks.overdue(self.settings, now);
+        let (mut overdue, mut wait) = self.state.acks.overdue(self.settings, now);
+        if overdue.len() > STEP_OVERDUE {
+            overdue.truncate(STEP_OVERDUE);
+            wait = 0;
+        }
         // Only a message that may be delivered once is given up here; the others are when their next delivery
         // is due.
         overdue.retain(|&sseq| {

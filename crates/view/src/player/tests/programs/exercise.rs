@@ -174,6 +174,7 @@ fn a_reload_keeps_the_place_and_runs_nothing() {
     let mut page = reload(&page);
     assert_eq!(panel(&mut page).next, NextStep::Do);
     assert_eq!(test(&mut page, "connect\norder"), "Passed. Crashes: 1.");
+    assert_eq!(panel(&mut reload(&page)).next, NextStep::Next, "the pass is kept at once");
     press(&mut page, LessonCommand::Next);
     let after = panel(&mut reload(&page));
     assert_eq!((after.step, after.next), (1, NextStep::End));
