@@ -56,15 +56,19 @@ fn corpus() -> impl Iterator<Item = (&'static str, String)> {
 
 #[test]
 fn an_old_link_shows_what_it_showed_when_it_was_made() {
+    let mut changed = String::new();
     for (text, state) in corpus() {
         let link = Link::decode(text).expect(text);
         let world = open(&link);
         assert_eq!(shown(&world), state, "{text}");
-        let again = Link::new(link.scene.clone(), &link.inputs(), &world);
-        let again = again.in_lesson(link.lesson.clone()).encode();
-        assert!(link.is_reproduced_by(&world), "another digest: {text}\nmade again: {again}");
+        if !link.is_reproduced_by(&world) {
+            let again = Link::new(link.scene.clone(), &link.inputs(), &world);
+            let again = again.in_lesson(link.lesson.clone()).encode();
+            changed.push_str(&format!("\nwas: {text}\nnow: {again}"));
+        }
         assert_eq!(Link::decode(&link.encode()), Ok(link), "it is written as it is read");
     }
+    assert!(changed.is_empty(), "these links have other digests:{changed}");
 }
 
 #[test]

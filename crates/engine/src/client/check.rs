@@ -116,7 +116,8 @@ fn size(message: &Draft, count: u32) -> Result<(), String> {
     if bytes <= MAX_SIZE + (MAX_SIZE >> 6) {
         return Ok(());
     }
-    Err(format!("publish at most {} MiB at once, not {}", MAX_SIZE >> 20, bytes.div_ceil(1 << 20)))
+    let found = bytes.div_ceil(1 << 20);
+    Err(format!("publish at most {} MiB at once, not {found} MiB", MAX_SIZE >> 20))
 }
 
 /// Limits the size of one message, which is made and sent in one step.
@@ -124,8 +125,8 @@ fn single(bytes: u64) -> Result<(), String> {
     if bytes <= MAX_MESSAGE {
         return Ok(());
     }
-    let (most, found) = (MAX_MESSAGE >> 20, bytes.div_ceil(1 << 20));
-    Err(format!("a message can have at most {most} MiB, not {found}"))
+    let found = bytes.div_ceil(1 << 20);
+    Err(format!("a message can have at most {} MiB, not {found} MiB", MAX_MESSAGE >> 20))
 }
 
 fn published(subject: &str) -> Result<(), String> {

@@ -61,7 +61,9 @@ impl Message {
 
     /// Returns the payload as text; bytes that are not UTF-8 are replaced.
     pub fn text(&self) -> Cow<'_, str> {
-        String::from_utf8_lossy(&self.payload)
+        // For valid text, that is many times faster.
+        str::from_utf8(&self.payload)
+            .map_or_else(|_| String::from_utf8_lossy(&self.payload), Cow::Borrowed)
     }
 
     /// Returns the size of headers and payload in bytes, which `max_payload` limits.

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use crate::model::Busy;
 use crate::query::files;
+use windtunnel_engine::client::Outcome;
 use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
 use windtunnel_engine::world::{TopologyError, World};
 use windtunnel_lesson::index::DEMOS;
@@ -79,6 +80,9 @@ pub enum OpenError {
     /// The world of the scene or lesson cannot be built.
     #[error(transparent)]
     World(#[from] TopologyError),
+    /// A call of its setup is invalid, for this reason.
+    #[error("a call of its setup is refused: {0}")]
+    Setup(Arc<str>),
     /// The messages of the session do not fit into memory.
     #[error("its messages need more than the {} MB of memory that a run may have", World::MAX_MEMORY / 1_000_000)]
     TooLarge,
@@ -201,6 +205,16 @@ pub(crate) async fn open(
     Ok(opened)
 }
 
+/// Checks that no call of a world's setup was refused, as one that is too large is.
+fn check_setup(world: &World) -> Result<(), OpenError> {
+    let mut ops = world.clients().flat_map(|(.., client)| client.ops());
+    let refusal = ops.find_map(|(_, op)| match op.outcome.as_deref()? {
+        Outcome::Invalid(why) => Some(OpenError::Setup(Arc::clone(why))),
+        _ => None,
+    });
+    refusal.map_or(Ok(()), Err)
+}
+
 /// The steps that all sources share.
 #[derive(Clone, Copy)]
 struct Opener<'a> {
@@ -217,7 +231,9 @@ impl Opener<'_> {
 
     async fn session(self, link: Link, shown: u64, is_talk: bool) -> Result<Opened, OpenError> {
         let world = World::build(link.scene.topology()?, self.meter, World::MAX_SETUP).await;
-        let mut player = Player::new(world.map_err(LinkError::from)?);
+        let world = world.map_err(LinkError::from)?;
+        check_setup(&world)?;
+        let mut player = Player::new(world);
         player.playback.timeline.set_talk(is_talk);
         self.replay(&link, async |replay| replay.run(&mut player.playback).await).await;
         // The digest of a link is that of the world at its position.

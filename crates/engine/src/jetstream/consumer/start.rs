@@ -88,8 +88,11 @@ fn by_time(config: &ConsumerConfig, filters: &[Subject], store: &MessageStore) -
 pub(super) fn count(settings: &Settings, store: &MessageStore, from: u64) -> u64 {
     let Settings { config, filters, .. } = settings;
     if config.deliver_policy == DeliverPolicy::LastPerSubject {
-        let lasts = last_of_each(store, filters);
-        return lasts.iter().filter(|seq| **seq >= from).count() as u64;
+        // A watcher counts again after every rollup, and is usually near the end.
+        let later = store.iter_from(from).filter(|message| settings.matches(&message.subject));
+        let is_last =
+            |seq: u64, subject: &str| store.last_of(subject).is_some_and(|it| it.seq == seq);
+        return later.filter(|message| is_last(message.seq, &message.subject)).count() as u64;
     }
     let overlapping = |(index, a): (usize, &Subject)| {
         filters.iter().skip(index + 1).any(|b| crate::nats::subject::overlaps(a, b))

@@ -102,9 +102,10 @@ impl MessageStore {
         if is_literal(pattern) {
             return self.next_of(pattern, from);
         }
-        let mut near = self.iter_from(from).take(SCAN);
-        if let Some(found) = near.find(|message| matches(pattern, &message.subject)) {
-            return Some(found);
+        let mut later = self.iter_from(from);
+        let found = later.by_ref().take(SCAN).find(|message| matches(pattern, &message.subject));
+        if found.is_some() || later.next().is_none() {
+            return found;
         }
         let starts = self.matching(pattern).filter_map(|(_, entry)| self.place_from(entry, from));
         self.get(starts.min()?)

@@ -61,6 +61,8 @@ fn the_window_closes_and_opens_wider() {
         assert_eq!(bench.store.store(message).unwrap().seq, seq);
     }
     bench.lead(false);
+    // So many bytes take several steps, all at the same time.
+    bench.until(0);
     let question = |bench: &Bench| {
         bench.outputs.iter().find_map(|output| match output {
             Output::Status { reply: Some(reply), .. } => Some(reply.clone()),
@@ -77,6 +79,7 @@ fn the_window_closes_and_opens_wider() {
     bench.with(|consumer, cx| consumer.flow_response(cx, "$JS.FC.S.C.none", None));
     expect(&mut bench, &[]);
     bench.with(|consumer, cx| consumer.flow_response(cx, &asked, None));
+    bench.until(1_000);
     assert!(bench.take().iter().filter(|line| line.starts_with("d 1.")).count() > 21);
 }
 
