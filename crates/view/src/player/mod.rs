@@ -254,7 +254,9 @@ impl Player {
             _ => (None, true),
         };
         let mut model = match frozen {
-            Some(frozen) if is_live => ViewModel { lesson: frozen.lesson, ..self.picture(true) },
+            Some(frozen) if is_live => {
+                ViewModel { lesson: frozen.lesson, caption: frozen.caption, ..self.picture(true) }
+            }
             Some(frozen) => frozen,
             None => self.picture(self.runner.is_playing()),
         };

@@ -81,7 +81,7 @@ pub(crate) enum Outcome {
 #[derive(Debug)]
 pub(crate) struct Lookahead {
     pub(crate) showing: Showing,
-    /// The picture that is shown meanwhile. While it is live, only its lesson is.
+    /// The picture that is shown meanwhile. While it is live, only its lesson and its caption are.
     pub(crate) picture: Option<ViewModel>,
     is_live: bool,
     until: Until,

@@ -189,6 +189,7 @@ fn a_burst_is_one_moment_whose_messages_appear_as_they_are_stored() {
     while page.player.runner.is_working() {
         page.tick();
         let model = page.player.view_model();
+        assert!(model.caption.text().contains("publishes 10,000 orders"));
         progress.extend(model.playback.busy.and_then(|busy| busy.done));
         stages.push(model.stage.tapes.clone());
     }
