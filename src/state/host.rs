@@ -95,6 +95,8 @@ impl Connection {
                 let command = player.with_own(|_, own| step_command(own, step))?;
                 player.command_what_if(WhatIf::end);
                 player.dispatch(command);
+                // The next message is about that step.
+                player.finish_work().await;
             }
             Request::Open(content) => {
                 self.open(content.prepare()?).await?;

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use super::{PlayerHandle, PlayerState};
 use crate::browser::host::request_visible_frame;
-use crate::state::slices::now_ms;
+use crate::state::slices::{now_ms, yield_to_browser};
 
 /// The longest time between two pictures that is played, in milliseconds. After a longer gap, the page was
 /// hidden.
@@ -48,6 +48,15 @@ impl PlayerHandle {
         self.console_version.update(|count| *count += 1);
         if start {
             request_visible_frame(move || self.tick());
+        }
+    }
+
+    /// Lets the player finish its command, also in a frame that is out of view and gets no animation frames.
+    pub(crate) async fn finish_work(self) {
+        while self.state.with_value(|state| state.player.is_working()) {
+            yield_to_browser().await;
+            self.state.update_value(|state| _ = state.player.tick(0.0));
+            self.refresh();
         }
     }
 

@@ -247,6 +247,11 @@ impl Player {
         !self.runner.mode.is_paused() || self.runner.is_playing() || self.runner.has_commands()
     }
 
+    /// Returns whether a command has yet to be finished. Ticks go on with it, even if no time passes in them.
+    pub fn is_working(&self) -> bool {
+        self.runner.is_working()
+    }
+
     /// Returns the picture of this moment.
     pub fn view_model(&mut self) -> ViewModel {
         let (frozen, is_live) = match &self.runner.mode {
