@@ -17,11 +17,13 @@ use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 
+/// The most work of one step or input in these worlds: less than [`Work::STEP`].
+const STEP: Work = Work { events: 1_000, bytes: 4 << 20 };
 /// The most work of one call: a slice, the two seeks from a keyframe with which a lookahead may end, and the
 /// step by which each of these may overshoot.
 const BUDGET: Work = Work {
-    events: Work::SLICE.events + 2 * KEYFRAME_INTERVAL + 3 * Work::STEP.events,
-    bytes: Work::SLICE.bytes + 2 * KEYFRAME_INTERVAL * 1_024 + 3 * Work::STEP.bytes,
+    events: Work::SLICE.events + 2 * KEYFRAME_INTERVAL + 3 * STEP.events,
+    bytes: Work::SLICE.bytes + 2 * KEYFRAME_INTERVAL * 1_024 + 3 * STEP.bytes,
 };
 
 const BURST: &str = "nats pub orders.new hi --count 10000";
