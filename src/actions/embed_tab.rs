@@ -118,7 +118,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
                 {DrawerTab::ALL.iter().map(|&tab| panel_checkbox(tab, panels)).collect_view()}
             </fieldset>
         </div>
-        {text.err().map(|why| view! { <p>{why} " You can embed its beginning."</p> })}
+        {text.err().map(|why| view! { <p>{why}</p> })}
         {move || is_cut().then(|| view! { <p>{ONLY_CODE}</p> })}
         <CopyField text=html label="The HTML for your page" rows=3/>
         // A new frame each time: a new address for the old one would add to the history.

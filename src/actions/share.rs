@@ -77,7 +77,7 @@ fn LinkTab() -> impl IntoView {
 struct Offer {
     /// Its address; none if it is too large.
     address: Option<String>,
-    /// What it contains, or the limit that it exceeds.
+    /// A sentence about its contents, or about the limit that it exceeds.
     description: String,
 }
 

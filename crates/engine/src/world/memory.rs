@@ -12,7 +12,7 @@ const PER_REPLICA: u64 = 250;
 /// The bytes of a frame that waits, on a link or for a frozen process: each keyframe has its own copy.
 const PER_WAITING: u64 = 4_000;
 
-/// What takes memory in a run.
+/// The counts from which the memory of a run is estimated.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Memory {
     /// The bytes of all messages so far.

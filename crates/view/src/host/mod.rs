@@ -124,7 +124,7 @@ impl Request {
     /// Parses a message without its envelope.
     ///
     /// # Errors
-    /// What is wrong with it, or the limit that it exceeds.
+    /// The message is malformed or too long.
     pub fn parse(json: &str) -> Result<Self, String> {
         let length = Limits::HOST_MESSAGE.check_length(json);
         length.map_err(|why| format!("The message cannot be read: {why}."))?;
