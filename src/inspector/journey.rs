@@ -27,7 +27,7 @@ pub(super) fn Journey() -> impl IntoView {
                 <div class="journey__head"><h3>"Journey"</h3>{follow_button(player)}</div>
                 <ol>{move || rows.with(|rows| list(rows))}</ol>
                 <p class="quiet" hidden=move || journey.get().is_none_or(|it| !it.is_partial)>
-                    "In a run this long, only the deliveries and removals near the moment shown are listed."
+                    "In a run this long, the list can lack deliveries and removals."
                 </p>
                 {move || misses.get().into_iter().map(miss).collect_view()}
             </section>

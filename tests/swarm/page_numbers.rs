@@ -20,7 +20,7 @@ const SETUP: [&str; 3] = [
     "app add publisher shop --set subject=orders.new --set every=100ms --set retries=0",
 ];
 
-/// What may happen at any time. Some seconds pass after each line.
+/// The edits and faults that a run draws from. Some seconds pass after each line.
 const INCIDENTS: [&[&str]; 4] = [
     &["stream edit ORDERS --subjects x.> -f", "stream edit ORDERS --subjects orders.> -f"],
     &["stream edit ORDERS --max-msg-size 1 -f", "stream edit ORDERS --max-msg-size 1000 -f"],

@@ -2,11 +2,11 @@
 
 use windtunnel_engine::jetstream::store::StoredMessage;
 use windtunnel_engine::nats::api::StreamSource;
-use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::ConsumerView;
 
 use super::explanation::{Explanation, codes};
 use super::sourcing;
+use super::stream_ref::passes;
 
 /// The reason why a reader of a stream has not got one of its messages.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl Arrival {
 }
 
 fn excluded(filters: Vec<String>, start: u64, message: &StoredMessage) -> Option<Arrival> {
-    if !filters.is_empty() && !filters.iter().any(|it| matches(it, &message.subject)) {
+    if !passes(&filters, &message.subject) {
         return Some(Arrival::Filtered { filters, subject: message.subject.to_string() });
     }
     (message.seq < start).then_some(Arrival::BeforeStart { start })

@@ -2,7 +2,6 @@
 
 use windtunnel_engine::nats::Subject;
 use windtunnel_engine::nats::api::{ApiError, StreamConfig, StreamSource};
-use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{Note, SourcingNote};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{SourcingView, StreamView, World};
@@ -10,7 +9,7 @@ use windtunnel_engine::world::{SourcingView, StreamView, World};
 use crate::format::capitalized;
 
 use super::explanation::{Explanation, Remedy, codes, count, matches_none, notes_of};
-use super::stream_ref::{StreamRef, add_region, sample, unmatched_sample};
+use super::stream_ref::{StreamRef, add_region, passes, sample, unmatched_sample};
 
 /// The reason why a mirror or source has nothing of its origin, or not all. `next` is a step towards a
 /// message that it copies.
@@ -293,9 +292,7 @@ fn skipped_after_replacement(
     notes_of(world, from).find(|(_, note)| matches!(note, Note::StreamDeleted { .. }))?;
     let filters = filters(source);
     let passed = origin.store().iter_from(source.opt_start_seq).take_while(|it| it.seq <= own.seq);
-    let wanted = passed.filter(|it| {
-        filters.is_empty() || filters.iter().any(|filter| matches(filter, &it.subject))
-    });
+    let wanted = passed.filter(|it| passes(&filters, &it.subject));
     let skipped = wanted
         .map_while(|it| world.tracked(from, it))
         .take_while(|it| it.placements_in(view).next().is_none());

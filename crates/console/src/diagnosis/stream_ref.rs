@@ -104,6 +104,11 @@ pub(super) fn command(words: &[&str]) -> String {
     line.0
 }
 
+/// Returns whether a subject matches one of the filters, or there are none.
+pub(super) fn passes(filters: &[String], subject: &str) -> bool {
+    filters.is_empty() || filters.iter().any(|filter| matches(filter, subject))
+}
+
 /// Returns a subject that matches a pattern.
 pub(super) fn example(pattern: &str) -> String {
     let tokens =
@@ -159,8 +164,7 @@ pub(super) fn unmatched_sample(
     filters: &[String],
 ) -> Option<Remedy> {
     let mut examples = view.config()?.subjects.iter().map(|pattern| example(pattern));
-    let subject = examples
-        .find(|subject| !filters.is_empty() && !filters.iter().any(|it| matches(it, subject)))?;
+    let subject = examples.find(|subject| !passes(filters, subject))?;
     let Remedy { label, line } = StreamRef::of(world, view).publish(&subject)?;
     Some(Remedy { label: format!("{label}, which does not match"), line })
 }
@@ -171,11 +175,12 @@ fn sample_subject(
     filters: &[String],
     preferred: Option<String>,
 ) -> Option<String> {
-    let passes =
-        |subject: &str| filters.is_empty() || filters.iter().any(|it| matches(it, subject));
     let is_taken = |subject: &str| config.subjects.iter().any(|own| matches(own, subject));
     let narrow =
         filters.iter().filter(|filter| config.subjects.iter().any(|own| overlaps(own, filter)));
     let examples = narrow.chain(&config.subjects).map(|pattern| example(pattern));
-    preferred.into_iter().chain(examples).find(|subject| passes(subject) && is_taken(subject))
+    preferred
+        .into_iter()
+        .chain(examples)
+        .find(|subject| passes(filters, subject) && is_taken(subject))
 }

@@ -4,10 +4,10 @@ use windtunnel_console::diagnosis::Diagnosis;
 
 use super::Caption;
 
-/// Where a message has been, and where it has not arrived.
+/// The steps of a message, and the places that it has not reached.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JourneyView {
-    /// What happens to it on this branch, in order.
+    /// Its steps on this branch, in order.
     pub rows: Vec<JourneyRow>,
     /// True if deliveries or removals may be missing: they are forgotten, or too many.
     pub is_partial: bool,
@@ -35,7 +35,7 @@ pub struct Miss {
     pub diagnosis: Diagnosis,
 }
 
-/// What the button *Follow* does.
+/// The state of the button *Follow*.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Following {
     /// There is no message that could be followed.

@@ -92,7 +92,7 @@ pub struct ViewModel {
     pub diagnosis: Option<Diagnosis>,
     /// The journey of the selected message.
     pub journey: Option<Arc<JourneyView>>,
-    /// Whether a message is followed, or could be.
+    /// The state of the button *Follow*.
     pub following: Following,
     /// The sliders of the selected link, if one is selected.
     pub sliders: Option<Arc<LinkSliders>>,

@@ -74,7 +74,7 @@ def prepare_process():
     sys.argv = ["program.py"]
     os.environ["NATS_URL"] = _URL
     with open("model.pkl", "wb") as file:
-        # A repeated pattern compresses well, so a run that uploads it still fits into a link.
+        # A repeated pattern compresses well, so a run that uploads it can still be saved.
         pickle.dump({"name": "sample", "weights": bytes(range(250)) * (_MODEL_BYTES // 250)}, file)
     with open("logo.png", "wb") as file:
         file.write(base64.b64decode(_LOGO))

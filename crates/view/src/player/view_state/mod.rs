@@ -95,7 +95,7 @@ impl ViewState {
         self.cache.inspection = Cached::default();
     }
 
-    /// Makes the next picture be drawn anew.
+    /// Clears the cache, whose keys do not say which message is followed.
     pub(super) fn forget_picture(&mut self) {
         self.cache = Cache::default();
     }
