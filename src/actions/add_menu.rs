@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use windtunnel_view::actions::add_menu::{AddMenuItem, AddTarget, GROUPS, cluster_action};
-use windtunnel_view::{Entity, PlayerCommand};
+use windtunnel_view::PlayerCommand;
+use windtunnel_view::actions::add_menu::{AddMenuItem, AddTarget, GROUPS};
 
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
@@ -15,23 +15,24 @@ use crate::widgets::popover::Popover;
 pub(crate) fn AddMenu() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let overlays = expect_context::<Overlays>();
-    let regions = Memo::new(move |_| player.model.read().stage.clusters.len());
     let done = Trigger::new();
     let add = move |adds: AddTarget| {
         done.notify();
         match adds {
             AddTarget::App(kind) => player.dispatch(PlayerCommand::AddApp(kind)),
             // The menu takes the focus to its button first, then the form takes it from there.
-            AddTarget::Action(label) => request_animation_frame(move || {
-                if let Some(action) = cluster_action(label) {
-                    overlays.start_action(player, action, &Entity::Cluster(0));
+            AddTarget::Action(_) | AddTarget::Copy(_) => request_animation_frame(move || {
+                let found = player.model.with_untracked(|model| adds.action(&model.stage));
+                if let Some((action, on)) = found {
+                    overlays.start_action(player, action, &on);
                 }
             }),
         }
     };
     let item = move |&AddMenuItem { name, about, icon, adds }: &AddMenuItem| {
+        let is_hidden = Memo::new(move |_| !adds.fits(&player.model.read().stage));
         view! {
-            <button type="button" class="add__item" on:click=move |_| add(adds)>
+            <button type="button" class="add__item" hidden=is_hidden on:click=move |_| add(adds)>
                 {icon.view()}
                 <b>{name}</b>
                 " "
@@ -43,10 +44,7 @@ pub(crate) fn AddMenu() -> impl IntoView {
         view! {
             <div role="group" aria-label=title>
                 <p class="kick" aria-hidden="true">{title}</p>
-                {move || {
-                    let regions = regions.get();
-                    entries.iter().filter(|entry| entry.fits(regions)).map(item).collect_view()
-                }}
+                {entries.iter().map(item).collect_view()}
             </div>
         }
     };

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use windtunnel_view::PlayerCommand;
 use windtunnel_view::model::Following;
+use windtunnel_view::{Entity, PlayerCommand};
 
 use crate::state::handle::PlayerHandle;
 
@@ -25,4 +25,14 @@ pub(crate) fn follow_button(player: PlayerHandle) -> impl IntoView {
             {move || if is_active.get() { "Stop following" } else { "Follow" }}
         </button>
     }
+}
+
+/// Returns words of a lesson that follow a message.
+pub(crate) fn follow_link(player: PlayerHandle, message: Entity, text: String) -> AnyView {
+    let press = move |_| {
+        player.dispatch(PlayerCommand::StopFollowing);
+        player.select(Some(message.clone()));
+        player.dispatch(PlayerCommand::Follow);
+    };
+    view! { <button type="button" class="word" on:click=press>{text}</button> }.into_any()
 }

@@ -10,6 +10,7 @@ pub(crate) struct Screen {
     phone: Signal<bool>,
     low: Signal<bool>,
     cramped: Signal<bool>,
+    wide_and_low: Signal<bool>,
 }
 
 impl Screen {
@@ -20,6 +21,7 @@ impl Screen {
             phone: use_media_query("(width <= 600px)"),
             low: use_media_query("(height <= 640px)"),
             cramped: use_media_query("(width <= 600px) and (height <= 740px)"),
+            wide_and_low: use_media_query("(width >= 1100px) and (aspect-ratio >= 17 / 10)"),
         }
     }
 
@@ -36,6 +38,11 @@ impl Screen {
     /// Returns whether stage, drawer and a lesson's question are too high together.
     pub(crate) fn is_cramped(self) -> bool {
         self.cramped.get()
+    }
+
+    /// Returns whether the stage has more width to spare than height.
+    pub(crate) fn is_wide_and_low(self) -> bool {
+        self.wide_and_low.get()
     }
 
     /// Returns whether everything is in one column, without subscribing to changes.

@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use windtunnel_view::Entity;
 use windtunnel_view::model::{Action, Badge, Inspection, Stat};
 
 use super::actions::buttons::action_buttons;
@@ -52,6 +53,7 @@ pub(crate) fn Inspector() -> impl IntoView {
             side.set_scroll_top(0);
         }
     });
+    let is_message = Memo::new(move |_| matches!(entity.get(), Some(Entity::Message { .. })));
     let head = part(inspection, |of| Head {
         title: of.title.clone(),
         place: of.place.clone(),
@@ -89,7 +91,7 @@ pub(crate) fn Inspector() -> impl IntoView {
         {move || labelled_actions.get().map(|(entity, _)| action_buttons(player, &entity))}
         <AppSettings/>
         <LinkSliders/>
-        <Files/>
+        <Show when=move || !is_message.get()><Files/></Show>
         {move || {
             names
                 .get()
@@ -109,6 +111,8 @@ pub(crate) fn Inspector() -> impl IntoView {
                     }
                 })
         }}
+        // An object's metadata comes first.
+        <Show when=move || is_message.get()><Files/></Show>
         {move || any.get().then(|| more_faults(player, more))}
         <CodeSection/>
     }.into_any()

@@ -1,11 +1,10 @@
-//! The panel over one side of the stage, with the inspector or the form of an action. It lies over the stage,
-//! so that nothing moves when it opens, and keeps away from the selected thing. Once there is something to
-//! watch, a wide stage makes room for it.
+//! The panel with the inspector or the form of an action. In a wide window it stands beside the stage. In a
+//! narrow one it lies over the stage, and keeps away from the selected thing.
 
 use leptos::prelude::*;
 
 use windtunnel_view::Entity;
-use windtunnel_view::model::{Following, Rect, Stage};
+use windtunnel_view::model::{Rect, Stage};
 use windtunnel_view::side_panel::Place;
 
 use super::Inspector;
@@ -16,9 +15,6 @@ use crate::state::handle::PlayerHandle;
 use crate::state::overlays::{Overlays, focus_stage};
 use crate::state::panels::Panels;
 use crate::widgets::icon::{Icon, IconView};
-
-/// The least width of a stage that makes room for the panel, in pixels.
-const WIDE: i32 = 1100;
 
 /// Measures the stage, and returns the place away from a thing on it.
 fn away_from(entity: &Entity, picture: &Stage) -> Option<Place> {
@@ -60,20 +56,6 @@ pub(crate) fn SidePanel(
         }
     });
     let in_lesson = move || player.model.with_untracked(|model| model.lesson.is_some());
-    // True from the first action until the inspector closes: the stage ends beside it.
-    let docked = RwSignal::new(false);
-    let dock = move || {
-        let is_wide =
-            query::<web_sys::Element>("#stage").is_some_and(|stage| stage.client_width() >= WIDE);
-        if is_wide && is_shown.get_untracked() && !in_lesson() {
-            docked.set(true);
-        }
-    };
-    Effect::new(move |_| {
-        if !is_shown.get() {
-            docked.set(false);
-        }
-    });
     let window = Memo::new(move |_| player.model.read().stage.window);
     Effect::new(move |_| {
         // On a stage of another size, things have other places.
@@ -81,9 +63,6 @@ pub(crate) fn SidePanel(
         let Some(entity) = selection.get() else { return place.set(Place::default()) };
         // The stage is drawn first.
         let look = move || {
-            if docked.try_get_untracked() != Some(false) {
-                return;
-            }
             let found = player.model.try_with_untracked(|model| away_from(&entity, &model.stage));
             if let Some(found) = found.flatten() {
                 place.try_set(found);
@@ -91,33 +70,19 @@ pub(crate) fn SidePanel(
         };
         request_animation_frame(move || request_animation_frame(look));
     });
-    // The panel would hide what an action does. Beside a lesson, the stage has no room to give.
+    // Beside a lesson, the panel would hide what the text says about an action.
     let on_click = move |event: web_sys::MouseEvent| {
-        if closest(&event, "[data-acts]").is_none() {
-            return;
-        }
-        if in_lesson() {
+        if closest(&event, "[data-acts]").is_some() && in_lesson() {
             player.select(None);
             focus_stage();
         }
-        dock();
     };
     // In a narrow window, the panel covers a lesson's text. It closes when the lesson has more to say.
     let covers_text = move || screen.is_narrow() && in_lesson();
     let playing = Memo::new(move |_| player.model.read().playback.playing);
     Effect::new(move |_| {
-        if !playing.get() {
-            return;
-        }
-        if covers_text() && player.selection().is_some() {
+        if playing.get() && covers_text() && player.selection().is_some() {
             player.select(None);
-        }
-        dock();
-    });
-    let is_following = Memo::new(move |_| player.model.read().following == Following::Active);
-    Effect::new(move |_| {
-        if is_following.get() {
-            dock();
         }
     });
     let close = move |_| {
@@ -139,7 +104,6 @@ pub(crate) fn SidePanel(
         <div
             class="side"
             class:left=move || place.get().left
-            class:docked=docked
             class:top=move || place.get().top
             style=("--room", move || format!("{}px", place.get().room))
             style=("--below", move || format!("{}px", place.get().below))

@@ -1,10 +1,12 @@
-//! The drawer below the playback bar. Only its open tab exists in the document, so the others cost nothing.
+//! The drawer, which opens below the playback bar or beside the stage. Only its open tab exists in the
+//! document, so the others cost nothing.
 
 use leptos::html::Div;
 use leptos::prelude::*;
 
 use windtunnel_view::drawer::DrawerTab;
 
+use super::splitter::Splitter;
 use crate::browser::dom::query;
 use crate::browser::screen::Screen;
 use crate::panels::console::Console;
@@ -19,9 +21,6 @@ use crate::state::panels::Panels;
 use crate::what_if::WhatIfSummary;
 use crate::widgets::icon::{Icon, IconView};
 
-/// The least and the greatest height of a tab's contents, in percent of the window's.
-const MIN_HEIGHT: u8 = 12;
-const MAX_HEIGHT: u8 = 70;
 /// The height until the user changes it.
 const DEFAULT_HEIGHT: u8 = 30;
 /// The same where there is little room: in a small window, or beside a lesson.
@@ -30,8 +29,6 @@ const LOW_HEIGHT: u8 = 23;
 const TALL_HEIGHT: u8 = 36;
 /// The same for code and its output.
 const PROGRAM_HEIGHT: u8 = 38;
-/// The change of the height by an arrow key.
-const KEY_STEP: f64 = 5.0;
 
 /// The row of tabs, and the contents of the open one.
 #[component]
@@ -87,6 +84,9 @@ pub(super) fn Drawer(
             .filter(|&tab| panels.offers(tab) || is_needed(tab))
             .collect::<Vec<_>>()
     });
+    let is_beside = Memo::new(move |_| {
+        screen.is_wide_and_low() && (player.presenting.get() || !in_lesson.get())
+    });
     let is_open = Memo::new(move |_| open.get().is_some());
     let close = move |_| {
         open.get_untracked().into_iter().for_each(focus_tab);
@@ -94,7 +94,7 @@ pub(super) fn Drawer(
     };
     view! {
         <section class="drawer" aria-label="Drawer" hidden=move || tabs.read().is_empty()>
-            {move || is_open.get().then(|| view! { <Splitter height/> })}
+            {move || is_open.get().then(|| view! { <Splitter height is_beside=is_beside.get()/> })}
             <div class="drawer__row">
                 <div class="drawer__tabs" role="tablist" aria-label="Drawer">
                     <For each=move || tabs.get() key=|tab| tab.name() children=move |tab| view! { <Tab tab tabs/> }/>
@@ -118,7 +118,7 @@ pub(super) fn Drawer(
                         role="tabpanel"
                         tabindex="0"
                         aria-labelledby=tab_id(tab)
-                        style:height=move || format!("{}vh", height.get())
+                        style=("--drawer-height", move || format!("{}vh", height.get()))
                     >
                         {contents(tab)}
                     </div>
@@ -179,73 +179,5 @@ fn Tab(tab: DrawerTab, tabs: Memo<Vec<DrawerTab>>) -> impl IntoView {
         >
             {tab.name()}
         </button>
-    }
-}
-
-fn percent_of_window(pixels: i32) -> f64 {
-    let window = document().document_element().map_or(1, |page| page.client_height().max(1));
-    100.0 * f64::from(pixels) / f64::from(window)
-}
-
-/// Returns the height of the open tab in percent. It is less than the chosen one if the stage has no more
-/// room to give.
-fn shown_height() -> f64 {
-    let panel = query::<web_sys::Element>(".drawer__panel");
-    percent_of_window(panel.map_or(0, |panel| panel.client_height()))
-}
-
-/// The pointer's place in pixels, and the tab's height in percent, when a drag began.
-#[derive(Clone, Copy)]
-struct DragStart {
-    y: i32,
-    height: f64,
-}
-
-/// The upper edge of the drawer, which is dragged or moved with the arrow keys.
-#[component]
-fn Splitter(
-    /// The height of the open tab, in percent of the window's.
-    height: Memo<u8>,
-) -> impl IntoView {
-    let panels = expect_context::<Panels>();
-    let resize = move |percent: f64| {
-        panels.height.set(Some(percent.round().clamp(MIN_HEIGHT.into(), MAX_HEIGHT.into()) as u8));
-    };
-    let held = StoredValue::new(None::<DragStart>);
-    let begin = move |event: web_sys::PointerEvent| {
-        held.set_value(Some(DragStart { y: event.client_y(), height: shown_height() }));
-        let _ = event_target::<web_sys::Element>(&event).set_pointer_capture(event.pointer_id());
-    };
-    let drag = move |event: web_sys::PointerEvent| {
-        if let Some(start) = held.get_value() {
-            resize(start.height + percent_of_window(start.y - event.client_y()));
-        }
-    };
-    let on_key = move |event: web_sys::KeyboardEvent| {
-        let now = shown_height();
-        resize(match event.key().as_str() {
-            "ArrowUp" => now + KEY_STEP,
-            "ArrowDown" => now - KEY_STEP,
-            "Home" => MIN_HEIGHT.into(),
-            "End" => MAX_HEIGHT.into(),
-            _ => return,
-        });
-        event.prevent_default();
-    };
-    view! {
-        <div
-            class="drawer__splitter"
-            role="separator"
-            tabindex="0"
-            aria-label="Height of the drawer"
-            aria-valuemin=MIN_HEIGHT.to_string()
-            aria-valuemax=MAX_HEIGHT.to_string()
-            aria-valuenow=move || height.get().to_string()
-            on:pointerdown=begin
-            on:pointermove=drag
-            on:pointerup=move |_| held.set_value(None)
-            on:pointercancel=move |_| held.set_value(None)
-            on:keydown=on_key
-        ></div>
     }
 }

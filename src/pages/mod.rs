@@ -9,6 +9,7 @@ pub(crate) mod lesson_cards;
 pub(crate) mod print;
 pub(crate) mod scene_menu;
 pub(crate) mod shell;
+mod splitter;
 pub(crate) mod start;
 pub(crate) mod workspace;
 mod write;

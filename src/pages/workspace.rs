@@ -40,7 +40,13 @@ pub(super) fn Workspace(
         lesson.with(|view| view.as_ref().is_some_and(|view| !view.panels.console))
     });
     view! {
-        <main class="workspace" class:guided=is_guided class:loading=is_loading class:reading=panels.text>
+        <main
+            class="workspace"
+            class:guided=is_guided
+            class:loading=is_loading
+            class:reading=panels.text
+            style=("--drawer-width", move || format!("{}vw", panels.width.get()))
+        >
             <LiveRegion/>
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
             <PlayArea stage error=loader.error/>

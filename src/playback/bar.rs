@@ -57,6 +57,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
     };
     let is_busy = flag(|bar| bar.playing || bar.working || bar.busy.is_some());
     let clock = Memo::new(move |_| player.model.read().playback.clock.clone());
+    let can_undo = flag(|bar| bar.can_undo);
     let can_back = flag(|bar| bar.can_back);
     view! {
         <div class="playback" role="group" aria-label="Playback" data-testid="playback" data-busy=is_busy>
@@ -78,6 +79,17 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                 </div>
                 <Timeline/>
                 <span class="playback__clock" data-testid="clock" title="Simulated time">{clock}</span>
+                <span class="playback__undo">
+                    <button
+                        type="button"
+                        class="btn"
+                        title="Undo the last thing done"
+                        aria-disabled=move || (!can_undo.get()).to_string()
+                        on:click=move |_| player.dispatch(PlayerCommand::Undo)
+                    >
+                        "Undo"
+                    </button>
+                </span>
                 <Speed/>
                 <PlaybackMenu/>
             </div>

@@ -14,12 +14,6 @@ use crate::widgets::svg::Drawing;
 #[component]
 pub(super) fn Charts(tab: Tab) -> impl IntoView {
     let charts = Memo::new(move |_| tab.runs.read().charts());
-    let headline = Memo::new(move |_| tab.runs.read().headline());
-    let note = Memo::new(move |_| tab.runs.read().headline_note());
-    let headline = move || {
-        let note = note.get().map(|note| view! { " " <small>{note}</small> });
-        headline.get().map(|text| view! { <p class="results__headline">{text} {note}</p> })
-    };
     let kinds = move || charts.read().iter().map(|chart| chart.kind).collect::<Vec<_>>();
     let slot = move |kind: ChartKind| {
         let chart =
@@ -28,7 +22,6 @@ pub(super) fn Charts(tab: Tab) -> impl IntoView {
     };
     view! {
         <div class="results__charts">
-            {headline}
             <For each=kinds key=|kind| kind.title children=slot/>
             <p class="results__empty" hidden=move || !charts.read().is_empty()>
                 "Charts appear here when a stream acknowledges a message."

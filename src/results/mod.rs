@@ -125,7 +125,16 @@ pub(crate) fn ResultsTab() -> impl IntoView {
         },
         false,
     );
-    let counts = Memo::new(move |_| runs.read().tables());
+    let headline = Memo::new(move |_| tab.runs.read().headline());
+    let note = Memo::new(move |_| tab.runs.read().headline_note());
+    let headline = move || {
+        let note = note.get().map(|note| view! { " " <small>{note}</small> });
+        headline.get().map(|text| view! { <p class="results__headline">{text} {note}</p> })
+    };
+    let shows_all = RwSignal::new(false);
+    let counts = Memo::new(move |_| {
+        if shows_all.get() { runs.read().tables() } else { runs.read().tables_without_zeros() }
+    });
     let tables = move || {
         let names = names.get();
         let tables = counts.get().into_iter();
@@ -145,9 +154,20 @@ pub(crate) fn ResultsTab() -> impl IntoView {
     };
     view! {
         <div class="results" data-testid="results">
+            {headline}
             <div class="results__counts">
                 {tables}
-                <p class="results__foot">{SAME_MESSAGE}</p>
+                <p class="results__foot">
+                    <button
+                        type="button"
+                        class="btn"
+                        aria-expanded=move || shows_all.get().to_string()
+                        on:click=move |_| shows_all.update(|all| *all = !*all)
+                    >
+                        {move || if shows_all.get() { "Hide zeros" } else { "All counts" }}
+                    </button>
+                    {move || shows_all.get().then_some(SAME_MESSAGE)}
+                </p>
             </div>
             {beside}
             {back}

@@ -46,6 +46,14 @@ pub(crate) fn Stage(
     // The only part of the stage that Tab reaches; arrow keys lead to the others.
     let here = RwSignal::new(String::new());
     let overlays = expect_context::<Overlays>();
+    // A single folded region has no link that a line could cut.
+    Effect::new(move |_| {
+        let is_folded =
+            |picture: &Picture| matches!(&picture.clusters[..], [only] if only.fold.folded);
+        if overlays.cutting.get() && is_folded(&picture.get_untracked()) {
+            player.dispatch(PlayerCommand::Fold(0));
+        }
+    });
     let line: cut::Line = RwSignal::new(None);
     // True after a cut or a drag: the click that ends it selects nothing.
     let cut = StoredValue::new(false);
@@ -89,9 +97,11 @@ pub(crate) fn Stage(
                 .into_iter()
                 .for_each(|(_, action)| overlays.start_action(player, action, &place));
         }
-        // Only a cluster's name selects it: a click on its background selects nothing.
+        // A click on a cluster's background selects nothing.
         let found = hit(&event).filter(|(entity, element)| {
-            !matches!(entity, Entity::Cluster(_)) || element.has_attribute("data-stop")
+            !matches!(entity, Entity::Cluster(_))
+                || element.has_attribute("data-stop")
+                || closest(&event, ".cluster__apps").is_some()
         });
         let found = found.map(|(entity, _)| entity);
         player.select(found.clone());

@@ -50,12 +50,13 @@ impl Zoom {
                 zoom.show(&zoom.places(wanted.iter()));
             }
         });
-        // They stay in view when the drawer takes room from the stage.
-        let window = Memo::new(move |_| picture.read().window);
+        // They stay in view when the drawer takes room from the stage, or the picture grows.
+        let window = Memo::new(move |_| (picture.read().window, picture.read().view));
         Effect::new(move |_| {
             window.track();
-            if !held.get_value() && untrack(|| player.selection()).is_none() {
-                zoom.show(&zoom.places(wanted.get_untracked().iter()));
+            if !held.get_value() {
+                let selection = untrack(|| player.selection());
+                zoom.show(&zoom.places(selection.iter().chain(&wanted.get_untracked())));
             }
         });
         // A thing that is selected in a text comes into view. One that can be clicked stays where it is.

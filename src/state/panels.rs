@@ -4,6 +4,9 @@ use leptos::prelude::*;
 
 use windtunnel_view::drawer::{DrawerTab, OpenPanels};
 
+/// The width of the drawer until the user changes it.
+const DEFAULT_WIDTH: u8 = 38;
+
 /// The open panels, as a context.
 #[derive(Clone, Copy)]
 pub(crate) struct Panels {
@@ -13,6 +16,8 @@ pub(crate) struct Panels {
     offered: StoredValue<Vec<DrawerTab>>,
     /// The height of the open drawer in percent of the window's, if the user has changed it.
     pub(crate) height: RwSignal<Option<u8>>,
+    /// Its width in percent of the window's, where it opens beside the stage.
+    pub(crate) width: RwSignal<u8>,
     /// True if a talk shows the lesson's column of text.
     pub(crate) text: RwSignal<bool>,
     /// True if a talk shows the inspector.
@@ -35,6 +40,7 @@ impl Panels {
             tab,
             offered: StoredValue::new(DrawerTab::named(offered)),
             height: RwSignal::new(open.height),
+            width: RwSignal::new(DEFAULT_WIDTH),
             text: RwSignal::new(false),
             inspector: RwSignal::new(false),
             help: RwSignal::new(false),

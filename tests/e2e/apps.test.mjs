@@ -2,7 +2,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { hopForward, inspector, open, openMenu, pause, undo } from "./support/page.mjs";
+import { hopForward, inspector, open, openMenu, pause, type, undo } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
 const knob = (page, name) => page.getByTestId("knobs").getByLabel(name, { exact: true });
@@ -55,6 +55,8 @@ test("an app is removed, and stepping back brings it back", async ({ page }) => 
   await expect(worker).toBeVisible();
   await expect(page.getByRole("button", { name: "Remove worker-3" })).toBeVisible();
   // The console is where lines are typed: it stays.
+  await type(page, "nats stream ls");
+  await pause(page);
   await page.getByRole("button", { name: /^app cli/ }).click();
   await expect(page.getByRole("button", { name: "Kill cli" })).toBeVisible();
   await expect(page.getByRole("button", { name: "Remove cli" })).toHaveCount(0);

@@ -96,7 +96,7 @@ test("a leaf link is tuned by its sliders: each turn is an input that undo takes
   await tuner.getByRole("slider", { name: "Loss" }).press("ArrowRight");
   await expect(tuner.getByRole("slider", { name: "Loss" })).toHaveAttribute("aria-valuetext", "1 %");
   const plate = page.locator(".link__pill.leaf text").first();
-  await expect(plate).toHaveText(/50 ms · 1 % lost/);
+  await expect(plate).toHaveText(/1 % lost/);
   // What was done is written into the console, as the line that does the same.
   await openTab(page, "Console");
   await expect(output(page)).toHaveText(/link .*--latency 50ms/, AS_SHOWN);

@@ -68,7 +68,7 @@ test("what is not acknowledged in time comes again, and why is told", async ({ p
   await expect(page.locator(".ring.queued")).toBeVisible();
   await enter(page, "consumer next ORDERS reports --no-ack");
   await page.locator("#console-input").press("Escape");
-  await expect(page.locator(".cell", { hasText: "2 deliveries" })).toBeVisible();
+  await expect(page.locator(".cell", { hasText: "delivered 2×" })).toBeVisible();
   await select(page, ".consumer [data-stop]", "reports");
   await expect(await tab(page, "Ack pending")).toHaveText(/1\s+orders\.new\s+2\s+/, AS_SHOWN);
 });

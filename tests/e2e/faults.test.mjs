@@ -38,7 +38,7 @@ async function why(page) {
 test("the leader dies: an election, told step by step, and why it came to that", async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
-  await fault(page, "Kill leader n2");
+  await fault(page, "Kill leader n2 of ORDERS");
   await expect(page.locator(".server.down")).toBeVisible();
   await rest(page);
   await undo(page);
@@ -102,7 +102,7 @@ test("a cut link is seen, and what is sent over another way still arrives", asyn
 test("a frozen leader is replaced, and goes on as a follower", async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
-  await fault(page, "Pause leader n2");
+  await fault(page, "Pause leader n2 of ORDERS");
   await expect(page.locator(".server.paused")).toBeVisible();
   await rest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
@@ -324,7 +324,7 @@ test("an election is settled beforehand, and an acknowledgement gets lost", asyn
   await inspector(page).getByText("More faults").click();
   await button(page, "Make it win the next election").click();
   await expect(page.locator('.server:has-text("n3") .wrong', { hasText: "will win" })).toBeVisible();
-  await fault(page, "Kill leader n2");
+  await fault(page, "Kill leader n2 of ORDERS");
   await rest(page);
   await select(page, ".tape [data-stop]", "ORDERS");
   await expect(await tab(page, "Raft")).toHaveText(/n3\s+leader\s+2/, AS_SHOWN);

@@ -1,8 +1,8 @@
-// Clusters that fold: into summaries where there is not room for all of them, and by a button on each.
+// The two forms of a region: folded, it shows its data; unfolded, its servers and hops.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { enter, hopForward, inspector, open } from "./support/page.mjs";
+import { enter, hopForward, open, select, timeline } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
 const folds = (page) => page.locator(".fold [role=button]");
@@ -10,7 +10,7 @@ const fold = (page, name) => page.getByRole("button", { name: new RegExp(`^${nam
 const expanded = (page) =>
   folds(page).evaluateAll((all) => all.map((one) => one.getAttribute("aria-expanded")));
 
-test("regions that have no room are summaries, and unfold and fold by keyboard", async ({ page }) => {
+test("regions show their data, and unfold and fold by keyboard", async ({ page }) => {
   await open(page, "scene-whole-picture.html");
   await expect.poll(() => expanded(page)).toEqual(["false", "false", "false", "false"]);
   await expect(page.locator(".tape"), "a line for every stream").toHaveCount(20);
@@ -23,29 +23,19 @@ test("regions that have no room are summaries, and unfold and fold by keyboard",
   await expect.poll(() => expanded(page)).toEqual(["false", "true", "false", "false"]);
   await drawn(page);
   const focused = await page.evaluate(() => document.activeElement.getAttribute("aria-label"));
-  expect(focused, "the focus stays at the button").toMatch(/^eu-west, .*: show a summary$/);
+  expect(focused, "the focus stays at the button").toMatch(/^eu-west, .*: show the data$/);
   await expect(page.locator(".app__pill[aria-label^='app shop-eu']")).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
   await page.keyboard.press("Enter");
   await expect.poll(() => expanded(page)).toEqual(["false", "false", "false", "false"]);
 });
 
-test("what flows between two summaries is one line, which lists what it stands for", async ({ page }) => {
+test("of many arrows between regions, those of the selected stream are drawn", async ({ page }) => {
   await open(page, "scene-whole-picture.html");
-  await page.keyboard.press("Escape");
-  const lines = page.locator(".flow [data-stop]");
-  await expect(lines).toHaveCount(6);
-  const names = await lines.evaluateAll((all) => all.map((one) => one.getAttribute("aria-label")));
-  const several = names.filter((name) => /^\d+ streams copied between \S+ and \S+, /.test(name));
-  expect(several, names.join("\n")).toHaveLength(3);
-  const line = page.locator('.flow [data-stop][aria-label*="between us-east and eu-west"]');
-  const count = (await line.getAttribute("aria-label")).match(/^\d+/)[0];
-  await line.focus();
-  await page.keyboard.press("Enter");
-  const heading = `${count} streams copied between us-east and eu-west`;
-  const listed = inspector(page).locator("section.table").filter({ hasText: heading });
-  await expect(listed).toBeVisible();
-  await expect(listed.locator("tbody tr")).toHaveCount(Number(count));
+  const arrows = page.locator(".flow [data-stop]");
+  await expect(arrows, "the one within analytics").toHaveCount(1);
+  await select(page, '[aria-label^="stream ORDERS-GLOBAL"]');
+  await expect(arrows, "and one from each region").toHaveCount(4);
 });
 
 test("on a phone the longest name of a stream is whole, and what is cut is in a title", async ({ page }) => {
@@ -53,18 +43,23 @@ test("on a phone the longest name of a stream is whole, and what is cut is in a 
   await open(page, "scene-whole-picture.html");
   const names = () => page.locator(".tape > text:first-of-type").allTextContents();
   expect(await names(), (await names()).join()).toContain("HIGH-VALUE-ORDERS");
-  await enter(page, "stream add A-STREAM-WITH-A-VERY-LONG-NAME --subjects long --defaults");
+  await enter(
+    page,
+    "stream add A-STREAM-WITH-A-NAME-THAT-IS-LONGER-THAN-ANY-PHONE-IS-WIDE --subjects long --defaults",
+  );
   await expect(page.locator(".tape", { hasText: /^A-/ })).toBeVisible();
   const cut = (await names()).find((name) => /^A-.+…/.test(name));
   expect(cut, (await names()).join()).toBeTruthy();
-  const title = page.locator(".tape > title", { hasText: "A-STREAM-WITH-A-VERY-LONG-NAME" });
+  const title = page.locator(".tape > title", {
+    hasText: "A-STREAM-WITH-A-NAME-THAT-IS-LONGER-THAN-ANY-PHONE-IS-WIDE",
+  });
   await expect(title).toBeAttached();
 });
 
 test("a choice stays when time passes and when the window changes", async ({ page }) => {
   await open(page, "scene-whole-picture.html");
   await fold(page, "us-east").click();
-  await hopForward(page);
+  await timeline(page).press("ArrowRight");
   await page.setViewportSize({ width: 820, height: 560 });
   await drawn(page);
   await page.setViewportSize({ width: 390, height: 844 });
@@ -73,15 +68,16 @@ test("a choice stays when time passes and when the window changes", async ({ pag
   expect(await accessibilityFindings(page)).toEqual([]);
 });
 
-test("two regions have room; one of them folds", async ({ page }) => {
+test("one line joins two regions, until one steps from hop to hop", async ({ page }) => {
   await open(page, "scene-two-regions.html");
+  await expect.poll(() => expanded(page)).toEqual(["false", "false"]);
+  await expect(page.locator(".link.leaf")).toHaveCount(1);
+  await hopForward(page);
   await expect.poll(() => expanded(page)).toEqual(["true", "true"]);
-  await fold(page, "eu-west").click();
-  await expect.poll(() => expanded(page)).toEqual(["true", "false"]);
-  await expect(page.locator(".link.leaf"), "a line from each server of the hub").toHaveCount(3);
+  await expect(page.locator(".link.leaf"), "a line from each server of the leaf").toHaveCount(3);
 });
 
-test("a summary says that its region is dark", async ({ page }) => {
+test("a folded region says that it is dark", async ({ page }) => {
   await open(page, "scene-whole-picture.html");
   await enter(page, "fault dark ap-south");
   await expect(page.locator(".health.dark")).toBeAttached();

@@ -141,19 +141,24 @@ for (const [width, height] of SIZES.slice(1, 3)) {
   });
 }
 
-test("the stage makes room for the inspector with the first action, not before", async ({ page }) => {
+test("inspector and drawer share one side of a wide, low window, and cover nothing", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "scene-one-order.html");
   const stage = page.locator("#stage");
   const whole = await stage.boundingBox();
   await select(page, '[aria-label^="server n1,"]');
-  expect(await stage.boundingBox()).toEqual(whole);
-  await button(inspector(page), "Kill n1").click();
-  await rest(page);
   expect(overlap(await stage.boundingBox(), await inspector(page).boundingBox())).toBe(false);
+  const drawer = await openTab(page, "Results");
+  const beside = await stage.boundingBox();
+  expect(beside.height).toBe(whole.height);
+  for (const panel of [drawer, inspector(page)])
+    expect(overlap(beside, await panel.boundingBox())).toBe(false);
   await button(inspector(page), "Close").click();
   await drawn(page);
-  expect(await stage.boundingBox()).toEqual(whole);
+  expect(await stage.boundingBox()).toEqual(beside);
+  await page.getByRole("separator", { name: "Width of the drawer" }).press("ArrowLeft");
+  await drawn(page);
+  expect((await stage.boundingBox()).width).toBeLessThan(beside.width);
 });
 
 test("the menu Faults restarts a server that it has killed", async ({ page }) => {
@@ -170,7 +175,7 @@ test.describe(() => {
   test.use({ hasTouch: true });
 
   test("the drawer is resized by mouse, finger and keyboard", async ({ page }) => {
-    await page.setViewportSize({ width: 1280, height: 720 });
+    await page.setViewportSize({ width: 1200, height: 720 });
     await open(page, "scene-one-order.html");
     const panel = await openTab(page, "Wire");
     const edge = page.getByRole("separator", { name: "Height of the drawer" });

@@ -207,7 +207,7 @@ test("the faults stay in the window, begin with the leader, and close after use"
   expect(top).toBeGreaterThanOrEqual(0);
   expect(bottom).toBeLessThanOrEqual(720);
   expect(right).toBeLessThanOrEqual(1280);
-  await expect(first).toHaveText(/^Kill leader n\d$/, AS_SHOWN);
+  await expect(first).toHaveText(/^Kill leader n\d of ORDERS$/, AS_SHOWN);
   await first.click();
   await drawn(page);
   expect(await panel.isVisible()).toBe(false);

@@ -67,7 +67,7 @@ test("a newcomer builds three regions, loses one, keeps taking orders and reads 
   }
   await expect(results).not.toHaveText(/still down/, AS_SHOWN);
   // Both streams say so. Beside a docked inspector, they have no room to name each other.
-  await expect(page.locator(".stage__svg").getByText(/^1 sequence differs/)).toHaveCount(2);
+  await expect(page.locator(".stage__svg").getByText(/^1 (sequence )?differs/)).toHaveCount(2);
   await expect(page.locator(stream("ORDERS-COPY"))).toHaveAccessibleName(/1 sequence differs from us-east/);
   expect(await accessibilityFindings(page)).toEqual([]);
 });

@@ -9,6 +9,9 @@ import { drawn } from "./support/wait.mjs";
 /** Opens the results at the end of the demonstration about duplicates. */
 async function toTheEnd(page) {
   await page.getByRole("tab", { name: "Results" }).click();
+  await expect(button(page, "All counts")).toBeVisible();
+  await expect(button(page, "Published: 0"), "zeros are one click away").toHaveCount(0);
+  await button(page, "All counts").click();
   await expect(button(page, "Published: 0")).toBeVisible();
   await drawn(page);
   for (const count of ["Unanswered but stored: 1", "Stored twice: 1", "Published: 2", "Acknowledged: 2"]) {

@@ -2,7 +2,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { open } from "./support/page.mjs";
+import { open, select } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
 const stage = (page) => page.getByRole("group", { name: "Play area" });
@@ -36,6 +36,8 @@ test("keys zoom and pan, the focus comes into view, and fit shows everything aga
 
 test("the mouse zooms at the pointer and pans, and a click moves nothing", async ({ page }) => {
   await open(page, "scene-one-order.html");
+  // The first selection opens the inspector, for which the stage gives way.
+  await select(page, '[aria-label^="stream ORDERS"]');
   const first = await box(page);
   const at = middle(first);
   await page.mouse.move(at.x, at.y);

@@ -176,7 +176,7 @@ fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
     for (width, height) in [(796.0, 452.0), (820.0, 414.0), (390.0, 471.0)] {
         player.dispatch(PlayerCommand::SetHints(LayoutHints { width, height, ..player.hints() }));
         let stage = player.view_model().stage;
-        assert!(stage.clusters.iter().all(|c| c.fold.as_ref().is_some_and(|fold| fold.folded)));
+        assert!(stage.clusters.iter().all(|c| c.fold.folded));
         assert_eq!(stage.tapes.len(), 20, "a line for every stream");
         assert_eq!(stage.servers.len(), 10);
         let leafs: Vec<_> = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).collect();
@@ -190,21 +190,20 @@ fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
         player.tick(16.0);
         crossed += player.view_model().motion.packets.len();
     }
-    assert!(crossed > 20, "packets are seen on their way between summaries: {crossed}");
+    assert!(crossed > 20, "packets are seen on their way between regions: {crossed}");
     player.dispatch(PlayerCommand::Pause);
     player.dispatch(PlayerCommand::Fold(1));
     let stage = player.view_model().stage;
-    let folded: Vec<bool> =
-        stage.clusters.iter().map(|c| c.fold.as_ref().unwrap().folded).collect();
+    let folded: Vec<bool> = stage.clusters.iter().map(|c| c.fold.folded).collect();
     assert_eq!(folded, [true, false, true, true]);
     let leafs = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).count();
-    assert_eq!(leafs, 5, "the unfolded region has a line for each of its servers");
+    assert_eq!(leafs, 3, "still one line to the folded hub");
     player.dispatch(PlayerCommand::Fold(1));
-    assert!(player.view_model().stage.clusters[1].fold.as_ref().unwrap().folded);
+    assert!(player.view_model().stage.clusters[1].fold.folded);
 }
 
 #[test]
-fn a_summary_tells_what_is_wrong() {
+fn a_folded_region_tells_what_is_wrong() {
     let mut clusters = begin();
     clusters.pass(Span::secs(10));
     let mut player = Player::new(clusters.world);

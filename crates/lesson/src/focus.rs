@@ -200,7 +200,9 @@ mod tests {
         };
         assert!(wrong("panel stage").contains("there are console, inspector, diagram, wire"));
         assert!(wrong("event exploded").contains("there are stored"));
-        assert!(wrong("event stored >= 2").contains("write event NAME WORDS or panel NAME"));
+        assert!(
+            wrong("event stored >= 2").contains("write event NAME WORDS, panel NAME or servers")
+        );
         assert!(wrong("").contains("nothing is in this show block"));
     }
 }

@@ -43,6 +43,25 @@ pub struct Link {
     /// True if the run of its programs was left out: see [`Link::or_only_code`].
     #[serde(rename = "c", default, skip_serializing_if = "is_default")]
     pub has_only_code: bool,
+    /// The message that is followed, if any. The session then ends at `position`.
+    #[serde(rename = "f", skip_serializing_if = "Option::is_none")]
+    pub followed: Option<FollowedMessage>,
+}
+
+/// A message that a link follows, by one of its copies.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FollowedMessage {
+    /// The index of the first cluster of the stream's JetStream.
+    pub jetstream: usize,
+    /// The stream's name.
+    pub stream: String,
+    /// The copy's sequence.
+    pub seq: u64,
+    /// The time at which it was stored: a stream that is created again uses its sequences again.
+    pub stored: Time,
+    /// The position that is shown.
+    pub position: u64,
 }
 
 /// A what-if in a link. The second run is not in it: the page repeats the first.
@@ -205,6 +224,7 @@ impl Link {
             lesson: None,
             what_if: None,
             has_only_code: false,
+            followed: None,
         }
     }
 
@@ -242,7 +262,15 @@ impl Link {
             nanos = 0;
             position += 1;
         }
-        Self { inputs, position, digest: String::new(), what_if: None, has_only_code: true, ..self }
+        Self {
+            inputs,
+            position,
+            digest: String::new(),
+            what_if: None,
+            followed: None,
+            has_only_code: true,
+            ..self
+        }
     }
 
     /// Returns the same link with a place in a lesson.

@@ -33,6 +33,8 @@ pub struct Lesson {
     pub minutes: u32,
     /// True for a lesson that is listed among the demonstrations as well.
     pub is_demonstration: bool,
+    /// True if servers and hops are its topic, so that its regions are unfolded.
+    pub shows_servers: bool,
     /// The world it begins in, before `setup`.
     pub topology: Topology,
     /// Console lines that run before the lesson is shown.
@@ -286,6 +288,8 @@ pub struct Show {
     pub events: Vec<Query>,
     /// The panels it needs.
     pub panels: Vec<Panel>,
+    /// True if servers and hops are its topic.
+    pub servers: bool,
     /// A text in the console's output to scroll to and highlight.
     pub line: Option<String>,
 }

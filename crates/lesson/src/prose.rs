@@ -64,18 +64,21 @@ pub enum EntityKind {
     Stream,
     /// `message:CLUSTER/STREAM/SEQUENCE`
     Message,
+    /// `follow:CLUSTER/STREAM/SEQUENCE`: a message that a click on the words follows.
+    Follow,
     /// `leader:CLUSTER/STREAM`: the server that leads the stream at that moment.
     Leader,
 }
 
 impl EntityKind {
-    const ALL: [(&'static str, Self, usize); 6] = [
+    const ALL: [(&'static str, Self, usize); 7] = [
         ("cluster", Self::Cluster, 0),
         ("server", Self::Server, 1),
         ("app", Self::App, 0),
         ("stream", Self::Stream, 1),
         ("message", Self::Message, 2),
         ("leader", Self::Leader, 1),
+        ("follow", Self::Follow, 2),
     ];
 
     /// Returns the name of such a thing with its cluster, if that was left out.
@@ -85,7 +88,8 @@ impl EntityKind {
     pub fn full_name(self, name: &str, world: &World) -> Result<String, AmbiguousName> {
         let stream = match (self, name.split('/').collect::<Vec<_>>().as_slice()) {
             (Self::Server, _) => return world.full_name(name),
-            (Self::Stream | Self::Leader, [stream]) | (Self::Message, [stream, _]) => *stream,
+            (Self::Stream | Self::Leader, [stream])
+            | (Self::Message | Self::Follow, [stream, _]) => *stream,
             _ => return Ok(name.to_owned()),
         };
         let cluster = world.cluster_with_stream("", stream)?;

@@ -47,10 +47,8 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
             assert!(!picture.contains(modern), "{file}: {modern}");
         }
         if file.starts_with("lesson-") {
-            // In a folded cluster, a stream is a line with marks.
-            let shows_messages = model.stage.tapes.iter().any(|tape| {
-                !tape.cells.is_empty() || tape.line.iter().any(|line| !line.marks.is_empty())
-            });
+            let shows_messages =
+                model.stage.tapes.iter().any(|tape| !tape.cells.is_empty() || tape.card.is_some());
             assert!(shows_messages, "{file}");
         }
     }

@@ -6,6 +6,7 @@ use windtunnel_view::model::lesson::WordsView;
 
 use crate::actions::command_link::command;
 use crate::actions::entity_link::entity_link;
+use crate::actions::follow::follow_link;
 use crate::state::handle::PlayerHandle;
 
 /// The beginning of a console command in a text.
@@ -46,8 +47,9 @@ pub(super) fn plain(words: Vec<WordsView>) -> impl IntoView {
 
 fn styled_span(player: PlayerHandle, words: WordsView) -> AnyView {
     let class = style(&words);
-    let WordsView { text, entity, url, .. } = words;
+    let WordsView { text, entity, url, follows, .. } = words;
     match (entity, url) {
+        (Some(message), _) if follows => follow_link(player, message, text),
         (Some(entity), _) => entity_link(player, entity, text, format!("word {class}")),
         (None, Some(url)) => {
             view! { <a href=url target="_blank" rel="noopener noreferrer" class=class>{text}</a> }

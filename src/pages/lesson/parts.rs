@@ -71,7 +71,7 @@ fn beginning(line: &str) -> String {
 }
 
 fn ask(player: PlayerHandle, asked: AskView, is_old: bool) -> AnyView {
-    let AskView { item, question, choices, is_open, declined, verdict } = asked;
+    let AskView { item, question, choices, is_open, declined, verdict, .. } = asked;
     if verdict.is_some() && is_old {
         // After a wrong answer, both the answer and the truth are shown.
         let (wrong, right): (Vec<ChoiceView>, Vec<ChoiceView>) = choices

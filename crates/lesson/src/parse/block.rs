@@ -26,6 +26,10 @@ pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseRes
         return Err(Diagnostic::new(number, "nothing is in this show block"));
     }
     for (line, text) in lines {
+        if text == "servers" {
+            show.servers = true;
+            continue;
+        }
         if let Some(words) = text.strip_prefix("panel ") {
             let (name, printed) = words.trim().split_once(' ').unwrap_or((words.trim(), ""));
             let panel = Panel::ALL.iter().find(|(known, _)| *known == name);
@@ -45,7 +49,7 @@ pub(super) fn show(number: u32, lines: &[Line<'_>], show: &mut Show) -> ParseRes
             _ => {
                 return Err(Diagnostic::new(
                     line,
-                    format!("write event NAME WORDS or panel NAME, not {text:?}"),
+                    format!("write event NAME WORDS, panel NAME or servers, not {text:?}"),
                 ));
             }
         }

@@ -23,6 +23,7 @@ const KEYS: &[&str] = &[
     "order",
     "minutes",
     "demonstration",
+    "servers",
     "seed",
     "scene",
     "topology",
@@ -55,14 +56,11 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
             Diagnostic::new(line, format!("{key} is a number from 1 to 999, not {text:?}"))
         })
     };
-    let is_demonstration = match find("demonstration") {
-        None | Some(Setting { value: "no", .. }) => false,
-        Some(Setting { value: "yes", .. }) => true,
+    let flag = |key: &str| match find(key) {
+        None | Some(Setting { value: "no", .. }) => Ok(false),
+        Some(Setting { value: "yes", .. }) => Ok(true),
         Some(Setting { line, value, .. }) => {
-            return Err(Diagnostic::new(
-                *line,
-                format!("demonstration is yes or no, not {value:?}"),
-            ));
+            Err(Diagnostic::new(*line, format!("{key} is yes or no, not {value:?}")))
         }
     };
     let mut topology = match find("scene") {
@@ -99,7 +97,8 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
         takeaway: find("takeaway").map_or(Ok(String::new()), |_| text("takeaway"))?,
         order: find("order").map_or(Ok(1), |_| number("order"))?,
         minutes: find("minutes").map_or(Ok(1), |_| number("minutes"))?,
-        is_demonstration,
+        is_demonstration: flag("demonstration")?,
+        shows_servers: flag("servers")?,
         topology,
         setup,
         steps: Vec::new(),

@@ -1,6 +1,7 @@
 //! The place of an application that is added with a click: near the selected thing.
 
 use windtunnel_console as console;
+use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::{ClientSpec, World};
 
 use crate::base::entity::Entity;
@@ -8,7 +9,20 @@ use crate::base::entity::Entity;
 /// Returns a new application of this kind, near the selected thing.
 pub(crate) fn new_app(world: &World, kind: &str, near: Option<&Entity>) -> Option<ClientSpec> {
     let cluster = near.and_then(|entity| cluster_of(world, entity)).unwrap_or(0);
-    console::new_app(world, kind, cluster, near.and_then(stream_of))
+    let stream = near
+        .and_then(stream_of)
+        .or_else(|| worked_on(world, cluster).filter(|_| kind == "publisher"));
+    console::new_app(world, kind, cluster, stream)
+}
+
+/// Returns the stream of the newest worker in a cluster: a new publisher should give it work.
+fn worked_on(world: &World, cluster: usize) -> Option<&str> {
+    let own = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster));
+    own.filter_map(|app| match &**world.client(app)?.app()?.behaviour() {
+        Behaviour::Worker(worker) => Some(worker.stream.as_str()),
+        _ => None,
+    })
+    .last()
 }
 
 /// Returns the name of the stream that a thing is, or belongs to.

@@ -1,7 +1,11 @@
 //! The entries of the menu *Add*: each with a few words on what it is for.
 
+use super::add_app::stream_of;
 use super::table::{ACTIONS, AppliesTo, MenuAction};
+use crate::base::entity::Entity;
+use crate::model::Stage;
 use crate::shapes::Icon;
+use windtunnel_engine::world::bucket::BucketKind;
 
 /// An entry of the menu.
 #[derive(Debug, Clone, Copy)]
@@ -21,6 +25,8 @@ pub struct AddMenuItem {
 pub enum AddTarget {
     /// What the action of a cluster with this label creates.
     Action(&'static str),
+    /// What the action of a stream with this label creates: a copy of the selected or the busiest one.
+    Copy(&'static str),
     /// An application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]).
     App(&'static str),
 }
@@ -28,16 +34,34 @@ pub enum AddTarget {
 /// The label of the action that links two regions.
 const ADD_LINK: &str = "Add link{regions}";
 
-impl AddMenuItem {
-    /// Returns whether it makes sense in a world with this many regions.
-    pub fn fits(&self, regions: usize) -> bool {
-        regions > 1 || self.adds != AddTarget::Action(ADD_LINK)
+impl AddTarget {
+    /// Returns whether it makes sense in the world of a stage.
+    pub fn fits(self, stage: &Stage) -> bool {
+        match self {
+            Self::Action(ADD_LINK) => stage.clusters.len() > 1,
+            Self::Copy(_) => self.action(stage).is_some(),
+            Self::Action(_) | Self::App(_) => true,
+        }
+    }
+
+    /// Returns the action whose form adds it, with the thing that offers the action.
+    pub fn action(self, stage: &Stage) -> Option<(MenuAction, Entity)> {
+        let is_plain = |entity: &Entity| stream_of(entity).and_then(BucketKind::of_name).is_none();
+        let (on, label, entity) = match self {
+            Self::Action(label) => (AppliesTo::Cluster, label, Entity::Cluster(0)),
+            Self::Copy(label) => (
+                AppliesTo::Stream,
+                label,
+                stage.main_stream(|tape| is_plain(&tape.entity))?.entity.clone(),
+            ),
+            Self::App(_) => return None,
+        };
+        Some((*ACTIONS.iter().find(|action| action.on == on && action.label == label)?, entity))
     }
 }
 
-/// Returns the action of a cluster that has this label.
-pub fn cluster_action(label: &str) -> Option<MenuAction> {
-    ACTIONS.iter().find(|action| action.on == AppliesTo::Cluster && action.label == label).copied()
+const fn copy(name: &'static str, label: &'static str, about: &'static str) -> AddMenuItem {
+    AddMenuItem { name, about, icon: Icon::Copy, adds: AddTarget::Copy(label) }
 }
 
 const fn form(
@@ -66,6 +90,8 @@ const ON_SERVERS: &[AddMenuItem] = &[
     form("Work queue", "Create work queue", Icon::Queue, "Keeps each task until a worker acks it"),
     form("Key-value bucket", "Create bucket", Icon::Key, "Keys with values, history and a TTL"),
     form("Object store", "Create object store", Icon::Copy, "Files with metadata"),
+    copy("Mirror", "Mirror", "An exact copy of a stream"),
+    copy("Aggregate", "Use as source", "Collects, filters and renames from streams"),
     form("Message", "Publish", Icon::Send, "Publish one by hand"),
     form("Region", "Add region", Icon::Globe, "A cluster far away, linked to one that is here"),
     form("Server", "Add server", Icon::Server, "One more in a cluster"),
@@ -95,6 +121,7 @@ mod tests {
         let mut expected: Vec<AddTarget> =
             actions.map(|action| AddTarget::Action(action.label)).collect();
         expected.extend(Behaviour::KINDS.map(AddTarget::App));
+        expected.extend(["Mirror", "Use as source"].map(AddTarget::Copy));
         assert_eq!(listed.len(), expected.len());
         assert!(expected.iter().all(|adds| listed.contains(adds)), "{listed:?}");
     }

@@ -1,6 +1,6 @@
 //! A cut that is drawn over the stage: the links that the line crosses, and the ends on either side of it.
 
-use crate::model::{LinkLine, Point, Stage};
+use crate::model::{LinkLine, Point, Stage, Way};
 
 /// The number of straight pieces into which a link is divided.
 const PIECES: u32 = 8;
@@ -12,13 +12,13 @@ pub fn sides(stage: &Stage, from: Point, to: Point) -> Option<Vec<Vec<String>>> 
     let mut right = Vec::new();
     for link in stage.links.iter().filter(|link| crosses(link, from, to)) {
         let [mut a, mut b] = link.names.clone().map(|name| name.to_string());
-        if !link.bundled.is_empty() {
+        if matches!(link.way, Way::Legs(_)) {
             // It stands for all links between two clusters.
             for end in [&mut a, &mut b] {
                 end.truncate(end.find('/').unwrap_or(end.len()));
             }
         }
-        if side(from, to, link.from) > 0.0 {
+        if side(from, to, link.way.point(0.0)) > 0.0 {
             std::mem::swap(&mut a, &mut b);
         }
         for (name, side) in [(a, &mut left), (b, &mut right)] {
@@ -38,7 +38,7 @@ fn side(from: Point, to: Point, at: Point) -> f64 {
 }
 
 fn crosses(link: &LinkLine, from: Point, to: Point) -> bool {
-    let at = |n: u32| link.point(f64::from(n) / f64::from(PIECES));
+    let at = |n: u32| link.way.point(f64::from(n) / f64::from(PIECES));
     (0..PIECES).any(|n| {
         let a = at(n);
         let b = at(n + 1);
@@ -49,14 +49,12 @@ fn crosses(link: &LinkLine, from: Point, to: Point) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::LayoutHints;
-    use crate::layout::Slots;
-    use crate::stage;
+    use crate::Player;
     use windtunnel_engine::world::{World, scenes};
 
     fn one_order() -> Stage {
         let world = World::new(scenes::one_order()).unwrap();
-        stage::build(&world, &mut Slots::new([3]), LayoutHints::default(), None, None, &[])
+        Stage::clone(&Player::new(world).view_model().stage)
     }
 
     #[test]

@@ -45,7 +45,7 @@ fn place(stage: &Stage, line: &LinkLine) -> Point {
     let (w, h) = SLIDERS;
     let mut best: Option<(f64, Point)> = None;
     for t in [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2] {
-        let at = line.point(t);
+        let at = line.way.point(t);
         for y in [OFF, -OFF - h, 3.0 * OFF, -3.0 * OFF - h].map(|off| at.y + off) {
             let x = (at.x - w / 2.0).min(stage.view.w - w - 6.0).max(6.0);
             let rect = Rect::new(x.round(), y.min(stage.view.h - h - 6.0).max(6.0).round(), w, h);

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE};
 
-use crate::model::{Action, ActionKind, LinkKind, LinkState, Stage, UpState};
+use crate::model::{Action, ActionKind, LinkKind, LinkState, Stage, Tape, UpState};
 
 /// Returns the faults of the leader and of the links that matter.
 pub fn quick_faults(stage: &Stage) -> Vec<Action> {
@@ -10,26 +10,41 @@ pub fn quick_faults(stage: &Stage) -> Vec<Action> {
         |label, kind, input| Action { label, fault: true, kind: ActionKind::Fault(kind), input };
     let several = stage.clusters.len() > 1;
     let mut quick = Vec::new();
-    if let Some(leader) = stage.servers.iter().find(|one| one.crowned && one.state == UpState::Up) {
+    let leader_of = |tape: &Tape| {
+        stage
+            .servers
+            .iter()
+            .find(|one| Some(one.process) == tape.leader && one.state == UpState::Up)
+    };
+    if let Some(tape) = stage.main_stream(|tape| leader_of(tape).is_some())
+        && let Some(leader) = leader_of(tape)
+    {
         let process = leader.full_name.to_string();
         let name = if several { process.replace('/', " ") } else { short(&process).to_owned() };
+        let name = format!("{name} of {}", tape.name.text);
         quick.push(fault(format!("Kill leader {name}"), &CRASH, CRASH.at(process.clone())));
         quick.push(fault(format!("Pause leader {name}"), &PAUSE, PAUSE.at(process)));
     }
-    // With several clusters, the links between them are enough.
-    let kinds: &[LinkKind] =
-        if several { &[LinkKind::Leaf, LinkKind::Gateway] } else { &[LinkKind::Route] };
-    for link in
-        stage.links.iter().filter(|link| kinds.contains(&link.kind) && link.state == LinkState::Ok)
-    {
-        // All links between two clusters at once: if one is left, a leaf node uses it.
-        let [a, b] = link.names.each_ref().map(|name| match name.split_once('/') {
-            Some((cluster, _)) if several => cluster.to_owned(),
-            _ => name.to_string(),
-        });
-        let label = format!("Cut {}–{}", short(&a), short(&b));
+    let mut cut = |a: &str, b: &str| {
+        let label = format!("Cut {}–{}", short(a), short(b));
         if quick.iter().all(|known| known.label != label) {
             quick.push(fault(label, &CUT, CUT.between(a, b)));
+        }
+    };
+    // With several clusters, the links between them are enough.
+    for link in stage.links.iter().filter(|link| {
+        matches!(link.kind, LinkKind::Leaf | LinkKind::Gateway) && link.state == LinkState::Ok
+    }) {
+        // All links between two clusters at once: if one is left, a leaf node uses it.
+        let [a, b] = link.names.each_ref().map(|name| name.split('/').next().unwrap_or(name));
+        cut(a, b);
+    }
+    for (n, a) in stage.servers.iter().enumerate().filter(|_| !several) {
+        for b in &stage.servers[n + 1..] {
+            let mut broken = stage.links.iter().filter(|link| link.state != LinkState::Ok);
+            if broken.all(|link| link.carries(a.process, b.process).is_none()) {
+                cut(&a.full_name, &b.full_name);
+            }
         }
     }
     quick

@@ -54,6 +54,14 @@ pub enum Entity {
 }
 
 impl Entity {
+    /// Returns whether it is a stream, or belongs to one.
+    pub(crate) const fn is_data(&self) -> bool {
+        matches!(
+            self,
+            Self::Stream { .. } | Self::Message { .. } | Self::Consumer { .. } | Self::Flow { .. }
+        )
+    }
+
     /// Returns the link between two processes, in either order.
     pub fn link(a: ProcId, b: ProcId) -> Self {
         Self::Link(a.min(b), a.max(b))

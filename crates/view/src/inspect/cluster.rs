@@ -1,4 +1,4 @@
-//! A cluster: its servers and streams.
+//! A cluster: its servers, streams and apps.
 
 use std::sync::Arc;
 
@@ -43,6 +43,10 @@ pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
         }
     });
     let rows: Vec<Row> = rows.collect();
+    let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(index)).map(|app| Row {
+        entity: Some(Entity::App(app)),
+        ..row(vec![names.name(app), super::parts::state_badge(world.sim().state(app)).text])
+    });
     Some(Inspection {
         entity: Entity::Cluster(index),
         kind: "cluster",
@@ -69,6 +73,7 @@ pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
                     rows,
                     "No streams.",
                 ),
+                table("Apps", vec!["App", "Status"], apps.collect(), "No apps."),
             ]
             .into_iter()
             .chain(gateway::of_cluster(names, index))

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::json;
 
 use crate::base::entity::Entity;
-use crate::base::format::{age, count, escaped, grouped};
+use crate::base::format::{age, escaped, grouped};
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::model::{Fact, Inspection, Row, Section, Tab};
@@ -31,7 +31,7 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
     first.extend(transforms(&flow));
     first.push(facts("Internal consumer at the origin", consumer(names, &flow)));
     first.push(removed_at_origin(names, &flow));
-    first.extend(parallel_flows(names, &flow));
+
     let mut tabs = vec![Tab { name: "Status", sections: first }];
     tabs.extend(api(names, &flow));
     let copied = flow.view.map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
@@ -58,31 +58,6 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
         knobs: None,
         actions: Vec::new(),
     })
-}
-
-/// Returns all flows between the same two clusters: if the clusters are summaries, one line stands for them
-/// all.
-fn parallel_flows(names: Names<'_>, flow: &Flow<'_>) -> Option<Section> {
-    let ends = |flow: &Flow<'_>| {
-        let origin = flow.origin_cluster?;
-        (origin != flow.cluster).then_some((origin.min(flow.cluster), origin.max(flow.cluster)))
-    };
-    let (a, b) = ends(flow)?;
-    let all = Flow::all(names.world());
-    let rows = all.iter().filter(|other| ends(other) == Some((a, b))).map(|other| Row {
-        entity: Some(other.entity()),
-        tone: Some(other.state.tone()),
-        ..row(vec![
-            format!("{} → {}", other.source.name, other.stream),
-            names.cluster(other.cluster).to_owned(),
-            other.state.word().to_owned(),
-        ])
-    });
-    let rows: Vec<Row> = rows.collect();
-    let a = names.cluster(a);
-    let b = names.cluster(b);
-    let title = format!("{} copied between {a} and {b}", count(rows.len() as u64, "stream"));
-    (rows.len() > 1).then(|| table(&title, vec!["Streams", "To", "Status"], rows, ""))
 }
 
 /// Returns the time since the origin was last heard from.

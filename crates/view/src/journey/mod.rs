@@ -13,6 +13,7 @@ use windtunnel_engine::jetstream::store::{StoredId, StoredMessage};
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::results::{Placement, StreamKey, TrackedMessage};
 use windtunnel_engine::world::{StreamView, World};
+use windtunnel_lesson::link::FollowedMessage;
 
 use crate::base::entity::Entity;
 use crate::base::names::Names;
@@ -47,6 +48,33 @@ impl MessageKey {
             world.latest_messages_of(app).take_while(|it| it.published.position > after);
         let first = published.next().filter(|_| published.next().is_none())?.placements.first()?;
         Some(Self { stream: first.stream.clone(), id: first.id })
+    }
+
+    /// Returns the key of the message that a link follows, if this world has stored it.
+    pub(crate) fn linked(world: &World, link: &FollowedMessage) -> Option<Self> {
+        let stream = StreamKey { jetstream: link.jetstream, name: link.stream.as_str().into() };
+        let (id, _) = world.tracked_at(&stream, link.seq, link.stored)?;
+        Some(Self { stream, id })
+    }
+
+    /// Returns it for a link that shows a position.
+    pub(crate) fn for_link(&self, position: u64) -> FollowedMessage {
+        FollowedMessage {
+            jetstream: self.stream.jetstream,
+            stream: self.stream.name.to_string(),
+            seq: self.id.seq,
+            stored: self.id.at,
+            position,
+        }
+    }
+
+    /// Returns the copy by which it knows the message.
+    pub(crate) fn entity(&self) -> Entity {
+        Entity::Message {
+            cluster: self.stream.jetstream,
+            stream: Arc::clone(&self.stream.name),
+            seq: self.id.seq,
+        }
     }
 
     /// Returns what a world knows about the message.

@@ -1,8 +1,8 @@
-//! The places of apps above a cluster that is drawn in full: publishers from the left, receivers from the
+//! The places of apps in a strip of their region: publishers from the left, receivers from the
 //! right. Each takes the first free place, so one more never moves the others.
 
 use super::Rect;
-use super::slots::{ClusterSlots, Side};
+use super::slots::{AppSlot, Side};
 use crate::model::TextStyle;
 
 /// The height of an app's pill, and of one that shows only its name.
@@ -18,41 +18,42 @@ pub(super) const fn height(is_small: bool) -> f64 {
 }
 
 /// Returns the places of apps, measured from the upper left corner of a strip of this width.
-pub(super) fn place(cluster: &ClusterSlots, w: f64, is_small: bool) -> Vec<Rect> {
-    if is_small { packed(cluster, w) } else { in_columns(cluster, w) }
+pub(super) fn place(apps: &[&AppSlot], w: f64, is_small: bool) -> Vec<Rect> {
+    if is_small { packed(apps, w) } else { in_columns(apps, w) }
 }
 
 /// Places pills of equal width, which have room for the longest name and a button.
-fn in_columns(cluster: &ClusterSlots, w: f64) -> Vec<Rect> {
-    let names = cluster.apps.iter().map(|(name, _)| TextStyle::Name.width(name) + 52.0);
+fn in_columns(apps: &[&AppSlot], w: f64) -> Vec<Rect> {
+    let names = apps.iter().map(|app| TextStyle::Name.width(&app.name) + 52.0);
     let least = names.fold(if w < 450.0 { 108.0 } else { 150.0 }, f64::max).min(w);
     let slots = (((w + APART) / (least + APART)) as usize).max(1);
     let width = ((w + APART) / slots as f64 - APART).min(least.max(190.0));
     let step = if slots > 1 { (w - width) / (slots - 1) as f64 } else { 0.0 };
     let mut free: Vec<usize> = Vec::new();
-    let place = |(n, (_, side)): (usize, &(_, Side))| {
+    let place = |(n, app): (usize, &&AppSlot)| {
         if free.is_empty() {
             free.extend(0..slots);
         }
         let all = free.iter().copied();
-        let slot = match side {
+        let slot = match app.side {
             Side::Left => all.min(),
             Side::Right => all.max(),
-            Side::Middle => all.min_by_key(|slot| (2 * slot + 1).abs_diff(slots)),
+            Side::Middle | Side::Console => all.min_by_key(|slot| (2 * slot + 1).abs_diff(slots)),
         };
         free.retain(|other| Some(*other) != slot);
         Rect::new(slot.unwrap_or(0) as f64 * step, (n / slots) as f64 * (PILL + APART), width, PILL)
     };
-    cluster.apps.iter().enumerate().map(place).collect()
+    apps.iter().enumerate().map(place).collect()
 }
 
 /// Places low pills that are only as wide as their names and a button, so that most clusters need one row.
-fn packed(cluster: &ClusterSlots, w: f64) -> Vec<Rect> {
+fn packed(apps: &[&AppSlot], w: f64) -> Vec<Rect> {
     // The beginning and the end of the free room in each row.
-    let mut rows = vec![(0.0, w); cluster.apps.len()];
+    let mut rows = vec![(0.0, w); apps.len()];
     let mut places = Vec::new();
-    for (name, side) in &cluster.apps {
-        let width = (TextStyle::Name.width(name) + 44.0).min(w);
+    for AppSlot { name, side } in apps {
+        let button = if *side == Side::Left { 28.0 } else { 0.0 };
+        let width = (TextStyle::Name.width(name) + 16.0 + button).min(w);
         let mut free = rows.iter_mut().enumerate();
         let Some((row, (from, to))) = free.find(|(_, (from, to))| *to - *from >= width) else {
             continue;
@@ -60,7 +61,7 @@ fn packed(cluster: &ClusterSlots, w: f64) -> Vec<Rect> {
         let x = if *side == Side::Right { *to - width } else { *from };
         match side {
             Side::Right => *to -= width + LOW_APART,
-            Side::Left | Side::Middle => *from += width + LOW_APART,
+            Side::Left | Side::Middle | Side::Console => *from += width + LOW_APART,
         }
         places.push(Rect::new(x, row as f64 * (LOW_PILL + LOW_APART), width, LOW_PILL));
     }

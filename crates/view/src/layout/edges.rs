@@ -14,8 +14,10 @@ const BESIDE: f64 = 12.0;
 /// The distance between parallel lines, and their least distance from a panel.
 const APART: f64 = 6.0;
 const EDGE: f64 = 3.0;
+/// The places of parallel lines, from the middle of their room outwards.
+const LANES: [f64; 5] = [0.0, -1.0, 1.0, -2.0, 2.0];
 /// The distance of a line within a panel from the streams that it joins.
-const INSIDE: f64 = 8.0;
+const INSIDE: f64 = 12.0;
 
 /// An end of a line: in a panel, at its left or its right.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -41,7 +43,7 @@ impl<'a> EdgeRouter<'a> {
 
     /// Returns the best line between two stops. Lines with different `lane`s are parallel.
     pub(crate) fn between(&self, from: Endpoint, to: Endpoint, lane: usize) -> Vec<Point> {
-        let aside = ((lane % 5) as f64 - 2.0) * APART;
+        let aside = LANES[lane % LANES.len()] * APART;
         if from.panel == to.panel {
             return within(from.ends[1], to.ends[1], aside);
         }
@@ -73,7 +75,7 @@ impl<'a> EdgeRouter<'a> {
     /// Returns the middle of the room left or right of a panel.
     fn gap(&self, panel: usize, left: bool, aside: f64) -> Option<f64> {
         let wall = self.walls.get(panel)?;
-        let others = self.walls.iter();
+        let others = self.walls.iter().filter(|it| it.y < wall.bottom() && wall.y < it.bottom());
         let (edge, next, out) = if left {
             let before = |x: f64, other: &Rect| {
                 if other.right() <= wall.x + 0.5 { x.max(other.right()) } else { x }
@@ -129,7 +131,7 @@ impl<'a> EdgeRouter<'a> {
 
 /// Returns a line within a panel: out at the right, along the margin, and back.
 fn within(a: Point, b: Point, aside: f64) -> Vec<Point> {
-    let x = a.x.max(b.x) + INSIDE + aside / 2.0;
+    let x = a.x.max(b.x) + INSIDE + aside / 4.0;
     vec![a, Point::new(x, a.y), Point::new(x, b.y), b]
 }
 
@@ -144,7 +146,7 @@ fn middle(edge: f64, next: f64, out: f64, aside: f64) -> f64 {
 }
 
 /// Removes the points at which a line does not bend.
-fn straightened(way: &[Point]) -> Vec<Point> {
+pub(crate) fn straightened(way: &[Point]) -> Vec<Point> {
     let mut out: Vec<Point> = Vec::new();
     for at in way {
         if out.last().is_some_and(|last| last.distance(*at) < 0.5) {
@@ -174,7 +176,7 @@ mod tests {
 
     fn between(panels: &[Rect], a: (usize, f64), b: (usize, f64)) -> Vec<Point> {
         let ways = EdgeRouter::new(VIEW, panels);
-        let way = ways.between(stop(panels, a.0, a.1), stop(panels, b.0, b.1), 2);
+        let way = ways.between(stop(panels, a.0, a.1), stop(panels, b.0, b.1), 0);
         for leg in way.windows(2) {
             assert!(leg[0].x == leg[1].x || leg[0].y == leg[1].y, "{way:?}");
         }

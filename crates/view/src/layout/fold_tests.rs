@@ -1,5 +1,4 @@
-//! Summaries: when clusters become summaries automatically, and that nothing overlaps however they are
-//! folded.
+//! Regions keep their order, and nothing overlaps, however they are folded.
 
 use super::*;
 use crate::model::TextStyle;
@@ -50,20 +49,24 @@ fn check(layout: &Layout, case: &str) {
         );
         for b in &layout.clusters[n + 1..] {
             assert!(!a.panel.overlaps(&b.panel), "{case}: {:?} over {:?}", a.panel, b.panel);
-            let over = a.apps.iter().any(|app| b.panel.overlaps(app))
-                || b.apps.iter().any(|app| a.panel.overlaps(app));
+            assert!(
+                a.panel.right() < b.panel.x || a.panel.bottom() < b.panel.y,
+                "{case}: out of order"
+            );
+            let over = a.apps.iter().flatten().any(|app| b.panel.overlaps(app))
+                || b.apps.iter().flatten().any(|app| a.panel.overlaps(app));
             assert!(!over, "{case}: apps of one over another");
         }
         let r = a.radius;
         let hex = |c: &Point| Rect::new(c.x - r, c.y - r - 10.0, 2.0 * r, 2.0 * r + 10.0);
         let servers: Vec<Rect> = a.servers.iter().map(hex).collect();
         let mut solids: Vec<Rect> =
-            a.tapes.iter().chain(&servers).chain(&a.fold).copied().collect();
+            a.tapes.iter().map(|tape| tape.rect).chain(servers).chain([a.fold()]).collect();
         assert!(
             solids.iter().all(|solid| around.contains(solid)),
             "{case}: {solids:?} in {around:?}"
         );
-        solids.extend(&a.apps);
+        solids.extend(a.apps.iter().chain([&a.more_apps]).flatten());
         for (n, one) in solids.iter().enumerate() {
             assert!(layout.view.contains(one), "{case}: {one:?} is out of view");
             for other in &solids[n + 1..] {
@@ -74,7 +77,7 @@ fn check(layout: &Layout, case: &str) {
 }
 
 #[test]
-fn three_regions_and_a_hub_are_summaries_with_all_their_streams_at_all_sizes() {
+fn three_regions_and_a_hub_are_folded_with_all_their_streams_at_all_sizes() {
     for size in SIZES {
         let layout = Layout::new(&regions(), hints(size));
         let case = format!("{size:?}");
@@ -92,29 +95,17 @@ fn three_regions_and_a_hub_are_summaries_with_all_their_streams_at_all_sizes() {
     }
 }
 
-/// A phone's summary is narrow: the longest names are above their lines there, because there is room.
 #[test]
 fn names_of_streams_are_whole_where_there_is_room_for_them() {
     for size in SIZES {
         let layout = Layout::new(&regions(), hints(size));
         for (cluster, longest) in layout.clusters.iter().zip([10, 10, 10, 17]) {
             let tape = cluster.tapes[0];
-            let room = if cluster.beside > 0.0 { cluster.beside - 6.0 } else { tape.w };
+            let room = if tape.beside > 0.0 { tape.beside - 6.0 } else { tape.rect.w };
             let wide = TextStyle::Mono.width(&"M".repeat(longest));
             assert!(wide <= room, "{size:?}: {longest} characters in {room} px");
-            let above = tape.y - cluster.panel.y - 60.0;
-            assert!(cluster.beside > 0.0 || above >= 14.0, "room for a line of text above");
         }
     }
-    let hub = &Layout::new(&regions(), hints(SIZES[2])).clusters[3];
-    assert!(hub.beside == 0.0 && hub.tapes[0].h >= 14.0, "{hub:?}");
-}
-
-#[test]
-fn on_a_very_large_stage_all_are_drawn_whole() {
-    let layout = Layout::new(&regions(), hints((2_400.0, 1_600.0)));
-    assert!(layout.clusters.iter().all(|cluster| !cluster.folded));
-    check(&layout, "large");
 }
 
 #[test]
@@ -157,20 +148,13 @@ fn one_to_eight_clusters_fold() {
 }
 
 #[test]
-fn a_single_cluster_does_not_fold() {
-    let mut places = Slots::new([3]);
-    places.fold(0, true);
-    let layout = Layout::new(&places, hints((390.0, 240.0)));
-    assert!(!layout.clusters[0].folded && layout.clusters[0].fold.is_none());
-}
-
-#[test]
-fn what_is_whole_has_most_of_the_room() {
-    for size in SIZES {
-        let mut places = regions();
-        places.fold(1, false);
-        let layout = Layout::new(&places, hints(size));
-        let area = |n: usize| layout.clusters[n].panel.w * layout.clusters[n].panel.h;
-        assert!([0, 2, 3].into_iter().all(|n| area(n) < area(1)), "{size:?}");
-    }
+fn neither_the_height_nor_unfolding_rearranges_regions() {
+    let columns = |places: &Slots, height| -> Vec<f64> {
+        Layout::new(places, hints((924.0, height))).clusters.iter().map(|one| one.panel.x).collect()
+    };
+    let mut places = regions();
+    let usual = columns(&places, 522.0);
+    assert_eq!(columns(&places, 200.0), usual);
+    places.fold(1, false);
+    assert_eq!(columns(&places, 522.0), usual);
 }

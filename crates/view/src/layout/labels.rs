@@ -24,11 +24,6 @@ impl LabelPlacer {
         self.taken.push(rect);
     }
 
-    /// Frees a place that was taken.
-    pub(crate) fn release(&mut self, rect: &Rect) {
-        self.taken.retain(|taken| taken != rect);
-    }
-
     /// Takes the place of an existing label.
     pub(crate) fn take_label(&mut self, label: Option<&Label>) {
         self.taken.extend(label.map(Label::rect));

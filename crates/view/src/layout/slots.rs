@@ -15,26 +15,60 @@ pub(crate) enum Side {
     Middle,
     /// The side of receivers.
     Right,
+    /// The place of consoles: the middle or, in a folded region, its upper edge.
+    Console,
+}
+
+/// When regions are unfolded without the user's request.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Unfolding {
+    /// Never.
+    #[default]
+    OnRequest,
+    /// Until there is a second region, or the streams need the room.
+    WhileSmall,
+    /// Always: servers or hops are the topic.
+    Always,
+}
+
+/// The place of an app.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct AppSlot {
+    pub(super) name: Arc<str>,
+    pub(super) side: Side,
+}
+
+/// The rows that a stream needs around its tape.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct StreamNeeds {
+    /// Above it, for arrows with a label.
+    pub(crate) inlets: usize,
+    /// Below it, for consumers.
+    pub(crate) consumers: usize,
 }
 
 /// The places of all streams and apps, in the order of first appearance.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Slots {
     pub(super) clusters: Vec<ClusterSlots>,
+    pub(crate) unfolding: Unfolding,
+    /// True if two regions stand below each other, which suits the narrow stage beside a lesson's text.
+    pub(crate) stacks_pair: bool,
 }
 
 /// The places of a cluster.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct ClusterSlots {
+    pub(super) name: String,
     pub(super) servers: usize,
     pub(super) streams: Vec<StreamSlot>,
-    pub(super) apps: Vec<(Arc<str>, Side)>,
+    pub(super) apps: Vec<AppSlot>,
     /// True if the user folded it, false if the user unfolded it; none if neither.
     pub(super) folded: Option<bool>,
-    /// True if it is linked to all other clusters.
-    pub(super) hub: bool,
-    /// True if it has gateways, which need room below it.
-    pub(super) has_gateways: bool,
+    /// True if it is linked to all other clusters, and these are several.
+    pub(super) is_hub: bool,
+    /// The clusters that it dials.
+    pub(super) links: Vec<usize>,
 }
 
 /// A row of a card: the place of a key or an object.
@@ -59,6 +93,8 @@ pub(super) struct StreamSlot {
     pub(super) name: Arc<str>,
     /// Its keys or objects, if it is shown as rows of them.
     rows: Vec<Row>,
+    /// The most that it has needed, so that a consumer that comes and goes moves things only once.
+    pub(super) needs: StreamNeeds,
 }
 
 impl StreamSlot {
@@ -73,14 +109,14 @@ impl Slots {
     #[cfg(test)]
     pub(crate) fn new(servers: impl IntoIterator<Item = usize>) -> Self {
         let cluster = |servers| ClusterSlots { servers, ..ClusterSlots::default() };
-        Self { clusters: servers.into_iter().map(cluster).collect() }
+        Self { clusters: servers.into_iter().map(cluster).collect(), ..Self::default() }
     }
 
     /// Sets the cluster that is linked to all others.
     #[cfg(test)]
     pub(crate) fn with_hub(mut self, hub: Option<usize>) -> Self {
         if let Some(cluster) = hub.and_then(|hub| self.clusters.get_mut(hub)) {
-            cluster.hub = true;
+            cluster.is_hub = true;
         }
         self
     }
@@ -94,8 +130,13 @@ impl Slots {
             topology.clusters.iter().position(|one| count > 2 && links(&one.name) + 1 == count);
         self.clusters.resize_with(count, ClusterSlots::default);
         for (n, (places, cluster)) in self.clusters.iter_mut().zip(&topology.clusters).enumerate() {
-            (places.servers, places.hub) = (cluster.servers.len(), hub == Some(n));
-            places.has_gateways = !topology.gateways_of(&cluster.name).is_empty();
+            places.name.clone_from(&cluster.name);
+            places.servers = cluster.servers.len();
+            places.is_hub = hub == Some(n);
+            let own = topology.links.iter().filter(|link| link.from == cluster.name);
+            places.links = own
+                .filter_map(|link| topology.clusters.iter().position(|it| it.name == link.to))
+                .collect();
         }
     }
 
@@ -110,9 +151,31 @@ impl Slots {
     pub(crate) fn stream(&mut self, cluster: usize, name: &Arc<str>) -> Option<usize> {
         let streams = &mut self.clusters.get_mut(cluster)?.streams;
         Some(streams.iter().position(|known| known.name == *name).unwrap_or_else(|| {
-            streams.push(StreamSlot { name: Arc::clone(name), rows: Vec::new() });
+            streams.push(StreamSlot {
+                name: Arc::clone(name),
+                rows: Vec::new(),
+                needs: StreamNeeds::default(),
+            });
             streams.len() - 1
         }))
+    }
+
+    /// Takes over which clusters the user has folded and unfolded elsewhere.
+    pub(crate) fn fold_like(&mut self, other: &Self) {
+        self.stacks_pair = other.stacks_pair;
+        for (own, other) in self.clusters.iter_mut().zip(&other.clusters) {
+            own.folded = other.folded;
+        }
+    }
+
+    /// Makes room for the rows around a stream.
+    pub(crate) fn reserve(&mut self, cluster: usize, stream: usize, needs: StreamNeeds) {
+        if let Some(slot) =
+            self.clusters.get_mut(cluster).and_then(|places| places.streams.get_mut(stream))
+        {
+            slot.needs.inlets = slot.needs.inlets.max(needs.inlets);
+            slot.needs.consumers = slot.needs.consumers.max(needs.consumers);
+        }
     }
 
     /// Returns the rows of a card that has `room` rows, after this number of events. A name keeps its row; a
@@ -155,7 +218,7 @@ impl Slots {
             let stays = |all: &[(usize, Arc<str>)], name: &Arc<str>| {
                 all.iter().any(|(cluster, known)| *cluster == n && known == name)
             };
-            places.apps.retain(|(name, _)| stays(apps, name));
+            places.apps.retain(|app| stays(apps, &app.name));
             places.streams.retain(|stream| stays(streams, &stream.name));
             for row in places.streams.iter_mut().flat_map(|stream| &mut stream.rows) {
                 row.since = None;
@@ -166,8 +229,8 @@ impl Slots {
     /// Returns the place of an app among those of its cluster, and assigns one if it has none.
     pub(crate) fn app(&mut self, cluster: usize, name: &Arc<str>, side: Side) -> Option<usize> {
         let apps = &mut self.clusters.get_mut(cluster)?.apps;
-        Some(apps.iter().position(|(known, _)| known == name).unwrap_or_else(|| {
-            apps.push((Arc::clone(name), side));
+        Some(apps.iter().position(|known| known.name == *name).unwrap_or_else(|| {
+            apps.push(AppSlot { name: Arc::clone(name), side });
             apps.len() - 1
         }))
     }

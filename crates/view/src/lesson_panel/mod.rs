@@ -5,6 +5,7 @@ mod actions;
 use super::base::entity::Entity;
 use windtunnel_console::samples;
 use windtunnel_engine::world::World;
+use windtunnel_lesson::condition::{Query, Selector};
 use windtunnel_lesson::model::{Goal, Panel};
 use windtunnel_lesson::prose::{Block, EntityKind, StyledText, Target};
 use windtunnel_lesson::{ItemState, Judgement, Part, Playthrough, WaitReason};
@@ -166,6 +167,7 @@ impl PanelContext<'_> {
         Some(AskView {
             item: n,
             question: self.words(&ask.question),
+            subject: self.subject(&ask.answer),
             choices: choices.collect(),
             is_open: asked.answer.is_none(),
             declined: asked.chosen == Some(None),
@@ -203,12 +205,38 @@ impl PanelContext<'_> {
                     None if words.code => self.named(&words.text),
                     None => None,
                 },
+                follows: matches!(words.target, Some(Target::Entity(EntityKind::Follow, _))),
                 url: match &words.target {
                     Some(Target::Page(url)) => Some(url.clone()),
                     _ => None,
                 },
             })
             .collect()
+    }
+
+    /// Returns the stream, server or app that a query asks about.
+    fn subject(&self, query: &Query) -> Option<Entity> {
+        let selector = match query {
+            Query::Of(selector, _) | Query::Looked(selector) => selector,
+            Query::Event { words, .. } => {
+                return words.iter().find_map(|word| {
+                    self.linked_entity(EntityKind::Stream, word).or_else(|| self.named(word))
+                });
+            }
+            Query::Elapsed => return None,
+        };
+        let (kind, path) = match selector {
+            Selector::Stream(at, name)
+            | Selector::Message(at, name, _)
+            | Selector::Consumer(at, name, _) => (EntityKind::Stream, format!("{at}/{name}")),
+            Selector::Key(at, name, _) => (EntityKind::Stream, format!("{at}/KV_{name}")),
+            Selector::Store(at, name) | Selector::Object(at, name, _) => {
+                (EntityKind::Stream, format!("{at}/OBJ_{name}"))
+            }
+            Selector::Server(at, name) => (EntityKind::Server, format!("{at}/{name}")),
+            Selector::App(name) => (EntityKind::App, name.clone()),
+        };
+        self.linked_entity(kind, path.trim_start_matches('/'))
     }
 
     fn cluster(&self, name: &str) -> Option<usize> {
@@ -229,7 +257,7 @@ impl PanelContext<'_> {
                 let view = world.stream(self.cluster(first)?, parts.next()?)?;
                 Some(Entity::Stream { cluster: view.cluster, name: view.name.clone() })
             }
-            EntityKind::Message => {
+            EntityKind::Message | EntityKind::Follow => {
                 let view = world.stream(self.cluster(first)?, parts.next()?)?;
                 let seq = parts.next()?.parse().ok()?;
                 view.best()?.stream.store().get(seq)?;

@@ -12,7 +12,7 @@ pub struct ConsumerMark {
     pub entity: Entity,
     /// The tip of its caret: between what it has delivered and what it delivers next.
     pub at: Point,
-    /// Its name and number of pending acks, beside the caret, if there is room.
+    /// Its name and progress, beside the caret, if there is room.
     pub label: Option<Label>,
     /// The line below the acknowledged cells, up to its ack floor; drawn only for the selected consumer,
     /// else the first.

@@ -1,15 +1,15 @@
-//! Folding clusters: the control on a panel, and the contents of a summary.
+//! The parts of a region's panel: the button that folds it, its health, and the count of its apps.
 
-use crate::base::palette::Token;
+use windtunnel_engine::kernel::ProcId;
 
-use super::geometry::{Label, Pill, Rect};
+use super::geometry::{Pill, Rect};
 
 /// The button that folds or unfolds a cluster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FoldButton {
     /// The clickable area, in stage coordinates.
     pub rect: Rect,
-    /// True if the cluster is folded into a summary.
+    /// True if its servers are a compact row.
     pub folded: bool,
     /// The cluster and the effect of pressing, in words.
     pub a11y: String,
@@ -27,13 +27,11 @@ pub enum Health {
     Dark,
 }
 
-/// A stream as one line.
+/// The apps of a region that have no room for their names.
 #[derive(Debug, Clone, PartialEq)]
-pub struct StreamLine {
-    /// Its newest messages: small boxes in the colours of their subjects.
-    pub marks: Vec<(Rect, Token)>,
-    /// The number of its messages and its state; for a bucket or store, also its keys or objects.
-    pub words: Vec<Label>,
-    /// Its copy of the message that the user looks at: sequence and subject.
-    pub lit: Option<Pill>,
+pub struct AppCount {
+    /// Their number: "+3 apps".
+    pub pill: Pill,
+    /// The apps that it stands for.
+    pub apps: Vec<ProcId>,
 }

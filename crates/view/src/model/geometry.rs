@@ -96,6 +96,11 @@ impl Point {
         if length > 0.0 { Self::new(self.x / length, self.y / length) } else { Self::new(1.0, 0.0) }
     }
 
+    /// Returns the point at a distance from this one, on the way to another.
+    pub(crate) fn towards(self, other: Self, by: f64) -> Self {
+        self.lerp(other, (by / self.distance(other).max(0.001)).min(1.0))
+    }
+
     /// Returns the point between this (0) and another (1).
     pub(crate) fn lerp(self, other: Self, t: f64) -> Self {
         Self::new(self.x + (other.x - self.x) * t, self.y + (other.y - self.y) * t)
@@ -106,6 +111,16 @@ impl Rect {
     /// Creates a box from its upper left corner and its size.
     pub const fn new(x: f64, y: f64, w: f64, h: f64) -> Self {
         Self { x, y, w, h }
+    }
+
+    /// Creates a square that reaches this far from a point.
+    pub(crate) fn around(at: Point, by: f64) -> Self {
+        Self::new(at.x, at.y, 0.0, 0.0).grow(by)
+    }
+
+    /// Returns the box moved by this much.
+    pub(crate) fn moved(&self, by: Point) -> Self {
+        Self { x: self.x + by.x, y: self.y + by.y, ..*self }
     }
 
     /// Returns its right edge.

@@ -74,6 +74,19 @@ impl LessonView {
             _ => None,
         };
         let words = hint.into_iter().chain(self.open_task()).flatten();
+        let asked = match (self.next, self.items.last()) {
+            (NextStep::Choose, Some(LessonItem::Ask(ask))) => ask.subject.clone(),
+            _ => None,
+        };
+        asked.into_iter().chain(words.filter_map(|words| words.entity.clone())).collect()
+    }
+
+    /// Returns the things that the step's paragraphs name, those of the last one first.
+    pub(crate) fn text_entities(&self) -> Vec<Entity> {
+        let words = self.items.iter().rev().flat_map(|item| match item {
+            LessonItem::Paragraph(words) => words.as_slice(),
+            _ => &[],
+        });
         words.filter_map(|words| words.entity.clone()).collect()
     }
 }
@@ -162,6 +175,8 @@ pub struct WordsView {
     pub code: bool,
     /// The thing that is highlighted with them.
     pub entity: Option<Entity>,
+    /// True if that is a message, and a click on them follows it.
+    pub follows: bool,
     /// The address of the page they link to.
     pub url: Option<String>,
 }
@@ -173,6 +188,8 @@ pub struct AskView {
     pub item: usize,
     /// The question.
     pub question: Vec<WordsView>,
+    /// The thing at which its answer will show.
+    pub subject: Option<Entity>,
     /// The choices.
     pub choices: Vec<ChoiceView>,
     /// True if the reader can still choose.

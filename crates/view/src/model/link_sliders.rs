@@ -232,7 +232,7 @@ mod tests {
         let model = player.view_model();
         let plates = model.stage.links.iter().filter(|line| line.kind == LinkKind::Leaf);
         let plates: Vec<_> = plates.filter_map(|line| line.pill.as_ref()).collect();
-        assert!(plates.iter().any(|plate| plate.label.text.contains("80 ms")));
+        assert!(plates.iter().any(|plate| plate.label.text.contains("5 % lost")));
         assert!(plates.len() <= 2, "that of the first and that of the selected: {plates:?}");
         player.dispatch(PlayerCommand::ApplyInput(after.reset().unwrap()));
         let again = sliders(&mut player, "eu-west/n1", "us-east/n1");

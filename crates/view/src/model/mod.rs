@@ -24,6 +24,7 @@ mod playback;
 mod program;
 mod stage;
 mod tape;
+mod way;
 
 use std::sync::Arc;
 
@@ -32,7 +33,7 @@ use windtunnel_engine::kernel::{EventId, Time};
 
 use super::base::entity::Entity;
 use super::base::traffic_class::Class;
-use lesson::{LessonView, NextStep};
+use lesson::LessonView;
 
 pub use app::{AppButton, AppIcon, AppPill, WorkRing};
 pub use card::{Card, CardRow, Countdown, Expiry, ViewSwitch};
@@ -41,8 +42,8 @@ pub use diagram::{
     Arrow, ArrowState, Diagram, FoldHead, IdleGap, Lane, LaneKind, Mark, MarkKind, Tick,
 };
 pub use faults::{ActiveFault, FaultLevel, FaultLevels, Faults};
-pub use flow::FlowLine;
-pub use fold::{FoldButton, Health, StreamLine};
+pub use flow::{AppArrow, FlowLine};
+pub use fold::{AppCount, FoldButton, Health};
 pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
 pub use inspection::{
     Action, ActionKind, Badge, EntryCell, Fact, Inspection, KnobPanel, KnobRow, LogMark, LogRow,
@@ -58,6 +59,7 @@ pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, Timeline
 pub use program::{ProgramState, ProgramView, Programs};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
 pub use tape::{Cell, CellKind, Tape};
+pub use way::Way;
 
 /// Everything the page shows at one moment.
 #[derive(Debug, Clone, PartialEq)]
@@ -114,17 +116,26 @@ pub struct ViewModel {
 
 impl ViewModel {
     /// Returns the things to bring into view on a stage that is too small for all, the most important first:
-    /// those of the user's own work, those of the caption, and those of a question or task that waits.
+    /// those of a question or task that waits or of the user's own work, then those of the caption.
     pub fn entities_to_show(&self) -> Vec<Entity> {
-        let told: Vec<Entity> = self.caption.entities().cloned().collect();
-        let waits = self.playback.ends_part && !self.playback.playing;
-        match self.lesson.as_deref().filter(|lesson| waits && !lesson.is_free) {
-            Some(lesson) if lesson.next == NextStep::Do => {
-                [lesson.open_task_entities(), told].concat()
-            }
-            Some(lesson) => [told, lesson.open_task_entities()].concat(),
-            None => [self.in_use.clone(), told].concat(),
+        let mut told: Vec<Entity> = self.caption.entities().cloned().collect();
+        if !self.caption.fault {
+            told.sort_by_key(|entity| !entity.is_data());
         }
+        let hop = self.details.iter().flat_map(Caption::entities).cloned().collect();
+        let waits = self.playback.ends_part
+            && !self.playback.playing
+            && self.following != Following::Active;
+        let mut wanted = match self.lesson.as_deref().filter(|lesson| waits && !lesson.is_free) {
+            Some(lesson) => [lesson.open_task_entities(), told, lesson.text_entities()].concat(),
+            None => [self.in_use.clone(), hop, told].concat(),
+        };
+        // If it names nothing on the stage, or nothing has happened yet, the data is the subject.
+        let names_nothing = wanted.iter().all(|entity| self.stage.place_of(entity).is_none());
+        if (names_nothing || self.caption.event.is_none()) && !self.playback.playing {
+            wanted.extend(self.stage.tapes.first().map(|tape| tape.entity.clone()));
+        }
+        wanted
     }
 }
 

@@ -7,8 +7,8 @@ use crate::base::palette::Token;
 use windtunnel_engine::kernel::ProcId;
 
 use super::app::AppPill;
-use super::flow::FlowLine;
-use super::fold::{FoldButton, Health};
+use super::flow::{AppArrow, FlowLine};
+use super::fold::{AppCount, FoldButton, Health};
 use super::geometry::{Label, Pill, Point, Rect};
 use super::legend::Legend;
 use super::link::LinkLine;
@@ -27,6 +27,8 @@ pub struct Stage {
     pub links: Vec<LinkLine>,
     /// Mirrors and sources, as lines between streams.
     pub flows: Vec<FlowLine>,
+    /// The arrows between the apps and the streams of folded regions.
+    pub arrows: Vec<AppArrow>,
     /// Servers.
     pub servers: Vec<ServerHex>,
     /// Applications.
@@ -42,21 +44,34 @@ pub struct Stage {
 }
 
 impl Stage {
+    /// Returns the stream that the user most likely means among some: the selected one, or else the busiest.
+    pub(crate) fn main_stream(&self, fits: impl Fn(&Tape) -> bool) -> Option<&Tape> {
+        let has_app = |tape: &Tape| self.arrows.iter().any(|arrow| arrow.stream == tape.entity);
+        let all = self.tapes.iter().rev().filter(|tape| fits(tape));
+        all.max_by_key(|tape| {
+            (tape.selected, !tape.subjects.is_empty(), tape.last_seq, has_app(tape))
+        })
+    }
+
     /// Returns the box of a thing with its name; none if it is not on the stage. That of a cluster is its
     /// first line; that of a message or consumer that is not drawn is its stream's.
     pub fn place_of(&self, entity: &Entity) -> Option<Rect> {
-        let around = |at: Point| Rect::new(at.x, at.y, 0.0, 0.0).grow(12.0);
+        let around = |at: Point| Rect::around(at, 12.0);
         let tape = |cluster: usize, name: &Arc<str>| {
             let stream = Entity::Stream { cluster, name: Arc::clone(name) };
             self.tapes.iter().find(|tape| tape.entity == stream)
         };
-        let whole = |tape: &Tape| tape.rect.union(&tape.name.rect());
+        let whole = Tape::with_name;
         match entity {
             Entity::Cluster(cluster) => Some(Rect { h: 40.0, ..self.clusters.get(*cluster)?.rect }),
             Entity::Server(_) => {
                 Some(self.servers.iter().find(|hex| hex.entity == *entity)?.rect())
             }
-            Entity::App(_) => Some(self.apps.iter().find(|app| app.entity == *entity)?.rect),
+            Entity::App(process) => {
+                let mut counts = self.clusters.iter().flat_map(|cluster| &cluster.more_apps);
+                let own = self.apps.iter().find(|app| app.process == *process).map(|app| app.rect);
+                own.or_else(|| Some(counts.find(|count| count.apps.contains(process))?.pill.rect))
+            }
             Entity::Stream { cluster, name } => tape(*cluster, name).map(whole),
             Entity::Message { cluster, stream, .. } => tape(*cluster, stream).map(|tape| {
                 let cell = tape.cells.iter().find(|cell| cell.entity == *entity);
@@ -66,12 +81,9 @@ impl Stage {
                 let mark = tape.consumers.iter().find(|mark| mark.entity == *entity);
                 mark.map_or_else(|| whole(tape), |mark| around(mark.at))
             }),
-            Entity::Flow { .. } => {
-                let points = &self.flows.iter().find(|flow| flow.entity == *entity)?.points;
-                points.get(points.len() / 2).copied().map(around)
-            }
+            Entity::Flow { cluster, stream, .. } => tape(*cluster, stream).map(whole),
             Entity::Link(a, b) => Some(around(
-                self.links.iter().find(|link| link.carries(*a, *b).is_some())?.point(0.5),
+                self.links.iter().find(|link| link.carries(*a, *b).is_some())?.way.point(0.5),
             )),
             Entity::Event(_) => None,
         }
@@ -99,13 +111,15 @@ pub struct ClusterPanel {
     pub rect: Rect,
     /// Its name, top left.
     pub name: Label,
-    /// Its kind, top right.
+    /// Its state in words.
     pub note: Option<Label>,
-    /// The button that folds it into a summary or unfolds it; none for a single cluster.
-    pub fold: Option<FoldButton>,
-    /// Its health, if there are several clusters: a mark of 10 by 10 before its name.
-    pub health: Option<Health>,
-    /// A plate on its upper edge, if it is in a super-cluster and has no meta leader.
+    /// The button that folds or unfolds it.
+    pub fold: FoldButton,
+    /// The apps that are only counted.
+    pub more_apps: Option<AppCount>,
+    /// Its health: a mark of 10 by 10 before its name.
+    pub health: Health,
+    /// A plate on its lower edge: it has no meta leader, or a problem for which the note has no room.
     pub warning: Option<Pill>,
     /// True if it is selected.
     pub selected: bool,
@@ -132,7 +146,7 @@ pub struct ServerHex {
     pub state: UpState,
     /// True if it leads the relevant stream (the selected one, else the first): bright outline and crown.
     pub crowned: bool,
-    /// A text beside its crown: in a summary the number of streams it leads, else its term if there are
+    /// A text beside its crown: when folded, the number of streams it leads, else its term if there are
     /// several leaders, else the name of the stream if there are several streams.
     pub leads: Option<Label>,
     /// True if it leads the cluster's meta group: a small star.
@@ -163,7 +177,7 @@ impl ServerHex {
         Rect::new(x - r, y - r - 14.0, 2.0 * r, 2.0 * r + 14.0)
     }
 
-    /// Returns whether it has a star: there is no room for one on a server of a summary.
+    /// Returns whether it has a star: there is no room for one on a folded server.
     pub fn starred(&self) -> bool {
         self.meta_leader
             && self.state != UpState::Down

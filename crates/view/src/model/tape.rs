@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::ProcId;
 
 use super::card::{Card, ViewSwitch};
 use super::consumer::ConsumerMark;
-use super::fold::StreamLine;
+
 use super::geometry::{Label, Pill, Rect};
 
 /// The contents of a cell.
@@ -45,9 +45,11 @@ pub struct Cell {
     pub rect: Rect,
     /// Its contents.
     pub kind: CellKind,
-    /// The number on it, in its middle, on a live cell in [`Token::OnMark`].
+    /// The number on it, on a live cell in [`Token::OnMark`].
     pub label: Label,
-    /// A note on the message, after its number: "same as 3", "4 deliveries".
+    /// Its subject and its payload, if there is room for them.
+    pub content: Vec<Label>,
+    /// A note on the message: "same as #3", "delivered 4×".
     pub note: Option<Label>,
     /// True if a promoted mirror and its former origin have different messages under its sequence: it has
     /// the sign ≠ on a corner.
@@ -85,16 +87,18 @@ pub struct Tape {
     pub level: Option<Rect>,
     /// The state of its mirror or sources, if it has any.
     pub badge: Option<Pill>,
-    /// The number of messages before the cells, at its left: "+12".
-    pub older: Option<Label>,
+    /// The ranges of sequences that have no cells: "1–12".
+    pub older: Vec<Label>,
     /// A text after the cells, if the last ones are lost or only in memory and there is room.
     pub remark: Option<Label>,
     /// The rows of a stream that is shown as a bucket or an object store. The cells are in them.
     pub card: Option<Card>,
     /// The switch between that view and the plain stream, if it is a bucket or an object store.
     pub switch: Option<ViewSwitch>,
-    /// Its single line in a summary.
-    pub line: Option<StreamLine>,
+    /// If it has shrunk to a line: the words in that, on its state and on its keys or objects.
+    pub line: Option<Vec<Label>>,
+    /// The subjects that it stores.
+    pub subjects: Vec<String>,
     /// The first sequence in the stream.
     pub first_seq: u64,
     /// The last sequence.
@@ -116,6 +120,11 @@ pub struct Tape {
 }
 
 impl Tape {
+    /// Returns the box around it and its name.
+    pub fn with_name(&self) -> Rect {
+        self.rect.union(&self.name.rect())
+    }
+
     /// Returns whether only servers that are down have a cell's message. None has a removed or lost one.
     pub(crate) const fn is_unreachable(&self, cell: &Cell) -> bool {
         self.dark && !matches!(cell.kind, CellKind::Gap | CellKind::Lost)

@@ -89,7 +89,7 @@ pub enum PlayerCommand {
     MoreRows,
     /// Switches between the views of a bucket or an object store: as such, or as a plain stream.
     SwitchView(Entity),
-    /// Shows a cluster (by its index in the topology) as a summary, or in full again.
+    /// Folds the servers of a cluster (by its index in the topology) into a row, or unfolds them.
     Fold(usize),
     /// Selects something, or nothing.
     Select(Option<Entity>),

@@ -2,6 +2,7 @@
 
 use crate::journey::MessageKey;
 use windtunnel_engine::kernel::Span;
+use windtunnel_lesson::link::FollowedMessage;
 
 use super::Player;
 use super::command::PlayerCommand;
@@ -34,6 +35,15 @@ impl Player {
             });
         }
         self.then(move |player| player.follow_from_publish(key, left));
+    }
+
+    /// Follows the message of a link that has been replayed to its end.
+    pub(super) fn follow_linked(&mut self, link: &FollowedMessage) {
+        let Some(key) = MessageKey::linked(self.world(), link) else { return };
+        let position = link.position;
+        self.view.select(Some(key.entity()));
+        self.follow_from_publish(key, self.playback.timeline.cursor());
+        self.then(move |player| player.seek(position));
     }
 
     fn follow_from_publish(&mut self, key: MessageKey, left: Cursor) {

@@ -95,7 +95,10 @@ impl Player {
 
     fn with_playback(playback: Playback) -> Self {
         Self {
-            view: ViewState::new(playback.timeline.world().topology()),
+            view: ViewState::new(
+                playback.timeline.world().topology(),
+                playback.lesson.playthrough().map(|play| &**play.lesson()),
+            ),
             playback,
             runner: Runner::default(),
             lines: LineHistory::default(),
@@ -275,6 +278,11 @@ impl Player {
         model
     }
 
+    /// Folds its regions as another player does, whose run it is compared with.
+    pub(crate) fn fold_like(&mut self, other: &Self) {
+        self.view.fold_like(&other.view);
+    }
+
     /// Says whether the next pictures need their wire view. At first they do.
     pub const fn show_wire(&mut self, shown: bool) {
         self.view.show_wire(shown);
@@ -370,4 +378,4 @@ impl Player {
 }
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

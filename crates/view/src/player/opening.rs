@@ -240,6 +240,10 @@ impl Opener<'_> {
         self.show(&mut player, link.position).await;
         player.notice = differences(&link, player.world());
         self.show(&mut player, shown).await;
+        if let Some(followed) = &link.followed {
+            player.follow_linked(followed);
+            self.finish_work(&mut player).await;
+        }
         if self.status.is_stopped.get() {
             player.playback.timeline.set_talk(false);
         }

@@ -9,6 +9,7 @@ use windtunnel_lesson::link::{Link, LinkError, SceneRef};
 use windtunnel_lesson::{ItemId, Lesson};
 
 use super::Player;
+use crate::model::Following;
 
 /// The state of a lesson, for a reload of the page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,6 +80,12 @@ impl Player {
 
     /// Returns a link to the current moment. `scene` is the one in which the session began.
     pub fn link(&self, scene: SceneRef) -> Link {
+        let timeline = &self.playback.timeline;
+        if let Some((key, Following::Active)) = timeline.lit_message(None) {
+            let mut link = Link::new(scene, self.inputs(), timeline.history().head());
+            link.followed = Some(key.for_link(self.world().position()));
+            return link.or_only_code(Limits::LINK);
+        }
         // Another browser could not load a third-party lesson by its name.
         let is_ours = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
         let place = self.playback.lesson.place(&self.playback.timeline).filter(|_| is_ours);

@@ -16,7 +16,7 @@ use crate::query::in_use::in_use;
 use crate::stage::motion::Flight;
 use windtunnel_console::Session;
 use windtunnel_engine::client::object::File;
-use windtunnel_engine::kernel::{BranchId, LoggedInput, Time};
+use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
 use windtunnel_engine::world::{
     Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, Workers, World,
 };
@@ -161,17 +161,22 @@ impl Timeline {
     /// Returns the things that the user's program or command works with at the moment of this caption.
     pub(super) fn in_use(&self, caption: &Caption) -> Vec<Entity> {
         let world = self.world();
-        let actor = match self.last_action() {
-            Some(Input::Call { client, .. } | Input::Program { client, .. }) => {
-                world.process(client)
-            }
-            _ => None,
-        };
+        let actor = self.actor();
         let is_at_work = match actor.and_then(|actor| world.program(actor)) {
             Some(program) => program.is_running(),
             None => self.console().is_running(world),
         };
         in_use(world, &caption.entities().cloned().collect::<Vec<_>>(), actor, is_at_work)
+    }
+
+    /// Returns the application that got the last input.
+    pub(super) fn actor(&self) -> Option<ProcId> {
+        match self.last_action()? {
+            Input::Call { client, .. } | Input::Program { client, .. } => {
+                self.world().process(client)
+            }
+            _ => None,
+        }
     }
 
     /// Returns the console of the current branch.

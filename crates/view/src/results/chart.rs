@@ -21,9 +21,13 @@ const INTERVALS: u64 = 160;
 const BOX: f64 = 1000.0;
 /// The number of characters in a line of a fault's label, and the part of the width that they take.
 const FAULT_LABEL: (usize, f64) = (26, 0.7);
-/// The classes of a label's lines, from the lowest up. The style sheet makes room for them.
-const LABEL_LINES: [&str; 3] =
-    ["chart-fault-label", "chart-fault-label second", "chart-fault-label third"];
+/// The classes of the lines for labels, from the lowest up. The style sheet makes room for them.
+const LABEL_LINES: [&str; 4] = [
+    "chart-fault-label",
+    "chart-fault-label second",
+    "chart-fault-label third",
+    "chart-fault-label fourth",
+];
 
 /// One of the charts: a row of their table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -277,31 +281,32 @@ impl Chart {
         })
     }
 
-    /// Returns the labels of as many faults as there is room for, above the plot.
+    /// Returns the labels of the faults above the plot, each in the lowest line that has room for it.
     fn fault_labels(&self) -> Vec<Shape> {
         let (length, room) = FAULT_LABEL;
-        let mut labels = Vec::new();
-        let mut free = 0.0;
-        for FaultBand { from, what, .. } in &self.faults {
+        let mut free = [0.0; LABEL_LINES.len()];
+        let label = |FaultBand { from, what, .. }: &FaultBand| {
             let x = self.axis.place(*from);
             let lines = wrapped(what);
-            let longest = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
-            let width = room * longest as f64 / length as f64;
-            let left = x.min(1.0 - width);
-            if left >= free {
-                let (x, anchor) = if left < x { (1.0, "end") } else { (x, "start") };
-                labels.extend(lines.into_iter().zip(LABEL_LINES.into_iter().enumerate()).map(
-                    |(line, (above, class))| {
-                        let dy = format!("{}em", rounded(-0.4 - 1.15 * above as f64, 2));
-                        text(class, Point::new(x, 0.0), line)
-                            .attr("text-anchor", anchor)
-                            .attr("dy", dy)
-                    },
-                ));
-                free = left + width;
-            }
-        }
-        labels
+            let width =
+                room * lines.iter().map(|line| line.chars().count()).max()? as f64 / length as f64;
+            // It begins or ends at its fault, if it can.
+            let (at, anchor, left) = match x {
+                _ if x + width <= 1.0 => (x, "start", x),
+                _ if x >= width => (x, "end", x - width),
+                _ => (1.0, "end", 1.0 - width),
+            };
+            let lowest =
+                free.windows(lines.len()).position(|ends| ends.iter().all(|end| *end <= left))?;
+            free[lowest..lowest + lines.len()].fill(left + width);
+            Some(lines.into_iter().zip(lowest..).map(move |(words, line)| {
+                let dy = format!("{}em", rounded(-0.4 - 1.15 * line as f64, 2));
+                text(LABEL_LINES[line], Point::new(at, 0.0), words)
+                    .attr("text-anchor", anchor)
+                    .attr("dy", dy)
+            }))
+        };
+        self.faults.iter().filter_map(label).flatten().collect()
     }
 }
 

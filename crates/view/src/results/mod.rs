@@ -139,6 +139,20 @@ impl Runs {
         failover.into_iter().chain([("Publishes", publishes), ("Streams", streams)]).collect()
     }
 
+    /// Returns the same without what is zero in all runs.
+    pub fn tables_without_zeros(&self) -> Vec<(&'static str, Vec<Figure>)> {
+        let has_happened = |figure: &Figure| {
+            self.all.iter().any(|(_, results)| match *figure {
+                Figure::Count(count) => results.count(count) > 0,
+                Figure::Time(measure) => !results.periods(measure).is_empty(),
+            })
+        };
+        let mut tables = self.tables();
+        tables.iter_mut().for_each(|(_, figures)| figures.retain(has_happened));
+        tables.retain(|(_, figures)| !figures.is_empty());
+        tables
+    }
+
     /// Returns a row of the table.
     pub fn row(&self, figure: Figure) -> CountRow {
         let cells: Vec<CountCell> =

@@ -6,13 +6,8 @@ use crate::model::{ClusterPanel, Health, Point, Rect};
 
 use super::shape::{Shape, classes};
 
-/// Returns whether a cluster is drawn as a summary.
-pub(super) fn is_folded(cluster: &ClusterPanel) -> bool {
-    cluster.fold.as_ref().is_some_and(|fold| fold.folded)
-}
-
 fn marks(cluster: &ClusterPanel) -> [(&'static str, bool); 2] {
-    [("selected", cluster.selected), ("folded", is_folded(cluster))]
+    [("selected", cluster.selected), ("folded", cluster.fold.folded)]
 }
 
 /// Draws the background of a cluster, which selects nothing.
@@ -28,7 +23,8 @@ pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape
         .child(focusable(Shape::rect("cluster__name", cluster.name.rect().grow(4.0), 7.0)))
         .child(Shape::label(&cluster.name))
         .children(cluster.note.as_ref().map(Shape::label))
-        .children(cluster.health.map(|health| self::health(health, cluster.rect)))
+        .child(health(cluster.health, cluster.rect))
+        .children(cluster.more_apps.as_ref().map(|count| Shape::pill("cluster__apps", &count.pill)))
         .children(cluster.warning.as_ref().map(|warning| Shape::pill("wrong", warning)))
 }
 
@@ -52,7 +48,7 @@ fn health(health: Health, panel: Rect) -> Shape {
 
 /// Draws the button that folds and unfolds a cluster.
 pub(super) fn fold(cluster: &ClusterPanel) -> Option<Shape> {
-    let fold = cluster.fold.as_ref()?;
+    let fold = &cluster.fold;
     let Entity::Cluster(n) = cluster.entity else { return None };
     let Point { x, y } = fold.rect.centre();
     // Arrows that point apart, or towards each other.

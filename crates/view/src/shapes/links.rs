@@ -1,7 +1,7 @@
 //! The lines on the stage: links between processes, and flows between streams.
 
 use crate::base::format::px;
-use crate::model::{FlowLine, LinkKind, LinkLine, LinkState};
+use crate::model::{AppArrow, FlowLine, LinkKind, LinkLine, LinkState};
 use crate::query::flow::FlowState;
 
 use super::shape::{Shape, classes};
@@ -21,7 +21,7 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
         ("selected", link.selected),
         ("hot", link.highlighted),
     ];
-    let path = link.path();
+    let path = link.way.path();
     let (gap, ticks) = fault_sign(link);
     Shape::entity(&link.entity, classes(kind, &state))
         .child(focusable(Shape::path("link__hit", path.clone())))
@@ -47,7 +47,7 @@ pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape
         FlowState::Superseded | FlowState::Stalled => "flow stalled",
         FlowState::Unreachable | FlowState::Orphaned | FlowState::Leaderless => "flow broken",
     };
-    let path = flow.path();
+    let path = flow.way.path();
     let plate = flow.plate.as_ref().map(|plate| Shape::pill("flow__plate", plate));
     Shape::entity(
         &flow.entity,
@@ -55,8 +55,15 @@ pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     )
     .child(focusable(Shape::path("flow__hit", path.clone())))
     .child(Shape::path("flow__line", path))
-    .child(Shape::path("flow__tip", flow.tip()))
+    .child(Shape::path("flow__tip", flow.way.tip()))
     .children(plate)
+}
+
+/// Draws the arrow between an app and a stream.
+pub(super) fn arrow(arrow: &AppArrow) -> Shape {
+    Shape::group("app-arrow")
+        .child(Shape::path("app-arrow__line", arrow.way.path()).attr("stroke", arrow.tone.var()))
+        .child(Shape::path("app-arrow__tip", arrow.way.tip()).attr("fill", arrow.tone.var()))
 }
 
 const fn is_blocked(state: LinkState) -> bool {
@@ -66,16 +73,16 @@ const fn is_blocked(state: LinkState) -> bool {
 /// Returns the sign of a cut link (a gap with two ticks) or a blocked one (a bar; two for both directions).
 fn fault_sign(link: &LinkLine) -> (String, String) {
     let at = |t: f64, reach: f64| {
-        let p = link.point(t);
-        let way = link.direction(t);
+        let p = link.way.point(t);
+        let way = link.way.direction(t);
         let dx = -way.y * reach;
         let dy = way.x * reach;
         format!("M{} {}L{} {}", px(p.x - dx), px(p.y - dy), px(p.x + dx), px(p.y + dy))
     };
     match link.state {
         LinkState::Cut => {
-            let a = link.point(0.42);
-            let b = link.point(0.58);
+            let a = link.way.point(0.42);
+            let b = link.way.point(0.58);
             let gap = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
             (gap, format!("{}{}", at(0.42, 6.0), at(0.58, 6.0)))
         }

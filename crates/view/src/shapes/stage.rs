@@ -7,8 +7,8 @@ use crate::Entity;
 use crate::model::{Point, Stage};
 
 use super::apps::app;
-use super::clusters::{cluster, fold, is_folded, panel};
-use super::links::{flow, link, link_label};
+use super::clusters::{cluster, fold, panel};
+use super::links::{arrow, flow, link, link_label};
 use super::servers::server;
 use super::shape::Shape;
 use super::streams::{consumer, tape, vacant};
@@ -47,13 +47,12 @@ pub fn topology(stage: &Stage, focused: &str, over: &str) -> Vec<Shape> {
             .attr("aria-label", name.to_owned())
             .attr("data-entity", id)
     };
-    // Lines pass over panels, but under summaries and all words.
-    let panels = stage.clusters.iter().filter(|part| !is_folded(part)).map(panel);
+    // Lines pass over panels, but under all words.
+    let panels = stage.clusters.iter().map(panel);
     let clusters =
         stage.clusters.iter().map(|part| cluster(part, |s| focusable(s, &part.entity, &part.a11y)));
-    // The order does not depend on what is folded, so that the button keeps its focus.
+
     let folds = stage.clusters.iter().filter_map(fold);
-    let summaries = stage.clusters.iter().filter(|part| is_folded(part)).map(panel);
     let links =
         stage.links.iter().map(|part| link(part, |s| focusable(s, &part.entity, &part.a11y)));
     let flows =
@@ -70,7 +69,7 @@ pub fn topology(stage: &Stage, focused: &str, over: &str) -> Vec<Shape> {
     panels
         .chain(vacant)
         .chain(links)
-        .chain(summaries)
+        .chain([Shape::new("g").key("arrows").children(stage.arrows.iter().map(arrow))])
         .chain(clusters)
         .chain(folds)
         .chain(flows)

@@ -2,14 +2,19 @@
 
 use crate::Entity;
 use crate::base::format::px;
-use crate::base::palette::Token;
-use crate::model::{Card, Cell, CellKind, ConsumerMark, Point, Rect, StreamLine, Tape, ViewSwitch};
+
+use crate::model::{Card, Cell, CellKind, ConsumerMark, Point, Rect, Tape, ViewSwitch};
 
 use super::shape::{Shape, classes};
 
 pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let over = tape.takes.is_some() && tape.entity.id() == over;
-    let marks = [("selected", tape.selected), ("hot", tape.highlighted), ("over", over)];
+    let marks = [
+        ("selected", tape.selected),
+        ("hot", tape.highlighted),
+        ("over", over),
+        ("slim", tape.line.is_some()),
+    ];
     let row = Shape::rect("tape__row", tape.rect, 5.0).attr("stroke", tape.tone.var());
     let mut group = Shape::entity(&tape.entity, classes("tape", &marks));
     if tape.takes.is_some() {
@@ -29,11 +34,11 @@ pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) 
         )
         .child(Shape::label(&tape.name))
         .children(tape.kind.as_ref().map(Shape::label))
-        .children(tape.older.as_ref().map(Shape::label))
+        .children(tape.older.iter().map(Shape::label))
         .children(tape.badge.as_ref().map(|badge| Shape::pill("tape__badge", badge)))
         .children(tape.cells.iter().map(|part| cell(part, tape.is_unreachable(part))))
         .children(tape.remark.as_ref().map(Shape::label))
-        .children(tape.line.iter().flat_map(line))
+        .children(tape.line.iter().flatten().map(Shape::label))
         .children(tape.card.iter().flat_map(card))
         .children(tape.switch.as_ref().map(|part| switch(part, &tape.entity)))
         .children(tape.takes.as_ref().map(|pill| {
@@ -56,7 +61,7 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         CellKind::Orphan => "cell orphan",
         CellKind::Damaged => "cell live damaged",
     };
-    let marks = [("selected", cell.selected), ("unreachable", unreachable)];
+    let marks = [("selected", cell.selected), ("unreachable", unreachable), ("lit", cell.is_lit)];
     let tone = cell.tone.var();
     let plate = Shape::rect("cell__plate", cell.rect, 3.0);
     // A message that its origin has removed has a corner cut off.
@@ -85,7 +90,7 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         .children(crack)
         .children(strike)
         .child(Shape::label(&cell.label))
-        .children(cell.note.as_ref().map(Shape::label))
+        .children(cell.content.iter().chain(&cell.note).map(Shape::label))
         .children(cell.differs.then(|| divergence_sign(cell.rect)))
 }
 
@@ -96,18 +101,6 @@ fn divergence_sign(cell: Rect) -> Shape {
     let sign = format!("M{} {}h7m-7 3h7m-1.7-5.2l-3.6 7.4", px(x - 3.5), px(y - 1.5));
     let plate = Shape::circle(Point::new(x, y), 6.0).attr("class", "differs__plate");
     Shape::group("differs").child(plate).child(Shape::path("differs__sign", sign))
-}
-
-/// Draws the contents of a stream in a summary: its newest messages, and text.
-fn line(line: &StreamLine) -> Vec<Shape> {
-    let mark =
-        |(rect, tone): &(Rect, Token)| Shape::rect("mark", *rect, 1.5).attr("fill", tone.var());
-    let lit = line.lit.iter().map(|lit| {
-        Shape::group("lit")
-            .child(Shape::rect("lit__plate", lit.rect, 3.0))
-            .child(Shape::label(&lit.label))
-    });
-    line.marks.iter().map(mark).chain(lit).chain(line.words.iter().map(Shape::label)).collect()
 }
 
 /// Draws the contents of a card beside its cells: the text of its rows, and the signs of refused updates.

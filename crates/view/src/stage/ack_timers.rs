@@ -3,11 +3,10 @@
 use std::sync::Arc;
 
 use windtunnel_engine::jetstream::consumer::PendingView;
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{ConsumerView, World};
 
 use crate::base::entity::Entity;
-use crate::base::format::time_left;
 use crate::base::palette::Token;
 use crate::events::related::Related;
 use crate::model::{AckTimer, Anchor, Countdown, Label, Point, Stage, Tape, TextStyle};
@@ -71,7 +70,7 @@ pub(crate) fn expiries(now: Time, stage: &Stage, still: bool) -> Vec<Countdown> 
                 bar: expiry.bar,
                 left: if still { (left * 8.0).ceil() / 8.0 } else { left },
                 label: Label {
-                    text: time_left(over),
+                    text: in_one_unit(over),
                     at: Point::new(expiry.bar.right() + 5.0, expiry.bar.y + 5.5),
                     anchor: Anchor::Start,
                     style: TextStyle::SmallMono,
@@ -90,4 +89,14 @@ fn left(now: Time, pending: &PendingView) -> f64 {
     let Some(deadline) = pending.deadline else { return 1.0 };
     let whole = deadline.since(pending.since).0.max(1) as f64;
     (deadline.since(now).0 as f64 / whole).clamp(0.0, 1.0)
+}
+
+/// Returns a time that is left, rounded up to one unit, so that it fits beside its bar: "90 s", "59 min".
+fn in_one_unit(left: Span) -> String {
+    match left.as_nanos().div_ceil(1_000_000_000) {
+        seconds @ ..120 => format!("{seconds} s"),
+        seconds @ 120..=5_940 => format!("{} min", seconds.div_ceil(60)),
+        seconds @ 5_941..=172_800 => format!("{} h", seconds.div_ceil(3_600)),
+        seconds => format!("{} d", seconds.div_ceil(86_400)),
+    }
 }

@@ -39,7 +39,8 @@ pub(super) fn places(names: Names<'_>, places: &mut Slots) -> Vec<AppPlace> {
             let side = match role(names, process) {
                 Role::Publisher | Role::Program => Side::Left,
                 Role::Subscriber | Role::Worker => Side::Right,
-                Role::Console | Role::Wire => Side::Middle,
+                Role::Wire => Side::Middle,
+                Role::Console => Side::Console,
             };
             let name: Arc<str> = world.name(process).into();
             Some(AppPlace { process, cluster, place: places.app(cluster, &name, side)? })
@@ -56,21 +57,37 @@ pub(super) fn draw(
     places.iter().filter_map(|place| app(view, placer, *place)).collect()
 }
 
+/// Returns the apps of a cluster that have no room for their names.
+pub(super) fn counted(view: StageContext<'_>, cluster: usize, places: &[AppPlace]) -> Vec<ProcId> {
+    let has_no_room = |it: &&AppPlace| {
+        it.cluster == cluster && view.layout.clusters[cluster].apps.get(it.place) == Some(&None)
+    };
+    places.iter().filter(has_no_room).map(|it| it.process).collect()
+}
+
+/// Returns whether an app is a console that has nothing to do with this moment.
+fn is_idle_console(view: StageContext<'_>, process: ProcId) -> bool {
+    let waits = |client: &Client| client.ops().any(|(_, op)| op.outcome.is_none());
+    role(view.names, process) == Role::Console
+        && view.attention.actor != Some(process)
+        && !view.selected.process(process)
+        && !view.names.world().client(process).is_some_and(waits)
+}
+
 fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Option<AppPill> {
     let world = view.names.world();
     let process = place.process;
     let client = world.client(process);
     let others = &view.layout.clusters.get(place.cluster)?.apps;
-    let rect = *others.get(place.place)?;
-    let folded = view.layout.clusters.get(place.cluster).is_some_and(|cluster| cluster.folded);
+    let rect = others.get(place.place).copied().flatten()?;
+    if view.is_folded(process) && is_idle_console(view, process) {
+        return None;
+    }
     let spec = view.names.spec(process);
     let state = up_state(world.sim().state(process));
     placer.take(rect);
-    let mut button = spec.and_then(|spec| button(spec, rect, state == UpState::Up));
-    if folded && let Some(button) = &mut button {
-        button.rect = Rect::new(rect.right() - 25.0, rect.y + 1.0, 24.0, 24.0);
-    }
-    let work = client.filter(|_| !folded).and_then(|client| work(client, world.now(), rect));
+    let button = spec.and_then(|spec| button(spec, rect, state == UpState::Up));
+    let work = client.filter(|_| rect.h >= LOW).and_then(|client| work(client, world.now(), rect));
     let right = match (&button, &work) {
         (Some(button), _) => button.rect.x - 4.0,
         (None, Some(ring)) => ring.centre.x - RING - 4.0,
@@ -133,10 +150,11 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: AppPlace) -> Opt
 }
 
 /// Returns a plate with an app's faults: on its lower edge or, if another app is there, on its upper edge.
-fn on_edge(rect: Rect, others: &[Rect], text: &str) -> Pill {
+fn on_edge(rect: Rect, others: &[Option<Rect>], text: &str) -> Pill {
     let at = |y: f64| plate(Point::new(rect.centre().x, y), text, Token::Fault);
     let below = at(rect.bottom() + 5.0);
-    let is_covered = others.iter().any(|other| *other != rect && other.overlaps(&below.rect));
+    let is_covered =
+        others.iter().flatten().any(|other| *other != rect && other.overlaps(&below.rect));
     if is_covered { at(rect.y - 1.0) } else { below }
 }
 

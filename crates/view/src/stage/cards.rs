@@ -31,7 +31,7 @@ const ONE_COLUMN: f64 = 560.0;
 const GUTTER: f64 = 20.0;
 /// The widths of the bar of a row that expires, and of the time beside it.
 const BAR: f64 = 26.0;
-const TIME: f64 = 44.0;
+const TIME: f64 = 49.0;
 /// The least width of a value.
 const VALUE: f64 = 44.0;
 /// The least room for a key's cells at which the words "rev" and "value" are written too.
@@ -114,7 +114,7 @@ fn slots(rect: Rect, wanted: usize) -> Vec<Rect> {
     (0..if wanted <= down { down } else { down * across }).map(slot).collect()
 }
 
-/// Returns the contents of all buckets and stores in clusters that are drawn in full, and assigns rows to new
+/// Returns the contents of all buckets and stores that have not shrunk to lines, and assigns rows to new
 /// keys and objects.
 pub(super) fn contents(
     names: Names<'_>,
@@ -124,7 +124,7 @@ pub(super) fn contents(
     places: &mut Slots,
 ) -> Vec<Contents> {
     let of = |StreamPlace { cluster, name, slot }: &StreamPlace| {
-        let rect = *layout.clusters.get(*cluster).filter(|c| !c.folded)?.tapes.get(*slot)?;
+        let rect = layout.clusters.get(*cluster)?.tapes.get(*slot).filter(|it| !it.is_line)?.rect;
         let owner = streams.iter().find(|s| s.cluster == *cluster && s.name == name)?;
         let drafts = match BucketKind::of(owner.config()?)? {
             BucketKind::Bucket(_) => bucket(names, owner, owner.best()?.stream),
@@ -475,6 +475,7 @@ fn cell(
     };
     Cell {
         selected: view.selected.is_focus(&entity),
+        is_lit: view.attention.lit.contains(&entity),
         entity,
         seq,
         rect,
@@ -488,7 +489,7 @@ fn cell(
         },
         note: None,
         differs: false,
-        is_lit: false,
+        content: Vec::new(),
         subject: String::new(),
         tone: if kind == CellKind::Orphan { Token::Fault } else { tone },
         a11y: format!("{word}sequence {seq}"),

@@ -1,43 +1,34 @@
-//! Consumers on their streams' tapes: a caret at the next message, and a line under the acknowledged ones.
+//! Consumers on their streams' tapes: each has a row, with a caret at its next message and its progress.
 
 use std::sync::Arc;
 
 use crate::base::entity::Entity;
-use crate::base::format::count;
+use crate::base::format::{count, grouped};
 use crate::base::palette::Token;
 use crate::caption::a11y;
-use crate::layout::labels::LabelPlacer;
+use crate::layout::labels::{LabelPlacer, fit};
+use crate::layout::{CONSUMER_ROW, TapePlace};
 use crate::model::{Anchor, Cell, ConsumerMark, Label, Point, Rect, TextStyle};
 use crate::query::bucket::Watcher;
-use windtunnel_engine::nats::api::ConsumerInfo;
+use windtunnel_engine::nats::api::{AckPolicy, ConsumerInfo};
 use windtunnel_engine::world::{ConsumerView, StreamView};
 
 use super::StageContext;
 
 /// The least distance between two carets.
 const APART: f64 = 13.0;
-/// The distance up to which there is no room for a label between two carets.
-const CLOSE: f64 = 40.0;
-/// The distance from the tip of a caret to the baseline of the text below it.
-const BELOW: f64 = 21.0;
-
-/// A consumer's mark that has yet to get its label.
-struct Caret {
-    mark: ConsumerMark,
-    /// The label in full and in short.
-    texts: [String; 2],
-}
 
 /// Draws the consumers of a stream whose cells are drawn.
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
     stream: &StreamView<'_>,
-    rect: Rect,
+    tape: TapePlace,
     cells: &[Cell],
 ) -> Vec<ConsumerMark> {
+    let rect = tape.rect;
     let world = view.names.world();
-    let consumers = in_use(view, stream);
+    let consumers = in_use(view.consumers, stream);
     let entity = |consumer: &ConsumerView<'_>| Entity::Consumer {
         cluster: stream.cluster,
         stream: Arc::clone(stream.name),
@@ -45,18 +36,21 @@ pub(super) fn draw(
     };
     let selected = consumers.iter().position(|c| view.selected.is_focus(&entity(c)));
     let counts = selected.unwrap_or(0);
-    let mut marks: Vec<Caret> = Vec::new();
+    let mut marks: Vec<ConsumerMark> = Vec::new();
     for (n, consumer) in consumers.iter().enumerate() {
         let Some(best) = consumer.best() else { continue };
         let info = world.consumer_info(stream.cluster, stream.name, consumer.name);
+        let y = rect.bottom()
+            + 2.0
+            + n.min(tape.rows.consumers.saturating_sub(1)) as f64 * CONSUMER_ROW;
         let mut x = place(rect, cells, best.consumer.next_sequence());
-        while marks.iter().any(|caret| (caret.mark.at.x - x).abs() < APART) {
+        while marks.iter().any(|mark| mark.at.y == y && (mark.at.x - x).abs() < APART) {
             x += APART;
         }
-        let at = Point::new(x, rect.bottom() + 2.0);
+        let at = Point::new(x, y);
         let entity = entity(consumer);
         let floor = best.consumer.ack_floor().sseq;
-        let mark = ConsumerMark {
+        let mut mark = ConsumerMark {
             at,
             label: None,
             floor: (n == counts).then(|| underline(rect, cells, floor)).flatten(),
@@ -74,33 +68,30 @@ pub(super) fn draw(
         let name = watcher
             .or_else(|| sourcing_name(view, consumer))
             .unwrap_or_else(|| consumer.name.to_string());
-        let short = name.split_once(" in ").map_or(name.as_str(), |(short, _)| short);
-        let texts = match sourcing_filter(view, consumer) {
-            Some(takes) => [format!("{short}: {takes}"), takes],
-            None => [words(&name, &mark, info.as_ref()), short.to_owned()],
-        };
-        marks.push(Caret { mark, texts });
+        let progress = info.as_ref().filter(|_| consumer.serves().is_none());
         placer.take(Rect::new(x - 5.0, at.y, 10.0, 10.0));
+        mark.label = placer.label(label(rect, &mark, &texts(&name, &mark, progress)));
+        marks.push(mark);
     }
-    // All carets take their places before the first label looks for one.
-    let mut order: Vec<&mut Caret> = marks.iter_mut().collect();
-    order.sort_by_key(|caret| caret.mark.at.x as i64);
-    for group in order.chunk_by_mut(|a, b| b.mark.at.x - a.mark.at.x <= CLOSE) {
-        labels(placer, rect, group);
-    }
-    marks.into_iter().map(|caret| caret.mark).collect()
+    marks
 }
 
 /// Returns the consumers of a stream, without those that a mirror or source has replaced. After an outage it
 /// asks for a new one, and the old one stays until it expires: it would look like a second mirror.
-fn in_use<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> Vec<ConsumerView<'a>> {
+pub(super) fn in_use<'a>(
+    consumers: &'a [ConsumerView<'a>],
+    stream: &StreamView<'_>,
+) -> Vec<&'a ConsumerView<'a>> {
     // The consumers of one mirror or source have the same name up to a random end.
-    let origin = |consumer: &ConsumerView<'a>| {
+    let origin = |consumer: &&ConsumerView<'a>| {
         let name: &'a str = consumer.name;
         let (owner, _) = name.split_once('-').filter(|_| consumer.serves().is_some())?;
         Some((owner, consumer.best()?.consumer.created()))
     };
-    let mut all = view.names.world().consumers_of(stream.cluster, stream.name);
+    let mut all: Vec<_> = consumers
+        .iter()
+        .filter(|it| (it.jetstream, it.stream) == (stream.jetstream, stream.name))
+        .collect();
     let origins: Vec<_> = all.iter().filter_map(origin).collect();
     all.retain(|consumer| {
         origin(consumer).is_none_or(|(owner, created)| {
@@ -108,32 +99,6 @@ fn in_use<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> Vec<ConsumerVi
         })
     });
     all
-}
-
-/// Labels consumers that are at the same message: each has its own label or, if these do not all fit, one
-/// label names them all from left to right.
-fn labels(placer: &mut LabelPlacer, tape: Rect, group: &mut [&mut Caret]) {
-    let mut trial = placer.clone();
-    for Caret { mark, texts } in group.iter_mut().map(|caret| &mut **caret) {
-        mark.label = label(&mut trial, tape, mark.at, mark.at, mark.led, texts);
-    }
-    if group.iter().all(|caret| caret.mark.label.is_some()) {
-        *placer = trial;
-        return;
-    }
-    let names: Vec<&str> =
-        group.iter().map(|Caret { texts: [_, name], .. }| name.as_str()).collect();
-    let all = names.join(", ");
-    let led = group.iter().all(|caret| caret.mark.led);
-    let first = group.first().map(|caret| caret.mark.at);
-    for caret in group.iter_mut() {
-        caret.mark.label = None;
-    }
-    if let Some(first) = first
-        && let Some(last) = group.last_mut()
-    {
-        last.mark.label = label(placer, tape, first, last.mark.at, led, &[all]);
-    }
 }
 
 /// Draws the consumers of a bucket or store below its card, with the keys or objects that they watch.
@@ -145,7 +110,7 @@ pub(super) fn watchers(
     rect: Rect,
 ) -> Vec<ConsumerMark> {
     let world = view.names.world();
-    let consumers = in_use(view, stream);
+    let consumers = in_use(view.consumers, stream);
     let mut x = rect.x + 14.0;
     let mut marks = Vec::new();
     for consumer in &consumers {
@@ -207,19 +172,6 @@ fn sourcing_name(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
     Some(format!("{} {served}", if is_used { "feeds" } else { "once fed" }))
 }
 
-/// Returns the filter and the transforms of the mirror or source that a consumer serves, if it has any. The
-/// line between the streams seldom has room for them.
-fn sourcing_filter(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
-    let served = consumer.serves()?;
-    let mut flows = view.flows.iter().filter(|flow| {
-        flow.origin_cluster == Some(consumer.cluster)
-            && *flow.source.name == **consumer.stream
-            && served.split(' ').any(|word| *word == **flow.stream)
-    });
-    // Of several flows between streams of the same names, it cannot tell which one is its own.
-    flows.next().filter(|_| flows.next().is_none())?.takes()
-}
-
 /// Returns the place on the tape of a consumer whose next sequence is this one.
 fn place(rect: Rect, cells: &[Cell], next: u64) -> f64 {
     let Some(last) = cells.last() else { return rect.x + 4.0 };
@@ -238,52 +190,56 @@ fn underline(rect: Rect, cells: &[Cell], floor: u64) -> Option<Rect> {
     Some(Rect::new(x, y, last.rect.right() - x, 3.0))
 }
 
-/// Returns the long text beside a consumer: its name and its state.
-fn words(name: &str, mark: &ConsumerMark, info: Option<&ConsumerInfo>) -> String {
+/// Returns the texts beside a consumer, the longest first: its name, what is wrong, and its progress.
+fn texts(name: &str, mark: &ConsumerMark, info: Option<&ConsumerInfo>) -> Vec<String> {
     let mut words = vec![name.to_owned()];
-    if let Some(info) = info {
-        if info.num_ack_pending > 0 {
-            words.push(format!("{} ack pending", info.num_ack_pending));
-        }
-        if info.num_waiting > 0 {
-            words.push(format!("{} waiting", count(info.num_waiting, "pull")));
-        }
-        if info.paused {
-            words.push("paused".to_owned());
-        }
-    }
-    if !mark.led {
-        words.push("no leader".to_owned());
-    }
-    words.join(" · ")
+    words.extend((!mark.led).then(|| "no leader".to_owned()));
+    words.extend(mark.paused.then(|| "paused".to_owned()));
+    words.extend(info.into_iter().flat_map(progress));
+    let mut texts: Vec<String> =
+        (1..=words.len()).rev().map(|kept| words[..kept].join(" · ")).collect();
+    texts.extend(name.split_once(" in ").map(|(short, _)| short.to_owned()));
+    texts
 }
 
-/// Returns a label with the first text that fits: at the right of the last caret or the left of the first, or
-/// else below them.
-fn label(
-    placer: &mut LabelPlacer,
-    tape: Rect,
-    first: Point,
-    last: Point,
-    led: bool,
-    texts: &[String],
-) -> Option<Label> {
-    let beside = [(last.x + 8.0, 10.0, Anchor::Start), (first.x - 8.0, 10.0, Anchor::End)];
-    let below = [(first.x - 5.0, BELOW, Anchor::Start), (last.x + 5.0, BELOW, Anchor::End)];
-    [beside, below]
-        .iter()
-        .flat_map(|places| texts.iter().map(move |text| (text, places)))
-        .flat_map(|(text, places)| places.map(|place| (text.clone(), place)))
-        .find_map(|(text, (x, dy, anchor))| {
-            let label = Label {
-                text,
-                at: Point::new(x, first.y + dy),
-                anchor,
-                style: TextStyle::SmallMono,
-                tone: if led { Token::Deliver } else { Token::Fault },
-            };
-            let place = label.rect();
-            let below = place.x >= tape.x - 2.0 && place.right() <= tape.right() + 2.0;
-            if below { placer.label(label) } else { None }
-        })
+/// Returns what a consumer has done and has yet to do, the most important first.
+fn progress(info: &ConsumerInfo) -> Vec<String> {
+    let mut words = Vec::new();
+    let pending = grouped(info.num_ack_pending);
+    match u64::try_from(info.config.max_ack_pending) {
+        _ if info.num_ack_pending == 0 => {}
+        Ok(limit @ 1..) => {
+            words.push(format!("{pending}/{} ack pending", grouped(limit)));
+            words.extend((info.num_ack_pending >= limit).then(|| "at its limit".to_owned()));
+        }
+        _ => words.push(format!("{pending} ack pending")),
+    }
+    let has_acks = info.config.ack_policy != AckPolicy::None;
+    // The floor also passes messages that were terminated, or delivered too often.
+    if has_acks && info.ack_floor.consumer_seq > 0 {
+        words.push(format!("done up to #{}", info.ack_floor.stream_seq));
+    }
+    if info.num_pending > 0 {
+        words.push(format!("{} to deliver", grouped(info.num_pending)));
+    }
+    if has_acks {
+        words.extend(info.config.filters().map(|filter| format!("takes {filter}")));
+    }
+    if info.num_waiting > 0 {
+        words.push(format!("{} waiting", count(info.num_waiting, "pull")));
+    }
+    words
+}
+
+/// Returns a label with the first text that fits beside a caret, at its right if that has room.
+fn label(tape: Rect, mark: &ConsumerMark, texts: &[String]) -> Label {
+    let style = TextStyle::SmallMono;
+    let right = tape.right() - mark.at.x - 8.0;
+    let room = right.max(mark.at.x - 8.0 - tape.x);
+    let text = texts.iter().find(|text| style.width(text) <= room).or(texts.last());
+    let text = fit(text.map_or("", String::as_str), style, room);
+    let (by, anchor) =
+        if style.width(&text) <= right { (8.0, Anchor::Start) } else { (-8.0, Anchor::End) };
+    let tone = if mark.led { Token::Deliver } else { Token::Fault };
+    Label { text, at: Point::new(mark.at.x + by, mark.at.y + 10.0), anchor, style, tone }
 }

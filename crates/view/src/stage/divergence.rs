@@ -31,7 +31,8 @@ pub(super) fn words(view: StageContext<'_>, owner: &StreamView<'_>) -> Vec<Strin
             1 => "1 sequence differs".to_owned(),
             n => format!("{} differ", count(n, "sequence")),
         };
-        Some(vec![format!("{short} from {other}"), short])
+        let shortest = short.replace(" sequences", "").replace(" sequence", "");
+        Some(vec![format!("{short} from {other}"), short, shortest])
     });
     found.unwrap_or_default()
 }

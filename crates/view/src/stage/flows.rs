@@ -1,120 +1,171 @@
-//! Flows between streams: lines from tape to tape, and a badge with the state on each mirror or aggregate.
+//! The arrows from streams to their mirrors and aggregates. One with a filter or a transform runs through a
+//! row of its own above the tape that it enters, so its label always has room.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::base::entity::Entity;
-use crate::base::format::count;
 use crate::base::palette::Token;
 use crate::events::related::Related;
-use crate::layout::edges::{EdgeRouter, Endpoint};
-use crate::layout::labels::LabelPlacer;
-use crate::layout::{ClusterLayout, TAPE};
-use crate::model::{Anchor, FlowLine, Label, Pill, Point, Rect, TextStyle};
-use crate::query::flow::{Flow, FlowState, lag};
-use crate::query::stream_content::{StoredMessage, Stream};
-use crate::query::stream_move::Move;
-use windtunnel_engine::world::StreamView;
+use crate::layout::edges::{EdgeRouter, Endpoint, straightened};
+use crate::layout::labels::{LabelPlacer, fit, plate};
+use crate::layout::{ClusterLayout, TapePlace};
+use crate::model::{FlowLine, Pill, Point, Rect, TextStyle, Way};
+use crate::query::flow::{Flow, FlowState};
 
-use super::stream_health::stream_health;
-use super::{StageContext, StreamPlace, cluster_flows};
+use super::{StageContext, StreamPlace};
 
-/// The distance between lines at one tape, and the distance of their ends from it.
-const APART: f64 = 5.0;
-const OFF: f64 = 3.0;
-/// The number of lines up to which all have text; if there are more, only the important ones have.
-const FEW: usize = 3;
+/// The number of arrows up to which all are drawn, even between streams that are lines.
+const FEW: usize = 4;
+/// The distance between the tips of two labelled arrows, and that of the first from the labels.
+const TIPS_APART: f64 = 11.0;
+/// The width of a plate beyond its text.
+const PLATE: f64 = 14.0;
 
-/// One end of a line: a cluster, and its tape if that is drawn.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+/// Returns the label that a flow needs a row for: its filter or transform, or that its origin is missing.
+pub(super) fn label(flow: &Flow<'_>) -> Option<String> {
+    match flow.takes() {
+        _ if flow.state == FlowState::Orphaned => Some(format!("no stream {}", flow.origin())),
+        Some(filter) if flow.source.subject_transforms.iter().all(|it| it.dest.is_empty()) => {
+            Some(format!("only {filter}"))
+        }
+        transform => transform,
+    }
+}
+
+/// A stream at an end of an arrow.
+#[derive(Clone, Copy)]
 struct End {
     cluster: usize,
-    tape: Option<usize>,
+    tape: TapePlace,
 }
 
-/// The number of lines that leave an end, or that arrive at it.
-#[derive(Default)]
-struct LineCount {
-    all: usize,
-    drawn: usize,
+impl End {
+    /// Returns its left and right end at a height.
+    fn at(self, y: f64) -> Endpoint {
+        let TapePlace { rect, beside, .. } = self.tape;
+        let ends = [Point::new(rect.x - beside - 1.0, y), Point::new(rect.right() + 1.0, y)];
+        Endpoint { panel: self.cluster, ends }
+    }
+
+    fn middle(self) -> Endpoint {
+        self.at(self.tape.rect.centre().y)
+    }
 }
 
-/// Draws the lines. Flows between the same two ends are one line. If a stream is in a summary and not
-/// selected, the end is its cluster: see [`cluster_flows`].
+/// The row of a labelled arrow.
+struct Inlet {
+    text: String,
+    y: f64,
+    /// The distance of its tip from the end of the tape at which it enters.
+    reach: f64,
+}
+
+/// Draws the arrows. Of many between lines, only those are drawn that the user looks at.
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
     placed: &[StreamPlace],
 ) -> Vec<FlowLine> {
-    let end = |cluster: usize, stream: &str, near: bool| -> End {
-        let place = placed.iter().find(|place| place.cluster == cluster && *place.name == *stream);
-        let layout = view.layout.clusters.get(cluster);
-        let drawn =
-            layout.map_or(0, |layout| if layout.folded && !near { 0 } else { layout.tapes.len() });
-        End { cluster, tape: place.map(|place| place.slot).filter(|slot| *slot < drawn) }
+    let end = |cluster: usize, stream: &str| {
+        let place =
+            placed.iter().find(|place| place.cluster == cluster && *place.name == *stream)?;
+        Some(End { cluster, tape: *view.layout.clusters.get(cluster)?.tapes.get(place.slot)? })
     };
-    let mut bundles: BTreeMap<(End, End), Vec<&Flow<'_>>> = BTreeMap::new();
-    let mut pairs: cluster_flows::Pairs<'_> = BTreeMap::new();
-    for flow in view.flows {
-        let Some(cluster) = flow.origin_place(view.names.world()) else { continue };
-        let near = is_near(view.selected, flow);
-        let from = end(cluster, &flow.source.name, near);
-        let ends = (from, end(flow.cluster, flow.stream, near));
-        match ends {
-            // A flow within a cluster whose streams are not drawn has no line.
-            (a, b) if a == b => {}
-            (End { cluster: a, tape: None }, End { cluster: b, tape: None }) => {
-                let both = pairs.entry((a.min(b), a.max(b))).or_default();
-                let way = if a < b { &mut both[0] } else { &mut both[1] };
-                way.push(flow);
-            }
-            ends => bundles.entry(ends).or_default().push(flow),
-        }
-    }
     let walls: Vec<Rect> = view.layout.clusters.iter().map(wall).collect();
-    let ways = EdgeRouter::new(view.layout.view, &walls);
-    let mut at: BTreeMap<(End, bool), LineCount> = BTreeMap::new();
-    for (from, to) in bundles.keys() {
-        at.entry((*from, false)).or_default().all += 1;
-        at.entry((*to, true)).or_default().all += 1;
-    }
-    let mut stop = |end: End, arrives: bool| {
-        let LineCount { all, drawn } = at.get_mut(&(end, arrives))?;
-        let aside = (*drawn as f64 - (*all as f64 - 1.0) / 2.0) * APART;
-        *drawn += 1;
-        stop_at(view, end, aside.clamp(-TAPE / 2.0, TAPE / 2.0))
-    };
-    let mut lines: Vec<FlowLine> = Vec::new();
-    let mut pointed = Vec::new();
-    for (n, ((from, to), flows)) in bundles.iter().enumerate() {
-        let to_is_drawn = to.tape.is_some();
-        let (Some(from), Some(to)) = (stop(*from, false), stop(*to, true)) else { continue };
-        let points = across_columns(view, from, to).unwrap_or_else(|| ways.between(from, to, n));
-        let Some(mut line) = line(view, flows, points) else { continue };
-        let few = bundles.len() <= FEW;
-        let quiet = FlowLine { selected: false, highlighted: false, ..line.clone() };
-        line.plate = plate(placer, &walls, &[], &quiet, &words(&quiet, flows, few, to_is_drawn));
-        if line.selected || line.highlighted {
-            pointed.push((lines.len(), words(&line, flows, few, to_is_drawn)));
+    let router = EdgeRouter::new(view.layout.view, &walls);
+    let line = |(lane, flow): (usize, &Flow<'_>)| {
+        let to = end(flow.cluster, flow.stream)?;
+        let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
+        let highlighted =
+            is_near(view.selected, flow) || is_near(view.pointed, flow) || carries_lit(view, flow);
+        let is_crowded =
+            view.flows.len() > FEW && (to.tape.is_line || from.is_some_and(|it| it.tape.is_line));
+        if is_crowded && !highlighted && flow.origin_cluster != Some(flow.cluster) {
+            return None;
         }
-        lines.push(line);
+        let route = |from: End, to: Endpoint| {
+            across_columns(view, from.middle(), to)
+                .unwrap_or_else(|| router.between(from.middle(), to, lane))
+        };
+        let (way, plate) = match inlet(view, flow, to.tape) {
+            Some(inlet) => {
+                let entry = to.at(inlet.y);
+                let before = from.map_or_else(|| vec![entry.ends[0]], |from| route(from, entry));
+                let (way, plate) = enter(before, to.tape.rect, &inlet, tone(flow));
+                (way, Some(plate))
+            }
+            None => {
+                let way = Way::Legs(route(from?, to.middle()));
+                let plate = free_plate(placer, &way, flow, to.tape.is_line);
+                (way, plate)
+            }
+        };
+        Some(FlowLine {
+            entity: flow.entity(),
+            origin: from.and(flow.origin_entity()),
+            way,
+            state: flow.state,
+            plate,
+            selected: view.selected.is_focus(&flow.entity()),
+            highlighted,
+            a11y: flow.a11y(view.names.world()),
+        })
+    };
+    view.flows.iter().enumerate().filter_map(line).collect()
+}
+
+/// Returns the row of a flow, if it has a label and its stream has room for it.
+fn inlet(view: StageContext<'_>, flow: &Flow<'_>, tape: TapePlace) -> Option<Inlet> {
+    let own = view.flows.iter().filter(|it| (it.cluster, it.stream) == (flow.cluster, flow.stream));
+    let labelled: Vec<(usize, String)> =
+        own.filter_map(|it| Some((it.number, label(it)?))).take(tape.rows.inlets).collect();
+    let row = labelled.iter().position(|(number, _)| *number == flow.number)?;
+    let room = tape.rect.w - labelled.len() as f64 * TIPS_APART - PLATE - 4.0;
+    let longest =
+        labelled.iter().map(|(_, text)| TextStyle::SmallMono.width(text)).fold(0.0, f64::max);
+    Some(Inlet {
+        text: fit(&label(flow)?, TextStyle::SmallMono, room),
+        y: tape.inlet(row),
+        // An upper arrow turns down beyond the labels below it.
+        reach: longest.min(room) + PLATE + (labelled.len() - row) as f64 * TIPS_APART,
+    })
+}
+
+/// Leads an arrow that has come to an end of its row on, through its label and down into the tape.
+fn enter(mut points: Vec<Point>, tape: Rect, inlet: &Inlet, tone: Token) -> (Way, Pill) {
+    let is_left = points.last().is_none_or(|entry| entry.x < tape.centre().x);
+    let inwards =
+        |by: f64| Point::new(if is_left { tape.x + by } else { tape.right() - by }, inlet.y);
+    let turn = inwards(inlet.reach);
+    points.extend([turn, Point::new(turn.x, tape.y)]);
+    let middle = inwards((TextStyle::SmallMono.width(&inlet.text) + PLATE) / 2.0);
+    (Way::Legs(straightened(&points)), plate(middle, &inlet.text, tone))
+}
+
+/// Returns a plate at a free place of an arrow that has no row, on its longest leg first.
+/// A line says by itself that it is a mirror.
+fn free_plate(placer: &mut LabelPlacer, way: &Way, flow: &Flow<'_>, to_line: bool) -> Option<Pill> {
+    let mut legs: Vec<[Point; 2]> = way.legs().collect();
+    legs.sort_by_key(|[a, b]| -(a.distance(*b) as i64));
+    let mut places =
+        legs.iter().flat_map(|[a, b]| [0.5, 0.6, 0.4, 0.7, 0.3].map(|t| a.lerp(*b, t)));
+    match label(flow) {
+        Some(text) => places.find_map(|at| {
+            placer.plate_at(at, &text, tone(flow)).or_else(|| placer.plate(at, &text, tone(flow)))
+        }),
+        None if to_line => None,
+        None => places.find_map(|at| placer.plate_at(at, flow.word(), tone(flow))),
     }
-    // Lines that are pointed at say more, in the room that the other plates leave.
-    for (n, words) in pointed {
-        let Some(line) = lines.get_mut(n) else { continue };
-        line.plate.iter().for_each(|plate| placer.release(&plate.rect));
-        line.plate = plate(placer, &walls, &[], line, &words).or_else(|| line.plate.take());
-        line.plate.iter().for_each(|plate| placer.take(plate.rect));
-    }
-    // Lines between whole clusters lie under the others.
-    let mut all = cluster_flows::draw(view, placer, &ways, &walls, &pairs, &lines);
-    all.append(&mut lines);
-    all
+}
+
+const fn tone(flow: &Flow<'_>) -> Token {
+    if flow.state.is_bad() { Token::Fault } else { Token::Text }
 }
 
 /// Returns the rectangle around a panel and the apps above it.
 fn wall(cluster: &ClusterLayout) -> Rect {
-    cluster.apps.iter().fold(cluster.panel, |wall, app| wall.union(app))
+    let above = cluster.apps.iter().flatten().filter(|_| !cluster.folded);
+    above.fold(cluster.panel, |wall, app| wall.union(app))
 }
 
 /// Returns the line between streams in different columns of one panel, which passes above the streams; none
@@ -125,233 +176,22 @@ fn across_columns(view: StageContext<'_>, from: Endpoint, to: Endpoint) -> Optio
     if from.panel != to.panel || (a.x - b.x).abs() < 1.0 {
         return None;
     }
-    let top = view.layout.clusters.get(from.panel)?.tapes.first()?.y - 24.0;
-    let beside = |end: Point, y: f64| Point::new(end.x + 10.0, y);
+    let top = view.layout.clusters.get(from.panel)?.tapes.first()?.with_inlets().y - 24.0;
+    let beside = |end: Point, y: f64| Point::new(end.x + 13.0, y);
     Some(vec![a, beside(a, a.y), beside(a, top), beside(b, top), beside(b, b.y), b])
-}
-
-fn stop_at(view: StageContext<'_>, End { cluster, tape }: End, aside: f64) -> Option<Endpoint> {
-    let layout = view.layout.clusters.get(cluster)?;
-    let panel = layout.panel;
-    let (left, right, y) = match tape.and_then(|place| layout.tapes.get(place)) {
-        Some(tape) => {
-            let left = tape.x - layout.beside - if layout.beside > 0.0 { 1.0 } else { 0.0 };
-            (left - OFF, tape.right() + OFF, tape.y + tape.h.min(TAPE) / 2.0)
-        }
-        None => (panel.x, panel.right(), panel.bottom() - panel.h / 4.0),
-    };
-    let y = y + aside;
-    Some(Endpoint { panel: cluster, ends: [Point::new(left, y), Point::new(right, y)] })
-}
-
-pub(super) fn line(
-    view: StageContext<'_>,
-    flows: &[&Flow<'_>],
-    points: Vec<Point>,
-) -> Option<FlowLine> {
-    let worst = flows.iter().max_by_key(|flow| flow.state)?;
-    // The line stands for the first flow as long as all are well, so that its entity stays the same.
-    let entity = if worst.state.is_bad() { worst } else { flows.first()? }.entity();
-    let selected = flows.iter().any(|flow| view.selected.is_focus(&flow.entity()));
-    let near = |flow: &&Flow<'_>| is_near(view.selected, flow) || is_near(view.pointed, flow);
-    let said: Vec<String> = flows.iter().map(|flow| flow.a11y(view.names.world())).collect();
-    Some(FlowLine {
-        entity,
-        points,
-        state: worst.state,
-        flows: flows.len(),
-        both: false,
-        plate: None,
-        selected,
-        highlighted: flows.iter().any(near),
-        a11y: said.join("; "),
-    })
 }
 
 /// Returns whether a flow, or the stream at one of its ends, is one of those things.
 fn is_near(things: &Related, flow: &Flow<'_>) -> bool {
-    let ends = [Some(flow.entity()), Some(stream(flow)), flow.origin_entity()];
-    ends.into_iter().flatten().any(|end| things.is_focus(&end))
+    let stream = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
+    [Some(flow.entity()), Some(stream), flow.origin_entity()]
+        .iter()
+        .flatten()
+        .any(|end| things.is_focus(end))
 }
 
-fn stream(flow: &Flow<'_>) -> Entity {
-    Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) }
-}
-
-/// Returns the possible texts on a line, the longest first; none if there is nothing to say. The state is on
-/// the receiving tape, if that is drawn.
-pub(super) fn words(line: &FlowLine, flows: &[&Flow<'_>], few: bool, on_tape: bool) -> Vec<String> {
-    let [flow] = flows else {
-        let all = count(flows.len() as u64, "stream");
-        let mut words = Vec::new();
-        // The line itself shows that some are catching up, so the plate does not change with every message.
-        if line.state.is_bad() {
-            let bad = flows.iter().filter(|flow| flow.state == line.state).count();
-            let some = if bad < flows.len() { format!("{bad} of ") } else { String::new() };
-            words.push(format!("{some}{all} {} {}", has_or_have(bad), line.state.word()));
-            words.push(line.state.word().to_owned());
-        }
-        words.push(all);
-        return words;
-    };
-    let word = flow.word().to_owned();
-    let named = match flow.takes() {
-        Some(takes) => vec![format!("{word} {takes}"), word],
-        None => vec![word],
-    };
-    let lag = flow.lag();
-    if line.selected {
-        let both =
-            named.iter().flat_map(|named| lag.iter().map(move |lag| format!("{named} · {lag}")));
-        return both.chain(lag.iter().cloned()).collect();
-    }
-    match (on_tape, flow.state) {
-        (false, state) if state != FlowState::InStep => lag,
-        _ if few || line.highlighted => named,
-        _ => Vec::new(),
-    }
-}
-
-/// Returns the verb for this many things.
-const fn has_or_have(things: usize) -> &'static str {
-    if things == 1 { "has" } else { "have" }
-}
-
-/// Returns a plate at a free place on a line, on its longest leg first. It covers no panel edges, unless the
-/// line is selected, and no lines above it.
-pub(super) fn plate(
-    placer: &mut LabelPlacer,
-    walls: &[Rect],
-    over: &[FlowLine],
-    line: &FlowLine,
-    words: &[String],
-) -> Option<Pill> {
-    let tone = if line.state.is_bad() { Token::Fault } else { Token::Text };
-    let mut legs: Vec<(Point, Point)> = Vec::new();
-    for leg in line.points.windows(2) {
-        if let &[a, b] = leg {
-            legs.push((a, b));
-        }
-    }
-    let length = |(a, b): &(Point, Point)| -(a.distance(*b) as i64);
-    legs.sort_by_key(length);
-    let whole = |rect: &Rect| {
-        let crossed = |wall: &Rect| wall.overlaps(rect) && !wall.contains(rect);
-        let free = line.selected || !walls.iter().any(crossed);
-        free && !over.iter().any(|line| line.crosses(rect))
-    };
-    for text in words {
-        let w = TextStyle::SmallMono.width(text) + 14.0;
-        let h = 18.0;
-        for (a, b) in &legs {
-            for t in [0.5, 0.3, 0.7] {
-                let at = a.lerp(*b, t);
-                let rect = Rect::new(at.x - w / 2.0, at.y - h / 2.0, w, h);
-                if whole(&rect)
-                    && let Some(pill) = placer.plate_at(at, text, tone)
-                {
-                    return Some(pill);
-                }
-            }
-        }
-        // If the selected line has no room on it, its plate is beside it.
-        if line.selected
-            && let Some((a, b)) = legs.first()
-            && let Some(pill) = placer.plate(a.lerp(*b, 0.5), text, tone)
-        {
-            return Some(pill);
-        }
-    }
-    None
-}
-
-/// Returns a badge with the state of a stream's flows, above its tape at the right. The room there is taken
-/// up to `taken`.
-pub(super) fn badge(
-    view: StageContext<'_>,
-    stream: &StreamView<'_>,
-    rect: Rect,
-    taken: f64,
-) -> Option<Pill> {
-    let (words, tone) = status_texts(view, stream)?;
-    let end = rect.right();
-    let y = rect.y - 20.0;
-    let most = rect.right() - taken - 10.0;
-    let sign = match tone {
-        Token::Fault => "!",
-        Token::Ack => "✓",
-        _ => "…",
-    };
-    let style = TextStyle::SmallMono;
-    let width = |text: &str| style.width(text) + 12.0;
-    let text = words.into_iter().chain([sign.to_owned()]).find(|text| width(text) <= most)?;
-    let plate = Rect::new(end - width(&text), y, width(&text), 18.0);
-    let at = Point::new(plate.centre().x, plate.y + 13.0);
-    Some(Pill { rect: plate, label: Label { text, at, anchor: Anchor::Middle, style, tone } })
-}
-
-/// Returns what is wrong with a stream, or else its move to another cluster or the state of its flows, in
-/// texts of several lengths; none if there is nothing to say.
-pub(super) fn status_texts(
-    view: StageContext<'_>,
-    stream: &StreamView<'_>,
-) -> Option<(Vec<String>, Token)> {
-    let words = stream_health(view.names, stream).words;
-    if !words.is_empty() {
-        return Some((words, Token::Fault));
-    }
-    if let Some(Move::Cluster(to)) = Move::of(view.names.world(), stream) {
-        return Some((vec![format!("moving to {to}"), "moving".to_owned()], Token::Deliver));
-    }
-    let flows: Vec<&Flow<'_>> = of(view, stream).collect();
-    (!flows.is_empty()).then(|| common_status(&flows))
-}
-
-/// Returns the common state of some flows in texts of several lengths, and its colour.
-pub(super) fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Token) {
-    let worst = flows.iter().map(|flow| flow.state).max().unwrap_or(FlowState::InStep);
-    let all = flows.len();
-    let bad = flows.iter().filter(|flow| flow.state == worst).count();
-    let words = match flows {
-        [flow] => flow.lag(),
-        _ if worst.is_bad() && bad < all => {
-            let word = worst.word();
-            let origins = flows.iter().filter(|flow| flow.state == worst).map(|flow| flow.origin());
-            let named = format!("{word}: {}", origins.collect::<Vec<_>>().join(", "));
-            vec![named, format!("{bad} of {all} {} {word}", has_or_have(bad)), word.to_owned()]
-        }
-        _ => {
-            let behind = flows.iter().map(|flow| flow.behind()).sum();
-            let silent = flows.iter().filter_map(|flow| flow.silent).max();
-            lag(worst, behind, silent)
-        }
-    };
-    (words, worst.tone())
-}
-
-/// Returns the flows into a stream.
-fn of<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> impl Iterator<Item = &'a Flow<'a>> {
-    let cluster = stream.cluster;
-    let name = Arc::clone(stream.name);
-    view.flows.iter().filter(move |flow| flow.cluster == cluster && **flow.stream == *name)
-}
-
-/// Returns the existing origins of a stream, to check whether they still have a message.
-pub(super) fn origins<'a>(
-    view: StageContext<'a>,
-    stream: &StreamView<'_>,
-) -> Vec<(&'a Flow<'a>, &'a Stream)> {
-    let origin = |flow: &'a Flow<'a>| {
-        let mut all = view.streams.iter();
-        let found = all.find(|origin| {
-            Some(origin.cluster) == flow.origin_cluster && **origin.name == *flow.source.name
-        });
-        Some((flow, found?.best()?.stream))
-    };
-    of(view, stream).filter_map(origin).collect()
-}
-
-/// Returns whether the origin of a message has removed it.
-pub(super) fn is_retained(origins: &[(&Flow<'_>, &Stream)], message: &StoredMessage) -> bool {
-    origins.iter().any(|(flow, origin)| flow.is_gone(origin, message))
+/// Returns whether a flow's origin has a copy of the message that the user looks at.
+fn carries_lit(view: StageContext<'_>, flow: &Flow<'_>) -> bool {
+    flow.origin_cluster
+        .is_some_and(|cluster| view.lit_in(cluster, &flow.source.name).next().is_some())
 }

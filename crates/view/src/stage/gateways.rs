@@ -8,14 +8,13 @@ use std::sync::Arc;
 
 use crate::base::format::{count, link_properties};
 use crate::base::palette::Token;
-use crate::layout::gateways::curve;
 use crate::layout::labels::{LabelPlacer, plate};
-use crate::model::{ClusterPanel, LinkKind, LinkLine, LinkState, Point, Rect};
+use crate::model::{ClusterPanel, LinkKind, LinkLine, LinkState, Point};
 use windtunnel_engine::kernel::{ProcId, ProcState};
-use windtunnel_engine::world::{self, ClusterLink};
+use windtunnel_engine::world;
 
 use super::StageContext;
-use super::link_bundles::{bundled, words};
+use super::link_bundles::{Join, bundled, words};
 
 /// The places on a line where its text may stand, the best first.
 const PLACES: [f64; 9] = [0.5, 0.38, 0.62, 0.28, 0.72, 0.2, 0.8, 0.12, 0.88];
@@ -23,11 +22,14 @@ const PLACES: [f64; 9] = [0.5, 0.38, 0.62, 0.28, 0.72, 0.2, 0.8, 0.12, 0.88];
 const BESIDE: f64 = 16.0;
 
 /// Draws all gateways.
-pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<LinkLine> {
+pub(super) fn draw(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    joins: &[Join<'_>],
+) -> Vec<LinkLine> {
     let all = |placer: &mut LabelPlacer, prefix: &str| -> Vec<LinkLine> {
-        let links = view.names.world().topology().links.iter();
-        let gateways = links.filter(|link| link.kind == world::LinkKind::Gateway);
-        gateways.filter_map(|link| gateway(view, placer, link, prefix)).collect()
+        let gateways = joins.iter().filter(|join| join.link.kind == world::LinkKind::Gateway);
+        gateways.filter_map(|join| gateway(view, placer, join, prefix)).collect()
     };
     // The word "gateway" must not take the room that another line needs for its latency.
     let is_roomy = all(&mut placer.clone(), "gateway ").iter().all(|line| line.pill.is_some());
@@ -37,20 +39,13 @@ pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Link
 fn gateway(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
-    link: &ClusterLink,
+    join: &Join<'_>,
     prefix: &str,
 ) -> Option<LinkLine> {
     let world = view.names.world();
-    let from = world.cluster_index(&link.from)?;
-    let to = world.cluster_index(&link.to)?;
-    let (from, to) = (from.min(to), from.max(to));
-    let pairs: Vec<[ProcId; 2]> = world
-        .processes_of(from)
-        .flat_map(|a| world.processes_of(to).map(move |b| [a, b]))
-        .collect();
-    let panels: Vec<Rect> = view.layout.clusters.iter().map(|cluster| cluster.panel).collect();
-    let (line, partly) =
-        bundled(view, &pairs, curve(*panels.get(from)?, *panels.get(to)?, &panels))?;
+    let link = join.link;
+    let pairs = join.pairs(world);
+    let (line, partly) = bundled(view, &pairs, join.way.clone())?;
     let is_up = |server: ProcId| world.sim().state(server) != Some(ProcState::Down);
     let has_dialled = |[a, b]: &[ProcId; 2]| {
         let mut own = world.server(*a).into_iter().flat_map(|server| server.router().gateways());
@@ -72,10 +67,12 @@ fn gateway(
     let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let sides = if has_sign { [-BESIDE, BESIDE] } else { [0.0, -BESIDE] };
     let pill = [format!("{prefix}{said}"), said].iter().find_map(|text| {
-        let mut places = sides.into_iter().flat_map(|by| PLACES.map(|t| line.beside(t, by)));
-        places.find_map(|at| placer.plate_at(at, text, tone))
+        let mut places = sides.into_iter().flat_map(|by| PLACES.map(|t| line.way.beside(t, by)));
+        let on_line = places.find_map(|at| placer.plate_at(at, text, tone));
+        // A line in the stage's margin has room only at one side.
+        on_line.or_else(|| PLACES.iter().find_map(|t| placer.plate(line.way.point(*t), text, tone)))
     });
-    let [a, b] = [from, to].map(|cluster| view.names.cluster(cluster));
+    let [a, b] = join.clusters.map(|cluster| view.names.cluster(cluster));
     let how = partly.unwrap_or_else(|| words(line.state, Some(slowest)));
     Some(LinkLine {
         kind: LinkKind::Gateway,
@@ -106,8 +103,9 @@ pub(super) fn warn(
     let Some(meta) = world.meta_group(cluster).filter(|meta| meta.leader.is_none()) else { return };
     let short = "no meta leader";
     let up = format!("{} of {}", meta.running, meta.servers);
-    let on_edge =
-        |text: &str| plate(Point::new(panel.rect.centre().x, panel.rect.y), text, Token::Fault);
+    let on_edge = |text: &str| {
+        plate(Point::new(panel.rect.centre().x, panel.rect.bottom()), text, Token::Fault)
+    };
     let long = Some(on_edge(&format!("{short}: {up} up")));
     let long = long.filter(|long| !meta.has_quorum() && long.rect.w < panel.rect.w);
     let warning = long.unwrap_or_else(|| on_edge(short));

@@ -1,13 +1,13 @@
 //! What must hold on the stage of every scene, lesson and demonstration, and what some of them must show.
 
 use super::*;
-use crate::model::lesson::{LessonItem, NextStep};
-use crate::model::{AppIcon, CellKind, LinkKind, Rect, Sign};
-use crate::{LessonCommand, Player, PlayerCommand};
+use crate::layout::Unfolding;
+use crate::model::{AppIcon, CellKind, LinkKind, Point, Rect, Sign};
+use crate::player::tests::legibility;
+use crate::{Player, PlayerCommand};
 use windtunnel_engine::client::Call;
 use windtunnel_engine::client::object::{Content, Op};
 use windtunnel_engine::world::{Growth, Input, scenes};
-use windtunnel_lesson::Lesson;
 
 /// The stage of the sandbox, of a lesson, and of a phone.
 const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (358.0, 236.0)];
@@ -21,29 +21,18 @@ fn hints((width, height): (f64, f64)) -> LayoutHints {
 }
 
 fn drawn(world: &World, size: (f64, f64)) -> Stage {
-    build(world, &mut slots(world), hints(size), None, None, &[])
+    build(world, &mut slots(world), hints(size), Attention::default())
+}
+
+fn unfolded(world: &World, size: (f64, f64)) -> Stage {
+    let mut slots = slots(world);
+    slots.unfolding = Unfolding::Always;
+    build(world, &mut slots, hints(size), Attention::default())
 }
 
 /// Plays a lesson, and calls `check` wherever it rests.
 fn play(file: &str, mut check: impl FnMut(&World)) {
-    let text = std::fs::read_to_string(format!("{}/{file}", env!("CARGO_WORKSPACE_DIR"))).unwrap();
-    let mut player = Player::for_lesson(Arc::new(Lesson::parse(file, &text).unwrap())).unwrap();
-    loop {
-        while player.tick(5_000.0) {}
-        check(player.world());
-        let panel = player.view_model().lesson.unwrap();
-        let question = panel.items.iter().rev().find_map(|item| match item {
-            LessonItem::Ask(ask) => Some(ask.item),
-            _ => None,
-        });
-        player.dispatch(PlayerCommand::Lesson(match panel.next {
-            NextStep::Choose => LessonCommand::Choose(question.unwrap(), Some(0)),
-            NextStep::Do => LessonCommand::DoIt,
-            NextStep::Next => LessonCommand::Next,
-            NextStep::End => return,
-            NextStep::Engine => panic!("{file} rests without a reason"),
-        }));
-    }
+    legibility::play(file, |player| check(player.world()));
 }
 
 /// Returns the things that have a place of their own, each with that place.
@@ -53,7 +42,7 @@ fn places(stage: &Stage) -> Vec<(Entity, Rect)> {
     all.extend(stage.clusters.iter().map(|part| (part.entity.clone(), part.rect)));
     all.extend(stage.servers.iter().map(|part| (part.entity.clone(), part.rect())));
     all.extend(stage.apps.iter().map(|part| (part.entity.clone(), part.rect)));
-    all.extend(stage.links.iter().map(|part| (part.entity.clone(), at(part.point(0.3)))));
+    all.extend(stage.links.iter().map(|part| (part.entity.clone(), at(part.way.point(0.3)))));
     for tape in &stage.tapes {
         all.push((tape.entity.clone(), tape.rect));
         all.extend(tape.cells.last().map(|part| (part.entity.clone(), part.rect)));
@@ -64,9 +53,13 @@ fn places(stage: &Stage) -> Vec<(Entity, Rect)> {
 
 fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
     let slots = &mut slots(world);
-    let stage = build(world, slots, hints(size), None, None, &[]);
-    let apps: Vec<&str> = world.apps().map(|app| world.short_name(app)).collect();
-    assert_eq!(stage.apps.iter().map(|app| &app.name.text).collect::<Vec<_>>(), apps, "{case}");
+    let stage = build(world, slots, hints(size), Attention::default());
+    for app in world.apps().filter(|app| !world.name(*app).starts_with("cli")) {
+        assert!(stage.place_of(&Entity::App(app)).is_some(), "{case}: {}", world.name(app));
+    }
+    for app in &stage.apps {
+        assert_eq!(app.name.text, world.short_name(app.process), "{case}");
+    }
     let mut streams: Vec<&str> = world.streams().iter().map(|stream| &**stream.name).collect();
     let mut named: Vec<&str> = stage.tapes.iter().map(|tape| tape.name.text.as_str()).collect();
     streams.sort();
@@ -75,7 +68,12 @@ fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
     let before = places(&stage);
     let flows = stage.flows.iter().map(|flow| &flow.entity);
     for thing in before.iter().map(|(thing, _)| thing).chain(flows) {
-        let after = build(world, slots, hints(size), Some(thing), Some(thing), &[]);
+        let after = build(
+            world,
+            slots,
+            hints(size),
+            Attention { selection: Some(thing), hover: Some(thing), ..Attention::default() },
+        );
         assert_eq!((after.view, after.window), (stage.view, stage.window), "{case}: {thing:?}");
         assert_eq!(places(&after), before, "{case}: {thing:?}");
     }
@@ -93,18 +91,12 @@ fn in_every_scene_all_things_have_their_names_and_stay_in_place_when_selected() 
 
 #[test]
 fn in_every_lesson_all_things_have_their_names_and_stay_in_place_when_selected() {
-    for folder in ["lessons", "demos"] {
-        for entry in std::fs::read_dir(format!("{}/{folder}", env!("CARGO_WORKSPACE_DIR"))).unwrap()
-        {
-            let file = format!("{folder}/{}", entry.unwrap().file_name().display());
-            let mut sizes = SIZES.into_iter().cycle();
-            if file.ends_with(".md") {
-                play(&file, |world| {
-                    let size = sizes.next().unwrap();
-                    check_names_and_selection(world, size, &format!("{file} at {size:?}"));
-                });
-            }
-        }
+    for file in legibility::lesson_files() {
+        let mut sizes = SIZES.into_iter().cycle();
+        play(&file, |world| {
+            let size = sizes.next().unwrap();
+            check_names_and_selection(world, size, &format!("{file} at {size:?}"));
+        });
     }
 }
 
@@ -112,12 +104,12 @@ fn in_every_lesson_all_things_have_their_names_and_stay_in_place_when_selected()
 fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
     let mut leaders = 0;
     play("lessons/11-electing-a-leader.md", |world| {
-        for stage in SIZES[..2].iter().map(|size| drawn(world, *size)) {
+        for stage in SIZES[..2].iter().map(|size| unfolded(world, *size)) {
             assert!(stage.apps.iter().all(|app| (app.icon == AppIcon::Leader) == app.leads));
             leaders += stage.apps.iter().filter(|app| app.leads).count();
             for wire in stage.links.iter().filter(|link| link.kind == LinkKind::Access) {
                 for hex in stage.servers.iter().filter(|hex| !wire.ends.contains(&hex.process)) {
-                    let mut way = (0..50).map(|n| wire.point(f64::from(n) / 50.0));
+                    let mut way = (0..50).map(|n| wire.way.point(f64::from(n) / 50.0));
                     let crosses =
                         way.any(|at| hex.rect().contains(&Rect::new(at.x, at.y, 0.0, 0.0)));
                     assert!(!crosses, "{} over {}", wire.a11y, hex.a11y);
@@ -153,7 +145,7 @@ fn notes(file: &str) -> Vec<(u64, String)> {
 
 #[test]
 fn the_poison_task_shows_its_deliveries_also_after_the_consumer_gave_up() {
-    assert_eq!(notes("demos/poison-task.md").last(), Some(&(1, "3 deliveries".to_owned())));
+    assert_eq!(notes("demos/poison-task.md").last(), Some(&(1, "(delivered 3×)".to_owned())));
 }
 
 #[test]
@@ -197,27 +189,28 @@ fn keys_values_and_objects_keep_their_names_among_many_streams() {
 #[test]
 fn the_second_copy_of_a_message_names_the_first() {
     let notes = notes("demos/duplicate-after-a-timeout.md");
-    let [(seq, note)] = notes.as_slice() else { panic!("{notes:?}") };
-    assert_eq!(*note, format!("same as {}", seq - 1));
+    assert_eq!(notes, [(2, "(same as #1)".to_owned()), (3, "(sent 2×, stored once)".to_owned())]);
 }
 
 #[test]
-fn a_folded_cluster_names_its_duplicates_and_deliveries() {
+fn a_line_names_its_duplicates_and_deliveries() {
     for (file, note) in [
         ("demos/duplicate-after-a-timeout.md", "1 duplicate"),
-        ("demos/poison-task.md", "3 deliveries"),
+        ("demos/poison-task.md", "delivered 3×"),
     ] {
         let mut words = Vec::new();
         play(file, |world| {
-            // Only one of several clusters can be folded.
+            // Only many streams in several regions shrink to lines.
             let world = &mut world.clone();
             let second = Growth::AddRegion { name: "other".into(), servers: 1, link: None };
             world.try_apply_input(&Input::Grow(second)).unwrap();
             let mut slots = slots(world);
-            slots.fold(0, true);
-            let stage = build(world, &mut slots, hints(SIZES[0]), None, None, &[]);
+            for n in 0..8 {
+                slots.stream(1, &n.to_string().into());
+            }
+            let stage = build(world, &mut slots, hints(SIZES[0]), Attention::default());
             let lines = stage.tapes.into_iter().flat_map(|tape| tape.line);
-            words.extend(lines.flat_map(|line| line.words).map(|word| word.text));
+            words.extend(lines.flatten().map(|word| word.text));
         });
         assert!(words.iter().any(|word| word == note), "{file}: {words:?}");
     }
@@ -251,8 +244,8 @@ fn a_transform_is_named_however_low_the_stage_is() {
     play("lessons/18-collision-and-transform.md", |world| {
         for (height, named) in [470.0, 240.0].into_iter().zip(&mut named) {
             let marks =
-                drawn(world, (845.0, height)).tapes.into_iter().flat_map(|tape| tape.consumers);
-            let labels = marks.filter_map(|mark| mark.label);
+                drawn(world, (845.0, height)).flows.into_iter().filter_map(|flow| flow.plate);
+            let labels = marks.map(|plate| plate.label);
             *named += labels.filter(|label| label.text.ends_with("orders.> → us.orders.>")).count();
         }
     });
@@ -304,10 +297,35 @@ fn a_finished_task_is_not_unreachable() {
 fn servers_show_their_copies_until_the_message_is_stored() {
     let mut copies = Vec::new();
     play("demos/leader-dies-before-the-ack.md", |world| {
-        let cells = drawn(world, SIZES[0]).servers.into_iter().filter_map(|hex| hex.in_log);
+        let cells = unfolded(world, SIZES[0]).servers.into_iter().filter_map(|hex| hex.in_log);
         copies.push(cells.map(|cell| cell.label.text).collect::<String>());
     });
     copies.dedup();
     assert_eq!(copies[..2], ["", "111"]);
     assert_eq!(copies.last().unwrap(), "");
+}
+
+#[test]
+fn the_cells_and_arrows_of_lessons_say_what_happened() {
+    for (file, words) in [
+        (
+            "18-collision-and-transform",
+            &["orders.new", "us.orders.new", "orders.> → eu.orders.>"][..],
+        ),
+        ("19-filters", &["orders.standard.new", "only orders.premium.*", "(was #3)"]),
+        ("25-repair-a-worker", &["transfers.7", "(equals #1)", "(sent 2×, stored once)"]),
+        ("2-work-queue", &["/1,000 ack pending", "done up to #"]),
+    ] {
+        let mut seen = String::new();
+        legibility::play(&format!("lessons/{file}.md"), |player| {
+            seen.extend(
+                legibility::labels(&player.view_model())
+                    .iter()
+                    .map(|(label, _)| label.text.as_str()),
+            );
+        });
+        for word in words {
+            assert!(seen.contains(word), "{file}: {word}");
+        }
+    }
 }

@@ -2,21 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::format::link_properties;
+use crate::base::format::{link_properties, loss};
 use std::sync::Arc;
 
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
 use crate::caption::a11y;
 use crate::layout::labels::LabelPlacer;
-use crate::model::{AppPill, LinkKind, LinkLine, LinkState, Pill, Point, Rect, ServerHex, UpState};
+use crate::model::{
+    AppPill, LinkKind, LinkLine, LinkState, Pill, Point, Rect, ServerHex, UpState, Way,
+};
 use windtunnel_engine::kernel::{Link, LinkSpec, ProcId};
 
 use windtunnel_engine::world::{self, World};
 
-use super::{StageContext, link_bundles};
+use super::{StageContext, packet_way};
 
-/// Draws the links other than gateways: routes, leaf links, and those between apps and servers.
+/// Draws the links between single processes. In a folded region, only broken and selected ones are drawn.
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
@@ -36,12 +38,14 @@ pub(super) fn draw(
             lines.extend(line);
         }
     }
-    for app in apps.iter().filter(|app| !is_folded(view, app.process)) {
+    for app in apps {
         let ends = access_ends(view.names.world(), app);
-        let ends = servers.iter().filter(|hex| ends.contains(&hex.process));
+        let ends = servers
+            .iter()
+            .filter(|hex| ends.contains(&hex.process) && is_drawn(view, app.process, hex.process));
         lines.extend(ends.map(|server| access(view, placer, servers, app, server)));
     }
-    lines.extend(link_bundles::draw(view, placer));
+
     lines
 }
 
@@ -60,10 +64,12 @@ fn access_ends(world: &World, app: &AppPill) -> Vec<ProcId> {
     cut.chain([usual]).collect()
 }
 
-/// Returns whether a process belongs to a cluster that is drawn as a summary.
-fn is_folded(view: StageContext<'_>, process: ProcId) -> bool {
-    let cluster = view.names.world().cluster_of(process);
-    cluster.and_then(|n| view.layout.clusters.get(n)).is_some_and(|cluster| cluster.folded)
+/// Returns whether a link within a region is drawn.
+fn is_drawn(view: StageContext<'_>, a: ProcId, b: ProcId) -> bool {
+    let link = view.names.world().sim().link(a, b);
+    !view.is_folded(a)
+        || view.selected.is_focus(&Entity::link(a, b))
+        || link.is_some_and(|link| state(link, true) != LinkState::Ok)
 }
 
 fn between_servers(
@@ -78,11 +84,13 @@ fn between_servers(
     let cluster_a = world.cluster_of(a.process)?;
     let cluster_b = world.cluster_of(b.process)?;
     let is_gateway = world.gateway_between(a.process, b.process).is_some();
-    if is_gateway || is_folded(view, a.process) || is_folded(view, b.process) {
+    let same = cluster_a == cluster_b;
+    let is_folded = view.is_folded(a.process) || view.is_folded(b.process);
+    if is_gateway || is_folded && !(same && is_drawn(view, a.process, b.process)) {
         return None;
     }
     let link = world.sim().link(a.process, b.process);
-    let same = cluster_a == cluster_b;
+
     let is_line = same || leaf_line(world, a.process, b.process);
     if !is_line && (link.is_none() || !view.selected.is_focus(&Entity::link(a.process, b.process)))
     {
@@ -98,9 +106,10 @@ fn between_servers(
     let control = clear_of(servers, [a.centre, b.centre], controls).unwrap_or(middle);
     let from = edge(a.centre, control, a.radius);
     let to = edge(b.centre, control, b.radius);
+    let way = if is_folded { packet_way::arc(a, b) } else { Way::Curve([from, control, to]) };
     let line = LinkLine {
         kind: if same { LinkKind::Route } else { LinkKind::Leaf },
-        ..line(view, a.process, b.process, [from, control, to], link)
+        ..line(view, a.process, b.process, way, link)
     };
     let up = |hex: &ServerHex| hex.state != UpState::Down;
     let connected = world.server(a.process).is_some_and(|s| {
@@ -173,7 +182,8 @@ fn access(
     server: &ServerHex,
 ) -> LinkLine {
     let link = view.names.world().sim().link(app.process, server.process);
-    let from = Point::new(app.rect.centre().x, app.rect.bottom());
+    let from =
+        Point::new(app.rect.centre().x, server.centre.y.clamp(app.rect.y, app.rect.bottom()));
     // If other servers are in its way, the line stays high until it is past them.
     let middle = from.lerp(server.centre, 0.5);
     let above = Point::new(server.centre.x, from.y);
@@ -183,7 +193,7 @@ fn access(
     let line = LinkLine {
         kind: LinkKind::Access,
         connected: app.connected_to == Some(server.process) && app.state != UpState::Down,
-        ..line(view, app.process, server.process, [from, control, to], link)
+        ..line(view, app.process, server.process, Way::Curve([from, control, to]), link)
     };
     let world = view.names.world();
     let cluster = world.cluster_of(server.process);
@@ -195,7 +205,7 @@ pub(super) fn line(
     view: StageContext<'_>,
     a: ProcId,
     b: ProcId,
-    [from, control, to]: [Point; 3],
+    way: Way,
     link: Option<&Link>,
 ) -> LinkLine {
     let world = view.names.world();
@@ -208,9 +218,7 @@ pub(super) fn line(
         ends: [a, b],
         bundled: Vec::new(),
         names: [Arc::from(world.name(a)), Arc::from(world.name(b))],
-        from,
-        control,
-        to,
+        way,
         state: link.map_or(LinkState::Ok, |link| state(link, a < b)),
         connected: false,
         pill: None,
@@ -256,7 +264,17 @@ pub(super) fn with_label(
     let is_named =
         line.kind == LinkKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
     let named = text.as_ref().filter(|_| is_named).map(|text| format!("leaf {text}"));
-    line.pill = named.into_iter().chain(text).find_map(|text| pill(view, placer, &line, &text));
+    let short = spec
+        .filter(|_| unusual && matches!(line.state, LinkState::Ok | LinkState::Lossy))
+        .map(|spec| match spec.loss.numerator {
+            0 => spec.latency.to_string(),
+            _ => format!("{} lost", loss(&spec)),
+        });
+    line.pill = named
+        .into_iter()
+        .chain(text)
+        .chain(short)
+        .find_map(|text| pill(view, placer, &line, &text));
     line.a11y = a11y::link(view.names, &line, spec);
     line
 }
@@ -287,12 +305,7 @@ fn pill(
     let tone = if fault { Token::Fault } else { Token::Text };
     // Not all in the middle, so that the pills of crossing links do not meet. The sign of a broken link is in
     // its middle, so the text is beside it.
-    // Between folded clusters there are always packets, so the text is beside the line.
-    let beside = match (fault, line.bundled.is_empty()) {
-        (true, _) => [15.0, -15.0],
-        (false, true) => [0.0, 0.0],
-        (false, false) => [20.0, -20.0],
-    };
+    let beside = if fault { [15.0, -15.0] } else { [0.0, 20.0] };
     let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let gap = if line.kind == LinkKind::Leaf && !has_sign {
         between_panels(view, line)
@@ -301,7 +314,7 @@ fn pill(
     };
     gap.into_iter()
         .chain([0.5, 0.42, 0.58, 0.34, 0.66])
-        .flat_map(|t| beside.map(|by| line.beside(t, by)))
+        .flat_map(|t| beside.map(|by| line.way.beside(t, by)))
         .find_map(|at| placer.plate_at(at, text, tone))
 }
 
@@ -310,7 +323,7 @@ fn pill(
 fn between_panels(view: StageContext<'_>, line: &LinkLine) -> Vec<f64> {
     const SAMPLES: u8 = 100;
     let room = |t: f64| {
-        let Point { x, y } = line.point(t);
+        let Point { x, y } = line.way.point(t);
         let away = |panel: Rect| {
             (panel.x - x).max(x - panel.right()).max(panel.y - y).max(y - panel.bottom())
         };

@@ -1,12 +1,17 @@
 //! The stage: the current state of the world, in the places that the layout assigns.
 
 pub(crate) mod ack_timers;
+mod app_arrows;
 mod apps;
 mod cards;
+mod cell_notes;
+mod cell_row;
+mod cell_text;
 mod cells;
-mod cluster_flows;
+mod clusters;
 mod consumers;
 mod divergence;
+mod flow_status;
 mod flows;
 mod fullness;
 mod gateways;
@@ -14,36 +19,34 @@ mod gateways;
 mod lesson_tests;
 mod link_bundles;
 mod links;
-mod lit;
 pub(crate) mod motion;
+mod packet_way;
 mod servers;
 mod stream_health;
-mod summary;
+mod stream_line;
 mod tapes;
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::results::{Divergence, Duplicate};
-use windtunnel_engine::world::{Fault, StreamView, World};
+use windtunnel_engine::world::{ConsumerView, Fault, StreamView, World};
 
 use super::base::entity::Entity;
-use super::base::format::count;
 use super::base::names::Names;
-use super::base::palette::Token;
 use super::caption::a11y;
 use super::events::related::Related;
-use super::layout::labels::{LabelPlacer, fit};
-use super::layout::{ClusterLayout, Layout, Slots};
-use super::model::{
-    Anchor, ClusterPanel, Label, LayoutHints, Legend, Point, Stage, TextStyle, UpState,
-};
+use super::layout::labels::LabelPlacer;
+use super::layout::{Layout, Slots};
+use super::model::{LayoutHints, Legend, Point, Rect, Stage, UpState};
 use super::query::flow::Flow;
 
-pub(crate) use lit::light;
 pub(super) use tapes::{kind_words, tone as stream_tone};
+
+/// The place of the page's zoom buttons, from the lower right corner.
+const ZOOM_BUTTONS: Rect = Rect::new(-26.0, -90.0, 26.0, 90.0);
 
 /// The slot that a stream has in its cluster.
 struct StreamPlace {
@@ -53,6 +56,21 @@ struct StreamPlace {
     slot: usize,
 }
 
+/// What the user looks at and works with.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Attention<'a> {
+    pub(crate) selection: Option<&'a Entity>,
+    pub(crate) hover: Option<&'a Entity>,
+    /// The buckets and stores that are shown as plain streams.
+    pub(crate) plain: &'a [Entity],
+    /// The copies of the message that is selected or followed.
+    pub(crate) lit: &'a [Entity],
+    /// True if the user has chosen that message, and not only published it.
+    pub(crate) pins_lit: bool,
+    /// The app that got the last input.
+    pub(crate) actor: Option<ProcId>,
+}
+
 /// The input of the stage.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct StageContext<'a> {
@@ -60,8 +78,9 @@ pub(super) struct StageContext<'a> {
     pub(super) layout: &'a Layout,
     pub(super) selected: &'a Related,
     pub(super) pointed: &'a Related,
-    /// The buckets and stores that are shown as plain streams.
-    pub(super) plain: &'a [Entity],
+    attention: Attention<'a>,
+    /// The consumers of all streams.
+    consumers: &'a [ConsumerView<'a>],
     pub(super) streams: &'a [StreamView<'a>],
     /// The flows between them.
     pub(super) flows: &'a [Flow<'a>],
@@ -71,6 +90,29 @@ pub(super) struct StageContext<'a> {
     duplicates: &'a [Duplicate],
     /// The promoted mirrors and their former origins.
     divergences: &'a [Divergence<'a>],
+}
+
+impl StageContext<'_> {
+    /// Returns the sequences under which a stream has the message that the user looks at.
+    fn lit_in(&self, at: usize, name: &str) -> impl Iterator<Item = u64> {
+        self.attention.lit.iter().filter_map(move |copy| match copy {
+            Entity::Message { cluster, stream, seq } if *cluster == at && **stream == *name => {
+                Some(*seq)
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns the sequence that keeps its cell while newer messages push the others out.
+    fn pinned_in(&self, stream: &StreamView<'_>) -> Option<u64> {
+        self.lit_in(stream.cluster, stream.name).last().filter(|_| self.attention.pins_lit)
+    }
+
+    /// Returns whether a process belongs to a folded region.
+    fn is_folded(&self, process: ProcId) -> bool {
+        let cluster = self.names.world().cluster_of(process);
+        cluster.and_then(|n| self.layout.clusters.get(n)).is_some_and(|cluster| cluster.folded)
+    }
 }
 
 /// Removes the places of streams and apps that neither of these worlds has: they belong to another branch of
@@ -87,38 +129,37 @@ pub(crate) fn clear(places: &mut Slots, worlds: [&World; 2]) {
     places.retain(&streams, &apps);
 }
 
-/// Draws the stage, and assigns places to new streams and apps. Buckets and stores are shown as such, except
-/// those in `plain`.
+/// Draws the stage, and assigns places to new streams and apps.
 pub(crate) fn build(
     world: &World,
     places: &mut Slots,
     hints: LayoutHints,
-    selection: Option<&Entity>,
-    hover: Option<&Entity>,
-    plain: &[Entity],
+    attention: Attention<'_>,
 ) -> Stage {
     places.fit(world.topology());
     let names = Names::new(world);
     let streams = world.streams();
     let flows = Flow::among(world, &streams);
-    let selection = selection.map(|entity| names.placed(entity));
+    let consumers = world.consumers();
+    let selection = attention.selection.map(|entity| names.placed(entity));
     let selection = selection.as_ref();
     let apps = apps::places(names, places);
-    let placed = tapes::places(&streams, places);
+    let placed = tapes::places(&streams, &flows, &consumers, places);
     let mut layout = Layout::new(places, hints);
     let cards = cards::contents(names, &streams, &placed, &layout, places);
     if cards.iter().any(|card| card.is_crowded) {
         layout = Layout::new(places, hints);
     }
     let selected = Related::new(world, selection);
-    let mut pointed = Related::new(world, hover);
+    let mut pointed = Related::new(world, attention.hover);
     pointed.add_traced(names);
     let view = StageContext {
         names,
         layout: &layout,
         selected: &selected,
         pointed: &pointed,
-        plain,
+        attention,
+        consumers: &consumers,
         streams: &streams,
         flows: &flows,
         faults: &world.faults(),
@@ -127,24 +168,18 @@ pub(crate) fn build(
     };
 
     let mut placer = LabelPlacer::new(layout.view);
-    let mut clusters = clusters(view, &mut placer);
+    placer.take(ZOOM_BUTTONS.moved(Point::new(layout.view.w, layout.view.h)));
+    let mut clusters = clusters::draw(view, &mut placer, &apps);
     let servers = servers::draw(view, &mut placer, selection);
     let apps = apps::draw(view, &mut placer, &apps);
     let tapes = tapes::draw(view, &mut placer, &placed, &cards);
-    for (panel, layout) in clusters.iter_mut().zip(&layout.clusters) {
-        match layout.fold {
-            Some(_) => summary::panel(view, panel, layout, &mut placer),
-            None => panel.note = note(panel, layout, &mut placer),
-        }
-    }
     for (n, panel) in clusters.iter_mut().enumerate() {
         gateways::warn(view, n, panel, &mut placer);
+        clusters::add_note(view, n, panel, &mut placer);
     }
-    // Lines pass under summaries; their labels must not.
-    for cluster in layout.clusters.iter().filter(|cluster| cluster.folded) {
-        placer.take(cluster.panel);
-    }
-    let mut links = gateways::draw(view, &mut placer);
+    let joins = link_bundles::joins(view);
+    let mut links = gateways::draw(view, &mut placer, &joins);
+    links.extend(link_bundles::draw(view, &mut placer, &joins));
     links.extend(links::draw(view, &mut placer, &servers, &apps));
     let flows = flows::draw(view, &mut placer, &placed);
     links::label_pointed(view, &mut placer, &mut links);
@@ -161,62 +196,10 @@ pub(crate) fn build(
         vacant,
         ..Stage::default()
     };
+    stage.arrows = app_arrows::draw(view, &stage);
     stage.summary = a11y::summary(names, &stage);
     stage.legend = Legend::of(&stage);
     stage
-}
-
-fn clusters(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
-    let clusters = view.names.world().topology().clusters.iter();
-    clusters
-        .zip(&view.layout.clusters)
-        .enumerate()
-        .map(|(n, (cluster, layout))| {
-            let entity = Entity::Cluster(n);
-            let rect = layout.panel;
-            // With several clusters, a mark before the name shows the cluster's state.
-            let marked = if layout.fold.is_some() { 16.0 } else { 0.0 };
-            let right = rect.right() - 24.0 - marked;
-            let name = Label {
-                text: fit(&cluster.name, TextStyle::Title, right - rect.x - 16.0 - marked),
-                at: Point::new(rect.x + 16.0 + marked, rect.y + 24.0),
-                anchor: Anchor::Start,
-                style: TextStyle::Title,
-                tone: Token::Text,
-            };
-            placer.take(name.rect().grow(3.0));
-            if let Some(fold) = layout.fold {
-                placer.take(fold);
-            }
-            ClusterPanel {
-                selected: view.selected.is_focus(&entity),
-                a11y: format!(
-                    "{} {}: {}",
-                    if cluster.servers.len() > 1 { "cluster" } else { "server" },
-                    cluster.name,
-                    count(cluster.servers.len() as u64, "server")
-                ),
-                entity,
-                rect,
-                name,
-                note: None,
-                fold: None,
-                health: None,
-                warning: None,
-            }
-        })
-        .collect()
-}
-
-/// Returns the number of a cluster's servers.
-fn note(panel: &ClusterPanel, layout: &ClusterLayout, placer: &mut LabelPlacer) -> Option<Label> {
-    placer.label(Label {
-        text: count(layout.servers.len() as u64, "server"),
-        at: Point::new(panel.rect.right() - 16.0, panel.rect.y + 24.0),
-        anchor: Anchor::End,
-        style: TextStyle::Small,
-        tone: Token::Faint,
-    })
 }
 
 /// Returns a process's state as it is drawn.

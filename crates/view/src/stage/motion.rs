@@ -1,6 +1,6 @@
 //! Moving things on the stage: frames in flight, and arrivals that just happened.
 
-use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
 use windtunnel_engine::server::Frame;
@@ -16,7 +16,9 @@ use crate::caption::{AckMessage, Pull, api_name};
 use crate::events::filter::{Appearance, Filter};
 use crate::events::related::Related;
 use crate::layout::labels::LabelPlacer;
-use crate::model::{LinkKind, LinkLine, Packet, Point, Pulse, Rect, Stage};
+use crate::model::{Packet, Point, Pulse, Rect, Stage, Way};
+
+use super::packet_way;
 
 /// The number of points in a packet's tail, and the distance between them as a part of the link.
 const TAIL: usize = 9;
@@ -27,8 +29,6 @@ const KEEP_RIGHT: f64 = 4.0;
 const MOST: usize = 80;
 /// The place on its link of a packet that is held by a block.
 const HELD_AT: f64 = 0.42;
-/// The part of its way over a gateway that a packet spends in each of the two panels.
-const IN_PANEL: f64 = 0.25;
 
 /// A visible frame in flight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -76,9 +76,10 @@ pub(crate) fn packets(
     let mut packets: Vec<Packet> = Vec::new();
     let mut tags = Vec::new();
     for flight in order {
-        let Some(SentFrame { event, to, frame }) = names.sent(flight.sent) else { continue };
+        let Some(sent) = names.sent(flight.sent) else { continue };
+        let SentFrame { event, to, frame } = sent;
         let from = event.place;
-        let Some(line) = line(stage, from, to) else { continue };
+        let Some(way) = packet_way::of(names, stage, &sent) else { continue };
         let held = flight.arrives == Time::MAX;
         let progress = match held {
             true => HELD_AT,
@@ -89,7 +90,7 @@ pub(crate) fn packets(
             (false, true) => 0.62,
             (false, false) => ease(progress),
         };
-        let on_way = |t: f64| on_way(stage, line, from, to, t);
+        let on_way = |t: f64| pose(&way, t);
         let Pose { at, heading } = on_way(place);
         let highlighted =
             is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
@@ -113,8 +114,10 @@ pub(crate) fn packets(
             highlighted,
             a11y: a11y::event(names, event),
         });
-        placer.take(around(at, 7.0));
-        tags.push(tag(frame, flight.class));
+        placer.take(Rect::around(at, 7.0));
+        tags.push(
+            tag(frame, flight.class).filter(|_| !packet_way::is_in_row(names, stage, from, to)),
+        );
     }
     // All packets take their places before the first tag looks for one.
     for (packet, text) in packets.iter_mut().zip(tags) {
@@ -136,13 +139,6 @@ fn progress(flight: &Flight, now: Time) -> f64 {
     (now.since(flight.leaves).0 as f64 / whole).clamp(0.0, 1.0)
 }
 
-/// A link's line, and the direction in which a packet travels on it.
-#[derive(Clone, Copy)]
-struct DirectedLine<'a> {
-    line: &'a LinkLine,
-    forward: bool,
-}
-
 /// Where a packet is, and where it points.
 struct Pose {
     at: Point,
@@ -150,42 +146,11 @@ struct Pose {
     heading: Point,
 }
 
-/// Returns the place and direction of a packet between two processes. The line of a gateway joins panels, so
-/// a packet goes from its server to that line first, and from there to the other server last.
-fn on_way(stage: &Stage, line: DirectedLine<'_>, from: ProcId, to: ProcId, t: f64) -> Pose {
-    let centre = |server: ProcId| {
-        let hex = stage.servers.iter().find(|hex| hex.process == server);
-        hex.filter(|_| line.line.kind == LinkKind::Gateway).map(|hex| hex.centre)
-    };
-    let (Some(start), Some(end)) = (centre(from), centre(to)) else { return on_line(line, t) };
-    let straight = |a: Point, b: Point, t: f64| Pose {
-        at: a.lerp(b, t),
-        heading: Point::new(b.x - a.x, b.y - a.y).unit(),
-    };
-    if t < IN_PANEL {
-        straight(start, on_line(line, 0.0).at, t / IN_PANEL)
-    } else if t > 1.0 - IN_PANEL {
-        straight(on_line(line, 1.0).at, end, (t - 1.0 + IN_PANEL) / IN_PANEL)
-    } else {
-        on_line(line, (t - IN_PANEL) / (1.0 - 2.0 * IN_PANEL))
-    }
-}
-
-/// Returns the place and direction of a packet, to the right of its link.
-fn on_line(DirectedLine { line, forward }: DirectedLine<'_>, t: f64) -> Pose {
-    let (t, sign) = if forward { (t, 1.0) } else { (1.0 - t, -1.0) };
-    let way = line.direction(t);
-    let heading = Point::new(sign * way.x, sign * way.y);
-    let at = line.point(t);
+/// Returns the place and direction of a packet, to the right of its way.
+fn pose(way: &Way, t: f64) -> Pose {
+    let heading = way.direction(t);
+    let at = way.point(t);
     Pose { at: Point::new(at.x - KEEP_RIGHT * heading.y, at.y + KEEP_RIGHT * heading.x), heading }
-}
-
-/// Returns the line that leads from one process to another.
-fn line(stage: &Stage, from: ProcId, to: ProcId) -> Option<DirectedLine<'_>> {
-    stage
-        .links
-        .iter()
-        .find_map(|line| Some(DirectedLine { line, forward: line.carries(from, to)? }))
 }
 
 /// Returns the room for tags: not over servers, apps, their faults, names and tapes.
@@ -194,12 +159,15 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
     for cluster in &stage.clusters {
         placer.take(cluster.name.rect());
         placer.take_label(cluster.note.as_ref());
-        if cluster.fold.as_ref().is_some_and(|fold| fold.folded) {
-            placer.take(cluster.rect);
-        }
+        cluster
+            .warning
+            .iter()
+            .chain(cluster.more_apps.iter().map(|it| &it.pill))
+            .for_each(|it| placer.take(it.rect));
     }
     for server in &stage.servers {
-        placer.take(around(server.centre, server.radius));
+        placer.take(Rect::around(server.centre, server.radius));
+        placer.take_label(server.leads.as_ref());
     }
     for app in &stage.apps {
         placer.take(app.rect);
@@ -212,15 +180,19 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
         placer.take(tape.rect);
         placer.take(tape.name.rect());
         placer.take_label(tape.kind.as_ref());
+        tape.consumers.iter().for_each(|mark| placer.take_label(mark.label.as_ref()));
+        tape.badge.iter().for_each(|badge| placer.take(badge.rect));
+        tape.switch.iter().for_each(|switch| placer.take(switch.rect));
     }
-    for pill in stage.links.iter().filter_map(|line| line.pill.as_ref()) {
+    for pill in stage
+        .links
+        .iter()
+        .filter_map(|line| line.pill.as_ref())
+        .chain(stage.flows.iter().flat_map(|line| &line.plate))
+    {
         placer.take(pill.rect);
     }
     placer
-}
-
-fn around(at: Point, by: f64) -> Rect {
-    Rect::new(at.x, at.y, 0.0, 0.0).grow(by)
 }
 
 /// Returns the text beside a packet; none for classes with many packets.
@@ -259,8 +231,7 @@ pub(crate) fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> O
         Appearance::Leaves(_) => return None,
     };
     if let EventKind::Dropped { sent, .. } = &event.kind {
-        let SentFrame { event: sending, to, .. } = names.sent(*sent)?;
-        let at = line(stage, sending.place, to)?.line.point(0.5);
+        let at = packet_way::of(names, stage, &names.sent(*sent)?)?.point(0.5);
         return Some(Pulse { event: event.id, at, radius: 8.0, pill: None, tone, age });
     }
     let place = event.place;

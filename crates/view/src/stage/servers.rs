@@ -13,7 +13,7 @@ use crate::query::stream_content;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{StreamView, World};
 
-use super::{StageContext, stream_health, summary, tapes, up_state};
+use super::{StageContext, stream_health, tapes, up_state};
 
 /// The largest width of the plate with a server's faults.
 const WIDE: f64 = 210.0;
@@ -61,19 +61,21 @@ pub(super) fn draw(
                 centre.x - radius,
                 centre.y - radius - 14.0,
                 2.0 * radius,
-                2.0 * radius + 38.0,
+                2.0 * radius + if layout.folded { 14.0 } else { 38.0 },
             ));
             let entity = Entity::Server(process);
-            let leads = if layout.folded { summary::led_streams(streams, process) } else { 0 };
-            let rival = rivals.iter().find(|rival| !layout.folded && rival.server == process);
-            let said = match rival {
+            // Unless one stream is meant, a compact row has a crown for every leader.
+            let is_spread = layout.folded && !is_in(selection, n);
+            let leads =
+                streams.iter().filter(|it| is_spread && it.leader() == Some(process)).count();
+            let rival = rivals.iter().find(|rival| rival.server == process);
+            let said = match rival.filter(|_| !layout.folded) {
                 Some(rival) => Some(format!("term {}", rival.term)),
-                None => (leads > 0).then(|| leads.to_string()),
+                None => (leads > 1).then(|| leads.to_string()),
             };
-            let crowned = match layout.folded {
-                true => leads > 0,
-                false => crowned.is_some_and(|(server, _)| server == process) || rival.is_some(),
-            };
+            let crowned = leads > 0
+                || crowned.is_some_and(|(server, _)| server == process)
+                || rival.is_some();
             let mut hex = ServerHex {
                 selected: view.selected.is_focus(&entity),
                 highlighted: view.pointed.process(process),
@@ -107,6 +109,12 @@ pub(super) fn draw(
             if !layout.folded {
                 hex.in_log = pending_cell(streams, &hex, layout.panel);
             }
+            if let Some(label) =
+                hex.leads.as_mut().filter(|it| it.rect().right() > layout.panel.right())
+            {
+                (label.at.x, label.anchor) = (centre.x - 9.0, Anchor::End);
+            }
+            placer.take_label(hex.leads.as_ref());
             hex.a11y = a11y::server(view.names, streams, view.faults, &hex);
             drawn.push(hex);
         }
@@ -120,6 +128,18 @@ pub(super) fn draw(
         }
     }
     drawn
+}
+
+/// Returns whether a stream of a cluster is selected, or a part of one.
+fn is_in(selection: Option<&Entity>, at: usize) -> bool {
+    match selection {
+        Some(
+            Entity::Stream { cluster, .. }
+            | Entity::Message { cluster, .. }
+            | Entity::Consumer { cluster, .. },
+        ) => *cluster == at,
+        _ => false,
+    }
 }
 
 /// Returns a plate with a server's faults, for its lower edge. On a small server it is only a sign, and none
@@ -138,7 +158,7 @@ fn fault_plate(
         return None;
     }
     let text = if small { "!" } else { &text };
-    Some(plate(Point::new(centre.x, centre.y + radius * 0.8), text, Token::Fault))
+    Some(plate(Point::new(centre.x, centre.y + (radius * 0.8).max(14.0)), text, Token::Fault))
 }
 
 /// Returns the largest width of a server's plate, so that it does not reach that of the next.

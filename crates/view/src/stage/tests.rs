@@ -1,11 +1,16 @@
 //! The picture matches the world, and its parts can be told apart.
 
 use super::*;
+use crate::actions::add_app::new_app;
+use crate::actions::add_menu::AddTarget;
+use crate::actions::quick_faults::quick_faults;
 use crate::model::{Rect, ServerHex, Tape};
-use crate::{Player, PlayerCommand};
+use crate::{Class, Player, PlayerCommand, Symbol, Token};
 use windtunnel_engine::client::{Call, Draft, kv};
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::scenes::{config_bucket, object_store, one_order, three_retentions};
+use windtunnel_engine::world::scenes::{
+    config_bucket, object_store, one_order, three_retentions, two_regions,
+};
 use windtunnel_engine::world::{Input, Topology};
 
 fn player(topology: Topology) -> Player {
@@ -163,7 +168,6 @@ fn streams_and_apps_of_another_branch_keep_no_place() {
 
 #[test]
 fn a_message_that_is_rejected_is_red_and_a_cross() {
-    use crate::{Class, Symbol, Token};
     let mut player = player(config_bucket());
     let message = Draft {
         subject: "$KV.config.db.host".to_owned(),
@@ -211,4 +215,46 @@ fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
     let stage = player.view_model().stage;
     let badge = stage.tapes[0].badge.as_ref().unwrap();
     assert!(badge.label.text.starts_with("no quorum"), "{}", badge.label.text);
+}
+
+#[test]
+fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
+    let mut player = Player::new(World::new(two_regions()).unwrap());
+    let stage = player.view_model().stage;
+    assert!(
+        stage.apps.iter().all(|app| !app.name.text.starts_with("cli")),
+        "idle consoles take no room"
+    );
+    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    let mut packets = Vec::new();
+    while player.tick(50.0) {
+        packets.extend(player.view_model().motion.packets);
+    }
+    let publish = &stage.arrows.iter().find(|it| it.tone == Token::Publish).unwrap().way;
+    for (class, way) in
+        [(Class::Publish, publish), (Class::Ack, publish), (Class::Mirror, &stage.flows[0].way)]
+    {
+        assert!(
+            packets.iter().any(|it| it.class == class && way.crosses(&Rect::around(it.at, 5.0))),
+            "{class:?}"
+        );
+    }
+    player.dispatch(PlayerCommand::HopBack);
+    assert!(player.view_model().stage.clusters.iter().all(|it| !it.fold.folded));
+}
+
+#[test]
+fn the_menus_mean_the_streams_that_are_in_use() {
+    let mut player = player(one_order());
+    player.enter("nats stream add A --subjects a --retention work --defaults");
+    while player.tick(100.0) {}
+    player.enter("nats pub -J orders.new tea");
+    while player.tick(100.0) {}
+    let stage = player.view_model().stage;
+    assert!(quick_faults(&stage)[0].label.ends_with(" of ORDERS"));
+    let (action, origin) = AddTarget::Copy("Mirror").action(&stage).unwrap();
+    assert!(player.form(action, &origin).unwrap().line().contains("ORDERS-COPY"));
+    player.dispatch(PlayerCommand::AddApp("worker"));
+    let publisher = new_app(player.world(), "publisher", None).unwrap();
+    assert!(serde_json::to_string(&publisher).unwrap().contains(r#""subject":"a""#));
 }

@@ -45,6 +45,7 @@ impl Parked {
     pub(super) fn exchange(&mut self, stage: &mut OnStage<'_>) {
         self.player.dispatch(PlayerCommand::SetHints(stage.player.hints()));
         self.player.dispatch(PlayerCommand::SetReducedMotion(stage.reduced_motion));
+        self.player.fold_like(stage.player);
         self.player.take_workers_of(stage.player);
         swap(&mut self.scene, stage.scene);
         swap(&mut self.player, stage.player);

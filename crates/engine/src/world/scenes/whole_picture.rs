@@ -23,12 +23,12 @@ pub(super) const SCENE: Scene = Scene {
             the regions, but do not carry orders.> and tasks.>.",
     first_step: FirstStep {
         label: "Start the shops",
-        hint: "and see their orders reach every region.",
+        hint: "then click an order to follow it.",
         action: FirstAction::Play,
     },
     tries: &[
         "Press Play. Every order is stored in its own region, then copied to two mirrors and to ORDERS-GLOBAL.",
-        "Unfold a region (the arrows next to its name) to see its servers, streams and apps.",
+        "Pause, select an order in a stream, and press Follow. Does HIGH-VALUE-ORDERS take it?",
         "Select a leaf link. It does not carry orders.> and tasks.>. What would happen if it did?",
         "Take a whole region down: `fault dark ap-south`. Which of its data do the others have? Then open Faults and press Heal all.",
         "Type at another region's console: `cli-eu-west> nats kv put config db.host mine`. Who stores the value?",

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use super::{EdgeRouter, straightened};
+use super::{EdgeRouter, THROUGH, straightened};
 use crate::model::Point;
 
 /// The distance between parallel lines in the same room.
@@ -13,7 +13,10 @@ const BESIDE: f64 = 8.0;
 const CORNER: f64 = 24.0;
 /// The height at which lines leave at the left and the right: beside the name and the servers, not the
 /// streams.
-const HEAD: Range<f64> = 16.0..74.0;
+const HEAD: Range<f64> = 14.0..44.0;
+
+/// The place of a straight line on the side that two panels share: right of the middle, clear of a console.
+const STRAIGHT_AT: f64 = 0.8;
 
 /// A side of a panel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,7 +70,10 @@ impl EdgeRouter<'_> {
             let place = shared.iter().position(|other| *other == n).unwrap_or(0) as f64;
             let aside = (place - (shared.len().max(1) - 1) as f64 / 2.0) * BESIDE;
             let at = places.get(n).copied().unwrap_or_default();
-            self.way(plan, at, aside).unwrap_or_default()
+            // Moved aside for other lines, it may miss the gap that it was planned for.
+            let spread =
+                self.way(plan, at, aside).filter(|way| self.cost(way, [usize::MAX; 2]) < THROUGH);
+            spread.or_else(|| self.way(plan, self.middles(plan), 0.0)).unwrap_or_default()
         };
         plans.iter().enumerate().map(way).collect()
     }
@@ -125,8 +131,7 @@ impl EdgeRouter<'_> {
         }
     }
 
-    /// Returns the ends of all lines. Those at one side are in the order of their other ends. None is in the
-    /// very middle, where links are.
+    /// Returns the ends of all lines. Those at one side are in the order of their other ends.
     fn places(&self, plans: &[Plan]) -> Vec<[f64; 2]> {
         let mut sides: BTreeMap<End, Vec<(i64, usize, usize)>> = BTreeMap::new();
         for (n, plan) in plans.iter().enumerate() {
@@ -155,7 +160,7 @@ impl EdgeRouter<'_> {
         }
         for (plan, place) in plans.iter().zip(&mut places) {
             if let (Some(common), None) = (self.common(plan), plan.room) {
-                *place = [((place[0] + place[1]) / 2.0).max(common.start).min(common.end); 2];
+                *place = [common.start + (common.end - common.start) * STRAIGHT_AT; 2];
             }
         }
         places

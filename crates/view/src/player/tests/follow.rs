@@ -5,9 +5,10 @@ use crate::model::Following;
 use crate::player::lesson_runner::LessonRunner;
 use crate::player::playback::Playback;
 use crate::player::timeline::Timeline;
-use crate::{Entity, Player, PlayerCommand};
+use crate::{Entity, Player, PlayerCommand, Source};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{World, scenes};
+use windtunnel_lesson::link::{Link, SceneRef};
 
 fn command(player: &mut Player, command: PlayerCommand) {
     player.dispatch(command);
@@ -41,10 +42,7 @@ fn misses(player: &mut Player) -> Vec<String> {
 /// Returns the names of the streams in which a message is lit.
 fn lit(player: &mut Player) -> Vec<String> {
     let stage = player.view_model().stage;
-    let tapes = stage.tapes.iter().filter(|tape| {
-        tape.cells.iter().any(|cell| cell.is_lit)
-            || tape.line.as_ref().is_some_and(|line| line.lit.is_some())
-    });
+    let tapes = stage.tapes.iter().filter(|tape| tape.cells.iter().any(|cell| cell.is_lit));
     tapes.map(|tape| tape.name.text.clone()).collect()
 }
 
@@ -175,4 +173,18 @@ fn a_forgotten_journey_is_computed_again() {
     );
     command(&mut player, PlayerCommand::Follow);
     assert_eq!(walk(&mut player), whole);
+}
+
+#[test]
+fn a_link_follows_the_same_message_at_the_same_moment() {
+    let mut player = Player::new(World::new(scenes::whole_picture()).unwrap());
+    pass(&mut player, Span::secs(6));
+    select(&mut player, "ORDERS", 2);
+    command(&mut player, PlayerCommand::Follow);
+    command(&mut player, PlayerCommand::StepForward);
+    let text = player.link(SceneRef::Named("whole-picture".to_owned())).encode();
+    let mut opened = Player::open(Source::Link(Link::decode(&text).unwrap())).unwrap();
+    assert_eq!(opened.view_model().notice, None);
+    assert_eq!(rows(&mut opened), rows(&mut player));
+    assert_eq!(walk(&mut opened), walk(&mut player));
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::*;
 use crate::model::lesson::{LessonItem, NextStep};
-use crate::model::{AppPill, Label, Pill, Rect, Stage};
+use crate::model::{AppPill, Pill, Stage};
 use crate::{LayoutHints, LessonCommand};
 use windtunnel_engine::world::scenes::one_order;
 use windtunnel_lesson::Lesson;
@@ -22,7 +22,7 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
             let model = player.view_model();
             let case = format!("{width} x {height}, hop {hop}");
             assert_eq!(model.stage.view, model.stage.window, "{case}");
-            no_overlap(&labels(&model), &case);
+            no_overlap(&model, &case);
             player.dispatch(PlayerCommand::HopForward);
             while matches!(player.runner.mode, Mode::Run(_)) {
                 player.tick(16.0);
@@ -37,7 +37,7 @@ fn among_several_streams_the_crown_names_its_own() {
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     let crown = |player: &mut Player| {
         let model = player.view_model();
-        no_overlap(&labels(&model), "with a crown");
+        no_overlap(&model, "with a crown");
         let crowned = model.stage.servers.iter().find(|hex| hex.crowned).unwrap();
         crowned.leads.as_ref().map(|label| label.text.clone())
     };
@@ -54,44 +54,8 @@ fn among_several_streams_the_crown_names_its_own() {
     assert_eq!(crown(&mut player).as_deref(), Some("PARCELS"));
 }
 
-fn labels(model: &ViewModel) -> Vec<(String, Rect)> {
-    let mut all: Vec<(String, Rect)> = Vec::new();
-    let mut add = |label: &Label| all.push((label.text.clone(), label.rect()));
-    let Stage { clusters, servers, apps, tapes, links, .. } = &*model.stage;
-    for cluster in clusters {
-        add(&cluster.name);
-        cluster.note.iter().for_each(&mut add);
-    }
-    for server in servers {
-        add(&server.name);
-        server.leads.iter().for_each(&mut add);
-        server.mark.iter().for_each(|mark| add(&mark.label));
-    }
-    for app in apps {
-        add(&app.name);
-        app.does.iter().for_each(&mut add);
-        app.mark.iter().for_each(|mark| add(&mark.label));
-    }
-    for tape in tapes {
-        add(&tape.name);
-        tape.kind.iter().chain(&tape.older).for_each(&mut add);
-        tape.cells.iter().for_each(|cell| add(&cell.label));
-        tape.consumers.iter().filter_map(|mark| mark.label.as_ref()).for_each(&mut add);
-    }
-    let pills = links.iter().filter_map(|link| link.pill.as_ref());
-    let tags = model.motion.packets.iter().filter_map(|packet| packet.tag.as_ref());
-    for pill in pills.chain(tags) {
-        add(&pill.label);
-    }
-    all
-}
-
-fn no_overlap(labels: &[(String, Rect)], case: &str) {
-    for (n, (a, rect)) in labels.iter().enumerate() {
-        for (b, other) in &labels[n + 1..] {
-            assert!(!rect.overlaps(other), "{case}: {a:?} {rect:?} over {b:?} {other:?}");
-        }
-    }
+fn no_overlap(model: &ViewModel, case: &str) {
+    assert_eq!(legibility::illegible(model), [""; 0], "{case}");
 }
 
 /// The size of a lesson's stage in a frame of 358 by 640.
@@ -113,7 +77,7 @@ fn no_label_is_covered_in_lessons_on_a_phone() {
             while player.tick(250.0) {
                 let model = player.view_model();
                 let case = format!("{:?}: {}", player.world().now(), model.caption.text());
-                no_overlap(&labels(&model), &case);
+                no_overlap(&model, &case);
                 marks += uncovered_marks(&model.stage, &case);
             }
             let panel = player.view_model().lesson.unwrap();

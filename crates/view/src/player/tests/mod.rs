@@ -10,6 +10,7 @@ mod gateways;
 mod grown;
 mod growth;
 mod labels;
+pub(crate) mod legibility;
 mod lessons;
 mod long_run;
 mod numbers;

@@ -19,19 +19,21 @@ use crate::events::related::Related;
 use crate::events::wire;
 use crate::inspect::{self, FEW_ROWS};
 use crate::journey::{MessageKey, copies};
-use crate::layout::{Layout, Slots};
+use crate::layout::{Layout, Slots, Unfolding};
 use crate::model::lesson::LessonView;
 use crate::model::{
     Caption, Diagram, Faults, Following, Inspection, LayoutHints, LinkSliders, Motion, Pace,
     PlaybackView, Programs, Stage, Status, ViewModel, WireLine,
 };
 use crate::query::diagnosis;
-use crate::stage;
 use crate::stage::ack_timers;
 use crate::stage::motion;
+use crate::stage::{self, Attention};
 use windtunnel_console::diagnosis::Diagnosis;
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::world::Topology;
+use windtunnel_engine::world::{Topology, scenes};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::index::DEMOS;
 
 use super::playback::Playback;
 use super::runner::{Runner, Style};
@@ -63,6 +65,8 @@ pub(super) struct ViewState {
     /// The clusters whose lanes in the diagram were folded or unfolded by hand.
     folds: Folds,
     slots: Slots,
+    /// When regions show their servers, unless the user goes from hop to hop.
+    unfolding: Unfolding,
     /// The number of rows shown of a long list in the inspector.
     rows: usize,
     /// The slice of the clock that is drawn, while it runs too fast to follow each step.
@@ -71,10 +75,20 @@ pub(super) struct ViewState {
 }
 
 impl ViewState {
-    pub(super) fn new(topology: &Topology) -> Self {
+    pub(super) fn new(topology: &Topology, lesson: Option<&Lesson>) -> Self {
+        let unfolding = match lesson {
+            Some(lesson) if lesson.shows_servers => Unfolding::Always,
+            // A link or a what-if may have that scene with another seed or other streams.
+            None if topology.clients == scenes::one_order().clients => Unfolding::WhileSmall,
+            _ => Unfolding::OnRequest,
+        };
         let mut slots = Slots::default();
         slots.fit(topology);
-        Self { slots, rows: FEW_ROWS, ..Self::default() }
+        slots.unfolding = unfolding;
+        // A demonstration is made for a talk, whose stage is wide and low.
+        slots.stacks_pair =
+            lesson.is_some_and(|it| !it.is_demonstration && !it.file.starts_with(DEMOS));
+        Self { slots, unfolding, rows: FEW_ROWS, ..Self::default() }
     }
 
     pub(super) const fn selection(&self) -> Option<&Entity> {
@@ -142,13 +156,19 @@ impl ViewState {
         self.version += 1;
     }
 
-    /// Folds a cluster into a summary, or unfolds it.
+    /// Folds a region's servers into a row, or unfolds them.
     pub(super) fn fold(&mut self, cluster: usize) {
         let layout = Layout::new(&self.slots, self.hints);
-        let Some(now) = layout.clusters.get(cluster).filter(|now| now.fold.is_some()) else {
+        let Some(now) = layout.clusters.get(cluster) else {
             return;
         };
         self.slots.fold(cluster, !now.folded);
+        self.version += 1;
+    }
+
+    pub(super) fn fold_like(&mut self, other: &Self) {
+        self.unfolding = other.unfolding;
+        self.slots.fold_like(&other.slots);
         self.version += 1;
     }
 
@@ -165,7 +185,16 @@ impl ViewState {
         let lit = playback.timeline.lit_message(self.selection.as_ref());
         let (lit, following) =
             lit.filter(|(_, why)| !is_guided || *why != Following::Published).unzip();
-        let stage = self.stage(&playback.timeline, lit.as_ref());
+        let step =
+            playback.lesson.playthrough().and_then(|play| play.lesson().steps.get(play.step()));
+        let is_about_hops =
+            runner.style == Style::ByHop || step.is_some_and(|step| step.show.servers);
+        let unfolding = if is_about_hops { Unfolding::Always } else { self.unfolding };
+        if std::mem::replace(&mut self.slots.unfolding, unfolding) != unfolding {
+            self.version += 1;
+        }
+        let stage =
+            self.stage(&playback.timeline, lit.as_ref(), following != Some(Following::Published));
         let motion = self.motion(playback, runner, &stage, is_playing);
         let timeline = &playback.timeline;
         let caption = caption(playback, is_playing);
@@ -229,7 +258,12 @@ impl ViewState {
         Key { moment: self.slice.map_or(key.moment, Moment::Slice), ..key }
     }
 
-    fn stage(&mut self, timeline: &Timeline, lit: Option<&MessageKey>) -> Arc<Stage> {
+    fn stage(
+        &mut self,
+        timeline: &Timeline,
+        lit: Option<&MessageKey>,
+        pins_lit: bool,
+    ) -> Arc<Stage> {
         let key = self.sliced_key(timeline);
         let world = timeline.world();
         let hints = self.hints;
@@ -241,12 +275,18 @@ impl ViewState {
             stage::clear(slots, [world, timeline.history().head()]);
         }
         self.cache.stage.get(key, || {
-            let mut stage = stage::build(world, slots, hints, selection, hover, plain);
             let tracked = lit.and_then(|key| timeline.tracked(key));
-            for (stream, message) in tracked.into_iter().flat_map(|it| copies(world, it)) {
-                stage::light(&mut stage, &stream, message);
-            }
-            Arc::new(stage)
+            let copies = tracked.into_iter().flat_map(|it| copies(world, it));
+            let lit: Vec<Entity> = copies
+                .map(|(view, message)| Entity::Message {
+                    cluster: view.cluster,
+                    stream: view.name.clone(),
+                    seq: message.seq,
+                })
+                .collect();
+            let attention =
+                Attention { selection, hover, plain, lit: &lit, pins_lit, actor: timeline.actor() };
+            Arc::new(stage::build(world, slots, hints, attention))
         })
     }
 
@@ -357,7 +397,9 @@ impl ViewState {
         }
         let world = playback.timeline.world();
         let still = self.reduced_motion;
-        let selected = Related::new(world, &self.selection);
+        let moment = playback.current_moment().filter(|_| playback.timeline.is_following());
+        let followed = moment.and_then(|it| it.story.as_ref()?.caption.event).map(Entity::Event);
+        let selected = Related::new(world, self.selection.iter().chain(&followed));
         let pointed = Related::new(world, &self.hover);
         Motion {
             packets: motion::packets(world, stage, &flights, &selected, &pointed, still),

@@ -92,7 +92,7 @@ fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
     publish(&mut player);
     let model = player.view_model();
     let [line] = &model.stage.flows[..] else { panic!("{:?}", model.stage.flows) };
-    assert_eq!((line.entity.clone(), line.state, line.flows), (mirror(), FlowState::InStep, 1));
+    assert_eq!((line.entity.clone(), line.state), (mirror(), FlowState::InStep));
     let tape = |cluster: usize| {
         let mut tapes = model.stage.tapes.iter();
         tapes
@@ -100,8 +100,8 @@ fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
             .unwrap()
             .rect
     };
-    let first = line.points[0];
-    let last = line.points[line.points.len() - 1];
+    let first = line.way.point(0.0);
+    let last = line.way.point(1.0);
     assert!((tape(0).right() - first.x).abs() < 5.0, "it leaves the origin's tape at its right");
     assert!((tape(1).x - last.x).abs() < 5.0, "and comes to the mirror's at its left");
     assert_eq!(line.a11y, "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date");
@@ -118,7 +118,7 @@ fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
     let model = player.view_model();
     let line = &model.stage.flows[0];
     assert!(line.selected);
-    assert!(line.plate.as_ref().unwrap().label.text.ends_with("up to date"), "{:?}", line.plate);
+    assert!(line.plate.as_ref().unwrap().label.text.ends_with("mirror"), "{:?}", line.plate);
     let inspection = model.inspection.as_ref().unwrap();
     assert_eq!(inspection.title, "ORDERS → ORDERS_MIRROR");
     assert_eq!(inspection.place, "from us-east to eu-west");
@@ -222,54 +222,6 @@ fn sources_name_what_they_take_and_what_becomes_of_it() {
 }
 
 #[test]
-fn flows_of_folded_clusters_are_one_line_but_for_what_is_looked_at() {
-    let mut player = player();
-    for name in ["A", "B"] {
-        let body = format!(
-            r#"{{"name":"{name}","mirror":{{"name":"ORDERS","external":{{"api":"$JS.us-east.API","deliver":""}}}}}}"#
-        );
-        let subject = format!("$JS.eu-west.API.STREAM.CREATE.{name}");
-        act(
-            &mut player,
-            Input::Call { client: "cli".to_owned(), call: Call::Api { subject, body } },
-        );
-        wait(&mut player, 2);
-    }
-    publish(&mut player);
-    assert_eq!(player.view_model().stage.flows.len(), 3);
-    for cluster in [0, 1] {
-        player.dispatch(PlayerCommand::Fold(cluster));
-    }
-    let model = player.view_model();
-    let [line] = &model.stage.flows[..] else { panic!("{:?}", model.stage.flows) };
-    assert_eq!((line.flows, line.state), (3, FlowState::InStep));
-    assert!(line.a11y.matches("of ORDERS in us-east").count() == 3, "{}", line.a11y);
-    assert!(
-        line.a11y.starts_with("3 streams copied between us-east and eu-west, up to date: "),
-        "{}",
-        line.a11y
-    );
-    assert!(!line.both, "all lead one way");
-    let entity = line.entity.clone();
-    // The inspector of the line lists them all, whatever fits on the stage.
-    player.dispatch(PlayerCommand::Select(Some(entity)));
-    let inspection = player.view_model().inspection.unwrap();
-    let listed = inspection.tabs[0].sections.iter().find_map(|section| match section {
-        Section::Table { title: Some(title), rows, .. }
-            if title.starts_with("3 streams copied between") =>
-        {
-            Some(rows.len())
-        }
-        _ => None,
-    });
-    assert_eq!(listed, Some(3));
-    player.dispatch(PlayerCommand::Select(Some(mirror())));
-    let flows = player.view_model().stage.flows.clone();
-    assert_eq!(flows.iter().map(|line| line.flows).sum::<usize>(), 3);
-    assert!(flows.len() == 2 && flows.iter().any(|line| line.selected && line.flows == 1));
-}
-
-#[test]
 fn badges_are_on_their_tapes_and_nothing_is_written_over_anything() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (390.0, 420.0)] {
         let mut player = player();
@@ -277,11 +229,7 @@ fn badges_are_on_their_tapes_and_nothing_is_written_over_anything() {
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
         player.dispatch(PlayerCommand::SetHints(hints));
         let model = player.view_model();
-        let Some(tape) = model.stage.tapes.iter().find(|tape| tape.badge.is_some()) else {
-            // In a summary, a line of text replaces the badge.
-            assert!(width < 792.0 && model.stage.tapes.iter().all(|tape| tape.line.is_some()));
-            continue;
-        };
+        let tape = model.stage.tapes.iter().find(|tape| tape.badge.is_some()).unwrap();
         let badge = tape.badge.as_ref().unwrap();
         let panel = &model.stage.clusters[1].rect;
         assert!(panel.contains(&badge.rect), "{width}: {badge:?}");
@@ -294,19 +242,16 @@ fn badges_are_on_their_tapes_and_nothing_is_written_over_anything() {
     }
 }
 
-/// If all clusters are summaries, one line stands for all flows between two of them, in either direction.
 #[test]
-fn between_two_summaries_there_is_one_line_with_a_tip_at_each_end() {
+fn of_many_arrows_between_regions_only_those_of_the_selection_are_drawn() {
     let mut player = Player::new(World::new(whole_picture()).unwrap());
+    assert_eq!(player.view_model().stage.flows.len(), 1, "that within analytics");
+    let orders = Some(Entity::Stream { cluster: 0, name: "ORDERS".into() });
+    player.dispatch(PlayerCommand::Select(orders.clone()));
     let stage = player.view_model().stage;
-    assert!(stage.clusters.iter().all(|cluster| cluster.fold.as_ref().is_some_and(|f| f.folded)));
-    let all = Flow::all(player.world());
-    let between = all.iter().filter(|flow| flow.origin_cluster != Some(flow.cluster)).count();
-    assert_eq!(stage.flows.iter().map(|line| line.flows).sum::<usize>(), between);
-    assert_eq!(stage.flows.len(), 6, "three regions and a hub: {:?}", stage.flows);
-    let both = stage.flows.iter().filter(|line| line.both).count();
-    assert_eq!(both, 3, "regions mirror each other, the hub only gathers");
-    for line in &stage.flows {
-        assert_eq!(line.tip().matches('M').count(), if line.both { 2 } else { 1 });
-    }
+    assert_eq!(
+        stage.flows.iter().filter(|line| line.origin == orders).count(),
+        3,
+        "two mirrors and the aggregate"
+    );
 }

@@ -98,5 +98,5 @@ fn the_consumer_that_a_promotion_leaves_behind_feeds_nothing() {
     user.publishes("checkout", 1);
     says(&format!("{:?}", user.0.view_model().stage.tapes), "feeds mirror ORDERS_MIRROR");
     user.does(&stream(EU, "ORDERS_MIRROR"), "Promote", &[]);
-    says(&format!("{:?}", user.0.view_model().stage.tapes), "once fed mirror ORDERS_MIRROR");
+    says(&format!("{:?}", user.0.view_model().stage.tapes), "once fed mirror ORDERS");
 }

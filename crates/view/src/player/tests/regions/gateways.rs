@@ -27,13 +27,16 @@ fn a_source_needs_only_a_name_crosses_the_gateway_and_takes_no_detour() {
 }
 
 #[test]
-fn a_missing_origin_is_named_and_has_no_line() {
+fn a_missing_origin_is_named_and_its_arrow_begins_at_no_stream() {
     let mut user = User::with_gateways();
     user.enters("cli-eu-west> nats stream add ALL --source ORDERS --source AIR --defaults");
     user.waits(2);
     let stage = user.0.view_model().stage;
-    let [line] = &stage.flows[..] else { panic!("{:?}", stage.flows) };
-    assert!(line.flows == 1 && !line.state.is_bad(), "{line:?}");
+    let [line, missing] = &stage.flows[..] else { panic!("{:?}", stage.flows) };
+    assert!(line.origin.is_some() && !line.state.is_bad(), "{line:?}");
+    let plate = missing.plate.as_ref().unwrap();
+    assert_eq!(plate.label.text, "no stream AIR");
+    assert!((missing.way.point(0.0).x - plate.rect.x).abs() < 2.0);
     says(&format!("{:?}", stage.tapes), "no origin: AIR");
 }
 

@@ -1,0 +1,110 @@
+//! The course of a line on the stage, along which packets travel too.
+
+use super::geometry::{Point, Rect};
+use crate::base::format::px;
+
+/// The radius of the corners.
+const ROUND: f64 = 9.0;
+/// The length and half the width of an arrow's tip.
+const TIP: (f64, f64) = (8.0, 4.5);
+
+/// The course of a line, from its start to its end.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Way {
+    /// A quadratic curve: its start, its control point and its end.
+    Curve([Point; 3]),
+    /// Straight legs between these points, with round corners.
+    Legs(Vec<Point>),
+}
+
+impl Way {
+    /// Returns the line for an SVG `d` attribute.
+    pub fn path(&self) -> String {
+        let at = |point: Point| format!("{} {}", px(point.x), px(point.y));
+        let points = match self {
+            Self::Curve([a, c, b]) => return format!("M{}Q{} {}", at(*a), at(*c), at(*b)),
+            Self::Legs(points) => points,
+        };
+        let [first, .., last] = points[..] else { return String::new() };
+        let mut d = format!("M{}", at(first));
+        for &[a, b, c] in points.array_windows() {
+            let round = ROUND.min(a.distance(b) / 2.0).min(b.distance(c) / 2.0);
+            d.push_str(&format!(
+                "L{}Q{} {}",
+                at(b.towards(a, round)),
+                at(b),
+                at(b.towards(c, round))
+            ));
+        }
+        format!("{d}L{}", at(last))
+    }
+
+    /// Returns a triangle at its end, for an SVG `d` attribute.
+    pub(crate) fn tip(&self) -> String {
+        let end = self.point(1.0);
+        let way = self.direction(1.0);
+        let corner = |side: f64| {
+            format!(
+                "{} {}",
+                px(end.x - way.x * TIP.0 - way.y * side),
+                px(end.y - way.y * TIP.0 + way.x * side)
+            )
+        };
+        format!("M{} {}L{}L{}z", px(end.x), px(end.y), corner(TIP.1), corner(-TIP.1))
+    }
+
+    /// Returns a point on it, 0 at its start, 1 at its end.
+    pub fn point(&self, t: f64) -> Point {
+        let ([a, b], part) = self.tangent(t);
+        a.lerp(b, part)
+    }
+
+    /// Returns its direction at a point, of length 1.
+    pub(crate) fn direction(&self, t: f64) -> Point {
+        let ([a, b], _) = self.tangent(t);
+        Point::new(b.x - a.x, b.y - a.y).unit()
+    }
+
+    /// Returns a point at a distance to the side of it.
+    pub(crate) fn beside(&self, t: f64, by: f64) -> Point {
+        let at = self.point(t);
+        let way = self.direction(t);
+        // A plate is wider than high: beside a steep line it must keep further away.
+        Point::new(at.x + 1.7 * by * way.y, at.y - by * way.x)
+    }
+
+    /// Returns its straight legs; a curve has none.
+    pub(crate) fn legs(&self) -> impl Iterator<Item = [Point; 2]> {
+        let points = if let Self::Legs(points) = self { points.as_slice() } else { &[] };
+        points.array_windows().copied()
+    }
+
+    /// Returns whether one of its upright or level legs enters a box.
+    pub fn crosses(&self, rect: &Rect) -> bool {
+        self.legs().any(|[a, b]| Rect::around(a, 0.0).union(&Rect::around(b, 0.0)).overlaps(rect))
+    }
+
+    /// Returns the same line from its end to its start.
+    pub(crate) fn reversed(mut self) -> Self {
+        match &mut self {
+            Self::Curve(points) => points.reverse(),
+            Self::Legs(points) => points.reverse(),
+        }
+        self
+    }
+
+    /// Returns a straight piece that touches it at a point, and the part of that piece before the point.
+    fn tangent(&self, t: f64) -> ([Point; 2], f64) {
+        if let Self::Curve([a, c, b]) = self {
+            return ([a.lerp(*c, t), c.lerp(*b, t)], t);
+        }
+        let mut left = t * self.legs().map(|[a, b]| a.distance(b)).sum::<f64>();
+        for [a, b] in self.legs() {
+            if left < a.distance(b) {
+                return ([a, b], left / a.distance(b));
+            }
+            left -= a.distance(b);
+        }
+        (self.legs().last().unwrap_or_default(), 1.0)
+    }
+}

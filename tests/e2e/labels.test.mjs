@@ -1,0 +1,50 @@
+// A sample of the native walk through all lessons (`player/tests/legibility.rs`), with real fonts.
+
+import { expect, test } from "./support/fixtures.mjs";
+import { open, rest } from "./support/page.mjs";
+
+/** Returns the texts that overlap, leave their cell or are too small, and says if no stream is seen. */
+function findings(svg) {
+  const overlap = (a, b, by) =>
+    a.left + 1 < b.right && b.left + 1 < a.right && a.top + by < b.bottom && b.top + by < a.bottom;
+  const texts = [...svg.querySelectorAll("text")].filter(
+    (text) => text.textContent && text.checkVisibility(),
+  );
+  const found = [];
+  for (const [n, text] of texts.entries()) {
+    const box = text.getBoundingClientRect();
+    // The box of a text is higher than its letters.
+    const covered = texts
+      .slice(n + 1)
+      .filter((other) => overlap(box, other.getBoundingClientRect(), box.height / 3));
+    found.push(...covered.map((other) => `${text.textContent} overlaps ${other.textContent}`));
+    const cell = text.closest(".cell")?.querySelector("rect").getBoundingClientRect();
+    if (cell && (box.left < cell.left - 1 || box.right > cell.right + 1))
+      found.push(`${text.textContent} leaves its cell`);
+    const size = Number.parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a;
+    if (size < 10.9) found.push(`${text.textContent} has ${size} px`);
+  }
+  const tapes = [...svg.querySelectorAll(".tape")].map((tape) => tape.getBoundingClientRect());
+  if (!tapes.some((tape) => overlap(tape, svg.getBoundingClientRect(), 20)))
+    found.push("no stream is in view");
+  return found;
+}
+
+for (const [address, width, height] of [
+  ["lesson-18-collision-and-transform.html", 1280, 720],
+  ["lesson-19-filters.html?embed=1&start=auto", 700, 520],
+  ["lesson-14-a-mirror-across-the-ocean.html?embed=1&start=auto", 358, 640],
+]) {
+  test(`labels are apart and in their cells in ${address} at ${width}x${height}`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await open(page, address);
+    await page.evaluate(() => document.fonts.ready);
+    for (let stop = 0; stop < 3; stop++) {
+      await rest(page);
+      await page.locator('.ask.open .choice, .way__next[aria-disabled="false"]').first().click();
+      await rest(page);
+      expect(await page.locator(".stage__svg").evaluate(findings)).toEqual([]);
+    }
+    await expect(page.locator(".cell.live").first()).toBeAttached();
+  });
+}
