@@ -5,7 +5,7 @@ use crate::model::Following;
 use crate::player::lesson_runner::LessonRunner;
 use crate::player::playback::Playback;
 use crate::player::timeline::Timeline;
-use crate::{Entity, Player, PlayerCommand, Source};
+use crate::{Class, Entity, Player, PlayerCommand, Source};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{World, scenes};
 use windtunnel_lesson::link::{Link, SceneRef};
@@ -187,4 +187,19 @@ fn a_link_follows_the_same_message_at_the_same_moment() {
     assert_eq!(opened.view_model().notice, None);
     assert_eq!(rows(&mut opened), rows(&mut player));
     assert_eq!(walk(&mut opened), walk(&mut player));
+}
+
+#[test]
+fn only_the_packets_of_the_followed_message_are_drawn() {
+    let mut player = Player::new(World::new(scenes::named("whole-picture").unwrap()).unwrap());
+    pass(&mut player, Span::secs(2));
+    select(&mut player, "ORDERS", 1);
+    command(&mut player, PlayerCommand::Follow);
+    let packets = |player: &mut Player| -> Vec<Class> {
+        player.view_model().motion.packets.iter().map(|it| it.class).collect()
+    };
+    assert_eq!(packets(&mut player), [Class::Publish], "five other apps publish at the same time");
+    command(&mut player, PlayerCommand::StepForward);
+    command(&mut player, PlayerCommand::StepForward);
+    assert_eq!(packets(&mut player), [Class::Mirror; 3], "two mirrors and the aggregate");
 }

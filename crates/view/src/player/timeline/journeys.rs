@@ -1,11 +1,15 @@
 //! The messages of a branch: which one lights up, its journey, and the one that is followed.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::base::entity::Entity;
+use crate::base::names::Names;
 use crate::journey::{Journey, MessageKey};
 use crate::model::{CaptionSpan, Following};
 use crate::player::moments::{Moment, Moments};
+use crate::query::causes::root;
+use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::results::TrackedMessage;
 
@@ -17,6 +21,8 @@ pub(crate) struct Followed {
     key: MessageKey,
     journey: Arc<Journey>,
     moments: Moments,
+    /// The first causes of its steps.
+    roots: BTreeSet<EventId>,
     /// The place that the user has left to follow it.
     pub(crate) left: Cursor,
 }
@@ -60,6 +66,13 @@ impl Timeline {
         Some(Arc::new(Journey::of(self.tracked(key)?, self.history.head(), known, self.index())))
     }
 
+    /// Returns whether a message is followed with which an event has nothing to do.
+    pub(crate) fn is_beside_followed(&self, event: EventId) -> bool {
+        self.followed
+            .as_ref()
+            .is_some_and(|it| !it.roots.contains(&root(Names::new(self.world()), event)))
+    }
+
     pub(crate) const fn is_following(&self) -> bool {
         self.followed.is_some()
     }
@@ -96,7 +109,14 @@ impl Timeline {
         let Some(to) = all.last().map(|last| last.cursor) else { return };
         let mut moments = Moments::default();
         moments.add(from, to, &all);
-        self.followed = Some(Followed { key, journey, moments, left });
+        let names = Names::new(self.history.ahead_of(from.position));
+        let mut positions: BTreeSet<u64> = all.iter().map(|it| it.cursor.position).collect();
+        // All events of the setup have that position.
+        positions.remove(&self.history.start_position());
+        let events = names.trace().iter().filter(|it| (from.at..=to.at).contains(&it.at));
+        let own = events.filter(|it| positions.contains(&self.index().position_of(it.id)));
+        let roots = own.map(|event| root(names, event.id)).collect();
+        self.followed = Some(Followed { key, journey, moments, roots, left });
     }
 
     pub(crate) const fn stop_following(&mut self) -> Option<Followed> {

@@ -39,9 +39,11 @@ impl Standstill {
         let is_task = matches!(lesson.wait_reason(timeline), Some(WaitReason::Goal(_)));
         let outlook = if timeline.is_following() {
             let moments = timeline.shown_moments();
+            let passed = moments.until(here).len();
+            let invitation =
+                if passed == 1 && moments.all().len() > 1 { " Press Play or →." } else { "" };
             Some(format!(
-                "Following one message: moment {} of {}.",
-                moments.until(here).len(),
+                "Following one message: moment {passed} of {}.{invitation}",
                 moments.all().len()
             ))
         } else if timeline.is_on_talk() {

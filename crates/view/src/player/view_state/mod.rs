@@ -85,9 +85,10 @@ impl ViewState {
         let mut slots = Slots::default();
         slots.fit(topology);
         slots.unfolding = unfolding;
-        // A demonstration is made for a talk, whose stage is wide and low.
-        slots.stacks_pair =
-            lesson.is_some_and(|it| !it.is_demonstration && !it.file.starts_with(DEMOS));
+        // A demonstration is made for a talk, whose stage is wide and low. An author's lesson may be.
+        slots.stacks_pair = lesson.is_some_and(|it| {
+            !it.is_demonstration && !it.is_third_party && !it.file.starts_with(DEMOS)
+        });
         Self { slots, unfolding, rows: FEW_ROWS, ..Self::default() }
     }
 
@@ -390,16 +391,20 @@ impl ViewState {
     ) -> Motion {
         let mut flights = playback.timeline.flights().to_vec();
         let is_over = playback.timeline.at_head() || playback.is_in_lesson();
-        let rests = is_over && !is_playing && runner.style != Style::ByHop;
+        let rests = is_over
+            && !playback.timeline.is_following()
+            && !is_playing
+            && runner.style != Style::ByHop;
         if rests && matches!(runner.pace, Pace::Highlights { .. }) {
             // Frames still in flight don't belong to the story that was told.
             flights.retain(|flight| flight.arrives == Time::MAX);
         }
         let world = playback.timeline.world();
         let still = self.reduced_motion;
-        let moment = playback.current_moment().filter(|_| playback.timeline.is_following());
-        let followed = moment.and_then(|it| it.story.as_ref()?.caption.event).map(Entity::Event);
-        let selected = Related::new(world, self.selection.iter().chain(&followed));
+        if runner.style != Style::ByHop {
+            flights.retain(|flight| !playback.timeline.is_beside_followed(flight.sent));
+        }
+        let selected = Related::new(world, &self.selection);
         let pointed = Related::new(world, &self.hover);
         Motion {
             packets: motion::packets(world, stage, &flights, &selected, &pointed, still),
