@@ -18,8 +18,12 @@ const RETRIES: u32 = 2;
 
 /// Returns the input that an application's *Publish* button gives now.
 pub(crate) fn publish(world: &World, process: ProcId) -> Option<Input> {
-    let (subject, text) = world.client_spec(process)?.publishes.as_ref()?;
-    let number = (COUNT_FROM + world.client(process)?.next_op().0).to_string();
+    let spec = world.client_spec(process)?;
+    let (subject, text) = spec.publishes.as_ref()?;
+    // A second shop begins at 201, so that its first order does not look like a duplicate.
+    let earlier = world.topology().clients.iter().take_while(|other| other.name != spec.name);
+    let twins = earlier.filter(|other| other.publishes == spec.publishes).count() as u64;
+    let number = (COUNT_FROM * (1 + twins) + world.client(process)?.next_op().0).to_string();
     let message = Draft {
         subject: subject.replace("{{Count}}", &number),
         text: text.replace("{{Count}}", &number),
