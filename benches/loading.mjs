@@ -7,7 +7,7 @@ import { startHost } from "../tests/e2e/support/host.mjs";
 
 /** Bytes per second, and milliseconds per request. */
 const SLOW_4G = { downloadThroughput: 1_470_000 / 8, uploadThroughput: 675_000 / 8, latency: 562 };
-const LESSON = "lesson-3-a-worker-dies.html";
+const LESSON = "lesson-a-worker-dies.html";
 const EMBED = `${LESSON}?embed=1`;
 
 /** Runs in the page: notes when the engine has taken over. */

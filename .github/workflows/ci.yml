@@ -31,6 +31,19 @@ jobs:
       - uses: Swatinem/rust-cache@v2
       - run: cargo test --locked --no-fail-fast
 
+  # The licences of all crates, and the known vulnerabilities of crates and npm packages.
+  dependencies:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: EmbarkStudios/cargo-deny-action@v2
+        with:
+          rust-version: ${{ env.RUST_VERSION }}
+          arguments: --workspace --locked
+          command: check licenses advisories
+      - run: npm audit --audit-level=high
+
   # Everything: lints, the real nats-server, official clients, and the page in a browser.
   xtask-test:
     runs-on: ubuntu-latest
@@ -84,7 +97,7 @@ jobs:
   # Publishes the very files that the browser tests have used.
   publish:
     if: github.ref == 'refs/heads/main' && github.event_name != 'pull_request'
-    needs: [cargo-test, xtask-test]
+    needs: [cargo-test, dependencies, xtask-test]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:

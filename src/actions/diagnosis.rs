@@ -4,9 +4,11 @@
 use leptos::prelude::*;
 
 use windtunnel_console::diagnosis::{Clue, Diagnosis, Explanation, Remedy};
+use windtunnel_lesson::page;
 use windtunnel_view::PlayerCommand;
 
 use super::command_link::{whole_words, with_command_links};
+use crate::browser::url_options::UrlOptions;
 use crate::state::handle::PlayerHandle;
 
 /// The length in bytes from which a remedy's command is folded, so that it cannot push the cause out of view.
@@ -19,6 +21,19 @@ pub(crate) fn diagnosis_view(player: PlayerHandle, diagnosis: Memo<Option<Diagno
     let remedies =
         Memo::new(move |_| explanation.get().map(|Explanation { remedies, .. }| remedies));
     let clue = Memo::new(move |_| explanation.get()?.clue);
+    // An embed stays on what its author chose, and a package has no other lessons.
+    let options = UrlOptions::read();
+    let lesson = Memo::new(move |_| {
+        diagnosis
+            .read()
+            .as_ref()?
+            .cause
+            .lesson()
+            .filter(|name| !options.embed && options.lesson.as_deref() != Some(name))
+    });
+    let lesson_link = |name| {
+        view! { <a href=page::of_lesson(name) target="_blank">"Open the lesson on this"</a> }
+    };
     let moment = move || diagnosis.read().as_ref()?.moment;
     let show_moment = move |_| {
         if let Some(event) = untrack(moment) {
@@ -52,6 +67,8 @@ pub(crate) fn diagnosis_view(player: PlayerHandle, diagnosis: Memo<Option<Diagno
                     <button type="button" class="entity" hidden=move || moment().is_none() on:click=show_moment>
                         "Show the moment"
                     </button>
+                    " "
+                    {move || lesson.get().map(lesson_link)}
                 </p>
                 {move || remedies.get().into_iter().flatten().map(remedy).collect_view()}
                 {move || clue.get().map(on_real_cluster)}

@@ -13,6 +13,7 @@ pub(crate) mod faults;
 pub(crate) mod files;
 pub(crate) mod follow;
 pub(crate) mod form;
+mod lesson_tab;
 pub(crate) mod link_sliders;
 pub(crate) mod present;
 pub(crate) mod save_svg;

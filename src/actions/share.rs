@@ -1,4 +1,4 @@
-//! The share dialog: a link to the current moment, or the HTML that embeds it or something else.
+//! The share dialog: a link to the current moment, the HTML for an embed, or the run as a lesson.
 
 use leptos::prelude::*;
 
@@ -6,6 +6,7 @@ use windtunnel_lesson::link::Link;
 use windtunnel_lesson::third_party::link;
 
 use super::embed_tab::{EmbedTab, ONLY_CODE};
+use super::lesson_tab::LessonTab;
 use crate::browser::url_options::{base_url, site_url};
 use crate::state::handle::PlayerHandle;
 use crate::state::lesson_loader::LessonLoader;
@@ -14,7 +15,8 @@ use crate::widgets::dialog::{Dialog, checkbox};
 use crate::widgets::tabs::{Tabs, tab_id};
 
 const LINK: &str = "Link";
-const TABS: &[&str] = &[LINK, "Embed"];
+const LESSON: &str = "Lesson";
+const TABS: &[&str] = &[LINK, "Embed", LESSON];
 /// The description of a link from which nothing is left out.
 const WHOLE: &str = "Anyone who opens this link sees exactly this moment, and can step back to see how it \
      came about. The link contains all of it.";
@@ -26,6 +28,7 @@ pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
     let contents = move || {
         open.get().then(|| match tab.get() {
             LINK => view! { <LinkTab/> }.into_any(),
+            LESSON => view! { <LessonTab/> }.into_any(),
             _ => view! { <EmbedTab/> }.into_any(),
         })
     };

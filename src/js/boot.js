@@ -330,7 +330,9 @@
   if (isEmbed) root.dataset.embed = "";
   showTheme();
   const page = otherPage();
-  if (page && isEmbed) {
+  if ("guide" in root.dataset) {
+    reloadAfterBuilds();
+  } else if (page && isEmbed) {
     // A sandboxed frame may be unable to fetch the still, but it can go there.
     root.dataset.elsewhere = root.dataset.leaving = "";
     location.replace(page + location.search + location.hash);

@@ -8,9 +8,13 @@ export interface Envelope {
 
 export type Theme = "light" | "dark" | "auto";
 
-/** Something to show: by its name, as a link from Share, or as the text of a lesson. */
+/** Something to show: by its name, as a link from Share, or as the text of a lesson from `base`. */
 export type Content =
-  { lesson: string } | { scene: string } | { demo: string } | { link: string } | { markdown: string };
+  | { lesson: string }
+  | { scene: string }
+  | { demo: string }
+  | { link: string }
+  | { markdown: string; base?: string };
 
 /** A message to the frame. Only `getState` has a reply, unless something is wrong. */
 export type Request = Envelope &
@@ -49,7 +53,7 @@ export type WindTunnelEventMap = {
 };
 
 /**
- * `<wind-tunnel lesson="3-a-worker-dies">`. Its attributes:
+ * `<wind-tunnel lesson="a-worker-dies">`. Its attributes:
  *
  * - `lesson`, `scene`, `demo`, `link` or `src` (a Markdown file of your own): what it shows.
  * - `theme`: `light` or `dark`. Without it, the frame follows the page.

@@ -231,7 +231,7 @@
       fetchLesson(src).then(
         (markdown) => {
           if (frame !== this.#frame) return;
-          this.#lesson = { type: "open", markdown, id: "src" };
+          this.#lesson = { type: "open", markdown, base: new URL(src, document.baseURI).href, id: "src" };
           this.#begin();
         },
         (error) => frame === this.#frame && this.#fail(error.message),

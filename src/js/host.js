@@ -76,6 +76,8 @@
     if (!text.is(type) || !Object.hasOwn(MESSAGES, type)) {
       return `The type must be one of these: ${Object.keys(MESSAGES).join(", ")}.`;
     }
+    // Only a lesson in Markdown may have a second field.
+    if (text.is(given.markdown) && text.is(given.base)) delete given.base;
     const { fields = {}, optional } = MESSAGES[type];
     const known = Object.keys(fields);
     const names = Object.keys(given).filter((name) => given[name] !== undefined);

@@ -3,6 +3,8 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 
+use windtunnel_lesson::page;
+
 use crate::state::keys::{BINDINGS, STAGE_KEYS};
 use crate::widgets::dialog::{Dialog, checkbox};
 
@@ -26,6 +28,10 @@ pub(crate) fn HelpDialog(
         <Dialog open id="help-title" title class="help">
             {characters.map(keys)}
             <div node_ref=place></div>
+            <p class="quiet">
+                "Windtunnel " {env!("CARGO_PKG_VERSION")} " · "
+                <a href=page::of_guide("features") target="_blank">"Guides"</a>
+            </p>
         </Dialog>
     }
 }

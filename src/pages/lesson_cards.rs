@@ -39,17 +39,17 @@ pub(super) fn ClearProgress() -> impl IntoView {
     }
 }
 
-/// Returns the cards, grouped by subject.
+/// Returns the cards, grouped by topic.
 fn groups(entries: &[LessonSummary], progress: &Progress) -> impl IntoView + use<> {
-    let group = |(subject, entries): (&'static str, Vec<&LessonSummary>)| {
-        let cards = entries.into_iter().map(|entry| card(entry, progress.of(entry.order)));
+    let group = |(topic, entries): (&str, &[LessonSummary])| {
+        let cards = entries.iter().map(|entry| card(entry, progress.of(&entry.file)));
         let cards = cards.collect_view();
         view! {
-            <h3 class="cards__about">{subject}</h3>
+            <h3 class="cards__about">{topic.to_owned()}</h3>
             <ol class="cards">{cards}</ol>
         }
     };
-    index::by_subject(entries).into_iter().map(group).collect_view()
+    index::by_topic(entries).map(group).collect_view()
 }
 
 /// Returns the words about the progress that come before a card's minutes.
@@ -72,7 +72,7 @@ fn card(entry: &LessonSummary, progress: Option<LessonProgress>) -> impl IntoVie
         <li>
             <a class="card" class:done=is_done href=page::of_lesson(&entry.file)>
                 <span class="card__tapes" aria-hidden="true">{tapes}</span>
-                <b>{format!("{}. {}", entry.order, entry.title)}</b>
+                <b>{entry.label()}</b>
                 <span>{entry.summary.clone()}</span>
                 <small>{format!("{}{} min", progress_text(progress), entry.minutes)}</small>
             </a>

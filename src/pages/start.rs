@@ -6,15 +6,17 @@ use leptos::html::Div;
 use leptos::mount::mount_to;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
+use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
-use windtunnel_lesson::index::LAST_LESSON;
 use windtunnel_view::PlayerCommand;
 use windtunnel_view::saved::LessonProgress;
 
 use super::header::ThemeButton;
 use super::help::HelpDialog;
 use super::lesson_cards::{ClearProgress, progress_text};
+use super::write::drafts::DraftStore;
+use super::write::package::PackageForm;
 use crate::actions::context_menu::ContextMenu;
 use crate::browser::dom::query;
 use crate::browser::theme::Theme;
@@ -24,6 +26,7 @@ use crate::stage::Stage;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 use crate::state::progress::ProgressStore;
+use crate::widgets::dialog::Dialog;
 use crate::widgets::icon::{Icon, IconView};
 
 /// Brings the start page to life.
@@ -51,7 +54,16 @@ pub(crate) fn Start(
     if let Some(button) = query::<Element>("#simplified-button") {
         let _ = use_event_listener(button, ev::click, move |_| help.set(true));
     }
-    view! { <HelpDialog open=help/> }
+    let packing = RwSignal::new(false);
+    if let Some(button) = query::<Element>("#package-button") {
+        let _ = use_event_listener(button, ev::click, move |_| packing.set(true));
+    }
+    view! {
+        <HelpDialog open=help/>
+        <Dialog open=packing id="package-title" title="Download lessons" class="help">
+            <Show when=move || packing.get()><PackageForm store=DraftStore::new() is_for_draft=false/></Show>
+        </Dialog>
+    }
 }
 
 /// Replaces the content of a static element with a view. If the focus was in it, the element with the same id
@@ -69,21 +81,25 @@ fn fill<V: IntoView + 'static>(selector: &str, view: impl FnOnce() -> V + 'stati
 /// Shows the learner's progress on the cards, and lets the first button continue where they stopped.
 fn show_progress() {
     let progress = expect_context::<ProgressStore>().progress;
-    let card = |order: u32| query::<Element>(&format!(".card[data-order='{order}']"));
+    let Ok(found) = document().query_selector_all(".card[data-file]") else { return };
+    let cards: Vec<Element> =
+        (0..found.length()).filter_map(|n| found.get(n)?.dyn_into().ok()).collect();
+    let files: Vec<String> =
+        cards.iter().filter_map(|card| card.get_attribute("data-file")).collect();
     let part = |card: &Element, selector: &str| card.query_selector(selector).ok().flatten();
     let Some(button) = query::<Element>("#next-lesson") else { return };
     let first = (button.text_content(), button.get_attribute("href"));
     Effect::new(move || {
         let progress = progress.read();
-        for (order, card) in (1..=LAST_LESSON).filter_map(|order| Some((order, card(order)?))) {
-            let is_done = progress.of(order) == Some(LessonProgress::Done);
+        for (file, card) in files.iter().zip(&cards) {
+            let is_done = progress.of(file) == Some(LessonProgress::Done);
             card.set_class_name(if is_done { "card done" } else { "card" });
-            if let Some(so_far) = part(&card, ".card__progress") {
-                so_far.set_text_content(Some(&progress_text(progress.of(order))));
+            if let Some(so_far) = part(card, ".card__progress") {
+                so_far.set_text_content(Some(&progress_text(progress.of(file))));
             }
         }
-        let next = progress.next().and_then(card).map(|card| {
-            let title = part(&card, "b").and_then(|title| title.text_content());
+        let next = progress.next(&files).and_then(|n| cards.get(n)).map(|card| {
+            let title = part(card, "b").and_then(|title| title.text_content());
             (title.map(|title| format!("Go on: {title}")), card.get_attribute("href"))
         });
         let (text, address) = next.unwrap_or_else(|| first.clone());

@@ -32,7 +32,10 @@ pub(super) fn Workspace(
     let lesson = loader.lesson;
     // Each lesson gets a new column.
     let column = Memo::new(move |_| {
-        loader.in_lesson.get().then(|| lesson.with(|view| view.as_ref().map(|view| view.order)))
+        loader
+            .in_lesson
+            .get()
+            .then(|| lesson.with(|view| view.as_ref().map(|view| view.file.clone())))
     });
     let is_loading = move || column.get() == Some(None);
     // The place for a new stream suggests a command, which would distract from most steps.

@@ -114,7 +114,7 @@ pub(crate) fn ResultsTab() -> impl IntoView {
     // In another run, or on another branch, the moments of a listing are not the same.
     let course = Memo::new(move |_| {
         let model = player.model.read();
-        let lesson = model.lesson.as_ref().map(|lesson| lesson.order);
+        let lesson = model.lesson.as_ref().map(|lesson| lesson.file.clone());
         (names.get(), lesson, model.playback.start, model.playback.branches.len())
     });
     Effect::watch(

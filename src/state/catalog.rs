@@ -15,9 +15,7 @@ async fn fetch(file: &str) -> Result<String, String> {
 /// Fetches a lesson or a demonstration.
 pub(crate) async fn lesson(file: &str) -> Result<Lesson, String> {
     if !index::is_file_name(file) {
-        return Err(format!(
-            "{file:?} is no lesson: a name such as 1-everything-is-a-stream.md is."
-        ));
+        return Err(format!("{file:?} is no lesson: a name such as everything-is-a-stream.md is."));
     }
     let text = fetch(file).await?;
     Lesson::parse(file, &text).map_err(|why| format!("{why}."))
@@ -33,10 +31,10 @@ pub(crate) async fn demonstrations() -> Result<Vec<LessonSummary>, String> {
     index::read(&fetch(&format!("{}index.json", index::DEMOS)).await?)
 }
 
-/// Returns the lesson or demonstration after the one with this place.
-pub(crate) async fn after(order: u32) -> Option<LessonSummary> {
-    let all = if order > index::LAST_LESSON { demonstrations().await } else { lessons().await };
-    all.ok()?.into_iter().find(|next| next.order > order)
+/// Returns the lesson or demonstration after the one with this file.
+pub(crate) async fn after(file: &str) -> Option<LessonSummary> {
+    let all = if file.starts_with(index::DEMOS) { demonstrations().await } else { lessons().await };
+    all.ok()?.into_iter().skip_while(|entry| entry.file != file).nth(1)
 }
 
 /// Returns the address of a lesson, with the other options of this page: in a frame, the next lesson should

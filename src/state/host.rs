@@ -98,8 +98,9 @@ impl Connection {
                 // The next message is about that step.
                 player.finish_work().await;
             }
-            Request::Open(content) => {
+            Request::Open { content, base } => {
                 self.open(content.prepare()?).await?;
+                self.loader.base.set(base);
                 self.loader.error.set(None);
                 self.is_blank.set_value(false);
                 reporter.set_value(Reporter::default());

@@ -49,6 +49,8 @@ pub(crate) struct LessonLoader {
     pub(crate) loading: RwSignal<bool>,
     /// The check of a third-party lesson.
     pub(crate) reviewer: Reviewer,
+    /// The address of its file, if the host has told it.
+    pub(crate) base: RwSignal<Option<String>>,
     /// The third-party lesson that was opened last.
     third_party: RwSignal<Option<ThirdParty>>,
     file: RwSignal<Option<String>>,
@@ -77,6 +79,7 @@ impl LessonLoader {
             error: RwSignal::new(None),
             loading,
             reviewer: Reviewer::new(),
+            base: RwSignal::new(None),
             third_party: RwSignal::new(None),
             file: RwSignal::new(file),
             earlier: StoredValue::new(Vec::new()),
@@ -93,7 +96,7 @@ impl LessonLoader {
             spawn_local(async move {
                 let opened = async {
                     let lesson = catalog::lesson(&file).await?;
-                    let progress = progress.of(lesson.order).filter(|_| is_first);
+                    let progress = progress.of(&lesson.file).filter(|_| is_first);
                     // A link to a finished lesson leads to its beginning.
                     let unfinished = matches!(progress, Some(LessonProgress::Reached { .. }));
                     let saved = saved.filter(|_| is_first && (is_revisit() || unfinished));

@@ -15,5 +15,5 @@ pub(crate) mod panels;
 pub(crate) mod progress;
 pub(crate) mod review;
 pub(crate) mod session;
-mod slices;
+pub(crate) mod slices;
 pub(crate) mod viewport;

@@ -30,8 +30,8 @@ impl ProgressStore {
     }
 
     /// Stores the progress in a lesson, if it is new.
-    pub(crate) fn record(self, order: u32, progress: LessonProgress) {
-        self.store.maybe_update(|all| all.record(order, progress));
+    pub(crate) fn record(self, file: &str, progress: LessonProgress) {
+        self.store.maybe_update(|all| all.record(file, progress));
     }
 
     /// Clears the progress in all lessons.

@@ -42,7 +42,7 @@ test("the inspector shows the calls for what is selected, in any language", asyn
   await page.reload();
   await started(page);
   await expect(language(page)).toHaveValue("Rust");
-  await visit(page, "lesson-2-work-queue.html");
+  await visit(page, "lesson-work-queue.html");
   await page.locator(".ask.open .choice").first().click();
   await expect(page.getByTestId("code").locator("pre", { hasText: "stream.create_consumer(" })).toBeVisible();
 });

@@ -24,6 +24,14 @@ test("the console and the inspector name the same cause, until its remedy has wo
   await expect(why(inspector(page))).toContainText(cause);
 });
 
+test("a diagnosis links to the lesson that explains it", async ({ page }) => {
+  await open(page, "scene-one-order.html");
+  await enter(page, "nats pub orders.new a --count 2");
+  await enter(page, "nats consumer add ORDERS c --pull --max-pending 1 --defaults");
+  for (let n = 0; n < 2; n++) await enter(page, "nats consumer next ORDERS c --no-ack");
+  await expect(why(output(page)).getByRole("link")).toHaveAttribute("href", "lesson-delivery-stops.html");
+});
+
 const MISTAKES = {
   python: [
     [

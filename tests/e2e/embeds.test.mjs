@@ -7,7 +7,7 @@ import { add, button, clock, enter, openTab, output, rest } from "./support/page
 import { printed, runCode } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const LESSON = "3-a-worker-dies";
+const LESSON = "a-worker-dies";
 const OWN_LESSON = `---
 title: My own lesson
 summary: One question.
@@ -117,8 +117,8 @@ async function start(page, id) {
 const TEN = [
   `lesson="${LESSON}" title="Who does the task?"`,
   `lesson="${LESSON}"`,
-  'lesson="2-work-queue" theme="dark"',
-  'lesson="6-put-get-revision"',
+  'lesson="work-queue" theme="dark"',
+  'lesson="put-get-revision"',
   'scene="one-order" panels="none"',
   'scene="two-regions"',
   'demo="power-cut"',
@@ -208,7 +208,7 @@ test("an embed keeps to itself, and survives navigation", async ({ page, site, o
   }
   expect((await hear(page, { type: "completed", from: "a" }, "fired")).score).toEqual(score);
   expect(await page.locator("#a").evaluate((embed) => embed.getState())).toMatch(/^[\w-]{20,4096}$/);
-  await page.locator("#b").evaluate((embed) => embed.setAttribute("lesson", "2-work-queue"));
+  await page.locator("#b").evaluate((embed) => embed.setAttribute("lesson", "work-queue"));
   await expect(page.frameLocator("#b iframe").getByRole("heading", { name: /^Work queue/ })).toBeVisible();
   expect(await page.evaluate(() => history.length)).toBe(entries);
 });

@@ -5,7 +5,7 @@ import { button, open } from "./support/page.mjs";
 import { code, control } from "./support/program.mjs";
 
 test("the lesson's code fails its test, and the solution passes it", async ({ page }) => {
-  await open(page, "lesson-24-repair-a-counter.html");
+  await open(page, "lesson-repair-a-counter.html");
   const says = (text) => expect(page.getByTestId("test-result").getByText(text)).toBeVisible();
   await page.getByRole("button", { name: /^Step 3:/ }).click();
   await expect.poll(() => code(page)).toMatch(/kv\.put/);

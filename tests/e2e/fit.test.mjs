@@ -13,7 +13,7 @@ const SIZES = [
 ];
 const EMBED = "embed=1&start=auto";
 /** The lessons of the default run: with a stream, a bucket, two regions and a program. */
-const REPRESENTATIVES = /^(3|6|14|24)-/;
+const REPRESENTATIVES = /^(a-worker-dies|put-get-revision|a-mirror-across-the-ocean|repair-a-counter)/;
 
 test.use({ viewport: SIZES[0] });
 
@@ -128,7 +128,7 @@ for (const { file } of LESSONS) {
 }
 
 test("the task and Next stay in view with the console, the inspector and a form", async ({ page }) => {
-  await open(page, `lesson-6-put-get-revision.html?${EMBED}`);
+  await open(page, `lesson-put-get-revision.html?${EMBED}`);
   await page.getByRole("button", { name: /^Step 4:/ }).click();
   await press(page, await toPress(page));
   expect(await toPress(page)).toMatch(/goal/);
@@ -142,7 +142,7 @@ test("the task and Next stay in view with the console, the inspector and a form"
 });
 
 test("the text before a question can be read to its end, and the answer stays in view", async ({ page }) => {
-  await open(page, `lesson-20-putting-it-all-together.html?${EMBED}`);
+  await open(page, `lesson-putting-it-all-together.html?${EMBED}`);
   await toPress(page);
   await page.setViewportSize(SIZES[1]);
   await expectFits(page, "on arrival", ".read h2", ".ask.open .choice");
@@ -165,7 +165,7 @@ test("the text before a question can be read to its end, and the answer stays in
 });
 
 test("in a frame that is too low for a question, a button leads to its choices", async ({ page }) => {
-  await open(page, `lesson-20-putting-it-all-together.html?${EMBED}`);
+  await open(page, `lesson-putting-it-all-together.html?${EMBED}`);
   await toPress(page);
   await page.setViewportSize({ width: 358, height: 440 });
   const below = page.getByRole("button", { name: "Your turn" });

@@ -4,7 +4,7 @@ import { expect, test } from "./support/fixtures.mjs";
 import { caption, open, publishAndRest } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
-const LESSON = "lesson-3-a-worker-dies.html";
+const LESSON = "lesson-a-worker-dies.html";
 const FONT_FILES = "**/fonts/*.woff2";
 
 /** Returns the fonts in which Chromium draws an element's text. Any font of the machine is "system". */

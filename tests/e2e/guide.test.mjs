@@ -18,13 +18,13 @@ import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 
 /** The examples that need more than a page, and the files that run them. */
-const ELSEWHERE = { "mkdocs-config": "mkdocs", "mkdocs-page": "mkdocs", scorm: "scorm" };
+const ELSEWHERE = { "mkdocs-config": "mkdocs", "mkdocs-page": "mkdocs" };
 
 test.use({ viewport: COURSE_WINDOW });
 
 const theme = (frame) => frame.locator("html").getAttribute("data-theme");
 
-async function startsLesson3(page) {
+async function startsLesson(page) {
   const frame = await frameOf(page);
   await expect(frame.getByRole("heading", { name: "A worker dies before its ack" })).toBeVisible();
   await start(frame);
@@ -33,9 +33,9 @@ async function startsLesson3(page) {
 
 /** What each example must do, by its name. */
 const CHECKS = {
-  iframe: startsLesson3,
-  sandbox: startsLesson3,
-  "own-copy": startsLesson3,
+  iframe: startsLesson,
+  sandbox: startsLesson,
+  "own-copy": startsLesson,
 
   async "own-lesson"(page) {
     const frame = await frameOf(page);
@@ -66,7 +66,7 @@ const CHECKS = {
       shown.push(`${await frame.locator("html").getAttribute("data-opens")} ${await theme(frame)}`);
     }
     expect(shown).toEqual([
-      "lesson=3-a-worker-dies light",
+      "lesson=a-worker-dies light",
       "scene=work-queue dark",
       "lesson=demos/split-brain light",
     ]);
@@ -93,7 +93,7 @@ const CHECKS = {
     const frame = await frameOf(page);
     await atStep(frame, "The worker dies");
     await page.getByRole("button", { name: "Next lesson" }).click();
-    await atStep(frame, /^## (.*)/m.exec(readFileSync(join(DIST, "lessons/4-a-poison-task.md"), "utf8"))[1]);
+    await atStep(frame, /^## (.*)/m.exec(readFileSync(join(DIST, "lessons/a-poison-task.md"), "utf8"))[1]);
   },
 
   async "small-lesson"(page) {

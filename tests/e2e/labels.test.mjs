@@ -31,9 +31,9 @@ function findings(svg) {
 }
 
 for (const [address, width, height] of [
-  ["lesson-18-collision-and-transform.html", 1280, 720],
-  ["lesson-19-filters.html?embed=1&start=auto", 700, 520],
-  ["lesson-14-a-mirror-across-the-ocean.html?embed=1&start=auto", 358, 640],
+  ["lesson-collision-and-transform.html", 1280, 720],
+  ["lesson-filters.html?embed=1&start=auto", 700, 520],
+  ["lesson-a-mirror-across-the-ocean.html?embed=1&start=auto", 358, 640],
 ]) {
   test(`labels are apart and in their cells in ${address} at ${width}x${height}`, async ({ page }) => {
     await page.setViewportSize({ width, height });

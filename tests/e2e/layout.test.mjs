@@ -300,7 +300,7 @@ test("a refused setting is explained below its field, and Faults can lose an ack
 
 test("an answer given with Enter leaves the focus in the lesson's text", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "lesson-1-everything-is-a-stream.html");
+  await open(page, "lesson-everything-is-a-stream.html");
   const choice = page.locator(".ask.open .choice").first();
   await rest(page);
   for (let n = 0; n < 10 && (await choice.count()) === 0; n += 1) {

@@ -87,7 +87,7 @@ async function readsOn(page, before) {
 }
 
 test("a lesson is taken from beginning to end with the keyboard alone", async ({ page }) => {
-  const query = "lesson-1-everything-is-a-stream.html";
+  const query = "lesson-everything-is-a-stream.html";
   await open(page, query);
   await expect(next(page)).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
@@ -113,12 +113,13 @@ test("a lesson is taken from beginning to end with the keyboard alone", async ({
   expect(headings.size, "every step was read").toBe(count);
   expect(answered, "every question was answered").toBeGreaterThanOrEqual(3);
   await expect(page.locator(".step.over")).toHaveCount(count);
-  await expect(end(page)).toHaveText(/^Next: 2\. /, AS_SHOWN);
+  await expect(end(page)).toHaveText(/^Next: Why does a stream answer/, AS_SHOWN);
+  await expect(page.getByRole("link", { name: "Read on at docs.nats.io" })).toBeVisible();
   await expect(page.locator(".ending"), "what was learnt is in view").toBeVisible();
   await expect(page.getByTestId("code")).toHaveText(/await js\.stream_info\("ORDERS"\)/, AS_SHOWN);
   expect(await accessibilityFindings(page)).toEqual([]);
   await end(page).press("Enter");
-  await page.waitForURL(/lesson-2-work-queue/);
+  await page.waitForURL(/lesson-a-stream-answers/);
   await started(page);
   await page.locator("a.brand").click();
   await expect(page.locator(".card.done", { hasText: "done" })).toBeVisible();
@@ -129,7 +130,7 @@ test("a lesson is taken from beginning to end with the keyboard alone", async ({
 });
 
 test("the moments of a step can be seen again, and the text stays", async ({ page }) => {
-  await open(page, "lesson-2-work-queue.html");
+  await open(page, "lesson-work-queue.html");
   await readStep(page);
   const told = await caption(page).innerText();
   const parts = await page.locator(".part").count();
@@ -153,7 +154,7 @@ test("the moments of a step can be seen again, and the text stays", async ({ pag
 });
 
 test("a learner tries something out, and comes back to the same world", async ({ page }) => {
-  await open(page, "lesson-3-a-worker-dies.html");
+  await open(page, "lesson-a-worker-dies.html");
   await expect(next(page)).toBeVisible();
   const before = await leave(page);
   await page.getByRole("button", { name: "Back to the lesson" }).click();
@@ -178,7 +179,7 @@ test("a link that is made in a lesson leads back into it, or beside it with the 
   page,
   newVisitor,
 }) => {
-  await open(page, "lesson-2-work-queue.html");
+  await open(page, "lesson-work-queue.html");
   await expect(next(page)).toBeVisible();
   await leave(page);
   await page.getByRole("button", { name: "Back to the lesson" }).click();
@@ -209,7 +210,7 @@ test("a link that is made in a lesson leads back into it, or beside it with the 
 });
 
 test("each link opens its own moment, also in a tab with another one", { tag: "@full" }, async ({ page }) => {
-  await open(page, "lesson-2-work-queue.html");
+  await open(page, "lesson-work-queue.html");
   const shared = new Map();
   for (let n = 0; n < 20 && shared.size < 3; n += 1) {
     const what = await asked(page);
@@ -232,7 +233,7 @@ for (const every of [1, 4]) {
     `a lesson is the same after a reload at 1 in ${every} stops`,
     fullUnless(every > 1),
     async ({ page }) => {
-      await open(page, "lesson-2-work-queue.html");
+      await open(page, "lesson-work-queue.html");
       await expect(next(page)).toBeVisible();
       /** What the learner sees: the step, its text with all answers and tasks, and the world. */
       const seen = async () => [
@@ -256,14 +257,14 @@ for (const every of [1, 4]) {
       // The browser's way back from the next lesson leads to the end of this one.
       const last = await seen();
       await end(page).click();
-      await page.waitForURL(/lesson-3-/);
+      await page.waitForURL(/lesson-a-mirror/);
       await started(page);
       await page.goBack();
       await started(page);
       await expect(end(page)).toBeVisible();
       expect(await seen()).toEqual(last);
       // A link to a finished lesson leads to its beginning.
-      await visit(page, `lesson-2-work-queue.html`);
+      await visit(page, `lesson-work-queue.html`);
       await expect(page.locator(".step.here[aria-label^='Step 1:']")).toBeVisible();
     },
   );
@@ -271,7 +272,7 @@ for (const every of [1, 4]) {
 
 test("words light up what they stand for, and keep the focus while the text grows", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
-  await open(page, "lesson-3-a-worker-dies.html");
+  await open(page, "lesson-a-worker-dies.html");
   await page.locator(".word", { hasText: "TASKS" }).first().focus();
   await expect(page.locator(".tape.hot").first()).toBeVisible();
   await expect(page.locator(".goal.open", { hasText: "Publish a task." })).toBeVisible();
@@ -290,25 +291,25 @@ test("the list of lessons opens one", async ({ page }) => {
   await expect(cards).toHaveCount(LESSONS.length);
   expect(await accessibilityFindings(page)).toEqual([]);
   await cards.nth(1).press("Enter");
-  await page.waitForURL(/\/lesson-2-work-queue\.html$/);
+  await page.waitForURL(/\/lesson-chunks-and-a-digest\.html$/);
   await started(page);
   await expect(page.getByRole("heading", { name: LESSONS[1].title, exact: true })).toBeVisible();
 });
 
 test("a lesson that is missing says so, and the page goes on", async ({ page, problems }) => {
   problems.allow(/404/);
-  await page.route("**/lessons/2-work-queue.md", (route) => route.fulfill({ status: 404 }));
-  await visit(page, "lesson-2-work-queue.html");
+  await page.route("**/lessons/work-queue.md", (route) => route.fulfill({ status: 404 }));
+  await visit(page, "lesson-work-queue.html");
   await expect(
-    page.getByTestId("notice").getByText("lessons/2-work-queue.md cannot be loaded: the host answers 404"),
+    page.getByTestId("notice").getByText("lessons/work-queue.md cannot be loaded: the host answers 404"),
   ).toBeVisible();
   await expect(page.locator(".server"), "the sandbox is there").toHaveCount(3);
 });
 
 test("a lesson that is wrong names the line", async ({ page }) => {
-  await page.route("**/lessons/2-work-queue.md", (route) => route.fulfill({ body: BROKEN }));
-  await visit(page, "lesson-2-work-queue.html");
-  await expect(page.getByTestId("notice").getByText(/2-work-queue\.md:13: .*massages/)).toBeVisible();
+  await page.route("**/lessons/work-queue.md", (route) => route.fulfill({ body: BROKEN }));
+  await visit(page, "lesson-work-queue.html");
+  await expect(page.getByTestId("notice").getByText(/work-queue\.md:13: .*massages/)).toBeVisible();
 });
 
 /** Whether all of a part of the lesson's text is to be seen in its column. */
@@ -318,10 +319,10 @@ async function isInView(page, part) {
 }
 
 for (const [query, viewport] of [
-  ["lesson-2-work-queue.html", { width: 1440, height: 900 }],
-  ["lesson-2-work-queue.html", { width: 1280, height: 720 }],
-  ["lesson-2-work-queue.html", { width: 390, height: 844 }],
-  ["lesson-2-work-queue.html?embed=1&start=auto", { width: 820, height: 560 }],
+  ["lesson-work-queue.html", { width: 1440, height: 900 }],
+  ["lesson-work-queue.html", { width: 1280, height: 720 }],
+  ["lesson-work-queue.html", { width: 390, height: 844 }],
+  ["lesson-work-queue.html?embed=1&start=auto", { width: 820, height: 560 }],
 ]) {
   test(
     `what is to be done is in view at ${viewport.width} px`,

@@ -8,7 +8,7 @@ import { test as base, expect, fullUnless, PREFIX } from "./support/fixtures.mjs
 import { DIST } from "./support/host.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const LESSON = "lesson-3-a-worker-dies.html";
+const LESSON = "lesson-a-worker-dies.html";
 const TITLE = "A worker dies before its ack";
 
 /** Returns a promise `reached` that waits for a call of `open`. */
@@ -112,7 +112,7 @@ test.describe("without scripts", () => {
   test.use({ javaScriptEnabled: false });
 
   for (const [which, pattern] of Object.entries({
-    some: /^(index|lesson-(3|20)-.*|demo-split-brain|scene-whole-picture)\.html$/,
+    some: /^(index|lesson-(a-worker|putting)-.*|demo-split-brain|scene-whole-picture)\.html$/,
     all: /^(index|lesson-|demo|scene-).*\.html$/,
   })) {
     test(

@@ -23,7 +23,7 @@ async function buildCourse(site, serve) {
   const folder = folderWith({
     "docs/index.md": "# Welcome\n",
     "docs/orders.md": example("mkdocs-page"),
-    "docs/workers.md": '# Workers\n\n<wind-tunnel lesson="3-a-worker-dies"></wind-tunnel>\n',
+    "docs/workers.md": '# Workers\n\n<wind-tunnel lesson="a-worker-dies"></wind-tunnel>\n',
     "docs/my-lesson.txt": TEMPLATE,
   });
   const course = await serve({ dist: join(folder, "site"), prefix: "/course/", cors: false });

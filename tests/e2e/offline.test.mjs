@@ -12,7 +12,7 @@ import { started } from "./support/wait.mjs";
 
 const PICTURE = "stills/scene-one-order.png";
 const UNUSED = "stills/index.png";
-const LESSON = "lessons/3-a-worker-dies.md";
+const LESSON = "lessons/a-worker-dies.md";
 
 test.use({ hasServiceWorker: true });
 
@@ -46,7 +46,7 @@ test("lessons, scenes and demonstrations work after one visit, and pictures once
 
   const [demo] = JSON.parse(readFileSync(join(DIST, "demos/index.json"), "utf8"));
   for (const [address, name] of [
-    ["lesson-3-a-worker-dies.html", "A worker dies before its ack"],
+    ["lesson-a-worker-dies.html", "A worker dies before its ack"],
     [`demo-${basename(demo.file, ".md")}.html?present=1`, demo.title],
     ["scene-one-order.html?theme=dark", "One order, made visible"],
   ]) {

@@ -84,9 +84,9 @@ test.describe(() => {
 const HEADINGS = [
   ["", /See JetStream flow/],
   ["scene-one-order.html", /One order, made visible/],
-  ["lesson-2-work-queue.html", /Work queue/],
+  ["lesson-work-queue.html", /Work queue/],
   ["scene-one-order.html?embed=1&start=auto", /^One order, made visible$/],
-  ["lesson-2-work-queue.html?embed=1&start=auto", /^Work queue/],
+  ["lesson-work-queue.html?embed=1&start=auto", /^Work queue/],
 ];
 for (const [query, heading] of HEADINGS) {
   for (const colorScheme of ["light", "dark"]) {

@@ -1,13 +1,14 @@
-// The package that docs/embedding.md makes, in scorm-again: a SCORM runtime that is not ours, and that
+// The packages that the page makes, in scorm-again: a SCORM runtime that is not ours, and that
 // refuses values and calls which the standard does not allow.
 
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { atStep, COURSE_WINDOW, example, folderWith, learn, start, TEMPLATE } from "./support/course.mjs";
+import { atStep, COURSE_WINDOW, folderWith, frameOf, learn, start } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
+import { button, enter, fault, open, publishAndRest, rest, visit } from "./support/page.mjs";
 import { control, editor } from "./support/program.mjs";
-import { PLATFORM_FILES, pack } from "./support/scorm.mjs";
+import { downloadInto, PLATFORM_FILES, pack } from "./support/scorm.mjs";
 
 // In one worker, so that the package is made only once.
 test.describe.configure({ mode: "default" });
@@ -22,15 +23,9 @@ test.use({
 
 let folder;
 
-test.beforeAll(() => {
-  folder = folderWith({ ...PLATFORM_FILES, "my-lesson.md": TEMPLATE });
-  const [cargo, xtask, ...words] = example("scorm").match(/"[^"]*"|\S+/g);
-  expect([cargo, xtask]).toEqual(["cargo", "xtask"]);
-  pack(
-    folder,
-    "course",
-    words.map((word) => word.replaceAll('"', "")),
-  );
+test.beforeAll(async () => {
+  folder = folderWith(PLATFORM_FILES);
+  await pack(folder, "course", ["A worker dies before its ack", "My first lesson"], "Queues and streams");
 });
 
 /** Opens the platform, and returns what it reads in the manifest. */
@@ -87,7 +82,7 @@ test("the manifest lists the lessons and every file, and none is there without n
     .filter((path) => statSync(join(folder, "course", path)).isFile())
     .map((path) => path.replaceAll("\\", "/"));
   expect([...files, "imsmanifest.xml"].sort()).toEqual(packed.sort());
-  const needless = /service-worker|stills|demo|scene|lesson-[^3]|programs/;
+  const needless = /service-worker|stills|demo|scene|guide|lesson-(?!a-worker-dies)|programs/;
   expect(packed.filter((path) => needless.test(path))).toEqual([]);
 });
 
@@ -143,8 +138,12 @@ test("an author's lesson keeps its step when its state no longer fits, and stays
   expect(await leave(page), "a preview records nothing").toBe(undefined);
 });
 
-test("a lesson with a program brings Python, and runs it", async ({ page }) => {
-  pack(folder, "repair", ["scorm", "24-repair-a-counter", "--output", "repair.zip"]);
+test("a lesson with a program brings Python, and runs it", async ({ page, serve }) => {
+  await visit(page, (await serve()).url);
+  await button(page, "Download lessons").click();
+  await page.getByLabel("Repair a counter").check();
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await downloadInto(page, join(folder, "repair"));
   await page.goto("./");
   const lesson = { course: "repair", href: "launch-1.html" };
   const frame = await begin(page, lesson, { core: { lesson_location: "3" } });
@@ -160,4 +159,52 @@ test("without a platform, the lesson plays and says that nothing is saved", asyn
   const frame = page.frames()[1];
   await start(frame);
   await atStep(frame, "Store an order");
+});
+
+test("on a static host, the same files are a site that lists its lessons", async ({ page }) => {
+  await page.goto("course/");
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await page.getByRole("link", { name: "My first lesson" }).click();
+  const frame = await frameOf(page);
+  await start(frame);
+  await atStep(frame, "Store an order");
+  await expect(page.getByRole("alert")).toHaveCount(0);
+  await page.getByRole("link", { name: "All lessons" }).click();
+  await expect(page.getByRole("heading", { name: "Queues and streams" })).toBeVisible();
+});
+
+test("an improvised run becomes a lesson with a question, and a package that is completed", async ({
+  page,
+  serve,
+}) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, `${(await serve()).url}scene-one-order.html`);
+  await publishAndRest(page);
+  await fault(page, "Kill leader n2 of ORDERS");
+  await rest(page);
+  await enter(page, "nats pub -J orders.new tea");
+  await button(page, "Share").click();
+  await page.getByRole("tab", { name: "Lesson" }).click();
+  await expect(page.getByLabel("Begin with"), "the first fault").toHaveValue("1");
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await page.getByLabel("Begin with").selectOption("0");
+  await expect(page.getByText("the same counts as your run")).toBeVisible();
+  await visit(page, await page.getByRole("link", { name: "Open as a lesson" }).getAttribute("href"));
+
+  const draft = page.getByRole("textbox", { name: "Your lesson, in Markdown" });
+  await expect(draft).toHaveValue(/fault crash us-east\/n2/);
+  await page.reload();
+  await expect(draft, "it is kept before the first edit").toHaveValue(/fault crash/);
+  const question = "```ask\nHow many?\n- [ ] 1: one\n- [x] 2: two\nanswer: stream ORDERS messages\n```";
+  await draft.fill(`${await draft.inputValue()}\n> My note.\n\n${question}\n`);
+  await page.getByRole("tab", { name: "Publish" }).click();
+  await downloadInto(page, join(folder, "run"));
+
+  await page.goto("./");
+  const frame = await begin(page, { course: "run", href: "launch-1.html" });
+  await start(frame);
+  await learn(frame, { choice: 2 });
+  await completed(page);
+  await expect(frame.getByRole("blockquote")).toHaveText("My note.");
+  expect((await leave(page)).core.score.raw).toBe("100");
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
-import { button, caption, fault, hopBack, publishAndRest, rest } from "./support/page.mjs";
+import { button, caption, fault, hopBack, publishAndRest, rest, type } from "./support/page.mjs";
 import { control, ends, printed } from "./support/program.mjs";
 import { drawn, PATIENCE, started } from "./support/wait.mjs";
 
@@ -52,6 +52,19 @@ try {
   await ends(page, "has finished");
   while ((await printed(page).textContent()).includes("db-3")) await hopBack(page);
   await save(page, "program.png");
+
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.goto(`${host.url}scene-whole-picture.html?motion=reduce&theme=dark`);
+  await started(page);
+  await type(page, "until stream ORDERS-GLOBAL messages >= 14");
+  await rest(page);
+  await page.getByRole("tab", { name: "Console" }).click();
+  await page
+    .locator(".tape", { hasText: /^ORDERS-GLOBAL/ })
+    .locator(".cell.live", { hasText: "premium" })
+    .last()
+    .click();
+  await save(page, "follow.png");
 } finally {
   await browser.close();
   await host.stop();

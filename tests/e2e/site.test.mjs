@@ -6,14 +6,14 @@ import { expect, test } from "./support/fixtures.mjs";
 import { visit } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const LESSON = "lesson-3-a-worker-dies.html";
+const LESSON = "lesson-a-worker-dies.html";
 
 test.describe(() => {
   test.use({ javaScriptEnabled: false });
 
   test("without scripts, the start page leads to a lesson's text, picture and preview", async ({ page }) => {
     await page.goto("./");
-    await page.getByRole("link", { name: /^3\. A worker dies/ }).click();
+    await page.getByRole("link", { name: /^A worker dies before/ }).click();
     await expect(page.getByRole("heading", { name: "The worker dies" })).toBeVisible();
     await expect(page.getByRole("img", { name: /TASKS/ })).toHaveCount(1);
     const preview = await page.locator('[property="og:image"]').getAttribute("content");
@@ -23,7 +23,7 @@ test.describe(() => {
 });
 
 test("the start page stays in its place, and gets the learner's progress", async ({ page }) => {
-  const progress = JSON.stringify({ lessons: { 1: "done" } });
+  const progress = JSON.stringify({ lessons: { "put-get-revision.md": "done" } });
   await page.addInitScript((text) => localStorage.setItem("windtunnel.progress", text), progress);
   let release;
   const released = new Promise((resolve) => (release = resolve));
@@ -43,10 +43,10 @@ test("the start page stays in its place, and gets the learner's progress", async
   await expect(page.locator("#theme")).toBeFocused();
   await expect(page.getByRole("link", { name: /^1\. .*✓ done/ })).toBeVisible();
   expect(await accessibilityFindings(page)).toEqual([]);
-  const next = page.getByRole("link", { name: "Go on: 2. Work queue" });
-  await expect(next).toHaveAttribute("href", "lesson-2-work-queue.html");
+  const next = page.getByRole("link", { name: "Go on: 2. Chunks and a digest" });
+  await expect(next).toHaveAttribute("href", "lesson-chunks-and-a-digest.html");
   await page.getByRole("button", { name: "Clear my progress" }).click();
-  await expect(page.getByRole("link", { name: "Start: everything is a stream" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "Start: put, get, revision" })).toBeVisible();
 });
 
 test("a running lesson prints all its steps, and goes on afterwards", async ({ page }) => {
@@ -105,4 +105,20 @@ test("the saved stage looks like the live one, without the page's styles", async
     expect(saved, scene).toEqual(live);
     await slide.close();
   }
+});
+
+test("the start page leads to the guides, which need no engine, and to the licences", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await visit(page, "");
+  const licences = await page.request.get(
+    await page.getByRole("link", { name: "Licences" }).getAttribute("href"),
+  );
+  expect(await licences.text()).toMatch(/===== serde v1[\s\S]+Permission is hereby granted/);
+  await page.getByRole("link", { name: "Windtunnel in your course" }).click();
+  await page.getByRole("link", { name: "a SCORM package" }).first().click();
+  await expect(page.getByRole("heading", { name: "SCORM" })).toBeInViewport();
+  expect(await page.locator(".start").evaluate((it) => it.scrollWidth <= it.clientWidth)).toBe(true);
+  expect(await accessibilityFindings(page)).toEqual([]);
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map((it) => it.name));
+  expect(loaded.filter((name) => name.endsWith(".wasm"))).toEqual([]);
 });

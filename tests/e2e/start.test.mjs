@@ -42,15 +42,15 @@ test("lessons and scenes are a key away, and the name leads back", async ({ page
   await expect(page.locator("#lessons .card")).toHaveCount(LESSONS.length);
   await expect(page.locator("#scenes .card")).toHaveCount(10);
   const about = await page.locator("#lessons h3").allTextContents();
-  expect(about.slice(0, 3)).toEqual(["Streams and work queues", "Key-value buckets", "Object stores"]);
+  expect(about.slice(0, 3)).toEqual(["Start here", "Streams and replicas", "Consumers and workers"]);
   await page.getByRole("link", { name: "Lessons", exact: true }).focus();
   for (let n = 0; n < 60; n += 1) {
-    if (await page.evaluate(() => document.activeElement.matches('.card[href*="2-work-queue"]'))) break;
+    if (await page.evaluate(() => document.activeElement.matches('.card[href*="work-queue"]'))) break;
     await page.keyboard.press("Tab");
   }
   await page.keyboard.press("Enter");
-  await arrive(/lesson-2-work-queue/);
-  await expect(page.getByRole("heading", { name: LESSONS[1].title, exact: true })).toBeVisible();
+  await arrive(/lesson-work-queue/);
+  await expect(page.getByRole("heading", { name: "Work queue", exact: true })).toBeVisible();
   await page.locator("a.brand").click();
   await arrive(/\/(index\.html)?(#.*)?$/);
   await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();

@@ -21,17 +21,19 @@ async function language(page) {
 
 test("progress, theme and language of an earlier visit are taken over", async ({ page }) => {
   await store(page, {
-    "windtunnel.progress": JSON.stringify({ lessons: { 1: "done", 2: { reached: { step: 2, of: 5 } } } }),
+    "windtunnel.progress": JSON.stringify({
+      lessons: { "put-get-revision.md": "done", "work-queue.md": { reached: { step: 2, of: 5 } } },
+    }),
     "windtunnel.theme": "dark",
     "windtunnel.language": "Go",
   });
-  await visit(page, "lesson-2-work-queue.html");
+  await visit(page, "lesson-work-queue.html");
   await expect(page.locator(".step.here")).toBeVisible();
   await visit(page, "scene-one-order.html");
   expect(await language(page)).toBe("Go");
   await visit(page, "./");
   await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
-  await expect(page.getByRole("link", { name: /^Go on: 2\. / })).toBeVisible();
+  await expect(page.getByRole("link", { name: /^Go on: 3\. / })).toBeVisible();
   await expect(page.locator(".card.done", { hasText: "1. " })).toBeVisible();
   await expect(page.locator(".card", { hasText: "step 2 of 5" })).toBeVisible();
 
@@ -67,8 +69,8 @@ test("the user's theme is stored, that of an address is not", async ({ page }) =
 
 test("progress in one tab does not overwrite that of another", async ({ page }) => {
   const tabs = [page, await page.context().newPage()];
-  await visit(tabs[0], "lesson-1-everything-is-a-stream.html");
-  await visit(tabs[1], "lesson-2-work-queue.html");
+  await visit(tabs[0], "lesson-everything-is-a-stream.html");
+  await visit(tabs[1], "lesson-work-queue.html");
   for (const tab of tabs) {
     await tab.getByRole("button", { name: /^Step 2:/ }).click();
     await expect(tab.locator('.step.here[aria-label^="Step 2:"]')).toBeVisible();

@@ -99,7 +99,7 @@ topology:
 ---
 ## <script>alert(1)</script>
 
-<img src="https://example.org/a.png"> [a link](https://example.org/)
+\\<img src="https://example.org/a.png"> [a link](https://example.org/)
 `;
 
 test("a third-party lesson is only text, and no progress in ours", async ({ page }) => {
@@ -147,7 +147,7 @@ test("the tab Embed gives the HTML of what its preview shows", async ({ page }) 
   await dialog.getByRole("combobox", { name: /^As/ }).selectOption("element");
   await expect
     .poll(html)
-    .toMatch(/<wind-tunnel lesson="3-a-worker-dies" tick theme="dark" panels="wire,legend" /);
+    .toMatch(/<wind-tunnel lesson="a-worker-dies" tick theme="dark" panels="wire,legend" /);
   expect(await accessibilityFindings(page)).toEqual([]);
 
   const isChosen = (frame) => decodeURIComponent(frame.url()).includes("panels=wire,legend");

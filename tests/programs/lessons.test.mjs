@@ -13,7 +13,7 @@ const withId = (code, id) => code.replace('b"20")', `b"20", headers={"Nats-Msg-I
 
 /** For each lesson: the verdict on its own code, on doing nothing, and on wrong answers made of that code. */
 const EXPECTED = {
-  "24-repair-a-counter.md": {
+  "repair-a-counter.md": {
     start: /^The two sellers sell 20 tickets, but the counter says 1\d\.$/,
     nothing: /counted no ticket/,
     wrong: [
@@ -24,7 +24,7 @@ const EXPECTED = {
       [(code) => `${code.replace(...UPDATE)}    await asyncio.sleep(0 if ticket else 4)`, /waited until/],
     ],
   },
-  "25-repair-a-worker.md": {
+  "repair-a-worker.md": {
     start: /holds 3 payments/,
     nothing: /took no order/,
     wrong: [

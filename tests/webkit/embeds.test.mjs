@@ -88,7 +88,7 @@ test("an embed whose files are all blocked is text, with a link", async ({
   await openCourse(example("sandbox", site.url));
   const { text, link, ...rest } = await webkit.evaluate(readFrame);
   expect(text).toMatch(new RegExp(`^The simulator .* cannot run here.*${TITLE}.*Ten seconds later`, "s"));
-  expect(link).toBe(`${site.url}lesson-3-a-worker-dies.html?embed=1`);
+  expect(link).toBe(`${site.url}lesson-a-worker-dies.html?embed=1`);
   expect(rest).toEqual({ pictures: 0, buttons: 0 });
 });
 
@@ -111,8 +111,8 @@ test("an embed that cannot load the engine says why, and its link starts it", as
 });
 
 test("a SCORM package reports a learner's score, and resumes", async ({ webkit, serve, tls }) => {
-  const folder = folderWith({ ...PLATFORM_FILES, "my-lesson.md": TEMPLATE });
-  pack(folder, "course", ["scorm", "my-lesson.md", "--output", "course.zip"]);
+  const folder = folderWith(PLATFORM_FILES);
+  await pack(folder, "course", ["My first lesson"]);
   const platform = await serve({ dist: folder, prefix: "/", cors: false, tls });
 
   async function begin(cmi) {

@@ -8,8 +8,11 @@ use xshell::{Shell, cmd};
 
 use crate::page::{WHOLE_SITE, read_module};
 use crate::requirements::check_node;
-use crate::tools;
 use crate::util::{build_binary, files_ending_in};
+use crate::{licenses, tools};
+
+/// The file with the licences of Windtunnel and of the crates in its module.
+const LICENSES: &str = "LICENSES.txt";
 
 /// Runs the steps. Each builds on those before it.
 pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
@@ -25,6 +28,8 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
         }
         eprintln!("warning: the page cannot run programs: {error:#}");
     }
+    licenses::write(sh, &folder.join(LICENSES))?;
+    list_package_files(sh, folder)?;
     if is_whole {
         let offline = cmd!(sh, "node xtask/offline.mjs {folder}").quiet();
         offline.run().context("the service worker needs Node, and `npm ci`")?;
@@ -97,6 +102,29 @@ fn add_programs(sh: &Shell, folder: &Path) -> Result<()> {
     check_node(sh)?;
     tools::node_packages(sh)?;
     Ok(cmd!(sh, "node xtask/programs.mjs {folder}").quiet().run()?)
+}
+
+/// Lists the files that a package of lessons may need, because the page cannot look into folders.
+fn list_package_files(sh: &Shell, folder: &Path) -> Result<()> {
+    let html = sh.read_file(folder.join("embed.html"))?;
+    // The page links to them as "./NAME". The service worker is not among them: an embed needs none.
+    let linked = html.split('"').filter_map(|value| value.strip_prefix("./"));
+    let engine =
+        linked.filter(|name| [".css", ".js", ".wasm"].iter().any(|end| name.ends_with(end)));
+    let mut paths: Vec<String> =
+        engine.chain([LICENSES, "lessons/index.json"]).map(str::to_owned).collect();
+    let mut open = vec!["fonts".to_owned(), "programs".to_owned()];
+    while let Some(path) = open.pop() {
+        if folder.join(&path).is_file() {
+            paths.push(path);
+            continue;
+        }
+        // Without Node, there is no folder `programs`.
+        for entry in sh.read_dir(folder.join(&path)).unwrap_or_default() {
+            open.push(format!("{path}/{}", entry.file_name().unwrap_or_default().display()));
+        }
+    }
+    Ok(sh.write_file(folder.join("package-files.txt"), paths.join("\n"))?)
 }
 
 /// Gives a value to an attribute that `Trunk.toml` has left empty in index.html.

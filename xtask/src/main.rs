@@ -5,12 +5,13 @@ mod bench;
 mod clients;
 mod conformance;
 mod hook;
+mod licenses;
 mod page;
 mod requirements;
 mod runner;
 mod rust_tools;
 mod samples;
-mod scorm;
+
 mod server;
 mod steps;
 mod tools;
@@ -84,8 +85,6 @@ enum Task {
     /// Work with lessons
     #[command(subcommand)]
     Lesson(LessonTask),
-    /// Pack lessons as a SCORM 1.2 course for a learning platform
-    Scorm(scorm::ScormArgs),
     /// Run one step of the tests; `test` does this in a child process
     #[command(hide = true)]
     Step { name: String },
@@ -143,7 +142,7 @@ fn run(task: Task) -> Result<()> {
             let flag = wrong_answers.then_some("--wrong-answers");
             Ok(cmd!(sh, "{lesson} check {flag...} {files...}").quiet().run()?)
         }
-        Task::Scorm(args) => scorm::run(&args),
+
         Task::Step { name } => {
             steps::select(&[name], true).iter().try_for_each(|step| (step.run)(sh))
         }

@@ -2,7 +2,7 @@
 
 use std::env;
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use flate2::Compression;
@@ -11,7 +11,7 @@ use xshell::{Cmd, Shell, cmd};
 
 use crate::requirements::{Requirement, WASM_TARGET, require};
 use crate::rust_tools::{TRUNK, WASM_BINDGEN};
-use crate::util::{files_ending_in, target};
+use crate::util::{cargo_home, files_ending_in, target};
 
 /// The size of the module after gzip, in bytes, above which a build fails. It is no budget: it only catches
 /// accidents, such as debug information or a huge dependency.
@@ -26,7 +26,7 @@ pub(crate) const WHOLE_SITE: &str = "WHOLE_SITE";
 /// Serves the page, and rebuilds it after every change.
 pub(crate) fn serve(sh: &Shell, port: u16, open: bool) -> Result<()> {
     if !target(sh).join(WASM_TARGET).join("page").exists() {
-        println!("The first build takes 6 to 11 minutes on two cores. Later ones take seconds.");
+        println!("The first build takes 6 to 15 minutes on two cores. Later ones take seconds.");
     }
     let open = open.then_some("--open");
     trunk(sh)?.args(["serve", "--port", &port.to_string()]).args(open).run()?;
@@ -46,7 +46,7 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
         .context("wasm-opt, Workbox and the runtimes come from npm")?;
     // Panic messages contain the paths of source files, which would tell visitors who built the page.
     let home = env::home_dir().context("there is no home folder")?;
-    let cargo_home = env::var_os("CARGO_HOME").map_or_else(|| home.join(".cargo"), PathBuf::from);
+    let cargo_home = cargo_home()?;
     let remaps = [(&home, "~/"), (&cargo_home, "cargo")]
         .map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display()));
     // Cargo appends this variable to the flags in .cargo/config.toml, but splits it at spaces.

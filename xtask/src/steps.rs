@@ -1,7 +1,6 @@
 //! The steps of `cargo xtask test`. Within a lane, quick ones that fail often come first. A step stops at
 //! its first failure, so that its output ends with the reason.
 
-use std::env;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
@@ -236,7 +235,6 @@ fn end_to_end(sh: &Shell) -> Result<()> {
         .env("FIREFOX", requirements::firefox()?)
         .env("PYTHON", tools::python(sh)?)
         .env("PYTHONPATH", tools::mkdocs(sh)?)
-        .env("XTASK", env::current_exe()?)
         .run()?;
     Ok(())
 }
@@ -247,7 +245,6 @@ fn webkit(sh: &Shell) -> Result<()> {
         .env("CHROMIUM", requirements::browser()?)
         .env("WEBKIT_DRIVER", requirements::webkit_driver()?)
         .env("PYTHON", tools::python(sh)?)
-        .env("XTASK", env::current_exe()?)
         .run()?;
     Ok(())
 }

@@ -3,7 +3,7 @@
 use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
 /// Returns the root of the repository.
@@ -39,6 +39,15 @@ pub(crate) fn is_full(sh: &Shell) -> bool {
 pub(crate) fn playwright<'a>(sh: &'a Shell, project: &str) -> Cmd<'a> {
     let filter = (!is_full(sh)).then_some("--grep-invert=@full");
     cmd!(sh, "node node_modules/@playwright/test/cli.js test --project={project} {filter...}")
+}
+
+/// Returns the folder in which Cargo keeps what it downloads.
+pub(crate) fn cargo_home() -> Result<PathBuf> {
+    let usual = || Some(std::env::home_dir()?.join(".cargo"));
+    std::env::var_os("CARGO_HOME")
+        .map(PathBuf::from)
+        .or_else(usual)
+        .context("there is no home folder")
 }
 
 /// Returns the folder in which Cargo builds.

@@ -29,6 +29,8 @@ pub struct ConsoleEntry {
     pub is_python: bool,
     /// The file that it wrote with `>`.
     pub written: Option<Arc<File>>,
+    /// The complete command: with the answers to its questions, and without pipes.
+    pub(super) command: String,
     pub(super) kind: EntryKind,
 }
 
@@ -138,7 +140,17 @@ impl ConsoleEntry {
         let line = line.trim().to_owned();
         let position = world.position();
         let at = world.now();
-        Self { line, client, position, at, is_answer: false, is_python: false, written: None, kind }
+        Self {
+            command: line.clone(),
+            line,
+            client,
+            position,
+            at,
+            is_answer: false,
+            is_python: false,
+            written: None,
+            kind,
+        }
     }
 
     /// Returns the client and the rest of the line: `bob> nats …` already has its prompt.

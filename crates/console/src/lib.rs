@@ -72,7 +72,7 @@ pub use question::Question;
 pub use regions::{console_for, is_running, replicas_for, shares_jetstream};
 pub use runnable::{Part, commands_in};
 pub use scripts::{ContextAction, Invocation, TRACES, Verb, describe_failure};
-pub use session::{Session, Submission};
+pub use session::{Session, Submission, TypedCommand, command_for};
 pub use terminal::Terminal;
 pub use usage::UsageError;
 pub use world_facts::{domain, facts, origin};

@@ -8,8 +8,9 @@ use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
 use super::error::Diagnostic;
 use super::guessing;
 use super::model::{Goal, Lesson, LessonAction, Part};
+
 use super::play::Playthrough;
-use super::prose::{self, Block, StyledText};
+use super::prose::{self, StyledText, Target};
 
 /// The number of characters of code that fit on a line beside a lesson.
 pub const WIDTH: usize = 60;
@@ -32,6 +33,7 @@ pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
                     long_words(words).map(|word| Diagnostic::new(item.line, too_wide(word))),
                 );
             }
+            found.extend(relative_link(&item.part).map(|what| Diagnostic::new(item.line, what)));
             known.part(&item.part);
             if let Part::Goal(goal) = &item.part {
                 found.extend(goal.when.iter().filter_map(counts_in_goal));
@@ -71,6 +73,17 @@ pub fn for_samples(play: &Playthrough) -> Vec<Diagnostic> {
         found.extend(widest.map(|text| Diagnostic::new(line, too_wide(text))));
     }
     found
+}
+
+/// Warns about a link that works only where the lesson has an address.
+fn relative_link(part: &Part) -> Option<String> {
+    texts(part).into_iter().flatten().find_map(|words| match &words.target {
+        Some(Target::Relative(path)) => Some(format!(
+            "{path} is relative to the lesson's file. In this preview, in a link and in a package, there \
+             is no file; for those, write https://…"
+        )),
+_ => None,
+})
 }
 
 fn is_wide(text: &str) -> bool {
@@ -224,8 +237,7 @@ fn typed(actions: &[LessonAction]) -> String {
 /// Returns the text that a part shows at first; a hint is shown only on request.
 pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
     match part {
-        Part::Prose(Block::Paragraph(words)) => vec![words],
-        Part::Prose(Block::List(points)) => points.iter().map(Vec::as_slice).collect(),
+        Part::Prose(block) => block.texts(),
         Part::Ask(ask) => {
             let choices = ask.choices.iter().map(|choice| choice.label.as_slice());
             std::iter::once(ask.question.as_slice()).chain(choices).collect()

@@ -181,7 +181,7 @@ impl Budget {
         let items = play.lesson().steps.get(step).map_or(&[][..], |step| &step.items);
         let extent = Extent::of(world, play.world_at_step_start().unwrap_or(world));
         let whole = |item: &Item| match &item.part {
-            Part::Ask(ask) => ask.answer.cost(extent),
+            Part::Ask(ask) => ask.answer.as_ref().map_or(0, |query| query.cost(extent)),
             part => part.all_conditions().map(|condition| condition.cost(extent)).sum(),
         };
         let reserved = self.reserved.entry(step).or_default();

@@ -11,7 +11,7 @@ use super::budget::Budget;
 use super::error::Diagnostic;
 use super::model::{ItemId, Lesson, Part};
 use super::play::{ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
-use super::prose::{self, Block, StyledText, Target};
+use super::prose::{self, StyledText, Target};
 
 /// The time for which an idle learner is simulated; no goal may be reached in it.
 const IDLE: Span = Span::secs(10);
@@ -337,7 +337,7 @@ fn unexpected_answers(play: &Playthrough) -> Vec<Diagnostic> {
         };
         let expected = ask.choices.get(ask.expected).map(|choice| &choice.value);
         if let Some(expected) = expected.filter(|expected| *expected != value) {
-            let query = &ask.answer;
+            let Some(query) = &ask.answer else { continue };
             let what = format!("{query} is {value}, not {expected} as the lesson says");
             found.push(Diagnostic::new(line, what));
         }
@@ -354,8 +354,7 @@ fn ambiguous_names(play: &Playthrough) -> Vec<Diagnostic> {
             _ => None,
         };
         let error = match &item.part {
-            Part::Prose(Block::Paragraph(text)) => text.iter().find_map(link),
-            Part::Prose(Block::List(points)) => points.iter().flatten().find_map(link),
+            Part::Prose(block) => block.texts().into_iter().flatten().find_map(link),
             Part::Code(all) => all.iter().find_map(|snippet| snippet.located(world).err()),
             _ => None,
         };
@@ -397,7 +396,8 @@ fn statements(play: &Playthrough) -> Vec<Outcome> {
             Part::Goal(goal) => say(item.line, prose::plain(&goal.task)),
             Part::Ask(ask) => {
                 let expected = ask.choices.get(ask.expected).map(|choice| choice.value.to_string());
-                say(item.line, format!("{} is {}", ask.answer, expected.unwrap_or_default()));
+                let Some(query) = &ask.answer else { continue };
+                say(item.line, format!("{query} is {}", expected.unwrap_or_default()));
             }
             _ => {}
         }

@@ -8,7 +8,7 @@ use windtunnel_engine::world::World;
 use super::condition::facts;
 use super::model::{Goal, Item, ItemId, Part};
 use super::play::{LessonEvent, LogEntry, Playthrough};
-use super::prose::{Block, StyledText};
+use super::prose::StyledText;
 
 /// Numbers that lessons write as words. "One" is left out: it is more often a pronoun than a number.
 const NUMBERS: [(&str, &str); 11] = [
@@ -70,8 +70,7 @@ fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
     let mut read =
         |text: &[StyledText]| text.iter().for_each(|part| words.extend(named(&part.text)));
     match &item.part {
-        Part::Prose(Block::Paragraph(text)) => read(text),
-        Part::Prose(Block::List(points)) => points.iter().for_each(|text| read(text)),
+        Part::Prose(block) => block.texts().into_iter().for_each(read),
         Part::Goal(Goal { task, hint, .. }) => {
             read(task);
             hint.iter().for_each(|hint| read(hint));

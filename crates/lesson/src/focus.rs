@@ -15,7 +15,7 @@ impl Step {
         let mut all: Vec<&Query> = self.show.events.iter().collect();
         for item in &self.items {
             match &item.part {
-                Part::Ask(ask) => all.push(&ask.answer),
+                Part::Ask(ask) => all.extend(&ask.answer),
                 part => all.extend(part.conditions().iter().flat_map(Condition::queries)),
             }
         }

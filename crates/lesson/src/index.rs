@@ -9,22 +9,12 @@ use windtunnel_engine::world::{StreamView, TopologyError, World};
 
 use super::{Lesson, check};
 
-/// The highest place of a lesson. The places of demonstrations follow.
-pub const LAST_LESSON: u32 = 100;
+/// The topic of the short path, which comes first.
+pub const PATH: &str = "Start here";
 /// The maximum number of cells of a tape on a card.
 const CELLS: u64 = 9;
 /// The maximum number of tapes on a card.
 const TAPES: usize = 3;
-/// The subjects of the lessons, in their order, with the kind of tape that tells a lesson's subject.
-const SUBJECTS: [(&str, &str); 4] = [
-    ("", "Streams and work queues"),
-    ("kv", "Key-value buckets"),
-    ("object", "Object stores"),
-    ("mirror", "Mirrors and sources"),
-];
-
-/// The last subjects, which no kind of tape tells, each with the place of its first lesson.
-const LATER: [(u32, &str); 2] = [(21, "Running it in production"), (24, "Repair the code")];
 
 /// A lesson in the list, as described by the front matter of its file.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -38,6 +28,9 @@ pub struct LessonSummary {
     pub summary: String,
     /// Its place among the lessons.
     pub order: u32,
+    /// The heading under which it is listed; empty for a demonstration.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub topic: String,
     /// The number of minutes it takes.
     pub minutes: u32,
     /// True for a lesson that is listed among the demonstrations as well.
@@ -48,6 +41,14 @@ pub struct LessonSummary {
 }
 
 impl LessonSummary {
+    /// Returns its title; on the short path, after its number.
+    pub fn label(&self) -> String {
+        match self.topic.as_str() {
+            PATH => format!("{}. {}", self.order, self.title),
+            _ => self.title.clone(),
+        }
+    }
+
     /// Returns the kind of each tape, and for each of its cells whether it holds a message.
     pub fn cells(&self) -> impl Iterator<Item = (&str, impl Iterator<Item = bool>)> {
         self.tapes.iter().map(|tape| {
@@ -57,23 +58,9 @@ impl LessonSummary {
     }
 }
 
-/// Groups the lessons by their subjects, and returns each subject's name with its lessons.
-pub fn by_subject(entries: &[LessonSummary]) -> Vec<(&'static str, Vec<&LessonSummary>)> {
-    let mut groups = SUBJECTS.map(|(_, name)| (name, Vec::new()));
-    let mut later = LATER.map(|(_, name)| (name, Vec::new()));
-    let mut reached = 0;
-    for entry in entries {
-        if let Some(subject) = LATER.iter().rposition(|(first, _)| entry.order >= *first) {
-            later[subject].1.push(entry);
-            continue;
-        }
-        let has = |kind: &str| entry.tapes.iter().any(|tape| tape.starts_with(kind));
-        // The order of the course counts: a lesson after one on mirrors is in the same group.
-        reached = reached.max(SUBJECTS.iter().rposition(|(kind, _)| has(kind)).unwrap_or(0));
-        groups[reached].1.push(entry);
-    }
-    let all = groups.into_iter().chain(later);
-    all.filter(|(_, entries)| !entries.is_empty()).collect()
+/// Returns each topic with its lessons, which follow each other in the list.
+pub fn by_topic(entries: &[LessonSummary]) -> impl Iterator<Item = (&str, &[LessonSummary])> {
+    entries.chunk_by(|a, b| a.topic == b.topic).map(|group| (group[0].topic.as_str(), group))
 }
 
 /// Parses the list.

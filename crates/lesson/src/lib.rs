@@ -53,3 +53,4 @@ pub use play::{
     EngineAnswer, ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason,
     Playthrough, PollResult, PredictionState, WaitReason,
 };
+pub use start::suits_setup;

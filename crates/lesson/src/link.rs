@@ -431,7 +431,7 @@ mod tests {
     fn a_link_can_lead_into_a_lesson() {
         let link = link_of(&session());
         for left in [None, Some(1_234)] {
-            let place = LessonPosition { file: "2-work-queue.md".to_owned(), marks: 7, left };
+            let place = LessonPosition { file: "work-queue.md".to_owned(), marks: 7, left };
             let text = link.clone().in_lesson(Some(place.clone())).encode();
             assert_eq!(Link::decode(&text).unwrap().lesson, Some(place));
         }

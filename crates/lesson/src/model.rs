@@ -12,7 +12,7 @@ use super::condition::{Condition, Query, Value};
 use super::prose::{Block, StyledText};
 
 /// The default time for which a lesson waits for the engine.
-pub(crate) const PATIENCE: Span = Span::secs(60);
+pub const PATIENCE: Span = Span::secs(60);
 
 /// A lesson's file, parsed: its world, and the steps that are played in it.
 #[derive(Debug, Clone, PartialEq)]
@@ -29,6 +29,10 @@ pub struct Lesson {
     pub takeaway: String,
     /// Its place among the lessons, from 1.
     pub order: u32,
+    /// The heading under which it is listed; empty if the file has none.
+    pub topic: String,
+    /// The address of a page to read after it.
+    pub docs: Option<String>,
     /// The number of minutes it takes.
     pub minutes: u32,
     /// True for a lesson that is listed among the demonstrations as well.
@@ -109,8 +113,9 @@ pub struct Prediction {
     pub choices: Vec<Choice>,
     /// The index of the choice that the author expects to be right.
     pub expected: usize,
-    /// The query that gives the answer, once the rest of the step has happened.
-    pub answer: Query,
+    /// The query that gives the answer, once the rest of the step has happened; none if it is the
+    /// author's word.
+    pub answer: Option<Query>,
 }
 
 /// The place of an item in its lesson. IDs sort in the order of the text.

@@ -24,13 +24,18 @@ pub fn of_scene(name: &str) -> String {
     format!("scene-{name}.html")
 }
 
+/// Returns the page of a guide, given the name of its file in `docs/`.
+pub fn of_guide(file: &str) -> String {
+    format!("guide-{}.html", name(file).to_lowercase())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn the_names_that_other_sites_link_to_stay_the_same() {
-        assert_eq!(of_lesson("3-a-worker-dies.md"), "lesson-3-a-worker-dies.html");
+        assert_eq!(of_lesson("a-worker-dies.md"), "lesson-a-worker-dies.html");
         assert_eq!(of_lesson("demos/split-brain"), "demo-split-brain.html");
         assert_eq!(of_scene("one-order"), "scene-one-order.html");
     }

@@ -1,23 +1,73 @@
-//! The text of lessons as plain data: paragraphs and lists of styled words. It contains no HTML, and none can
-//! get in.
+//! The text of lessons as plain data: blocks of styled words. It contains no HTML, and none can get in.
 //!
-//! It supports this part of CommonMark: `**strong**`, `*emphasis*`, `` `code` ``, lists with `-`, and links. A link to
-//! `stream:us-east/ORDERS` and the like stands for that thing of the world, which is highlighted when the
-//! pointer is over the words; so does code that is the name of a thing.
+//! A link to `stream:us-east/ORDERS` and the like stands for that thing of the world, which is highlighted
+//! when the pointer is over the words; so does code that is the name of a thing.
 
-use pulldown_cmark::{Event, Parser, Tag, TagEnd};
+use pulldown_cmark::{Event, LinkType, Parser, Tag, TagEnd};
 
 use windtunnel_engine::world::{AmbiguousName, World};
 
 use super::error::{Diagnostic, ParseResult, unknown};
 
-/// A block of prose.
+/// A block of prose, made of words of some type.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Block {
+pub enum Block<W = StyledText> {
     /// A paragraph.
-    Paragraph(Vec<StyledText>),
-    /// A list of points.
-    List(Vec<Vec<StyledText>>),
+    Paragraph(Vec<W>),
+    /// A heading within a step.
+    Heading(Vec<W>),
+    /// A list.
+    List {
+        /// The number of its first point; none if it has bullets.
+        start: Option<u64>,
+        /// The blocks of each point.
+        points: Vec<Vec<Self>>,
+    },
+    /// A quotation.
+    Quote(Vec<Self>),
+    /// A table: the cells of each row, the head first.
+    Table(Vec<Vec<Vec<W>>>),
+    /// Code that is only shown.
+    Code {
+        /// The word after its fence; may be empty.
+        language: String,
+        /// Its lines.
+        text: String,
+    },
+    /// A horizontal line.
+    Rule,
+}
+
+impl<W> Block<W> {
+    /// Returns the words of each of its paragraphs, headings and cells, in the order of reading.
+    pub fn texts(&self) -> Vec<&[W]> {
+        match self {
+            Self::Paragraph(words) | Self::Heading(words) => vec![words],
+            Self::List { points, .. } => points.iter().flatten().flat_map(Self::texts).collect(),
+            Self::Quote(blocks) => blocks.iter().flat_map(Self::texts).collect(),
+            Self::Table(rows) => rows.iter().flatten().map(Vec::as_slice).collect(),
+            Self::Code { .. } | Self::Rule => Vec::new(),
+        }
+    }
+
+    /// Returns the same block with other words.
+    pub fn map<T>(&self, words: &impl Fn(&[W]) -> Vec<T>) -> Block<T> {
+        let all = |blocks: &Vec<Self>| blocks.iter().map(|block| block.map(words)).collect();
+        let row = |cells: &Vec<Vec<W>>| cells.iter().map(|cell| words(cell)).collect();
+        match self {
+            Self::Paragraph(text) => Block::Paragraph(words(text)),
+            Self::Heading(text) => Block::Heading(words(text)),
+            Self::List { start, points } => {
+                Block::List { start: *start, points: points.iter().map(all).collect() }
+            }
+            Self::Quote(blocks) => Block::Quote(all(blocks)),
+            Self::Table(rows) => Block::Table(rows.iter().map(row).collect()),
+            Self::Code { language, text } => {
+                Block::Code { language: language.clone(), text: text.clone() }
+            }
+            Self::Rule => Block::Rule,
+        }
+    }
 }
 
 /// Words of one style.
@@ -49,6 +99,8 @@ pub enum Target {
     Entity(EntityKind, String),
     /// Another web page.
     Page(String),
+    /// A page whose address is relative to the lesson's file.
+    Relative(String),
 }
 
 /// A kind of thing that words can stand for.
@@ -97,8 +149,10 @@ impl EntityKind {
     }
 }
 
-/// The error for Markdown that has no place in the model.
-pub(super) const UNSUPPORTED: &str = "a lesson can use paragraphs, flat lists with -, **strong**, *emphasis*, `code`, links and ``` blocks";
+/// The errors for Markdown that has no place in the model.
+pub(super) const NO_HTML: &str =
+    "a lesson cannot contain HTML; use Markdown, or put it between backticks to show it as code";
+const NO_IMAGES: &str = "a lesson cannot show images; leave out the ! to link to the picture";
 
 /// Parses one line of inline Markdown, such as a question or a choice; `line` is for error messages.
 pub(super) fn parse_inline(text: &str, line: u32) -> ParseResult<Vec<StyledText>> {
@@ -120,22 +174,23 @@ pub(super) fn read_inline<'a>(
         match event {
             Event::Start(Tag::Strong) => open.push(StyledText { strong: true, ..style }),
             Event::Start(Tag::Emphasis) => open.push(StyledText { emphasis: true, ..style }),
+            Event::Start(Tag::Link { link_type: LinkType::Email, dest_url, .. }) => {
+                open.push(StyledText {
+                    target: Some(Target::Page(format!("mailto:{dest_url}"))),
+                    ..style
+                });
+            }
             Event::Start(Tag::Link { dest_url, .. }) => {
                 let target = read_target(&dest_url).map_err(|why| Diagnostic::new(line, why))?;
                 open.push(StyledText { target: Some(target), ..style });
             }
             Event::End(TagEnd::Strong | TagEnd::Emphasis | TagEnd::Link) => drop(open.pop()),
-            // A list item holds a paragraph if there are blank lines between the items.
-            Event::Start(Tag::Paragraph) if all.is_empty() => open.push(style),
-            Event::End(TagEnd::Paragraph) if !open.is_empty() => drop(open.pop()),
             Event::End(_) => break,
             Event::Code(code) => append(&mut all, &code, StyledText { code: true, ..style }),
-            // HTML is shown as it is written.
-            Event::Text(text) | Event::Html(text) | Event::InlineHtml(text) => {
-                append(&mut all, &text.replace('\n', " "), style);
-            }
+            Event::Text(text) => append(&mut all, &text, style),
             Event::SoftBreak | Event::HardBreak => append(&mut all, " ", style),
-            _ => return Err(Diagnostic::new(line, UNSUPPORTED)),
+            Event::Start(Tag::Image { .. }) => return Err(Diagnostic::new(line, NO_IMAGES)),
+            _ => return Err(Diagnostic::new(line, NO_HTML)),
         }
     }
     Ok(all)
@@ -156,12 +211,9 @@ fn append(all: &mut Vec<StyledText>, text: &str, style: StyledText) {
 }
 
 fn read_target(target: &str) -> Result<Target, String> {
-    let Some((kind, name)) = target.split_once(':') else {
-        return Err(format!(
-            "a link leads to a thing, such as stream:CLUSTER/NAME, or to https://…, not to {target:?}"
-        ));
-    };
-    if matches!(kind, "https" | "http") {
+    let scheme = target.split_once(':').filter(|(kind, _)| !kind.contains(['/', '?', '#']));
+    let Some((kind, name)) = scheme else { return Ok(Target::Relative(target.to_owned())) };
+    if matches!(kind, "https" | "http" | "mailto") {
         return Ok(Target::Page(target.to_owned()));
     }
     let known = EntityKind::ALL.iter().find(|(word, ..)| *word == kind);
@@ -209,12 +261,9 @@ mod tests {
     }
 
     #[test]
-    fn markup_of_html_is_only_text() {
-        let text = "<b>bold</b> & <script>alert(1)</script>";
-        assert_eq!(plain(&parse_inline(text, 1).unwrap_or_default()), text);
-        assert!(
-            styles(text).iter().all(|(_, strong, emphasis, code)| !strong && !emphasis && !code)
-        );
+    fn html_is_an_error_unless_it_is_code() {
+        assert_eq!(parse_inline("<b>bold</b>", 1).unwrap_err().what, NO_HTML);
+        assert_eq!(plain(&parse_inline("`<b>` & 1 < 2", 1).unwrap()), "<b> & 1 < 2");
     }
 
     #[test]
@@ -266,6 +315,5 @@ mod tests {
         assert_eq!(wrong("[a](streams:x/y)").line, 9);
         assert!(wrong("[a](streams:x/y)").what.contains("there are cluster, server, app, stream"));
         assert!(wrong("[a](stream:x/y/z)").what.contains("write stream:CLUSTER/NAME"));
-        assert!(wrong("[a](there)").what.contains("https://"));
     }
 }

@@ -1,8 +1,9 @@
 //! The world a lesson begins in.
 
 use windtunnel_console::{Session, State};
+use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::{Meter, Span, block_on};
-use windtunnel_engine::world::{Input, Setup, Topology, TopologyError, World};
+use windtunnel_engine::world::{Growth, Input, Setup, Topology, TopologyError, World};
 
 use super::budget::Budget;
 use super::error::Diagnostic;
@@ -10,6 +11,20 @@ use super::model::{ActionKind, Lesson};
 
 /// The maximum time for one line of the setup.
 const LIMIT: Span = Span::secs(20);
+
+/// The error for a line that no topology can hold.
+const ONLY_IN_A_STEP: &str =
+    "a setup can add regions and apps, and run nats commands; put this into a step";
+
+/// Returns whether the setup of a lesson can hold an input. Its world is built from a topology, which knows
+/// no faults.
+pub const fn suits_setup(input: &Input) -> bool {
+    match input {
+        Input::Grow(growth) => !matches!(growth, Growth::Retire { .. }),
+        Input::Call { .. } | Input::AddClient(_) | Input::SetKnob { .. } => true,
+        _ => false,
+    }
+}
 
 /// The result of typing the lines of a lesson's setup.
 pub(super) struct SetupRun {
@@ -50,6 +65,12 @@ impl Lesson {
         let mut session = Session::new("cli");
         for action in &self.setup {
             let ActionKind::Type(line) = &action.kind else { continue };
+            if let Some(ping) = ping_before(line, &session, &world, &run.topology.setup) {
+                let inputs = session.enter(&ping, &world);
+                // If that exceeds the budget, so does the line itself.
+                let _ = complete(&mut session, inputs, &mut world, budget, &mut run.topology.setup)
+                    .await;
+            }
             let submission = match session.submit(line, &world) {
                 Ok(submission) => submission,
                 Err(why) => {
@@ -57,6 +78,11 @@ impl Lesson {
                     continue;
                 }
             };
+            if !submission.inputs.iter().all(suits_setup) {
+                run.failures.push(Diagnostic::new(action.line, ONLY_IN_A_STEP));
+                continue;
+            }
+            let grows = submission.inputs.iter().any(|input| matches!(input, Input::Grow(_)));
             let calls = &mut run.topology.setup;
             if let Err(why) =
                 complete(&mut session, submission.inputs, &mut world, budget, calls).await
@@ -73,9 +99,48 @@ impl Lesson {
                     format!("this command fails: {}", said.join(" ")),
                 ));
             }
+            run.topology = Topology { setup: run.topology.setup, ..topology_now(&world) };
+            if grows {
+                // The lesson's world has the new servers from the start, and none of them restarts.
+                match budget.build(run.topology.clone(), world.meter()).await {
+                    Ok(grown) => world = grown,
+                    Err(why) => {
+                        run.overrun = Some(Diagnostic::new(action.line, why.to_string()));
+                        break;
+                    }
+                }
+                session = Session::new("cli");
+            }
         }
         run
     }
+}
+
+/// Returns a line that takes a round trip, if a publish needs one first. The calls of a setup follow each
+/// other at once, so the publisher's server may not know yet of a stream that another client has just made.
+fn ping_before(line: &str, session: &Session, world: &World, calls: &[Setup]) -> Option<String> {
+    // A subscription takes no time.
+    let before = calls.iter().rfind(|it| !matches!(it.call, Call::Subscribe { .. }));
+    let before = before.filter(|it| matches!(it.call, Call::Api { .. }))?;
+    match session.clone().submit(line, world).ok()?.inputs.pop()? {
+        Input::Call { client, call: Call::Publish { .. } | Call::JsPublish { .. } }
+            if client != before.client =>
+        {
+            Some(format!("{client}> nats rtt"))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the topology of a world, with the settings that its apps have now.
+fn topology_now(world: &World) -> Topology {
+    let mut topology = world.topology().clone();
+    for spec in &mut topology.clients {
+        if let Some(app) = world.process(&spec.name).and_then(|it| world.client(it)?.app()) {
+            spec.behaviour = Some((**app.behaviour()).clone());
+        }
+    }
+    topology
 }
 
 /// Runs a typed line to its end, and appends its calls. Fails if that exceeds the budget.

@@ -42,9 +42,18 @@ impl Page {
             // boot.js shows another still there if the address asks for more than the start page.
             replace(&mut html, "<html", "", "<html data-start-page")?;
         }
+        if self.is_guide() {
+            // boot.js then sets the theme, and loads no engine.
+            replace(&mut html, "<html", "", "<html data-guide")?;
+            replace(&mut html, "<p id=\"no-script\"", "</p>", "")?;
+        }
         replace(&mut html, "<title>", "</title>", &self.head(url).into_string())?;
         replace(&mut html, "<!-- still", "-->", &self.body.0)?;
         Ok(html)
+    }
+
+    fn is_guide(&self) -> bool {
+        self.file.starts_with("guide-")
     }
 
     /// Returns the tags for search engines and link previews.
@@ -68,7 +77,7 @@ impl Page {
                 @if let Some(url) = url {
                     link rel="canonical" href={ (url) (path) };
                 }
-            } @else {
+            } @else if !self.is_guide() {
                 meta name="robots" content="noindex";
             }
         }

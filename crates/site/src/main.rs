@@ -3,6 +3,7 @@
 
 mod catalog;
 mod document;
+mod guides;
 mod picture;
 mod start;
 mod still;
@@ -20,7 +21,7 @@ use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
 use catalog::Catalog;
 use document::Page;
 
-/// Writes the start page, and a page for each lesson, demonstration and scene.
+/// Writes the start page, and a page for each lesson, demonstration, scene and guide.
 #[derive(Parser)]
 struct Options {
     /// The built site, with index.html as Trunk wrote it, its CSS, lessons and demonstrations
@@ -57,6 +58,7 @@ fn pages(catalog: &Catalog, url: Option<&str>, is_draft: bool) -> Result<Vec<Pag
     for scene in scenes::ALL {
         pages.push(still::scene(scene, is_draft)?);
     }
+    pages.extend(guides::GUIDES.iter().map(guides::Guide::page));
     Ok(pages)
 }
 

@@ -3,7 +3,7 @@
 //! Scaled down, their labels could not be read. So a page has its moment in several layouts, and the style
 //! sheets show one that is not wider than its room. One that is higher is cut off, as on the live stage.
 
-use maud::{Markup, PreEscaped};
+use maud::{Markup, PreEscaped, html};
 use windtunnel_view::shapes::{Shape, background, svg};
 use windtunnel_view::{LayoutHints, Player, PlayerCommand, ViewModel};
 
@@ -79,4 +79,10 @@ fn is_patterns(shape: &Shape) -> bool {
 /// Returns a shape as a part of a page. It escapes its texts itself.
 pub(crate) fn drawing(shape: &Shape) -> Markup {
     PreEscaped(shape.to_string())
+}
+
+/// Returns the logo and the name, as a link to the start page.
+pub(crate) fn brand() -> Markup {
+    let logo = Shape::logo().attr("width", "24").attr("height", "24").attr("aria-hidden", "true");
+    html! { a .brand href="./" aria-label="Windtunnel" { (drawing(&logo)) span { "Windtunnel" } } }
 }

@@ -9,11 +9,12 @@ use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::page;
 use windtunnel_view::ViewModel;
 use windtunnel_view::embed::{Embed, Subject};
-use windtunnel_view::shapes::{Icon, Shape};
+use windtunnel_view::shapes::Icon;
 
 use crate::catalog::Catalog;
 use crate::document::{Page, START};
-use crate::picture::{HERO, SMALL_HERO, drawing, patterns};
+use crate::guides::GUIDES;
+use crate::picture::{HERO, SMALL_HERO, brand, patterns};
 use crate::still::beginning;
 
 /// Returns the start page. `url` is the site's address, if it is known.
@@ -30,9 +31,11 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
             main .start__main {
                 (hero(catalog, &model, &pictures))
                 (section("lessons", "Lessons", "a few minutes each, and something breaks in every one", &html! {
-                    @for (subject, entries) in index::by_subject(&catalog.lessons) {
-                        h3 .cards__about { (subject) }
-                        ol .cards { @for entry in entries { (lesson_card(entry)) } }
+                    @for (topic, entries) in index::by_topic(&catalog.lessons) {
+                        h3 .cards__about { (topic) }
+                        ol .cards.path[topic == index::PATH] {
+                            @for entry in entries { (lesson_card(entry)) }
+                        }
                     }
                     div #clear-progress {}
                 }))
@@ -43,6 +46,12 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
                     ul .cards { @for entry in talks { (demonstration_card(entry)) } }
                 }))
                 (section("embed", "On your own page", "one line, any static host, no cookies", &embed(url)))
+                (section("guides", "Guides", "for learners, authors and instructors", &guides()))
+            }
+            footer .start__footer {
+                a href=(page::of_guide("changelog")) { "Windtunnel " (env!("CARGO_PKG_VERSION")) }
+                " · "
+                a href="LICENSES.txt" { "Licences" }
             }
         }
     };
@@ -59,16 +68,14 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
 fn header() -> Markup {
     html! {
         header .header {
-            a .brand href="./" aria-label="Windtunnel" {
-                (drawing(&Shape::logo().attr("width", "24").attr("height", "24").attr("aria-hidden", "true")))
-                span { "Windtunnel" }
-            }
+            (brand())
             span .spacer {}
             nav .start__nav aria-label="Main" {
                 a .btn.ghost href="#lessons" { "Lessons" }
                 a .btn.ghost href="#scenes" { "Scenes" }
                 a .btn.ghost href="#talks" { "Demonstrations" }
                 a .btn.ghost href="#embed" { "Embed" }
+                a .btn.ghost href="#guides" { "Guides" }
                 a .btn.ghost href="./?write" { "Write a lesson" }
             }
             button type="button" #simplified-button .btn.ghost aria-haspopup="dialog" { "What is simplified" }
@@ -128,9 +135,9 @@ fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
 fn lesson_card(entry: &LessonSummary) -> Markup {
     html! {
         li {
-            a .card href=(page::of_lesson(&entry.file)) data-order=(entry.order) {
+            a .card href=(page::of_lesson(&entry.file)) data-file=(entry.file) {
                 (tapes(entry))
-                b { (entry.order) ". " (entry.title) }
+                b { (entry.label()) }
                 span { (entry.summary) }
                 small { span .card__progress {} (entry.minutes) " min" }
             }
@@ -191,6 +198,20 @@ fn embed(url: Option<&str>) -> Markup {
         p .start__write {
             a .btn href="./?write" { "Write a lesson" }
             "Your own lesson is one Markdown file. Write it here, beside its preview."
+        }
+        p .start__write {
+            button type="button" #package-button .btn aria-haspopup="dialog" { "Download lessons" }
+            "Ours or your own, as a SCORM package that also works on any static host."
+        }
+    }
+}
+
+fn guides() -> Markup {
+    html! {
+        ul .start__guides {
+            @for guide in GUIDES {
+                li { a href=(page::of_guide(guide.name)) { (guide.title()) } span { (guide.about) } }
+            }
         }
     }
 }

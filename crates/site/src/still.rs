@@ -8,7 +8,7 @@ use windtunnel_console::samples::{Code, Language};
 use windtunnel_console::{self as console, commands_in};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::scenes::Scene;
-use windtunnel_lesson::index::LAST_LESSON;
+use windtunnel_lesson::index::DEMOS;
 use windtunnel_lesson::prose::{Block, StyledText, Target};
 use windtunnel_lesson::{Lesson, Part, check, page};
 use windtunnel_view::shapes::{Shape, svg};
@@ -23,7 +23,7 @@ const TICK_MS: f64 = 100.0;
 /// Returns the page of a lesson or a demonstration. A draft has no code and no still.
 pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
     let start =
-        if lesson.order > LAST_LESSON { "Start the demonstration" } else { "Start the lesson" };
+        if lesson.file.starts_with(DEMOS) { "Start the demonstration" } else { "Start the lesson" };
     let samples = if is_draft { Vec::new() } else { check::play(lesson)?.play.samples() };
     let text = html! {
         @for step in &lesson.steps {
@@ -39,6 +39,7 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
             h2 { "What you have learnt" }
             p { (lesson.takeaway) }
         }
+        @if let Some(url) = &lesson.docs { p { a href=(url) { "Read on in the NATS documentation" } } }
     };
     let pictures = if is_draft {
         Pictures::logo()
@@ -177,8 +178,7 @@ fn count(shape: &Shape) -> usize {
 fn part(part: &Part) -> Markup {
     html! {
         @match part {
-            Part::Prose(Block::Paragraph(text)) => p { (words(text)) },
-            Part::Prose(Block::List(points)) => ul { @for text in points { li { (words(text)) } } },
+            Part::Prose(prose) => (block(prose)),
             Part::Ask(ask) => {
                 p { strong { "Question: " } (words(&ask.question)) }
                 ul { @for choice in &ask.choices { li { (words(&choice.label)) } } }
@@ -188,6 +188,25 @@ fn part(part: &Part) -> Markup {
                 @if let Some(exercise) = &goal.exercise { figure { pre { (exercise.start) } } }
             },
             Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => {},
+        }
+    }
+}
+
+fn block(prose: &Block) -> Markup {
+    let all = |blocks: &[Block]| html! { @for inner in blocks { (block(inner)) } };
+    html! {
+        @match prose {
+            Block::Paragraph(text) => p { (words(text)) },
+            Block::Heading(text) => h3 { (words(text)) },
+            Block::List { start: None, points } => ul { @for it in points { li { (all(it)) } } },
+            Block::List { start, points } => ol start=[start] { @for it in points { li { (all(it)) } } },
+            Block::Quote(blocks) => blockquote { (all(blocks)) },
+            Block::Table(rows) => table {
+                tr { @for cell in rows.iter().take(1).flatten() { th { (words(cell)) } } }
+                @for row in rows.iter().skip(1) { tr { @for cell in row { td { (words(cell)) } } } }
+            },
+            Block::Code { text, .. } => pre { (text) },
+            Block::Rule => { hr; },
         }
     }
 }

@@ -57,7 +57,8 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
 #[test]
 fn a_lesson_is_written_as_text_and_never_as_html() {
     let text = read(&root().join("demos/worker-dies.md")).unwrap();
-    let text = text.replace("A worker dies", "A \"><script>").replace("The shop", "The <img> shop");
+    let text =
+        text.replace("A worker dies", "A \"><script>").replace("The shop", r"The \<img> shop");
     let lesson = Arc::new(Lesson::parse("demos/worker-dies.md", &text).unwrap());
     let html = still::lesson(&lesson, true).unwrap().html(TEMPLATE, None).unwrap();
     assert!(html.contains("data-opens=\"lesson=demos/worker-dies\""));
@@ -67,7 +68,7 @@ fn a_lesson_is_written_as_text_and_never_as_html() {
 
 #[test]
 fn a_lesson_has_its_code_in_its_step() {
-    let file = "6-put-get-revision.md";
+    let file = "put-get-revision.md";
     let text = read(&root().join("lessons").join(file)).unwrap();
     let lesson = Arc::new(Lesson::parse(file, &text).unwrap());
     let html = still::lesson(&lesson, false).unwrap().body.0;

@@ -212,10 +212,10 @@ mod tests {
         let touched = Link::up_to(named, &inputs, 5);
         let address = Embed::new(Subject::default_for(&touched.encode()), "").address("");
         assert_eq!(address, format!("scene-one-order.html?embed=1#s={}", touched.encode()));
-        let place = LessonPosition { file: "2-work-queue.md".to_owned(), marks: 1, left: None };
+        let place = LessonPosition { file: "work-queue.md".to_owned(), marks: 1, left: None };
         let in_lesson = touched.in_lesson(Some(place)).encode();
-        assert_eq!(Subject::default_for(&in_lesson), Subject::Lesson("2-work-queue.md".to_owned()));
-        assert_eq!(Subject::moment(&in_lesson).page(), "lesson-2-work-queue.html");
+        assert_eq!(Subject::default_for(&in_lesson), Subject::Lesson("work-queue.md".to_owned()));
+        assert_eq!(Subject::moment(&in_lesson).page(), "lesson-work-queue.html");
         let own = Link::up_to(SceneRef::Own(Box::new(scenes::one_order())), &[], 5).encode();
         assert_eq!(Subject::default_for(&own).page(), page::EMBED);
     }

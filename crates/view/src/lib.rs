@@ -9,7 +9,7 @@
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
 //! `camera`, `editing`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
 //! `inspect`, `journey`, `lesson_panel`, `results`, `under_way`, `player`, `pacing`, `what_if`, `embed`,
-//! `write`, `host`, `drawer`, `saved`.
+//! `export`, `write`, `host`, `drawer`, `saved`.
 
 pub mod actions;
 pub mod base;
@@ -20,6 +20,7 @@ pub mod drawer;
 pub mod editing;
 pub mod embed;
 pub mod events;
+pub mod export;
 pub mod host;
 pub mod inspect;
 mod journey;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::player::command::{LessonCommand, PlayerCommand};
 use crate::player::{OpenError, Player};
 use windtunnel_lesson::model::Part;
-use windtunnel_lesson::prose::{Block, plain};
+use windtunnel_lesson::prose::plain;
 use windtunnel_lesson::{Lesson, WaitReason};
 
 /// The longest time a lesson may keep its reader waiting after an action, in milliseconds.
@@ -114,9 +114,8 @@ fn reading_ms(lesson: &Lesson) -> f64 {
     let mut thinking = 0.0;
     for item in lesson.steps.iter().flat_map(|step| &step.items) {
         match &item.part {
-            Part::Prose(Block::Paragraph(text)) => count += words(&plain(text)),
-            Part::Prose(Block::List(points)) => {
-                count += points.iter().map(|text| words(&plain(text))).sum::<f64>();
+            Part::Prose(block) => {
+                count += block.texts().iter().map(|text| words(&plain(text))).sum::<f64>();
             }
             Part::Ask(ask) => {
                 count += words(&plain(&ask.question));

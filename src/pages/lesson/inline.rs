@@ -1,6 +1,7 @@
 //! The words of a lesson. Words that stand for a thing highlight it, and a click on a command runs it.
 
 use leptos::prelude::*;
+use web_sys::Url;
 
 use windtunnel_view::model::lesson::WordsView;
 
@@ -8,6 +9,7 @@ use crate::actions::command_link::command;
 use crate::actions::entity_link::entity_link;
 use crate::actions::follow::follow_link;
 use crate::state::handle::PlayerHandle;
+use crate::state::lesson_loader::LessonLoader;
 
 /// The beginning of a console command in a text.
 const COMMAND: &str = "nats ";
@@ -51,13 +53,28 @@ fn styled_span(player: PlayerHandle, words: WordsView) -> AnyView {
     match (entity, url) {
         (Some(message), _) if follows => follow_link(player, message, text),
         (Some(entity), _) => entity_link(player, entity, text, format!("word {class}")),
-        (None, Some(url)) => {
-            view! { <a href=url target="_blank" rel="noopener noreferrer" class=class>{text}</a> }
-                .into_any()
-        }
+        (None, Some(url)) => page_link(url, text, class),
         (None, None) if class == "code" && is_command(&text) => command(player, text).into_any(),
         (None, None) => styled(class, text),
     }
+}
+
+/// Draws a link to a page. A relative one says so if the lesson has no address to go by.
+fn page_link(url: String, text: String, class: &'static str) -> AnyView {
+    let base = use_context::<LessonLoader>().map(|loader| loader.base);
+    let link = move || {
+        let relative = || {
+            let whole = Url::new_with_base(&url, &base?.get()?).ok()?;
+            matches!(whole.protocol().as_str(), "https:" | "http:").then_some(whole)
+        };
+        let Some(whole) = Url::new(&url).ok().or_else(relative) else {
+            return format!("{text} ({url} cannot be opened from here)").into_any();
+        };
+        let text = text.clone();
+        view! { <a href=whole.href() target="_blank" rel="noopener noreferrer" class=class>{text}</a> }
+            .into_any()
+    };
+    link.into_any()
 }
 
 /// Returns whether a text is a console command: `nats …`, or `web> nats …`.

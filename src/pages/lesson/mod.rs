@@ -9,6 +9,7 @@ mod exercise;
 mod inline;
 mod navigation;
 mod parts;
+mod prose;
 mod reminder;
 mod steps;
 mod text;

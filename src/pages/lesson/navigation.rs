@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::index::{LAST_LESSON, LessonSummary};
+use windtunnel_lesson::index::LessonSummary;
 use windtunnel_view::model::lesson::NextStep;
 use windtunnel_view::model::lesson::TestState;
 use windtunnel_view::saved::LessonProgress;
@@ -39,7 +39,7 @@ pub(super) fn Navigation(lesson: CurrentLesson) -> impl IntoView {
             }
             _ => LessonProgress::Reached { step: reached, of: view.steps.len() },
         };
-        store.record(view.order, progress);
+        store.record(&view.file, progress);
     });
     // Loaded when it is needed: a reader who stops before the end needs no list.
     Effect::new(move |_| {
@@ -49,9 +49,11 @@ pub(super) fn Navigation(lesson: CurrentLesson) -> impl IntoView {
         }
         // A third-party lesson has no place among ours.
         let ours = lesson.get_untracked().filter(|view| !view.is_third_party);
-        let Some(order) = ours.map(|view| view.order) else { return following.set(Some(None)) };
+        let Some(file) = ours.map(|view| view.file.clone()) else {
+            return following.set(Some(None));
+        };
         leptos::task::spawn_local(async move {
-            let _ = following.try_set(Some(catalog::after(order).await));
+            let _ = following.try_set(Some(catalog::after(&file).await));
         });
     });
     view! {
@@ -161,10 +163,7 @@ fn next_lesson_link(following: Option<Option<LessonSummary>>) -> AnyView {
     match following {
         None => ().into_any(),
         Some(Some(next)) => {
-            let name = match next.order {
-                ..=LAST_LESSON => format!("Next: {}. {}", next.order, next.title),
-                _ => format!("Next: {}", next.title),
-            };
+            let name = format!("Next: {}", next.label());
             let player = expect_context::<PlayerHandle>();
             let loader = expect_context::<LessonLoader>();
             let address = catalog::address(&next.file);
@@ -186,6 +185,7 @@ fn next_lesson_link(following: Option<Option<LessonSummary>>) -> AnyView {
 #[component]
 pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
+    let docs = Memo::new(move |_| lesson.get()?.docs.clone());
     let learnt = Memo::new(move |_| {
         at_end(lesson)
             .then(|| lesson.with(|view| view.as_ref().map(|view| view.takeaway.clone())))
@@ -193,13 +193,22 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
     });
     move || {
         learnt.get().map(|learnt| {
+            let heading =
+                if learnt.is_empty() { "Lesson completed" } else { "What you have learnt" };
             view! {
                 <div class="sheet ending" role="status">
-                    <p class="your-turn">"What you have learnt"</p>
+                    <p class="your-turn">{heading}</p>
                     <p>{learnt}</p>
+                    {move || docs.get().map(read_on)}
                     {button(player, "Take this step again", "btn ghost", LessonCommand::Again)}
                 </div>
             }
         })
     }
+}
+
+/// Returns the link to a page to read after the lesson. It names the site, which any author can choose.
+fn read_on(url: String) -> impl IntoView {
+    let site = web_sys::Url::new(&url).map(|url| url.host()).unwrap_or_default();
+    view! { <p><a href=url target="_blank" rel="noopener noreferrer">"Read on at "{site}</a></p> }
 }

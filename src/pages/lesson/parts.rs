@@ -9,6 +9,7 @@ use windtunnel_view::{LessonCommand, PlayerCommand};
 
 use super::exercise::exercise;
 use super::inline::{plain, words};
+use super::prose::block;
 use super::text::show_open_part;
 use crate::actions::command_link::whole_words;
 use crate::state::handle::PlayerHandle;
@@ -22,10 +23,7 @@ const LONGEST_LIST: usize = 2;
 /// Draws a part of a step. `is_old` is true if another question or task has come since.
 pub(super) fn draw(player: PlayerHandle, item: LessonItem, is_old: bool) -> AnyView {
     match item {
-        LessonItem::Paragraph(text) => view! { <p>{words(player, text)}</p> }.into_any(),
-        LessonItem::List(points) => view! {
-            <ul class="points">{points.into_iter().map(|text| view! { <li>{words(player, text)}</li> }).collect_view()}</ul>
-        }.into_any(),
+        LessonItem::Prose(prose) => block(player, prose),
         LessonItem::Actions(actions) => done_by_lesson(player, actions),
         LessonItem::Ask(asked) => ask(player, asked, is_old),
         LessonItem::Goal(set) if set.is_exercise => exercise(player, set),

@@ -5,18 +5,20 @@ use codee::string::JsonSerdeCodec;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_storage::use_local_storage;
+use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
-use windtunnel_lesson::third_party::{TEMPLATE, check_size};
+use windtunnel_lesson::third_party::{TEMPLATE, check_size, link};
 use windtunnel_view::write::{self, Drafts};
 
 use crate::browser::download;
+use crate::browser::url_options::{UrlOptions, path_and_query};
 
 const KEY: &str = "windtunnel.drafts";
 
 /// The stored drafts. They follow other tabs, so that none overwrites another's work.
 #[derive(Clone, Copy)]
-pub(super) struct DraftStore {
+pub(in crate::pages) struct DraftStore {
     /// The text in the editor.
     pub(super) text: Memo<String>,
     drafts: Signal<Drafts>,
@@ -26,10 +28,28 @@ pub(super) struct DraftStore {
 }
 
 impl DraftStore {
-    pub(super) fn new() -> Self {
+    pub(in crate::pages) fn new() -> Self {
         let (drafts, store, _) = use_local_storage::<Drafts, JsonSerdeCodec>(KEY);
         let text = Memo::new(move |_| drafts.read().text.clone());
         Self { text, drafts, store, note: RwSignal::default() }
+    }
+
+    /// Returns the text in the editor, and the earlier ones.
+    pub(in crate::pages) fn all(self) -> Vec<String> {
+        let Drafts { text, earlier } = self.drafts.get();
+        std::iter::once(text).chain(earlier).collect()
+    }
+
+    /// Opens the lesson in the address, and takes it out of there: a reload must not undo the edits.
+    pub(super) fn take_linked(self) {
+        let Some(fragment) = UrlOptions::read().markdown else { return };
+        match link::decode(&fragment) {
+            Ok((text, _)) => self.replace(&text, "the lesson from the link"),
+            Err(why) => self.note.set(why),
+        }
+        if let Ok(history) = window().history() {
+            let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&path_and_query()));
+        }
     }
 
     /// Stores what the author has typed.

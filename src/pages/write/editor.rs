@@ -55,7 +55,8 @@ pub(super) fn Findings(
 ) -> impl IntoView {
     let summary = move || match verdict.read().as_ref() {
         Some(verdict) => write::summary(verdict),
-        None => "Not checked. The check begins when you change the text.".to_owned(),
+        None if reviewer.percent.read().is_some() => String::new(),
+        None => "Not checked yet. Each change of the text is checked.".to_owned(),
     };
     let row = move |Finding { severity, line, what }: Finding| {
         let is_error = severity == Severity::Error;

@@ -1,9 +1,10 @@
 //! *Write a lesson*: an editor, the checker's findings, and beside them the preview, the guide to the format,
 //! and the ways to publish.
 
-mod drafts;
+pub(super) mod drafts;
 mod editor;
 mod guide;
+pub(super) mod package;
 mod publish;
 
 use gloo_timers::future::TimeoutFuture;
@@ -19,6 +20,7 @@ use super::header::{Brand, ThemeButton};
 use crate::browser::theme::Theme;
 use crate::browser::url_options::site_url;
 use crate::state::review::Reviewer;
+use crate::state::slices::yield_to_browser;
 use crate::widgets::tabs::{Tabs, tab_id};
 use drafts::{DraftButtons, DraftStore};
 use editor::{Editor, Findings};
@@ -36,6 +38,11 @@ const TABS: &[&str] = &[PREVIEW, FORMAT, PUBLISH];
 pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     document().set_title("Write a lesson · Windtunnel");
     let store = DraftStore::new();
+    // The storage takes changes only once it has been read, which happens in an effect.
+    spawn_local(async move {
+        yield_to_browser().await;
+        store.take_linked();
+    });
     let text = store.text;
     let field = NodeRef::<Textarea>::new();
     let reviewer = Reviewer::new();

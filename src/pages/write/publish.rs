@@ -1,12 +1,14 @@
-//! The ways to publish a lesson: in the author's own page, or as a link.
+//! The ways to publish a lesson: in the author's own page, as a link, as a talk, or as a package.
 
 use leptos::prelude::*;
 
+use windtunnel_lesson::page;
 use windtunnel_lesson::third_party::{Verdict, link};
 use windtunnel_view::embed::{self, Source};
 use windtunnel_view::write;
 
 use super::drafts::DraftStore;
+use super::package::PackageForm;
 use crate::browser::url_options::site_url;
 use crate::widgets::copy_field::CopyField;
 use crate::widgets::dialog::checkbox;
@@ -24,10 +26,21 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
         embed::own_lesson(source, &site_url())
     });
     let address =
-        Signal::derive(move || format!("{}{}", site_url(), link::encode(&text.read(), 0)));
+        move |options: &str| format!("{}{options}{}", site_url(), link::encode(&text.read(), 0));
     let is_fine = move || verdict.read().iter().flat_map(Verdict::errors).next().is_none();
     view! {
         <p class="lesson-errors" hidden=is_fine>"Your lesson has errors. Correct them before you publish it."</p>
+        <section aria-labelledby="as-package">
+            <h2 id="as-package">"As a SCORM package or a site"</h2>
+            <PackageForm store is_for_draft=true/>
+        </section>
+        <section aria-labelledby="as-talk">
+            <h2 id="as-talk">"As a talk"</h2>
+            <p>
+                <a class="btn" href=move || address("?present=1") target="_blank">"Open it as a talk"</a>
+                " The audience sees only the last paragraph of each step. The key 1 shows all your notes."
+            </p>
+        </section>
         <section aria-labelledby="own-page">
             <h2 id="own-page">"In your own page"</h2>
             <p hidden=move || is_inline.get()>
@@ -45,8 +58,13 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
         <section aria-labelledby="as-link">
             <h2 id="as-link">"As a link"</h2>
             <p>"The link contains the whole lesson. Nothing is stored on a server. After a change, copy it again."</p>
-            <CopyField text=address label="The link"/>
+            <CopyField text=Signal::derive(move || address("")) label="The link"/>
         </section>
+        <p>
+            "The guide "
+            <a href=page::of_guide("embedding") target="_blank">"Windtunnel in your course"</a>
+            " has all options and events."
+        </p>
     }
     .into_any()
 }

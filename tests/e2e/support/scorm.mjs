@@ -3,13 +3,13 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
+import { hideServiceWorkers, launch } from "./browser.mjs";
 import { coursePage } from "./course.mjs";
-import { DIST } from "./host.mjs";
+import { startHost } from "./host.mjs";
+import { button, visit } from "./page.mjs";
+import { PATIENCE } from "./wait.mjs";
 
-/** `cargo xtask test` names its own program, so that this test need not wait for a compiler. */
-const XTASK = process.env.XTASK ?? fileURLToPath(new URL("../../../target/debug/xtask", import.meta.url));
 const RUNTIME = createRequire(import.meta.url).resolve("scorm-again/scorm12");
 const PLATFORM = coursePage(`
   <script src="/runtime.js"></script>
@@ -22,9 +22,30 @@ export const PLATFORM_FILES = {
   "favicon.ico": "",
 };
 
-/** Runs xtask in a folder with these arguments, which make the package `name`.zip, and unpacks that. */
-export function pack(folder, name, words) {
-  const options = { cwd: folder, env: { ...process.env, DIST: resolve(DIST) } };
-  execFileSync(XTASK, words, options);
-  execFileSync(process.env.PYTHON ?? "python3", ["-m", "zipfile", "-e", `${name}.zip`, name], options);
+/** Presses the button of the open form, and unpacks its zip into a folder. */
+export async function downloadInto(page, folder) {
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    button(page, "Download the zip").click(),
+  ]);
+  execFileSync(process.env.PYTHON ?? "python3", ["-m", "zipfile", "-e", await download.path(), folder]);
+}
+
+/** Packs the lessons with these titles as an author does, with the template as the draft, into `name`. */
+export async function pack(folder, name, lessons, title) {
+  const [host, browser] = await Promise.all([startHost(), launch()]);
+  try {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(PATIENCE);
+    await page.addInitScript(hideServiceWorkers);
+    await visit(page, `${host.url}?write`);
+    await page.getByRole("tab", { name: "Publish" }).click();
+    await page.getByText("Lessons in it").click();
+    await page.getByLabel("your draft").uncheck();
+    for (const lesson of lessons) await page.getByLabel(lesson).check();
+    if (title) await page.getByLabel("Title of the course").fill(title);
+    await downloadInto(page, join(folder, name));
+  } finally {
+    await Promise.all([browser.close(), host.stop()]);
+  }
 }

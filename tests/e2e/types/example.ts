@@ -3,7 +3,7 @@
 import type { Report, Request } from "../../../src/js/embed.js";
 
 const lesson = document.createElement("wind-tunnel");
-lesson.open({ lesson: "3-a-worker-dies" });
+lesson.open({ lesson: "a-worker-dies" });
 lesson.step(2);
 lesson.setTheme("dark");
 lesson.getState().then((state) => lesson.setState(state));

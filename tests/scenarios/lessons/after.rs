@@ -6,12 +6,11 @@ use windtunnel_view::PlayerCommand;
 use windtunnel_view::model::lesson::{LessonView, NextStep};
 
 use super::learner::Learner;
-use super::{lessons, read, ways};
+use super::{named, ways};
 
 /// Returns a learner in front of a task of a lesson.
-fn at_task(lesson: usize, task: usize) -> Learner {
-    let (name, text) = &lessons()[lesson - 1];
-    let mut learner = Learner::new(&read(name, text));
+fn at_task(name: &str, task: usize) -> Learner {
+    let mut learner = Learner::new(&named(name));
     assert!(ways::go_to(&mut learner, task), "{name} has no task {task}");
     learner
 }
@@ -25,14 +24,14 @@ fn stat(learner: &mut Learner, name: &str) -> Option<String> {
 /// The followers apply a deletion a moment after the leader, and the lesson stops the clock.
 #[test]
 fn a_deleted_message_is_gone_from_every_server() {
-    let mut learner = at_task(13, 1);
+    let mut learner = at_task("metadata-overwrite-interrupted", 1);
     for seq in [8, 9] {
         ways::perform(&mut learner, &format!("select message us-east/OBJ_assets {seq}"));
-        assert_eq!(stat(&mut learner, "copies").as_deref(), Some("3 of 3"));
+        assert_eq!(stat(&mut learner, "replicas").as_deref(), Some("3 of 3"));
         let inspection = learner.player.view_model().inspection.unwrap();
         let delete = inspection.actions.iter().find(|action| action.label.starts_with("Delete"));
         learner.dispatch(PlayerCommand::ApplyInput(delete.unwrap().input.clone()));
-        assert_eq!(stat(&mut learner, "copies").as_deref(), Some("0 of 3"), "message {seq}");
+        assert_eq!(stat(&mut learner, "replicas").as_deref(), Some("0 of 3"), "message {seq}");
     }
     assert_eq!(learner.panel().next, NextStep::End);
 }
@@ -40,7 +39,7 @@ fn a_deleted_message_is_gone_from_every_server() {
 /// Without a server, a publish waits for as long as there is none. The learner does not.
 #[test]
 fn a_publish_in_a_dead_region_is_told_within_seconds() {
-    let mut learner = at_task(20, 2);
+    let mut learner = at_task("putting-it-all-together", 2);
     let before = learner.player.world().now();
     ways::perform(&mut learner, "press shop-us");
     let said = learner.player.view_model().caption.text();
@@ -54,7 +53,7 @@ fn a_publish_in_a_dead_region_is_told_within_seconds() {
 #[test]
 fn a_question_is_asked_in_a_world_where_its_choices_fit() {
     let question = |way: &[&str]| -> LessonView {
-        let mut learner = at_task(10, 1);
+        let mut learner = at_task("ttl-and-service-discovery", 1);
         way.iter().for_each(|step| ways::perform(&mut learner, step));
         while learner.player.tick(100.0) {}
         let panel = learner.panel();
@@ -68,7 +67,7 @@ fn a_question_is_asked_in_a_world_where_its_choices_fit() {
 
 #[test]
 fn who_looks_at_a_mirror_sees_when_it_last_heard_from_its_origin() {
-    let mut learner = at_task(16, 1);
+    let mut learner = at_task("a-region-goes-dark", 1);
     assert_eq!(learner.panel().line.as_deref(), Some("Last Seen:"), "marked at the console");
     ways::perform(&mut learner, "select stream eu-west/ORDERS");
     assert!(stat(&mut learner, "last heard").is_some_and(|value| value.ends_with(" s")));

@@ -10,6 +10,7 @@ use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, Downtime, Measure};
 use windtunnel_lesson::Autoplay;
 use windtunnel_lesson::index::{self, DEMOS, LessonSummary};
+use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{Lesson, Part};
 use windtunnel_view::model::lesson::{LessonItem, NextStep};
 use windtunnel_view::model::{CellKind, Stage};
@@ -48,7 +49,7 @@ fn read(name: &str) -> Arc<Lesson> {
 /// Returns the text that is shown last, and the part of it in bold.
 fn said(learner: &mut Learner) -> (String, String) {
     let panel = learner.panel();
-    let Some(LessonItem::Paragraph(words)) = panel.items.last() else {
+    let Some(LessonItem::Prose(Block::Paragraph(words))) = panel.items.last() else {
         panic!("no text, but {:?} after {:#?}", panel.items.last(), learner.did);
     };
     let bold = words.iter().filter(|words| words.strong);
@@ -234,6 +235,7 @@ fn the_list_says_what_the_files_say() {
             title: lesson.title.clone(),
             summary: lesson.summary.clone(),
             order: lesson.order,
+            topic: lesson.topic.clone(),
             minutes: lesson.minutes,
             demonstration: lesson.is_demonstration,
             tapes: index::tapes(&lesson).unwrap(),

@@ -7,40 +7,41 @@ use windtunnel_lesson::{advice, wrong_answers};
 use windtunnel_view::LessonCommand;
 
 use super::learner::Learner;
-use super::{lessons, play, published, read, ways};
+use super::{named, play, published, ways};
 
 /// The generated ways that really do a task: the lesson, the task, and the end of the way.
-const RIGHT: &[(u32, usize, &str)] = &[
-    (1, 1, "pub orders.other other"),
-    (1, 2, "pub orders.other other"),
-    (2, 1, "pub tasks.other other"),
-    (3, 1, "pub tasks.other other"),
+const RIGHT: &[(&str, usize, &str)] = &[
+    ("everything-is-a-stream", 1, "pub orders.other other"),
+    ("everything-is-a-stream", 2, "pub orders.other other"),
+    ("work-queue", 1, "pub tasks.other other"),
+    ("a-worker-dies", 1, "pub tasks.other other"),
     // The photo is the only message.
-    (4, 1, "stream purge TASKS -f"),
-    (4, 1, "stream rmm TASKS 1 -f"),
-    (6, 2, "fault heal all"),
-    (8, 1, "kv put config db.host other"),
-    (8, 2, "kv purge config db.password -f"),
-    (9, 1, "kv put config db.host other"),
-    (10, 1, "fault crash web-2"),
-    (11, 1, "set billing-3 running=no"),
-    (12, 1, "stream rmm OBJ_assets 1 -f"),
-    (12, 2, "object put assets logo.png --text other -f"),
-    (14, 1, "fault heal all"),
-    (15, 1, "cli-eu-west> nats pub orders.other other"),
+    ("a-poison-task", 1, "stream purge TASKS -f"),
+    ("a-poison-task", 1, "stream rmm TASKS 1 -f"),
+    ("put-get-revision", 2, "fault heal all"),
+    ("delete-is-not-purge", 1, "kv put config db.host other"),
+    ("delete-is-not-purge", 2, "kv purge config db.password -f"),
+    ("watch-configuration-reload", 1, "kv put config db.host other"),
+    ("ttl-and-service-discovery", 1, "fault crash web-2"),
+    ("electing-a-leader", 1, "set billing-3 running=no"),
+    ("chunks-and-a-digest", 1, "stream rmm OBJ_assets 1 -f"),
+    ("chunks-and-a-digest", 2, "object put assets logo.png --text other -f"),
+    ("a-mirror-across-the-ocean", 1, "fault heal all"),
+    ("writing-to-a-mirror", 1, "cli-eu-west> nats pub orders.other other"),
     // These commands ask for the mirror's state first, which counts as a look at it.
-    (16, 1, "cli-eu-west> nats consumer add ORDERS other --pull --defaults"),
-    (16, 1, "cli-eu-west> nats stream purge ORDERS -f"),
-    (16, 1, "cli-eu-west> nats stream purge ORDERS --keep 1 -f"),
-    (16, 1, "cli-eu-west> nats stream rmm ORDERS 1 -f"),
-    (16, 1, "cli-eu-west> nats stream rmm ORDERS 3 -f"),
-    (20, 1, "config db.host -f"),
-    (20, 1, "kv put config db.host other"),
-    (20, 2, "cli-eu-west> nats pub orders.other other"),
-    (20, 2, "cli-ap-south> nats pub orders.other other"),
-    (20, 3, "kv put config db.host other"),
-    (22, 1, "fault heal all"),
-    (23, 1, "fault heal all"),
+    ("a-region-goes-dark", 1, "cli-eu-west> nats consumer add ORDERS other --pull --defaults"),
+    ("a-region-goes-dark", 1, "cli-eu-west> nats stream purge ORDERS -f"),
+    ("a-region-goes-dark", 1, "cli-eu-west> nats stream purge ORDERS --keep 1 -f"),
+    ("a-region-goes-dark", 1, "cli-eu-west> nats stream rmm ORDERS 1 -f"),
+    ("a-region-goes-dark", 1, "cli-eu-west> nats stream rmm ORDERS 3 -f"),
+    ("putting-it-all-together", 1, "config db.host -f"),
+    ("putting-it-all-together", 1, "kv put config db.host other"),
+    ("putting-it-all-together", 2, "cli-eu-west> nats pub orders.other other"),
+    ("putting-it-all-together", 2, "cli-ap-south> nats pub orders.other other"),
+    ("putting-it-all-together", 3, "kv put config db.host other"),
+    ("leaf-links-or-gateways", 1, "fault heal all"),
+    ("a-rolling-upgrade", 1, "fault heal all"),
+    ("two-replicas", 1, "fault heal all"),
 ];
 
 #[test]
@@ -83,8 +84,10 @@ fn no_destructive_or_lazy_way_gets_a_tick() {
     for lesson in published() {
         for (n, task) in attempt::tasks(&play(&lesson).play).iter().enumerate() {
             for (answer, attempt) in wrong_answers::play(task) {
-                let is_right = RIGHT.iter().any(|(order, number, end)| {
-                    (*order, *number) == (lesson.order, n + 1) && answer.ends_with(end)
+                let is_right = RIGHT.iter().any(|(name, number, end)| {
+                    *lesson.file == format!("lessons/{name}.md")
+                        && *number == n + 1
+                        && answer.ends_with(end)
                 });
                 match attempt {
                     Attempt::Missed(_) => {}
@@ -101,20 +104,25 @@ fn no_destructive_or_lazy_way_gets_a_tick() {
 
 #[test]
 fn the_page_says_why_and_leads_out_of_a_dead_end() {
-    for (lesson, task, way, said, is_dead_end) in [
-        (4, 1, "> nats stream rm TASKS -f", "the whole queue", true),
-        (8, 2, "> nats stream purge KV_config -f", "erased other settings", true),
-        (11, 1, "kill billing-3", "can't delete its key", false),
+    for (name, task, way, said, is_dead_end) in [
+        ("a-poison-task", 1, "> nats stream rm TASKS -f", "the whole queue", true),
         (
-            18,
+            "delete-is-not-purge",
+            2,
+            "> nats stream purge KV_config -f",
+            "erased other settings",
+            true,
+        ),
+        ("electing-a-leader", 1, "kill billing-3", "can't delete its key", false),
+        (
+            "collision-and-transform",
             1,
             "> nats consumer add GLOBAL a --filter 'us.*' --defaults",
             "exactly one word",
             false,
         ),
     ] {
-        let (name, text) = &lessons()[lesson - 1];
-        let mut learner = Learner::new(&read(name, text));
+        let mut learner = Learner::new(&named(name));
         assert!(ways::go_to(&mut learner, task));
         assert_eq!(learner.panel().miss, None, "{name}");
         ways::perform(&mut learner, way);
@@ -129,9 +137,8 @@ fn the_page_says_why_and_leads_out_of_a_dead_end() {
 
 #[test]
 fn a_short_name_does_unless_it_is_ambiguous() {
-    let typed = |lesson: usize, line: &str| {
-        let (name, text) = &lessons()[lesson - 1];
-        let mut learner = Learner::new(&read(name, text));
+    let typed = |name: &str, line: &str| {
+        let mut learner = Learner::new(&named(name));
         learner.type_line(line);
         let printed = format!("{:?}", learner.player.console_output().last());
         (format!("{:?}", learner.player.inputs().last()), printed)
@@ -139,9 +146,9 @@ fn a_short_name_does_unless_it_is_ambiguous() {
     for line in
         ["fault stop n1", "fault cut n2 n1", "fault partition n2,n1 n3", "link n1 n2 --loss 1%"]
     {
-        assert!(typed(2, line).0.contains("us-east/n1"), "{line}");
-        assert!(typed(15, line).1.contains("Type us-east/n"), "{line}");
+        assert!(typed("work-queue", line).0.contains("us-east/n1"), "{line}");
+        assert!(typed("writing-to-a-mirror", line).1.contains("Type us-east/n"), "{line}");
     }
-    let (_, printed) = typed(15, "until stream ORDERS messages > 0");
+    let (_, printed) = typed("writing-to-a-mirror", "until stream ORDERS messages > 0");
     assert!(printed.contains("Type us-east/ORDERS or eu-west/ORDERS"), "{printed}");
 }

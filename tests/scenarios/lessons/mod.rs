@@ -40,13 +40,14 @@ fn files_in(folder: &str) -> Vec<(String, String)> {
 /// Returns the name and the text of every lesson, in order.
 fn lessons() -> Vec<(String, String)> {
     let mut files = files_in("lessons");
-    // By their numbers: lesson 10 comes after lesson 9.
-    let number = |name: &str| -> u32 {
-        let name = name.trim_start_matches("lessons/");
-        name.split('-').next().and_then(|number| number.parse().ok()).unwrap_or(0)
-    };
-    files.sort_by_key(|(name, _)| number(name));
+    files.sort_by_cached_key(|(name, text)| read(name, text).order);
     files
+}
+
+/// Returns a lesson by its name.
+fn named(name: &str) -> Arc<Lesson> {
+    let file = format!("lessons/{name}.md");
+    read(&file, &fs::read_to_string(Path::new(env!("CARGO_WORKSPACE_DIR")).join(&file)).unwrap())
 }
 
 /// Returns all lessons and demonstrations.
@@ -82,10 +83,13 @@ fn every_lesson_is_short_and_has_predictions_something_broken_and_something_to_d
         let lesson = read(&name, &text);
         assert!(lesson.order > last, "{name}: each lesson has a number of its own");
         last = lesson.order;
+        assert!(!lesson.topic.is_empty(), "{name}: under which heading is it listed? topic: …");
         assert!(
-            name.starts_with(&format!("lessons/{}-", lesson.order)),
-            "{name}: its number leads"
+            lesson.predictions().all(|(_, ask)| ask.answer.is_some()),
+            "{name}: the engine answers"
         );
+        let is_official = |url: &String| url.starts_with("https://docs.nats.io/");
+        assert!(lesson.docs.as_ref().is_some_and(is_official), "{name}: where to read on? docs: …");
         assert!((2..=6).contains(&lesson.minutes), "{name} takes {} minutes", lesson.minutes);
         assert!(!lesson.takeaway.is_empty(), "{name}: what has the reader learnt? takeaway: …");
         let count = |is: fn(&Part) -> bool| parts(&lesson).filter(|part| is(part)).count();
@@ -369,13 +373,14 @@ fn the_list_of_lessons_says_what_their_files_say() {
                 title: lesson.title.clone(),
                 summary: lesson.summary.clone(),
                 order: lesson.order,
+                topic: lesson.topic.clone(),
                 minutes: lesson.minutes,
                 demonstration: lesson.is_demonstration,
                 tapes: windtunnel_lesson::index::tapes(&lesson).unwrap(),
             }
         })
         .collect();
-    assert_eq!(listed, files);
+    assert_eq!(listed, files, "{}", serde_json::to_string(&files).unwrap());
 }
 
 #[test]

@@ -35,7 +35,6 @@ pub struct Message {
 
 /// What has become of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the sentences in `explain` say what the fields mean")]
 pub enum Fate {
     /// The stream has not come to its sequence yet.
     NotYet { last: u64 },

@@ -17,16 +17,18 @@ use windtunnel_engine::client::{Call, OpId, Outcome};
 use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::world::{ClientSpec, Input, Role, World};
 
+mod commands;
 mod context;
 mod diagnose;
 mod progress;
 mod terminal;
 
+pub use commands::{TypedCommand, command_for};
 pub(super) use terminal::{Label, base_name, new_file};
 
 use super::complete::{Completion, complete};
 use super::contexts::Contexts;
-use super::echo::echo;
+
 use super::entry::{ConsoleEntry, EarlierWork, EntryKind, IssuedOp, Output, State};
 use super::facts::Facts;
 use super::line::{Line, LineKind};
@@ -232,7 +234,7 @@ impl Session {
     /// Shows something done on the page as the line that would do the same, with its output, and returns that
     /// line. Nothing is shown if there is no such line.
     pub fn echo(&mut self, input: &Input, world: &World) -> Option<String> {
-        let line = echo(input)?;
+        let line = command_for(input, world)?;
         self.forget_after(world.position());
         let called = match input {
             Input::Call { client, call } => self.entry_for_call(client, call, &line, world),

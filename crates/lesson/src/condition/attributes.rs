@@ -167,6 +167,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
     text(SelectorKind::Message, "text", "its payload"),
     count(SelectorKind::Message, "sequence", "its sequence, for `first` and `last`"),
     flag(SelectorKind::Consumer, "exists", "whether the consumer exists"),
+    flag(SelectorKind::Consumer, "durable", "whether it has a durable name"),
     count(SelectorKind::Consumer, "pending", "how many messages it has not delivered yet"),
     count(
         SelectorKind::Consumer,

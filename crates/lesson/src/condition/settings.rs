@@ -56,6 +56,7 @@ pub(super) fn consumer(config: &ConsumerConfig, property: &Property) -> Value {
             let fits = |filter: &String| subject::is_subset(&property.argument, filter);
             Value::Flag(everything || filters.any(fits))
         }
+        "durable" => Value::Flag(!config.durable_name.is_empty()),
         "ack" => Value::Text(config.ack_policy.to_string()),
         "ack-wait" => span(config.ack_wait),
         "max-deliver" => limit(config.max_deliver),

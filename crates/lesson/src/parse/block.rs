@@ -10,7 +10,8 @@ use windtunnel_engine::nats::time::parse_duration;
 
 use super::{Line, action, exercise, snippet};
 
-const BLOCKS: &[&str] =
+/// The names of the blocks that do something. Any other is code to show.
+pub(super) const BLOCKS: &[&str] =
     &["run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show"];
 
 /// Returns the lines without blank ones, comments and outer spaces.
@@ -64,9 +65,6 @@ pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<P
         return exercise::read(rest.trim(), number, lines);
     }
     let lines = significant_lines(lines);
-    if !BLOCKS.contains(&kind) {
-        return Err(Diagnostic::new(number, unknown("block", kind, BLOCKS.iter().copied())));
-    }
     if lines.is_empty() {
         return Err(Diagnostic::new(number, format!("nothing is in this {kind} block")));
     }
@@ -145,6 +143,7 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut choices = Vec::new();
     let mut expected = None;
     let mut answer = None;
+    let by_author = lines.iter().any(|(_, text)| value(text, "answer") == Some("author"));
     for &(line, text) in lines {
         if let Some(choice) = text.strip_prefix("- ") {
             let (mark, text) = match (choice.strip_prefix("[x] "), choice.strip_prefix("[ ] ")) {
@@ -162,12 +161,16 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
                 ));
             }
             let (value, label) = match text.strip_prefix('\'').and_then(|t| t.split_once("': ")) {
+                _ if by_author => (text, text),
                 Some(quoted) => quoted,
                 None => text.split_once(": ").unwrap_or((text, text)),
             };
             let label = prose::parse_inline(label.trim(), line)?;
             choices.push((value.trim(), label));
         } else if let Some(query) = value(text, "answer") {
+            if by_author {
+                continue;
+            }
             let condition =
                 Condition::parse(query, line).map_err(|why| Diagnostic::new(line, why))?;
             let asked = condition.into_query();
@@ -191,13 +194,19 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         return Err(missing("two choices: - [x] 2 and - [ ] 3"));
     }
     let expected = expected.ok_or_else(|| missing("choice marked - [x]"))?;
-    let answer = answer.ok_or_else(|| {
-        missing(
-            "answer line. The simulator checks the choice that you have marked, so add a line that says \
-             what to look up, such as \"answer: stream ORDERS messages\"",
-        )
-    })?;
-    let choice = |(value, label)| Choice { value: Value::of_kind(value, answer.kind()), label };
+    if answer.is_none() && !by_author {
+        return Err(missing(
+            "answer line. Add what the simulator is to look up, such as \"answer: stream ORDERS \
+             messages\". If it cannot check this question, add \"answer: author\"",
+        ));
+    }
+    let choice = |(text, label): (&str, _)| {
+        let value = answer.as_ref().map_or_else(
+            || Value::Text(text.to_owned()),
+            |query| Value::of_kind(text, query.kind()),
+        );
+        Choice { value, label }
+    };
     let choices: Vec<Choice> = choices.into_iter().map(choice).collect();
     let same = |(n, choice): (usize, &Choice)| choices[..n].iter().any(|c| c.value == choice.value);
     if choices.iter().enumerate().any(same) {

@@ -20,7 +20,9 @@ const KEYS: &[&str] = &[
     "title",
     "summary",
     "takeaway",
+    "docs",
     "order",
+    "topic",
     "minutes",
     "demonstration",
     "servers",
@@ -47,7 +49,12 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
         if entry.value.is_empty() {
             return Err(Diagnostic::new(entry.line, format!("{key} needs a value on its line")));
         }
-        Ok(entry.value.to_owned())
+        // As in YAML, a text may stand in quotes.
+        let quoted = entry.value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
+        Ok(quoted
+            .filter(|text| !text.is_empty() && !text.contains('"'))
+            .unwrap_or(entry.value)
+            .to_owned())
     };
     let number = |key: &str| {
         let text = text(key)?;
@@ -96,6 +103,8 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
         summary: text("summary")?,
         takeaway: find("takeaway").map_or(Ok(String::new()), |_| text("takeaway"))?,
         order: find("order").map_or(Ok(1), |_| number("order"))?,
+        topic: find("topic").map_or(Ok(String::new()), |_| text("topic"))?,
+        docs: find("docs").map(web_address).transpose()?,
         minutes: find("minutes").map_or(Ok(1), |_| number("minutes"))?,
         is_demonstration: flag("demonstration")?,
         shows_servers: flag("servers")?,
@@ -105,10 +114,17 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
     })
 }
 
+fn web_address(Setting { line, key, value, .. }: &Setting<'_>) -> ParseResult<String> {
+    match value.starts_with("https://") {
+        true => Ok((*value).to_owned()),
+        false => Err(Diagnostic::new(*line, format!("{key} begins with https://, not {value:?}"))),
+    }
+}
+
 fn entries<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
     let mut entries: Vec<Setting<'a>> = Vec::new();
     for &(number, line) in lines {
-        if line.trim().is_empty() {
+        if line.trim().is_empty() || line.trim_start().starts_with("# ") {
             continue;
         }
         if line.starts_with(' ') {

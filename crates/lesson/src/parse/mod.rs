@@ -5,6 +5,7 @@ pub(super) mod app;
 mod block;
 mod exercise;
 mod front_matter;
+mod markdown;
 mod snippet;
 mod steps;
 

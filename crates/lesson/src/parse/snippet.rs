@@ -81,9 +81,10 @@ pub(super) fn read((number, line): Line<'_>) -> ParseResult<Snippet> {
             let call = one_of(number, "call of a store", call, &ObjectCall::ALL)?;
             Ok(Snippet::Object { cluster, store, name: (*name).to_owned(), call })
         }
-        [word, ..] if SNIPPETS.contains(word) => {
-            Err(Diagnostic::new(number, format!("{line:?} is not complete; see docs/lessons.md")))
-        }
+        [word, ..] if SNIPPETS.contains(word) => Err(Diagnostic::new(
+            number,
+            format!("{line:?} is not complete; see the guide under Format"),
+        )),
         [word, ..] => Err(Diagnostic::new(number, unknown("call", word, SNIPPETS.iter().copied()))),
         [] => Err(Diagnostic::new(number, "a call is missing")),
     }

@@ -3,12 +3,11 @@
 
 use std::ops::Range;
 
-use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
+use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag};
 
-use super::{Line, block};
+use super::{Line, block, markdown};
 use crate::error::{Diagnostic, ParseResult};
 use crate::model::{Item, Part, Show, Step};
-use crate::prose::{Block, UNSUPPORTED, read_inline};
 
 /// The lines of a lesson's body as one text, for the Markdown parser.
 struct Body<'a> {
@@ -39,17 +38,20 @@ type Located<'a> = (Event<'a>, Range<usize>);
 /// Parses the steps of a lesson, or returns the first error of each paragraph and block.
 pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<Diagnostic>> {
     let body = Body::new(lines);
-    let mut events = Parser::new(&body.text).into_offset_iter();
+    let mut events = Parser::new_ext(&body.text, Options::ENABLE_TABLES).into_offset_iter();
     let mut steps = Vec::<Step>::new();
     let mut errors = Vec::new();
     while let Some((event, range)) = events.next() {
         let inside = take_inside(&event, &mut events);
         let source = body.lines_in(range);
         let (line, first) = source[0];
-        if matches!(event, Event::Start(Tag::Heading { .. })) {
+        if matches!(
+            event,
+            Event::Start(Tag::Heading { level: HeadingLevel::H1 | HeadingLevel::H2, .. })
+        ) {
             let title = first.strip_prefix("## ");
             if title.is_none() {
-                let what = "a step begins with ## and its heading; there are no others";
+                let what = "a step begins with ## and its heading, a subheading with ###";
                 errors.push(Diagnostic::new(line, what));
             }
             let title = title.unwrap_or_default().trim().to_owned();
@@ -115,29 +117,17 @@ fn read_part(
     show: &mut Show,
 ) -> ParseResult<Option<Part>> {
     let (line, _) = source[0];
-    let mut events = inside.into_iter();
-    match first {
-        Event::Start(Tag::Paragraph | Tag::HtmlBlock) => {
-            let text = read_inline(&mut events.map(|(event, _)| event), line)?;
-            Ok(Some(Part::Prose(Block::Paragraph(text))))
-        }
-        Event::Start(Tag::List(None)) => {
-            let mut points = Vec::new();
-            while let Some((Event::Start(Tag::Item), range)) = events.next() {
-                let (line, _) = body.lines_in(range)[0];
-                points.push(read_inline(&mut events.by_ref().map(|(event, _)| event), line)?);
-            }
-            Ok(Some(Part::Prose(Block::List(points))))
-        }
-        Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) => {
-            let [_, lines @ .., (_, "```")] = source else {
-                return Err(Diagnostic::new(line, "the block is not closed with ```"));
-            };
-            match &*info {
-                "show" => block::show(line, lines, show).map(|()| None),
-                info => block::read(info, line, lines).map(Some),
-            }
-        }
-        _ => Err(Diagnostic::new(line, UNSUPPORTED)),
+    if let Event::Start(Tag::CodeBlock(kind @ CodeBlockKind::Fenced(info))) = &first
+        && block::BLOCKS.contains(&markdown::language(kind))
+    {
+        let [_, lines @ .., (_, "```")] = source else {
+            return Err(Diagnostic::new(line, "the block is not closed with ```"));
+        };
+        return match &**info {
+            "show" => block::show(line, lines, show).map(|()| None),
+            info => block::read(info, line, lines).map(Some),
+        };
     }
+    let inside = inside.into_iter().map(|(event, range)| (event, body.lines_in(range)[0].0));
+    Ok(markdown::read(std::iter::once((first, line)).chain(inside).collect())?.map(Part::Prose))
 }

@@ -114,8 +114,11 @@ fn a_whole_lesson_is_read() {
     assert_eq!((first.title.as_str(), first.line, first.items.len()), ("First", 19, 5));
     let Part::Prose(Block::Paragraph(words)) = &first.items[0].part else { panic!("prose") };
     assert_eq!(prose::plain(words), "Some words about ORDERS.");
-    let Part::Prose(Block::List(points)) = &first.items[1].part else { panic!("a list") };
-    assert_eq!(points.iter().map(|p| prose::plain(p)).collect::<Vec<_>>(), ["one", "two goes on"]);
+    let Part::Prose(Block::List { points, .. }) = &first.items[1].part else { panic!("a list") };
+    assert_eq!(
+        points.iter().map(|p| prose::plain(p[0].texts()[0])).collect::<Vec<_>>(),
+        ["one", "two goes on"]
+    );
     let Part::Ask(ask) = &first.items[2].part else { panic!("a prediction") };
     assert_eq!((ask.choices.len(), ask.expected), (2, 1));
     assert_eq!(prose::plain(&ask.choices[1].label), "two, surely");
@@ -215,9 +218,7 @@ fn what_is_wrong_is_told_with_file_and_line_and_what_would_be_right() {
         ("do: fault crash leader us-east/ORDERS\n", "", 48, "Add your solution"),
         ("## First", "# First", 19, "begins with ##"),
         ("## First\n", "\n", 21, "before the first step"),
-        ("Some **", "> Some **", 21, "a lesson can use paragraphs"),
-        ("Some **", "1. Some **", 21, "a lesson can use paragraphs"),
-        ("Some **", "- a\n- b\n  - Some **", 22, "flat lists"),
+        ("Some **", "- a\n- <b>Some **", 22, "cannot contain HTML"),
         ("[x] 2", "[ ] 2", 28, "no choice marked"),
         ("- [ ] 1", "- 1", 30, "a choice is written"),
         ("answer: stream us-east/ORDERS messages\n", "", 28, "no answer"),
@@ -237,7 +238,6 @@ fn what_is_wrong_is_told_with_file_and_line_and_what_would_be_right() {
         ),
         ("crash leader us-east/ORDERS", "link shop us-east/n1", 52, "what about the link?"),
         ("crash leader us-east/ORDERS", "link shop us-east/n1 loss=200%", 52, "below 100%"),
-        ("```check", "```chek", 55, "there are run, app"),
         ("```code", "```code python", 59, "takes nothing after its name"),
         ("about `ORDERS`.", "about [it](strem:us-east/ORDERS).", 21, "there are cluster"),
     ] {
@@ -256,7 +256,7 @@ fn each_paragraph_and_block_has_its_own_error() {
         ("order: 3", "order: x"),
         ("Some **", "![a *b*](c) **"),
         ("nats pub orders.new hello", "nats pud"),
-        ("## Second", "### Second"),
+        ("## Second", "# Second"),
         ("```check", "```chek"),
     ];
     let text = mistakes.iter().fold(GOOD.to_owned(), |text, (old, new)| text.replacen(old, new, 1));
@@ -265,5 +265,5 @@ fn each_paragraph_and_block_has_its_own_error() {
     };
     assert_eq!(lines(&text), [4, 21, 37, 46, 55]);
     assert_eq!(lines(&GOOD.replace("## First", "First")), [19], "one mistake is one error");
-    assert_eq!(lines(&format!("{GOOD}{}", "\n> a\n".repeat(99))).len(), MAX_ERRORS);
+    assert_eq!(lines(&format!("{GOOD}{}", "\n<hr>\n".repeat(99))).len(), MAX_ERRORS);
 }

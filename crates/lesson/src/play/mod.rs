@@ -407,7 +407,12 @@ impl Playthrough {
     }
 
     fn answer(&mut self, world: &World, at: ItemId, line: u32, ask: &Prediction) {
-        let value = ask.answer.answer(world, &self.context_of(world, at));
+        let value = match &ask.answer {
+            Some(query) => query.answer(world, &self.context_of(world, at)),
+            None => {
+                ask.choices.get(ask.expected).map_or(Value::None, |choice| choice.value.clone())
+            }
+        };
         let item = at.item;
         if ask.choices.iter().all(|choice| choice.value != value) {
             let what = format!("the engine answers {value}, which is none of the choices");

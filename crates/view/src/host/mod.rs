@@ -31,7 +31,13 @@ pub enum Request {
         step: Option<usize>,
     },
     /// Shows something else.
-    Open(Content),
+    Open {
+        /// What to show.
+        #[serde(flatten)]
+        content: Content,
+        /// The address of a third-party lesson's file, for its relative links.
+        base: Option<String>,
+    },
     /// Asks for [`Report::State`].
     GetState,
     /// Continues from a state of what is shown.

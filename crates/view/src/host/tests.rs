@@ -148,8 +148,8 @@ fn a_state_restores_step_world_and_score() {
 
 #[test]
 fn the_state_that_comes_with_a_step_leads_to_that_step() {
-    let text = include_str!("../../../../lessons/3-a-worker-dies.md");
-    let lesson = Arc::new(Lesson::parse("3-a-worker-dies.md", text).unwrap());
+    let text = include_str!("../../../../lessons/a-worker-dies.md");
+    let lesson = Arc::new(Lesson::parse("a-worker-dies.md", text).unwrap());
     let mut embed = Embed::of(&lesson);
     embed.act(GoTo(1));
     let reports = embed.act(Choose(0, Some(0)));
@@ -232,7 +232,7 @@ fn each_kind_of_content_opens_or_says_why_not() {
     let open = |field: &str, value: &str| match Request::parse(
         &json!({ "type": "open", field: value }).to_string(),
     )? {
-        Request::Open(content) => content.prepare(),
+        Request::Open { content, .. } => content.prepare(),
         other => panic!("{other:?}"),
     };
     assert!(matches!(open("lesson", "3-a"), Ok(Wanted::File(file)) if file == "3-a.md"));
@@ -247,7 +247,8 @@ fn each_kind_of_content_opens_or_says_why_not() {
     assert!(matches!(open("link", &own), Ok(Wanted::Markdown(text, 2)) if text == "d"));
     assert!(open("link", "5.AAAA").unwrap_err().contains("damaged"));
     assert!(open("scene", "nowhere").unwrap_err().contains("one-order"));
-    assert!(open("film", "x").unwrap_err().contains("markdown"));
+    // host.js names the right fields, before such a message gets here.
+    assert!(open("film", "x").unwrap_err().contains("cannot be read"));
 }
 
 #[test]

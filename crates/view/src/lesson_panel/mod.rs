@@ -7,7 +7,7 @@ use windtunnel_console::samples;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::condition::{Query, Selector};
 use windtunnel_lesson::model::{Goal, Panel};
-use windtunnel_lesson::prose::{Block, EntityKind, StyledText, Target};
+use windtunnel_lesson::prose::{EntityKind, StyledText, Target};
 use windtunnel_lesson::{ItemState, Judgement, Part, Playthrough, WaitReason};
 
 use super::model::lesson::{
@@ -35,7 +35,8 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
         solution: exercise.solution.clone(),
     });
     let mut view = LessonView {
-        order: lesson.order,
+        file: lesson.file.clone(),
+        docs: lesson.docs.clone(),
         minutes: lesson.minutes,
         is_third_party: lesson.is_third_party,
         title: lesson.title.clone(),
@@ -129,10 +130,7 @@ struct PanelContext<'a> {
 impl PanelContext<'_> {
     fn add(&self, view: &mut LessonView, n: usize, part: &Part, state: &ItemState) {
         let item = match part {
-            Part::Prose(Block::Paragraph(words)) => LessonItem::Paragraph(self.words(words)),
-            Part::Prose(Block::List(points)) => {
-                LessonItem::List(points.iter().map(|words| self.words(words)).collect())
-            }
+            Part::Prose(block) => LessonItem::Prose(block.map(&|words| self.words(words))),
             Part::Do(actions) => match actions.iter().filter_map(describe).collect::<Vec<_>>() {
                 none if none.is_empty() => return,
                 actions => LessonItem::Actions(actions),
@@ -167,7 +165,7 @@ impl PanelContext<'_> {
         Some(AskView {
             item: n,
             question: self.words(&ask.question),
-            subject: self.subject(&ask.answer),
+            subject: ask.answer.as_ref().and_then(|query| self.subject(query)),
             choices: choices.collect(),
             is_open: asked.answer.is_none(),
             declined: asked.chosen == Some(None),
@@ -201,13 +199,13 @@ impl PanelContext<'_> {
                 code: words.code,
                 entity: match &words.target {
                     Some(Target::Entity(thing, name)) => self.linked_entity(*thing, name),
-                    Some(Target::Page(_)) => None,
+                    Some(Target::Page(_) | Target::Relative(_)) => None,
                     None if words.code => self.named(&words.text),
                     None => None,
                 },
                 follows: matches!(words.target, Some(Target::Entity(EntityKind::Follow, _))),
                 url: match &words.target {
-                    Some(Target::Page(url)) => Some(url.clone()),
+                    Some(Target::Page(url) | Target::Relative(url)) => Some(url.clone()),
                     _ => None,
                 },
             })

@@ -1,15 +1,20 @@
 //! A lesson as plain data: the reader's place, the texts, predictions and tasks.
 
+use std::sync::Arc;
+
 use windtunnel_console::samples::Code;
 use windtunnel_engine::client::user_program::Language;
+use windtunnel_lesson::prose::Block;
 
 use crate::base::entity::Entity;
 
 /// The lesson panel.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LessonView {
-    /// Its number among the lessons.
-    pub order: u32,
+    /// The name of its file.
+    pub file: Arc<str>,
+    /// The address of a page to read after it.
+    pub docs: Option<String>,
     /// The number of minutes it takes.
     pub minutes: u32,
     /// True if it is not one of ours.
@@ -84,10 +89,10 @@ impl LessonView {
     /// Returns the things that the step's paragraphs name, those of the last one first.
     pub(crate) fn text_entities(&self) -> Vec<Entity> {
         let words = self.items.iter().rev().flat_map(|item| match item {
-            LessonItem::Paragraph(words) => words.as_slice(),
-            _ => &[],
+            LessonItem::Prose(block) => block.texts(),
+            _ => Vec::new(),
         });
-        words.filter_map(|words| words.entity.clone()).collect()
+        words.flatten().filter_map(|words| words.entity.clone()).collect()
     }
 }
 
@@ -139,10 +144,8 @@ pub enum NextStep {
 /// A part of a step.
 #[derive(Debug, Clone, PartialEq)]
 pub enum LessonItem {
-    /// A paragraph.
-    Paragraph(Vec<WordsView>),
-    /// A list.
-    List(Vec<Vec<WordsView>>),
+    /// Something to read.
+    Prose(Block<WordsView>),
     /// The lesson's own actions: console lines and sentences.
     Actions(Vec<ActionText>),
     /// A question that asks the learner to predict.
@@ -177,7 +180,7 @@ pub struct WordsView {
     pub entity: Option<Entity>,
     /// True if that is a message, and a click on them follows it.
     pub follows: bool,
-    /// The address of the page they link to.
+    /// The address of the page they link to. It may be relative to the lesson's file.
     pub url: Option<String>,
 }
 

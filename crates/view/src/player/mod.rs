@@ -59,6 +59,7 @@ use view_state::ViewState;
 
 pub(crate) use opening::open;
 pub use opening::{LessonStart, OpenError, Opened, Opening, Source};
+pub(crate) use queries::ToldStory;
 pub(crate) use replay::Status;
 pub use replay::is_talk;
 pub use session::{Revision, SavedLesson};

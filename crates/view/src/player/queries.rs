@@ -11,15 +11,26 @@ use crate::model::LayoutHints;
 use crate::query::calls::{Calls, calls};
 use crate::query::files::{self, FilePanel};
 use windtunnel_console::diagnosis::Diagnosis;
-use windtunnel_console::{Completion, ConsoleEntry, Form, Output, abridged};
+use windtunnel_console::{Completion, ConsoleEntry, Form, Output, TypedCommand, abridged};
 use windtunnel_engine::client::object::Download;
 use windtunnel_engine::client::{Client, OpId};
-use windtunnel_engine::kernel::{LoggedInput, ProcId, Time};
+use windtunnel_engine::kernel::{EventId, LoggedInput, ProcId, Time};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_lesson::Playthrough;
 
 use super::Player;
+use super::playback::Playback;
+
+/// A story with its place in a run.
+#[derive(Debug, Clone)]
+pub(crate) struct ToldStory {
+    /// The position after it.
+    pub(crate) position: u64,
+    /// The first of its causes.
+    pub(crate) root: EventId,
+    pub(crate) story: Story,
+}
 
 impl Player {
     /// Returns the space that it draws in.
@@ -56,6 +67,39 @@ impl Player {
     /// Returns the story of the current moment.
     pub(crate) fn story(&self) -> Option<&Story> {
         self.playback.current_moment()?.story.as_ref()
+    }
+
+    /// Returns all of the current branch as a run.
+    pub(crate) fn run(&self) -> Run {
+        let history = self.playback.timeline.history();
+        Run {
+            topology: history.start().topology().clone(),
+            inputs: self.inputs().to_vec(),
+            end: history.end_position(),
+        }
+    }
+
+    /// Returns the stories of the current branch that are no routine.
+    pub(crate) fn stories(&self) -> impl Iterator<Item = ToldStory> {
+        let moments = self.playback.timeline.moments().all().iter().filter(|it| it.matters(true));
+        moments.filter_map(|it| {
+            Some(ToldStory {
+                position: it.cursor.position,
+                root: it.root,
+                story: it.story.clone()?,
+            })
+        })
+    }
+
+    /// Returns the commands that the user and the lesson have typed on the current branch.
+    pub(crate) fn typed_commands(&self) -> Vec<TypedCommand> {
+        let Playback { timeline, lesson, .. } = &self.playback;
+        let until = lesson.left_at(timeline).unwrap_or(u64::MAX);
+        let of_lesson = self.playthrough().into_iter().flat_map(|it| it.session().typed_commands());
+        of_lesson
+            .filter(|it| it.calls.iter().all(|at| *at < until))
+            .chain(timeline.console().typed_commands())
+            .collect()
     }
 
     /// Returns the latest time that this branch has reached.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use windtunnel_lesson::index::LAST_LESSON;
+use windtunnel_lesson::index::DEMOS;
 
 /// How far the learner has come in a lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,37 +23,39 @@ pub enum LessonProgress {
 /// The progress in all lessons that were begun.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Progress {
-    /// By the lessons' numbers.
-    pub lessons: BTreeMap<u32, LessonProgress>,
+    /// By the lessons' files.
+    pub lessons: BTreeMap<String, LessonProgress>,
 }
 
 impl Progress {
     /// Returns the progress in a lesson, if it was begun.
-    pub fn of(&self, order: u32) -> Option<LessonProgress> {
-        self.lessons.get(&order).copied()
+    pub fn of(&self, file: &str) -> Option<LessonProgress> {
+        self.lessons.get(file).copied()
     }
 
-    /// Returns the lesson that was left in the middle, or else the one after the last finished one; none if
-    /// no lesson was begun.
-    pub fn next(&self) -> Option<u32> {
-        let left = self.lessons.iter().rfind(|(_, progress)| **progress != LessonProgress::Done);
-        let after_last = || self.lessons.keys().next_back().map(|last| last.saturating_add(1));
-        left.map(|(order, _)| *order).or_else(after_last)
+    /// Returns the index of the lesson that was left in the middle, or else of the first that is not done;
+    /// none if no lesson was begun.
+    pub fn next(&self, files: &[String]) -> Option<usize> {
+        let left = files
+            .iter()
+            .rposition(|file| matches!(self.of(file), Some(LessonProgress::Reached { .. })));
+        let new = files.iter().position(|file| self.of(file).is_none());
+        left.or(new).filter(|_| !self.lessons.is_empty())
     }
 
     /// Records the progress in a lesson, and returns whether it is new. It never goes back, and
     /// demonstrations have none: they always begin at their beginning.
-    pub fn record(&mut self, order: u32, progress: LessonProgress) -> bool {
+    pub fn record(&mut self, file: &str, progress: LessonProgress) -> bool {
         use LessonProgress::{Done, Reached};
-        let is_new = order <= LAST_LESSON
-            && match (self.of(order), progress) {
+        let is_new = !file.starts_with(DEMOS)
+            && match (self.of(file), progress) {
                 (Some(Done), _) => false,
                 (_, Done) => true,
                 (Some(Reached { step: before, .. }), Reached { step, .. }) => step > before,
                 (None, Reached { step, .. }) => step > 1,
             };
         if is_new {
-            self.lessons.insert(order, progress);
+            self.lessons.insert(file.to_owned(), progress);
         }
         is_new
     }
@@ -67,20 +69,24 @@ mod tests {
     #[test]
     fn progress_only_goes_forward() {
         let mut progress = Progress::default();
-        assert!(!progress.record(2, Reached { step: 1, of: 5 }), "only opened");
-        assert!(progress.record(2, Reached { step: 3, of: 5 }));
-        assert!(!progress.record(2, Reached { step: 2, of: 5 }));
-        assert_eq!(progress.of(2), Some(Reached { step: 3, of: 5 }));
-        assert!(progress.record(2, Done));
-        assert!(!progress.record(2, Reached { step: 4, of: 5 }));
-        assert!(!progress.record(LAST_LESSON + 1, Done), "a demonstration");
-        assert_eq!(progress.lessons, [(2, Done)].into());
+        assert!(!progress.record("a.md", Reached { step: 1, of: 5 }), "only opened");
+        assert!(progress.record("a.md", Reached { step: 3, of: 5 }));
+        assert!(!progress.record("a.md", Reached { step: 2, of: 5 }));
+        assert_eq!(progress.of("a.md"), Some(Reached { step: 3, of: 5 }));
+        assert!(progress.record("a.md", Done));
+        assert!(!progress.record("a.md", Reached { step: 4, of: 5 }));
+        assert!(!progress.record("demos/a.md", Done), "a demonstration");
+        assert_eq!(progress.lessons, [("a.md".to_owned(), Done)].into());
+        assert_eq!(progress.next(&["a.md", "b.md"].map(str::to_owned)), Some(1));
     }
 
     #[test]
     fn the_stored_form_stays_the_same() {
-        let stored = r#"{"lessons":{"3":"done","4":{"reached":{"step":2,"of":5}}}}"#;
-        let progress = Progress { lessons: [(3, Done), (4, Reached { step: 2, of: 5 })].into() };
+        let stored = r#"{"lessons":{"a.md":"done","b.md":{"reached":{"step":2,"of":5}}}}"#;
+        let progress = Progress {
+            lessons: [("a.md".to_owned(), Done), ("b.md".to_owned(), Reached { step: 2, of: 5 })]
+                .into(),
+        };
         assert_eq!(serde_json::to_string(&progress).unwrap(), stored);
         assert_eq!(serde_json::from_str::<Progress>(stored).unwrap(), progress);
     }

@@ -103,7 +103,7 @@ fn in_every_lesson_all_things_have_their_names_and_stay_in_place_when_selected()
 #[test]
 fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
     let mut leaders = 0;
-    play("lessons/11-electing-a-leader.md", |world| {
+    play("lessons/electing-a-leader.md", |world| {
         for stage in SIZES[..2].iter().map(|size| unfolded(world, *size)) {
             assert!(stage.apps.iter().all(|app| (app.icon == AppIcon::Leader) == app.leads));
             leaders += stage.apps.iter().filter(|app| app.leads).count();
@@ -241,7 +241,7 @@ fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() 
 #[test]
 fn a_transform_is_named_however_low_the_stage_is() {
     let mut named = [0, 0];
-    play("lessons/18-collision-and-transform.md", |world| {
+    play("lessons/collision-and-transform.md", |world| {
         for (height, named) in [470.0, 240.0].into_iter().zip(&mut named) {
             let marks =
                 drawn(world, (845.0, height)).flows.into_iter().filter_map(|flow| flow.plate);
@@ -281,7 +281,7 @@ fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
 #[test]
 fn a_finished_task_is_not_unreachable() {
     let mut gaps = 0;
-    play("lessons/2-work-queue.md", |world| {
+    play("lessons/work-queue.md", |world| {
         for mut tape in drawn(world, SIZES[0]).tapes {
             tape.dark = true;
             for cell in &tape.cells {
@@ -308,13 +308,10 @@ fn servers_show_their_copies_until_the_message_is_stored() {
 #[test]
 fn the_cells_and_arrows_of_lessons_say_what_happened() {
     for (file, words) in [
-        (
-            "18-collision-and-transform",
-            &["orders.new", "us.orders.new", "orders.> → eu.orders.>"][..],
-        ),
-        ("19-filters", &["orders.standard.new", "only orders.premium.*", "(was #3)"]),
-        ("25-repair-a-worker", &["transfers.7", "(equals #1)", "(sent 2×, stored once)"]),
-        ("2-work-queue", &["/1,000 ack pending", "done up to #"]),
+        ("collision-and-transform", &["orders.new", "us.orders.new", "orders.> → eu.orders.>"][..]),
+        ("filters", &["orders.standard.new", "only orders.premium.*", "(was #3)"]),
+        ("repair-a-worker", &["transfers.7", "(equals #1)", "(sent 2×, stored once)"]),
+        ("work-queue", &["/1,000 ack pending", "done up to #"]),
     ] {
         let mut seen = String::new();
         legibility::play(&format!("lessons/{file}.md"), |player| {

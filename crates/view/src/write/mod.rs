@@ -52,11 +52,16 @@ pub fn title(text: &str) -> &str {
 
 /// Returns the name of the file for a text, made from its title.
 pub fn file_name(text: &str) -> String {
-    let title = title(text).to_lowercase();
+    format!("{}.md", file_stem(title(text)))
+}
+
+/// Returns the name of a file with this title, without its extension.
+pub fn file_stem(title: &str) -> String {
+    let title = title.to_lowercase();
     let words = title.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     match words.take(8).collect::<Vec<_>>().join("-").as_str() {
-        "" => "my-lesson.md".to_owned(),
-        stem => format!("{stem}.md"),
+        "" => "my-lesson".to_owned(),
+        stem => stem.to_owned(),
     }
 }
 

@@ -49,17 +49,14 @@ fn told_of(name: &str, text: &str) -> Vec<(String, Vec<(f64, Story)>)> {
     all
 }
 
-/// Returns the file of a lesson by its number.
-fn lesson(number: usize) -> std::path::PathBuf {
-    let folder = Path::new(env!("CARGO_WORKSPACE_DIR")).join("lessons");
-    let mut files = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    let begins = format!("{number}-");
-    files.find(|path| path.file_name().unwrap().to_string_lossy().starts_with(&begins)).unwrap()
+/// Returns the file of a lesson.
+fn lesson(name: &str) -> std::path::PathBuf {
+    Path::new(env!("CARGO_WORKSPACE_DIR")).join(format!("lessons/{name}.md"))
 }
 
 /// Checks that a lesson tells these sentences in this order, among others.
-fn tells(number: usize, sentences: &[&str]) {
-    in_order(&told(&lesson(number)), sentences);
+fn tells(name: &str, sentences: &[&str]) {
+    in_order(&told(&lesson(name)), sentences);
 }
 
 fn in_order(told: &[(String, Vec<(f64, Story)>)], sentences: &[&str]) {
@@ -74,7 +71,7 @@ fn in_order(told: &[(String, Vec<(f64, Story)>)], sentences: &[&str]) {
 #[test]
 fn a_task_outlives_its_worker() {
     tells(
-        3,
+        "a-worker-dies",
         &[
             "shop publishes a task.",
             "Two of three servers have the task, so it is stored: message 1 of TASKS.",
@@ -92,7 +89,7 @@ fn a_task_outlives_its_worker() {
 #[test]
 fn a_leader_that_crashes_is_replaced_as_long_as_there_is_a_majority() {
     tells(
-        1,
+        "everything-is-a-stream",
         &[
             "ORDERS is ready. Its leader is n2.",
             "checkout gets the ack. The order is safe.",
@@ -157,7 +154,7 @@ fn the_last_word_on_an_order_without_an_ack_is_that_it_is_stored() {
 
 #[test]
 fn who_is_late_with_an_update_sees_who_was_first_be_it_herself() {
-    let told = told(&lesson(7)).into_iter().flat_map(|(_, told)| told);
+    let told = told(&lesson("update-and-who-loses")).into_iter().flat_map(|(_, told)| told);
     let told: Vec<String> = told.map(|(_, story)| story.caption.text()).collect();
     let tells = |begin: &str, end: &str| {
         let found = told.iter().any(|said| said.starts_with(begin) && said.ends_with(end));
@@ -173,8 +170,8 @@ fn who_is_late_with_an_update_sees_who_was_first_be_it_herself() {
 
 #[test]
 fn what_is_done_again_and_again_is_told_once() {
-    for number in [10, 11] {
-        for (title, told) in told(&lesson(number)) {
+    for name in ["ttl-and-service-discovery", "electing-a-leader"] {
+        for (title, told) in told(&lesson(name)) {
             let renewed = told.iter().filter(|(_, story)| story.label == "stored").count();
             assert!(renewed <= 4, "{title}: {told:#?}");
         }
@@ -183,7 +180,7 @@ fn what_is_done_again_and_again_is_told_once() {
 
 #[test]
 fn what_a_learner_breaks_is_told_though_a_question_follows_at_once() {
-    let text = fs::read_to_string(lesson(10)).unwrap();
+    let text = fs::read_to_string(lesson("ttl-and-service-discovery")).unwrap();
     let lesson = Arc::new(Lesson::parse("10.md", &text).unwrap());
     let last = pacing(&lesson).unwrap().waits.pop().unwrap();
     assert_eq!(last.told[0], "web-2 crashes.");
@@ -191,7 +188,7 @@ fn what_a_learner_breaks_is_told_though_a_question_follows_at_once() {
 
 #[test]
 fn a_marker_is_removed_but_a_value_expires() {
-    let text = fs::read_to_string(lesson(10)).unwrap();
+    let text = fs::read_to_string(lesson("ttl-and-service-discovery")).unwrap();
     let text = format!("{text}\n```until\nelapsed >= 60s\nwithin: 90s\n```\n");
     in_order(
         &told_of("10.md", &text),
@@ -244,7 +241,7 @@ fn the_reason_is_the_true_one() {
 
 #[test]
 fn after_a_failover_only_the_same_message_is_repeated() {
-    let told = told(&lesson(21));
+    let told = told(&lesson("fail-over-and-back"));
     let (_, told) = told.iter().find(|(title, _)| title == "The worker follows").unwrap();
     let finished = told.iter().filter(|(_, story)| story.caption.text().contains(" finishes "));
     let labels: Vec<&str> = finished.map(|(_, story)| &*story.label).collect();
@@ -253,7 +250,7 @@ fn after_a_failover_only_the_same_message_is_repeated() {
 
 #[test]
 fn a_publisher_that_had_to_wait_is_told_to_be_connected_again() {
-    let text = fs::read_to_string(lesson(23)).unwrap();
+    let text = fs::read_to_string(lesson("a-rolling-upgrade")).unwrap();
     let (text, _) = text.split_once("## Back, and current").unwrap();
     let lesson = Arc::new(Lesson::parse("23.md", text).unwrap());
     let last = pacing(&lesson).unwrap().waits.pop().unwrap();

@@ -235,7 +235,7 @@ fn a_recorded_talk_tells_each_action_and_its_end() {
 
 #[test]
 fn a_lesson_stays_in_the_learners_world_while_it_can_and_says_why_it_leaves() {
-    let text = include_str!("../../../../../lessons/1-everything-is-a-stream.md");
+    let text = include_str!("../../../../../lessons/everything-is-a-stream.md");
     let lesson = std::sync::Arc::new(Lesson::parse("1.md", text).unwrap());
     let mut player = Player::open(Source::Lesson(lesson, LessonStart::Step(3))).unwrap();
     watch(&mut player);

@@ -64,8 +64,8 @@ const PHONE: (f64, f64) = (358.0, 236.0);
 #[test]
 fn no_label_is_covered_in_lessons_on_a_phone() {
     for text in [
-        include_str!("../../../../../lessons/3-a-worker-dies.md"),
-        include_str!("../../../../../lessons/10-ttl-and-service-discovery.md"),
+        include_str!("../../../../../lessons/a-worker-dies.md"),
+        include_str!("../../../../../lessons/ttl-and-service-discovery.md"),
     ] {
         let lesson = Arc::new(Lesson::parse("test.md", text).unwrap());
         let mut player = Player::for_lesson(lesson).unwrap();

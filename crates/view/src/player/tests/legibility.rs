@@ -296,7 +296,7 @@ fn grown_worlds_are_legible() {
 #[test]
 fn the_question_about_order_104_shows_that_order_and_its_rival() {
     let mut asked = false;
-    play("lessons/21-fail-over-and-back.md", |player| {
+    play("lessons/fail-over-and-back.md", |player| {
         let model = resized(player, IN_LESSON[2]);
         let task = model.lesson.as_ref().and_then(|lesson| lesson.open_task()?.first());
         if task.is_some_and(|words| words.text.starts_with("Order 104 is copied")) {

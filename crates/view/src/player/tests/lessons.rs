@@ -12,6 +12,7 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::prose::Block;
 
 fn player() -> Player {
     Player::for_lesson(small_lesson()).unwrap()
@@ -41,7 +42,7 @@ fn a_lesson_opens_at_rest_and_goes_from_step_to_step() {
     assert!(!player.is_active());
     let first = panel(&mut player);
     assert_eq!((first.next, first.step, first.items.len()), (NextStep::Choose, 0, 2));
-    let LessonItem::Paragraph(words) = &first.items[0] else { panic!("prose") };
+    let LessonItem::Prose(Block::Paragraph(words)) = &first.items[0] else { panic!("prose") };
     assert!(matches!(words[1].entity, Some(Entity::Stream { .. })), "{words:?}");
     assert!(matches!(words[3].entity, Some(Entity::Server(_))), "{words:?}");
     ask(&mut player, LessonCommand::Choose(1, Some(1)));

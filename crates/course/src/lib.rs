@@ -1,0 +1,139 @@
+//! Packs lessons as one zip file that is both a SCORM 1.2 package and a small static site.
+//!
+//! It holds a launch page for each lesson, and in the folder `site` those files of the built site that these
+//! pages frame. `launch.js` talks to the learning platform. This crate reads no files: [`plan`] names them,
+//! and the page fetches them and gives them to an [`Archive`].
+
+mod manifest;
+mod pages;
+mod unit;
+
+use std::collections::BTreeMap;
+use std::io::{self, Cursor, Write};
+
+use zip::ZipWriter;
+use zip::write::SimpleFileOptions;
+
+use unit::PROGRAMS;
+pub use unit::Unit;
+
+/// The file of the site that lists what a package may need besides its lessons, a path on each line.
+pub const FILE_LIST: &str = "package-files.txt";
+
+/// The content of a file in the package.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Content {
+    /// This text.
+    Text(String),
+    /// That of the site's file with this path.
+    SiteFile(String),
+}
+
+/// Returns the files of a package by their paths in it. `listed` is the text of [`FILE_LIST`].
+pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Content> {
+    let copy = |path: &str| (format!("site/{path}"), Content::SiteFile(path.to_owned()));
+    let mut files: BTreeMap<_, _> =
+        listed.lines().filter(|path| !path.starts_with(PROGRAMS)).map(copy).collect();
+    for (path, text) in [
+        ("launch.css", include_str!("launch.css")),
+        ("launch.js", include_str!("launch.js")),
+        ("index.html", &pages::index(title, units)),
+    ] {
+        files.insert(path.to_owned(), Content::Text(text.to_owned()));
+    }
+    let shared: Vec<String> = files.keys().cloned().collect();
+    let mut items = Vec::new();
+    for (n, unit) in units.iter().enumerate() {
+        let own: BTreeMap<_, _> = unit.files(listed).iter().map(|path| copy(path)).collect();
+        items.push(manifest::Item {
+            title: &unit.lesson.title,
+            launch: pages::launch_file(n),
+            files: own.keys().cloned().collect(),
+        });
+        files.insert(pages::launch_file(n), Content::Text(pages::launch(unit)));
+        files.extend(own);
+    }
+    files.insert(
+        "imsmanifest.xml".to_owned(),
+        Content::Text(manifest::write(title, &items, &shared)),
+    );
+    files
+}
+
+/// A zip file in memory, which is written a little at a time.
+#[derive(Debug)]
+pub struct Archive(ZipWriter<Cursor<Vec<u8>>>);
+
+impl Default for Archive {
+    fn default() -> Self {
+        Self(ZipWriter::new(Cursor::default()))
+    }
+}
+
+impl Archive {
+    /// Adds a file, and awaits `pause` after every few milliseconds of work.
+    ///
+    /// # Errors
+    /// It has a file with this path already.
+    pub async fn add(&mut self, path: &str, bytes: &[u8], pause: impl AsyncFn()) -> io::Result<()> {
+        const PORTION: usize = 256 << 10;
+        self.0.start_file(path, SimpleFileOptions::default())?;
+        for portion in bytes.chunks(PORTION) {
+            self.0.write_all(portion)?;
+            pause().await;
+        }
+        Ok(())
+    }
+
+    /// Returns its bytes.
+    ///
+    /// # Errors
+    /// It is too large for the format.
+    pub fn finish(self) -> io::Result<Vec<u8>> {
+        Ok(self.0.finish()?.into_inner())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use windtunnel_lesson::Lesson;
+    use windtunnel_lesson::third_party::TEMPLATE;
+
+    use super::*;
+
+    const LISTED: &str = "a.wasm\nprograms/sandbox.js\nprograms/python/worker.js";
+
+    fn planned(text: &str, is_own: bool) -> BTreeMap<String, Content> {
+        let lesson = Lesson::parse("one.md", text).unwrap();
+        plan("Q&A", &[Unit { lesson, markdown: is_own.then(|| text.to_owned()) }], LISTED)
+    }
+
+    #[test]
+    fn a_package_holds_only_what_its_lessons_load_and_its_manifest_lists_all() {
+        let mut files = planned(TEMPLATE, false);
+        let Some(Content::Text(manifest)) = files.remove("imsmanifest.xml") else {
+            panic!("no manifest")
+        };
+        let of_site: Vec<_> = files.keys().filter_map(|path| path.strip_prefix("site/")).collect();
+        assert_eq!(of_site, ["a.wasm", "lesson-one.html", "lessons/one.md"]);
+        for path in files.keys() {
+            assert!(manifest.contains(&format!("<file href=\"{path}\"/>")), "{path}");
+        }
+        assert!(manifest.contains("<title>Q&amp;A</title>"));
+    }
+
+    #[test]
+    fn only_a_lesson_in_python_brings_python() {
+        let python = include_str!("../../../lessons/repair-a-counter.md");
+        let runtimes =
+            |text: &str| planned(text, true).keys().filter(|it| it.contains(PROGRAMS)).count();
+        assert_eq!(runtimes(python), 2);
+        assert_eq!(runtimes(&python.replace("program python", "program javascript")), 1);
+    }
+
+    #[test]
+    fn nothing_in_an_own_lesson_becomes_html() {
+        let files = format!("{:?}", planned(&TEMPLATE.replace("My first", "\"><img>"), true));
+        assert!(files.contains("&quot;&gt;&lt;img&gt;") && !files.contains("<img>"));
+    }
+}

@@ -1,0 +1,94 @@
+//! Writes `imsmanifest.xml`, as chapter 2.3 of the SCORM 1.2 Content Aggregation Model describes it.
+
+/// The most characters that the schema allows in a title.
+const LONGEST_TITLE: usize = 200;
+
+/// A lesson in the course's table of contents.
+pub(super) struct Item<'a> {
+    pub(super) title: &'a str,
+    /// The page that the platform opens.
+    pub(super) launch: String,
+    /// The other files that only this lesson needs.
+    pub(super) files: Vec<String>,
+}
+
+/// Returns the manifest of a course. All its lessons need the `shared` files.
+pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> String {
+    let mut contents = String::new();
+    let mut resources = String::new();
+    for (Item { title, launch, files }, number) in items.iter().zip(1..) {
+        let title = title_element(title);
+        let files = file_elements(files);
+        contents += &format!(
+            r#"
+      <item identifier="item-{number}" identifierref="sco-{number}">{title}</item>"#
+        );
+        resources += &format!(
+            r#"
+    <resource identifier="sco-{number}" type="webcontent" adlcp:scormtype="sco" href="{launch}">
+      <file href="{launch}"/>{files}
+      <dependency identifierref="shared"/>
+    </resource>"#
+        );
+    }
+    let identifier = identifier(title);
+    let title = title_element(title);
+    let shared = file_elements(shared);
+    format!(
+        r#"<?xml version="1.0" encoding="UTF-8"?>
+<manifest identifier="{identifier}" version="1"
+  xmlns="http://www.imsproject.org/xsd/imscp_rootv1p1p2"
+  xmlns:adlcp="http://www.adlnet.org/xsd/adlcp_rootv1p2">
+  <metadata>
+    <schema>ADL SCORM</schema>
+    <schemaversion>1.2</schemaversion>
+  </metadata>
+  <organizations default="course">
+    <organization identifier="course">
+      {title}{contents}
+    </organization>
+  </organizations>
+  <resources>{resources}
+    <resource identifier="shared" type="webcontent" adlcp:scormtype="asset">{shared}
+    </resource>
+  </resources>
+</manifest>
+"#
+    )
+}
+
+/// Returns the identifier of a course. Platforms take packages with the same one for versions of one course,
+/// so letters outside ASCII must not be dropped: they are written as their numbers.
+fn identifier(title: &str) -> String {
+    let letter =
+        |c: char| if c.is_ascii() { c.to_string() } else { format!("u{:x}", u32::from(c)) };
+    let words = title.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    let words = words.map(|word| word.chars().map(letter).collect::<String>());
+    ["windtunnel".to_owned()].into_iter().chain(words).collect::<Vec<_>>().join("-")
+}
+
+fn title_element(title: &str) -> String {
+    let title: String = title.chars().filter(|c| !c.is_control()).take(LONGEST_TITLE).collect();
+    format!("<title>{}</title>", escape(&title))
+}
+
+fn file_elements(paths: &[String]) -> String {
+    let element = |path: &String| format!("\n      <file href=\"{}\"/>", escape(path));
+    paths.iter().map(element).collect::<Vec<_>>().concat()
+}
+
+/// Escapes text for XML, also within double quotes.
+fn escape(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn courses_in_any_script_have_identifiers_of_their_own() {
+        assert_eq!(identifier("Queues & streams!"), "windtunnel-Queues-streams");
+        assert_eq!(identifier("流 1"), "windtunnel-u6d41-1");
+    }
+}

@@ -1,0 +1,65 @@
+//! The pages of a package: one that launches each lesson, and a list of them for a static host.
+
+use maud::{DOCTYPE, Markup, html};
+
+use crate::unit::Unit;
+
+/// The option that leaves out the tab *Program*, and with it the *Run* of samples.
+const PANELS_WITHOUT_PROGRAM: &str = "&panels=results,sequence,wire,console,legend";
+
+/// Returns the name of the launch page of the lesson with this index.
+pub(crate) fn launch_file(index: usize) -> String {
+    format!("launch-{}.html", index + 1)
+}
+
+/// Returns the page that frames a lesson.
+pub(crate) fn launch(unit: &Unit) -> String {
+    let title = &unit.lesson.title;
+    let panels = if unit.languages().is_empty() { PANELS_WITHOUT_PROGRAM } else { "" };
+    let body = html! {
+        main .launch {
+            h1 { (title) }
+            noscript { p { "This lesson needs JavaScript. Allow it, then open the lesson again." } }
+            p #notice role="alert" hidden {}
+            p #back hidden { a href="index.html" { "All lessons" } }
+            iframe #lesson title=(title) allow="fullscreen; clipboard-write"
+                data-page={ "site/" (unit.page()) }
+                data-options={ "embed=1" (panels) }
+                data-markdown=[&unit.markdown] {}
+        }
+        script src="launch.js" {}
+    };
+    document(title, &body)
+}
+
+/// Returns the list of lessons. Its links tell `launch.js` that no platform is to be expected.
+pub(crate) fn index(title: &str, units: &[Unit]) -> String {
+    let body = html! {
+        main .contents {
+            h1 { (title) }
+            ol {
+                @for (n, Unit { lesson, .. }) in units.iter().enumerate() {
+                    li { a href={ (launch_file(n)) "#site" } { (lesson.title) } p { (lesson.summary) } }
+                }
+            }
+        }
+    };
+    document(title, &body)
+}
+
+fn document(title: &str, body: &Markup) -> String {
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                meta name="color-scheme" content="light dark";
+                title { (title) }
+                link rel="stylesheet" href="launch.css";
+            }
+            body { (body) }
+        }
+    };
+    page.into_string()
+}

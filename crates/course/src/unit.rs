@@ -1,0 +1,45 @@
+//! A lesson of a course, and the files of the site that it needs.
+
+use windtunnel_engine::client::user_program::Language;
+use windtunnel_lesson::{Lesson, index, page};
+
+/// The site's folder with the editor and the runtimes, and the large part of it that only Python needs.
+pub(crate) const PROGRAMS: &str = "programs/";
+const PYTHON: &str = "programs/python/";
+
+/// A lesson of a course. SCORM calls it a sharable content object.
+#[derive(Debug, Clone)]
+pub struct Unit {
+    /// The lesson.
+    pub lesson: Lesson,
+    /// The text of an author's own lesson; none for one of the site.
+    pub markdown: Option<String>,
+}
+
+impl Unit {
+    /// Returns the page of the site that shows it.
+    pub(crate) fn page(&self) -> String {
+        if self.markdown.is_some() {
+            page::EMBED.to_owned()
+        } else {
+            page::of_lesson(&self.lesson.file)
+        }
+    }
+
+    /// Returns the languages of its `program` blocks.
+    pub(crate) fn languages(&self) -> Vec<Language> {
+        let items = self.lesson.steps.iter().flat_map(|step| &step.items);
+        items.filter_map(|item| Some(item.part.exercise()?.language)).collect()
+    }
+
+    /// Returns the files of the site that it needs, and other lessons may not.
+    pub(crate) fn files(&self, listed: &str) -> Vec<String> {
+        let languages = self.languages();
+        let runtimes = listed.lines().filter(|path| match path.starts_with(PYTHON) {
+            true => languages.contains(&Language::Python),
+            false => path.starts_with(PROGRAMS) && !languages.is_empty(),
+        });
+        let source = self.markdown.is_none().then(|| index::path(&self.lesson.file));
+        runtimes.map(str::to_owned).chain(source).chain([self.page()]).collect()
+    }
+}

@@ -1,0 +1,199 @@
+//! The guides in `docs/` as pages of the site, from the same Markdown. They need no engine.
+
+use maud::{Markup, PreEscaped, html};
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use windtunnel_lesson::page;
+
+use crate::document::Page;
+use crate::picture::brand;
+
+pub(crate) struct Guide {
+    /// The name of its file, in small letters and without `.md`.
+    pub(crate) name: &'static str,
+    /// Its subject, in a few words.
+    pub(crate) about: &'static str,
+    text: &'static str,
+}
+
+/// All guides, in the order in which they are listed.
+pub(crate) const GUIDES: &[Guide] = &[
+    Guide {
+        name: "features",
+        about: "everything that the page can do",
+        text: include_str!("../../../docs/features.md"),
+    },
+    Guide {
+        name: "embedding",
+        about: "embeds, their events, SCORM, and a copy of your own",
+        text: include_str!("../../../docs/embedding.md"),
+    },
+    Guide {
+        name: "lessons",
+        about: "the format, and how a run becomes a lesson",
+        text: include_str!("../../../docs/lessons.md"),
+    },
+    Guide {
+        name: "presenting",
+        about: "how to prepare and give a talk",
+        text: include_str!("../../../docs/presenting.md"),
+    },
+    Guide {
+        name: "programs",
+        about: "Python and JavaScript in the page",
+        text: include_str!("../../../docs/programs.md"),
+    },
+    Guide {
+        name: "regions",
+        about: "mirrors, failover and gateways",
+        text: include_str!("../../../docs/regions.md"),
+    },
+    Guide {
+        name: "results",
+        about: "what was lost, or done twice",
+        text: include_str!("../../../docs/results.md"),
+    },
+    Guide {
+        name: "what-if",
+        about: "the same run with one thing changed",
+        text: include_str!("../../../docs/what-if.md"),
+    },
+    Guide {
+        name: "diagnoses",
+        about: "why something does not happen",
+        text: include_str!("../../../docs/diagnoses.md"),
+    },
+    Guide {
+        name: "simplified",
+        about: "the known differences from nats-server",
+        text: include_str!("../../../docs/simplified.md"),
+    },
+    Guide {
+        name: "limits",
+        about: "how large a run, a link or a lesson can be",
+        text: include_str!("../../../docs/limits.md"),
+    },
+    Guide {
+        name: "bridge",
+        about: "a port for real clients",
+        text: include_str!("../../../docs/bridge.md"),
+    },
+    Guide {
+        name: "testing",
+        about: "why you can trust it",
+        text: include_str!("../../../docs/testing.md"),
+    },
+    Guide {
+        name: "speed",
+        about: "how fast and how large it is",
+        text: include_str!("../../../docs/speed.md"),
+    },
+    Guide {
+        name: "changelog",
+        about: "what is new, and what stays compatible",
+        text: include_str!("../../../CHANGELOG.md"),
+    },
+];
+
+impl Guide {
+    pub(crate) fn title(&self) -> &'static str {
+        self.text.lines().next().unwrap_or_default().trim_start_matches("# ")
+    }
+
+    pub(crate) fn page(&self) -> Page {
+        let body = html! {
+            div .start {
+                header .header { (brand()) }
+                div .manual {
+                    main .guide { (self.html()) }
+                    nav aria-label="Guides" {
+                        @for guide in GUIDES {
+                            @let current = (guide.name == self.name).then_some("page");
+                            a href=(page::of_guide(guide.name)) aria-current=[current] { (guide.title()) }
+                        }
+                    }
+                }
+            }
+        };
+        Page {
+            file: page::of_guide(self.name),
+            opens: None,
+            title: format!("{} · Windtunnel", self.title()),
+            description: format!("A guide to Windtunnel: {}.", self.about),
+            picture: None,
+            body,
+        }
+    }
+
+    fn html(&self) -> Markup {
+        let mut is_linked = false;
+        let events = Parser::new_ext(self.text, Options::ENABLE_TABLES).into_offset_iter();
+        let events = events.filter_map(|(mut event, range)| {
+            match &mut event {
+                Event::Start(Tag::Heading { id, .. }) => {
+                    *id = Some(anchor(&self.text[range]).into())
+                }
+                Event::Start(Tag::Link { dest_url, .. }) => {
+                    let address = address(dest_url);
+                    is_linked = address.is_some();
+                    *dest_url = address?.into();
+                }
+                Event::End(TagEnd::Link) if !is_linked => return None,
+                _ => {}
+            }
+            Some(event)
+        });
+        let mut html = String::new();
+        pulldown_cmark::html::push_html(&mut html, events);
+        // The content security policy allows no inline style.
+        PreEscaped(html.replace(r#"style="text-align: right""#, r#"class="number""#))
+    }
+}
+
+/// Returns the id of a heading as GitHub makes it, so that the same links work in both places.
+fn anchor(heading: &str) -> String {
+    let words = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+    words.chars().filter(|it| it.is_alphanumeric() || matches!(it, '-' | '_')).collect()
+}
+
+/// Returns where a link of a guide leads on the site; none for a file that only the repository has.
+fn address(link: &str) -> Option<String> {
+    if link.starts_with('#') || link.contains("://") {
+        return Some(link.to_owned());
+    }
+    let (path, fragment) = link.split_at(link.find('#').unwrap_or(link.len()));
+    let name =
+        page::name(path.trim_start_matches("../").trim_start_matches("docs/")).to_lowercase();
+    match GUIDES.iter().any(|guide| guide.name == name) {
+        true => Some(page::of_guide(&name) + fragment),
+        false => (name == "lesson-template").then(|| "./?write".to_owned()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_guide_is_a_page_and_every_link_between_them_finds_its_heading() {
+        for file in std::fs::read_dir(format!("{}/docs", env!("CARGO_WORKSPACE_DIR"))).unwrap() {
+            let name = file.unwrap().file_name().into_string().unwrap();
+            assert!(!name.ends_with(".md") || address(&name).is_some(), "{name}");
+        }
+        let pages: Vec<Page> = GUIDES.iter().map(Guide::page).collect();
+        for page in &pages {
+            assert!(!page.body.0.contains("<img"), "{}: the site has no such picture", page.file);
+            let links =
+                page.body.0.split("<a href=\"").skip(1).filter_map(|it| it.split('"').next());
+            for (file, id) in
+                links.filter(|it| !it.contains("://")).filter_map(|it| it.split_once('#'))
+            {
+                let target = pages.iter().find(|it| it.file == file).unwrap_or(page);
+                assert!(
+                    target.body.0.contains(&format!("id=\"{id}\"")),
+                    "{}: {file}#{id}",
+                    page.file
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,212 @@
+//! The text of a lesson that is made of a run's actions: its setup, a step that shows the beginning, and a
+//! step for each later action.
+
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::time::go_duration;
+use windtunnel_engine::world::Input;
+use windtunnel_lesson::model::PATIENCE;
+use windtunnel_lesson::suits_setup;
+use windtunnel_lesson::third_party::MAX_LESSON_STEPS;
+
+use super::actions::{Action, Leader, is_lookup};
+use super::front_matter::{FrontMatter, section};
+use crate::base::format::count;
+use crate::model::CaptionSpan;
+
+/// The keys that the author is to change.
+const TITLES: &str = "title: My run\nsummary: A run of NATS JetStream, step by step.\n\
+    takeaway: You have seen what each action does.\n";
+
+#[derive(Clone)]
+pub(super) struct Draft<'a> {
+    front: FrontMatter,
+    /// The actions after those of the setup.
+    rest: &'a [Action],
+    /// The number of these that belong to the set-up, but need a step: faults, and what follows them.
+    early: usize,
+    longest_wait: Option<Span>,
+    /// An `ask` block for the last step.
+    question: Option<String>,
+}
+
+impl<'a> Draft<'a> {
+    /// Creates a lesson in which the actions before `first` are the set-up.
+    pub(super) fn new(mut front: FrontMatter, actions: &'a [Action], first: usize) -> Self {
+        let fits =
+            |it: &&Action| it.line.is_none() || suits_setup(&it.input) && !listens(&it.input);
+        let (setup, rest) = actions.split_at(actions[..first].iter().take_while(fits).count());
+        front.setup.extend(
+            setup.iter().filter(|it| !is_lookup(&it.input)).filter_map(|it| it.line.clone()),
+        );
+        let silent = actions.iter().filter(|it| it.line.is_none());
+        front
+            .left_out
+            .extend(silent.map(|it| format!("A lesson has no command for this: {}.", it.title)));
+        front.left_out.dedup();
+        let early = first - setup.len();
+        let (rest, beyond) = rest.split_at(rest.len().min(early + MAX_LESSON_STEPS - 1));
+        if !beyond.is_empty() {
+            let lost = count(beyond.len() as u64, "action");
+            front.left_out.push(format!(
+                "A lesson has at most {MAX_LESSON_STEPS} steps, so it ends {lost} early."
+            ));
+        }
+        Self { front, rest, early, longest_wait: None, question: None }
+    }
+
+    /// Returns the leaders that the streams had after the setup.
+    pub(super) fn leaders(&self) -> &'a [Leader] {
+        self.rest.first().map_or(&[], |it| &it.leaders)
+    }
+
+    /// Appends commands to the setup. Returns whether there are any.
+    pub(super) fn add_to_setup(&mut self, lines: Vec<String>) -> bool {
+        let is_changed = !lines.is_empty();
+        self.front.setup.extend(lines);
+        is_changed
+    }
+
+    /// Removes a command that has an error from the setup. Returns whether it was there.
+    pub(super) fn drop_from_setup(&mut self, line: &str, why: &str) -> bool {
+        let Some(index) = self.front.setup.iter().rposition(|it| as_typed(it) == line) else {
+            return false;
+        };
+        self.front.setup.remove(index);
+        self.front
+            .left_out
+            .push(format!("The setup leaves out “{line}”: {}.", why.trim_end_matches('.')));
+        true
+    }
+
+    /// Limits all waits. Returns whether one was longer.
+    pub(super) fn shorten_waits(&mut self, longest: Span) -> bool {
+        let is_changed = self.lead_time() > longest || self.rest.iter().any(|it| it.wait > longest);
+        if is_changed {
+            self.longest_wait = Some(longest);
+        }
+        is_changed
+    }
+
+    /// Adds a question on the number of messages that a stream has at the end. An author finds it easier to
+    /// change a question that works than to write the first one.
+    pub(super) fn ask_for(&mut self, stream: &str, messages: u64) {
+        let choices = (messages.saturating_sub(1)..=messages + 1)
+            .map(|n| format!("- [{}] {n}\n", if n == messages { 'x' } else { ' ' }));
+        let choices: String = choices.collect();
+        let Some(last) = self.rest.last() else { return };
+        let question =
+            format!("Next, {}. How many messages does `{stream}` hold then?", escaped(&last.title));
+        self.question =
+            Some(format!("```ask\n{question}\n{choices}answer: stream {stream} messages\n```"));
+    }
+
+    /// Returns all that it lacks of the run, a sentence each.
+    pub(super) fn left_out(&self) -> Vec<String> {
+        let waits = self.longest_wait.map(|wait| {
+            format!("The run is too long for a lesson, so no step waits more than {wait}.")
+        });
+        self.front.left_out.iter().cloned().chain(waits).collect()
+    }
+
+    /// Returns its file, with remarks for the author as comments.
+    pub(super) fn markdown(&self, remarks: &[String]) -> String {
+        let setup = section("setup", self.front.setup.iter().map(|it| as_typed(it).to_owned()));
+        let remarks: String =
+            remarks.iter().map(|it| format!("# {}\n", it.replace('\n', " "))).collect();
+        let mut blocks = vec![
+            format!("---\n{TITLES}{}{setup}{remarks}---", self.front.keys),
+            "## The beginning".to_owned(),
+        ];
+        let (early, steps) = self.rest.split_at(self.early);
+        // A condition counts the time from the beginning of its step.
+        let mut elapsed = self.rounded(self.lead_time());
+        blocks.extend(until(elapsed));
+        for action in early {
+            elapsed = elapsed + self.rounded(action.wait);
+            blocks.extend(run(action).into_iter().chain(until(elapsed)));
+        }
+        blocks.push("This is where the story begins.".to_owned());
+        for (n, action) in steps.iter().enumerate() {
+            let wait = until(self.rounded(action.wait));
+            match run(action) {
+                Some(command) => {
+                    blocks.push(format!("## {}", action.title));
+                    blocks.extend(self.question.clone().filter(|_| n + 1 == steps.len()));
+                    blocks.push(command);
+                    blocks.extend(wait.into_iter().chain([text(action)]));
+                }
+                None => blocks.extend(
+                    wait.map(|wait| format!("## Time passes\n\n{wait}\n\nSome time has passed.")),
+                ),
+            }
+        }
+        blocks.join("\n\n") + "\n"
+    }
+
+    /// Returns the time for which applications run before the first action. In a setup, they do not.
+    fn lead_time(&self) -> Span {
+        self.rest.first().map_or(Span::ZERO, |it| it.busy_for)
+    }
+
+    /// Rounds a wait up to a number that reads well, so that its step still has all that happened in it.
+    fn rounded(&self, wait: Span) -> Span {
+        let wait = self.longest_wait.map_or(wait, |longest| wait.min(longest));
+        let unit = if wait < Span::secs(1) { Span::millis(100) } else { Span::secs(1) };
+        Span(wait.0.div_ceil(unit.0) * unit.0)
+    }
+}
+
+/// Returns whether an input begins a call that does not end by itself.
+fn listens(input: &Input) -> bool {
+    match input {
+        Input::Call { call: Call::Kv(op), .. } => op.runs_until_cancelled(),
+        Input::Call { call, .. } => matches!(
+            call,
+            Call::Subscribe { .. }
+                | Call::Reply { .. }
+                | Call::Consume { .. }
+                | Call::Ordered { .. }
+        ),
+        _ => false,
+    }
+}
+
+/// Returns a command without the prompt of the usual console.
+fn as_typed(line: &str) -> &str {
+    line.strip_prefix("cli> ").unwrap_or(line)
+}
+
+fn run(action: &Action) -> Option<String> {
+    Some(format!("```run\n{}\n```", as_typed(action.line.as_ref()?)))
+}
+
+fn until(elapsed: Span) -> Option<String> {
+    let time = go_duration(elapsed.as_nanos());
+    let within = if elapsed > PATIENCE { format!("within: {time}\n") } else { String::new() };
+    (elapsed > Span::ZERO).then(|| format!("```until\nelapsed >= {time}\n{within}```"))
+}
+
+/// Returns the paragraph of a step: its captions, or else its title.
+fn text(action: &Action) -> String {
+    let span = |span: &CaptionSpan| match span {
+        CaptionSpan::Text(words) => escaped(words),
+        name if name.text().contains(['`', '\n']) || name.text().is_empty() => escaped(name.text()),
+        name => format!("`{}`", name.text()),
+    };
+    let sentences: Vec<String> =
+        action.captions.iter().map(|it| it.spans.iter().map(span).collect()).collect();
+    if sentences.is_empty() { format!("{}.", escaped(&action.title)) } else { sentences.join(" ") }
+}
+
+/// Returns words as Markdown that shows them as they are.
+fn escaped(words: &str) -> String {
+    words
+        .chars()
+        .map(|letter| match letter {
+            '\\' | '`' | '*' | '[' | '<' => format!("\\{letter}"),
+            '\n' => " ".to_owned(),
+            _ => letter.to_string(),
+        })
+        .collect()
+}

@@ -1,0 +1,178 @@
+//! Runs that were improvised or random become lessons that the checker accepts.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{Rng, block_on};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::link::SceneRef;
+
+use super::*;
+use crate::{LessonCommand, Player, PlayerCommand, Source};
+
+const FAILOVER: [&str; 11] = [
+    "region add eu-west --link leaf --to us-east",
+    "until elapsed >= 20s",
+    r#"cli-eu-west> nats stream add COPY --mirror '{"name":"ORDERS","domain":"us-east"}' --replicas 3 --defaults"#,
+    "nats consumer add ORDERS mail --pull --wait 5s --defaults",
+    "checkout> nats pub -J orders.new tea",
+    "until stream COPY messages == 1",
+    "fault dark us-east",
+    "cli-eu-west> nats stream edit COPY --no-mirror --subjects 'orders.>' -f",
+    "app move checkout eu-west",
+    "until elapsed >= 5s",
+    "checkout> nats pub -J orders.new coffee",
+];
+
+fn scene(name: &str) -> SceneRef {
+    SceneRef::Named(name.to_owned())
+}
+
+/// Lets the effects of an action play, and stops applications that would go on for ever.
+fn watch(player: &mut Player) {
+    for _ in 0..40 {
+        if !player.tick(1_000.0) {
+            break;
+        }
+        player.dispatch(PlayerCommand::Skip);
+    }
+    player.dispatch(PlayerCommand::Pause);
+    while player.tick(1_000.0) {}
+}
+
+fn played(name: &str, lines: &[&str]) -> Player {
+    let mut player = Player::open(Source::Scene(scene(name))).unwrap();
+    for line in lines {
+        player.type_text(line);
+        watch(&mut player);
+    }
+    player
+}
+
+/// Returns the export of a run, which must pass the checker.
+fn exported(player: &Player, first: Option<usize>) -> Export {
+    let export =
+        block_on(async |meter| Export::write(&Recording::of(player), first, meter).await).unwrap();
+    let verdict = Review::new(&export.markdown, Audience::Author).finish();
+    assert_eq!(verdict.errors().next(), None, "{}", export.markdown);
+    export
+}
+
+#[test]
+fn a_failover_reads_as_it_was_typed_even_from_a_link() {
+    let player = played("one-order", &FAILOVER);
+    let linked = Player::open(Source::Link(player.link(scene("one-order")))).unwrap();
+    for player in [player, linked] {
+        let Export { markdown, left_out, differences, .. } = exported(&player, None);
+
+        let lesson = Lesson::parse("a.md", &markdown).unwrap();
+        assert_eq!(lesson.steps.len(), 5, "{markdown}");
+        assert!(markdown.contains("\n  cli-eu-west> nats stream add COPY --"), "{markdown}");
+        assert!(markdown.contains("--no-mirror") && !markdown.contains("$JS.API"), "{markdown}");
+        assert!(
+            markdown.contains("## COPY is promoted\n") && markdown.contains("- [x] 2\n"),
+            "{markdown}"
+        );
+        assert_eq!(left_out, [""; 0]);
+        assert_eq!(differences, [""; 0], "{markdown}");
+        assert_eq!(exported(&player, Some(0)).differences, [""; 0]);
+    }
+}
+
+#[test]
+fn the_leader_that_was_killed_leads_in_the_lesson_too() {
+    for server in ["n1", "n2", "n3"] {
+        let step_down = format!("nats stream cluster step-down ORDERS --preferred {server}");
+        let lines = [
+            "nats stream add B --subjects b --replicas 3 --defaults",
+            &step_down,
+            FAILOVER[0],
+            FAILOVER[1],
+            "fault crash leader B",
+        ];
+        let markdown = exported(&played("one-order", &lines), None).markdown;
+        let world = Lesson::parse("a.md", &markdown).unwrap().initial_world().unwrap();
+        let leader = world.name(world.stream(0, "B").unwrap().leader().unwrap());
+        assert!(markdown.contains(&format!("fault crash {leader}")), "{markdown}");
+    }
+}
+
+#[test]
+fn answers_to_questions_become_flags_and_what_has_no_command_is_named() {
+    let mut player = played("one-order", &["nats stream purge ORDERS", "y", "nats sub a"]);
+    player.dispatch(PlayerCommand::Interrupt);
+    watch(&mut player);
+    let Export { markdown, left_out, .. } = exported(&player, Some(0));
+    assert!(markdown.contains("```run\nnats stream purge ORDERS --force\n"), "{markdown}");
+    assert!(
+        matches!(&left_out[..], [only] if only.contains("no command") && markdown.contains(only))
+    );
+}
+
+#[test]
+fn a_publish_in_the_setup_finds_the_stream_that_was_made_just_before() {
+    let lines = [
+        FAILOVER[4],
+        "nats stream add B --subjects b --defaults",
+        "audit> nats pub b x",
+        "fault crash n2",
+    ];
+    let Export { markdown, left_out, differences, .. } =
+        exported(&played("one-order", &lines), None);
+    assert_eq!([left_out, differences].concat(), [""; 0], "{markdown}");
+}
+
+#[test]
+fn counts_that_differ_are_named() {
+    let export = exported(&played("one-order", &["nats pub -J orders.new tea"; 31]), None);
+    assert_eq!(export.left_out, ["A lesson has at most 30 steps, so it ends 2 actions early."]);
+    let counts = ["Published", "Acknowledged", "Messages in us-east/ORDERS"];
+    assert_eq!(
+        export.differences,
+        counts.map(|it| format!("{it}: 31 in your run, 29 in the lesson."))
+    );
+}
+
+#[test]
+fn a_run_in_a_lesson_brings_its_world() {
+    let lesson =
+        Lesson::parse("a.md", include_str!("../../../../lessons/a-mirror-across-the-ocean.md"));
+    let mut player = Player::for_lesson(Arc::new(lesson.unwrap())).unwrap();
+    player.dispatch(PlayerCommand::Lesson(LessonCommand::GoTo(3)));
+    watch(&mut player);
+    let Export { markdown, left_out, differences, .. } = exported(&player, Some(0));
+    assert_eq!([left_out, differences].concat(), [""; 0], "{markdown}");
+    assert!(markdown.contains("eu-west us-east: 45ms") && markdown.contains("rmm ORDERS 1"));
+}
+
+#[test]
+fn random_actions_give_a_lesson_that_passes_the_checker() {
+    const MORE: [&str; 18] = [
+        "fault crash us-east/n1",
+        "fault crash leader ORDERS",
+        "fault pause us-east/n3",
+        "fault cut us-east/n1 us-east/n2",
+        "fault heal all",
+        "link us-east/n2 us-east/n3 --latency 20ms",
+        "region add-server us-east",
+        "app add publisher",
+        "app add worker",
+        "app set worker-1 processing 3s",
+        "app remove publisher-1",
+        "nats kv add config",
+        "nats kv put config motd '<b>*hi*</b> `x`'",
+        "nats kv watch config",
+        "nats pub orders.new '![a](b)' --count 3",
+        "nats consumer next ORDERS mail --no-ack",
+        "nats stream info NONE",
+        "nats stream purge ORDERS -f",
+    ];
+    let all = [&FAILOVER[..5], &FAILOVER[6..], &MORE].concat();
+    let seeds = if std::env::var("FULL").is_ok_and(|it| it == "1") { 24 } else { 6 };
+    for seed in 0..seeds {
+        let mut rng = Rng::new(seed);
+        let lines: Vec<&str> = (0..10).map(|_| all[rng.below(all.len() as u64) as usize]).collect();
+        let name = ["one-order", "two-regions", "work-queue"][seed as usize % 3];
+        let export = exported(&played(name, &lines), Some(rng.below(8) as usize));
+        assert!(export.markdown.contains("```run"), "seed {seed}: {}", export.markdown);
+    }
+}

@@ -1,0 +1,92 @@
+//! The tab *Lesson* of the share dialog: the run becomes a lesson, which opens in the editor.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use windtunnel_lesson::third_party::link;
+use windtunnel_view::export::{Export, Recording};
+
+use crate::browser::url_options::site_url;
+use crate::state::handle::PlayerHandle;
+use crate::state::slices::{work_briefly, yield_to_browser};
+
+const ABOUT: &str = "Your run becomes a lesson in Markdown, with a step for each action. In the editor, you \
+    add notes and questions, and publish it as a talk, an embed or a SCORM package.";
+const NO_ACTIONS: &str = "You have done nothing yet, so the lesson has only this world.";
+const ROUNDED: &str = "The lesson rounds its waits and shortens its set-up. At its end, these counts differ. \
+    Check the numbers in its text.";
+
+/// Writes the lesson for the run as it is when the tab is opened. Leaving the tab stops that.
+#[component]
+pub(super) fn LessonTab() -> impl IntoView {
+    let recording = expect_context::<PlayerHandle>().with_own(|_, player| Recording::of(player));
+    let chosen = RwSignal::new(None::<usize>);
+    // The latest result stays while the next is written, so that the list keeps the focus.
+    let result = RwSignal::new(None::<Result<Export, String>>);
+    let is_busy = RwSignal::new(true);
+    Effect::new(move || {
+        let first = chosen.get();
+        let mut job = Export::job(recording.clone(), first);
+        is_busy.set(true);
+        spawn_local(async move {
+            while chosen.try_get_untracked() == Some(first) {
+                if let Some(done) = work_briefly(|| job.run_slice()) {
+                    result.set(Some(done.map_err(|why| why.to_string())));
+                    return is_busy.set(false);
+                }
+                yield_to_browser().await;
+            }
+        });
+    });
+    let actions = Memo::new(move |_| {
+        result.get().and_then(Result::ok).map(|it| it.actions).unwrap_or_default()
+    });
+    let first = Memo::new(move |_| chosen.get().or_else(|| Some(result.get()?.ok()?.first)));
+    let option = move |(n, title): (usize, String)| {
+        let name = format!("{}. {title}", n + 1);
+        view! { <option value=n.to_string() prop:selected=move || first.get() == Some(n)>{name}</option> }
+    };
+    let choose = move |event: web_sys::Event| chosen.set(event_target_value(&event).parse().ok());
+    let outcome = move || match result.get().filter(|_| !is_busy.get()) {
+        None => view! { <label>"Writing and checking the lesson " <progress></progress></label> }
+            .into_any(),
+        Some(Err(why)) => format!("The run cannot be repeated: {why}.").into_any(),
+        Some(Ok(export)) => offer(export),
+    };
+    view! {
+        <p>{ABOUT}</p>
+        <div class="embed-options" hidden=move || actions.read().is_empty()>
+            <label>
+                "Begin with"
+                <select on:change=choose>
+                    {move || actions.get().into_iter().enumerate().map(option).collect_view()}
+                </select>
+            </label>
+            <span class="quiet">"What came before is the set-up."</span>
+        </div>
+        <div class="export" role="status">{outcome}</div>
+    }
+    .into_any()
+}
+
+fn offer(Export { markdown, actions, left_out, differences, .. }: Export) -> AnyView {
+    let address = format!("{}?write{}", site_url(), link::encode(&markdown, 0));
+    let is_same = left_out.is_empty() && differences.is_empty();
+    let same = if actions.is_empty() {
+        NO_ACTIONS
+    } else {
+        "The lesson ends with the same counts as your run."
+    };
+    let list = |lead: &'static str, points: Vec<String>| {
+        let points = points.into_iter().map(|point| view! { <li>{point}</li> }).collect_view();
+        (!points.is_empty()).then(|| view! { <p>{lead}</p><ul class="help__list">{points}</ul> })
+    };
+    view! {
+        <a class="btn pri" href=address target="_blank">"Open as a lesson"</a>
+        {is_same.then(|| view! { <p>{same}</p> })}
+        {list("This is not in the lesson:", left_out)}
+        {list(ROUNDED, differences)}
+        <p class="quiet">"For an exact replay, take the link from the beginning instead."</p>
+    }
+    .into_any()
+}

@@ -1,0 +1,183 @@
+//! The form that downloads lessons, the author's own or ours, as a zip for a platform or a static host.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use windtunnel_course::{Archive, Content, FILE_LIST, Unit, plan};
+use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
+use windtunnel_view::write;
+
+use super::drafts::DraftStore;
+use crate::browser::download;
+use crate::browser::fetch::{fetch_bytes, fetch_text};
+use crate::state::catalog;
+use crate::state::slices::{work_briefly, yield_to_browser};
+
+/// A lesson that can be packed.
+#[derive(Clone, PartialEq)]
+enum Choice {
+    /// The draft with this index; 0 is the one in the editor.
+    Draft(usize),
+    /// The published lesson with this file.
+    BuiltIn(String),
+}
+
+/// The state of packing.
+#[derive(Clone, PartialEq)]
+enum Status {
+    /// Nothing is being packed. This is what happened last.
+    Idle(String),
+    /// This percentage of the files is packed.
+    Packing(usize),
+    Stopping,
+}
+
+#[component]
+pub(in crate::pages) fn PackageForm(
+    store: DraftStore,
+    /// True if the text in the editor is chosen at first, and the list is folded.
+    is_for_draft: bool,
+) -> impl IntoView {
+    let chosen = RwSignal::new(Vec::from_iter(is_for_draft.then_some(Choice::Draft(0))));
+    let title = RwSignal::new(String::new());
+    let status = RwSignal::new(Status::Idle(String::new()));
+    let list = LocalResource::new(catalog::lessons);
+    let own = move || {
+        let drafts = store.all().into_iter().enumerate();
+        let row = |(n, text): (usize, String)| {
+            let whose = if n == 0 { "your draft" } else { "an earlier draft" };
+            choice(chosen, Choice::Draft(n), format!("{} ({whose})", write::title(&text)))
+        };
+        drafts.filter(|(_, text)| is_for_draft || text != TEMPLATE).map(row).collect_view()
+    };
+    let ours = move || match list.get() {
+        None => "Loading…".into_any(),
+        Some(Err(why)) => why.into_any(),
+        Some(Ok(all)) => all
+            .into_iter()
+            .map(|it| choice(chosen, Choice::BuiltIn(it.file), it.title))
+            .collect_view()
+            .into_any(),
+    };
+    let is_idle = move || matches!(*status.read(), Status::Idle(_));
+    let press = move |_| {
+        if !is_idle() {
+            return status.set(Status::Stopping);
+        }
+        status.set(Status::Packing(0));
+        let work = pack(title.get(), chosen.get(), store.all(), status);
+        spawn_local(async move {
+            status.try_set(Status::Idle(work.await.unwrap_or_else(|why| why)));
+        });
+    };
+    let shown = move || match status.get() {
+        Status::Idle(outcome) => outcome.into_any(),
+        Status::Packing(done) => {
+            view! { <progress aria-label="Packing" max="100" value=done/> }.into_any()
+        }
+        Status::Stopping => "Stopping…".into_any(),
+    };
+    view! {
+        <div class="package">
+            <p>
+                "One zip with the simulator in it. Upload it to your learning platform as SCORM 1.2, "
+                "or unpack it on any web server."
+            </p>
+            <details open=!is_for_draft>
+                <summary>{move || format!("Lessons in it: {}", chosen.read().len())}</summary>
+                <p class="quiet">"They come in the order in which you tick them."</p>
+                <div class="package__lessons">{own}{ours}</div>
+            </details>
+            <label hidden=move || chosen.read().get(1).is_none()>
+                "Title of the course "
+                <input placeholder=UNTITLED on:input=move |event| title.set(event_target_value(&event))/>
+            </label>
+            <p>
+                <button type="button" class="btn pri" on:click=press>
+                    {move || if is_idle() { "Download the zip" } else { "Stop" }}
+                </button>
+                " "
+                <span role="status">{shown}</span>
+            </p>
+        </div>
+    }
+    .into_any()
+}
+
+/// The title of a course of several lessons that was given none.
+const UNTITLED: &str = "NATS JetStream";
+
+fn choice(chosen: RwSignal<Vec<Choice>>, own: Choice, title: String) -> AnyView {
+    let is_chosen = chosen.read_untracked().contains(&own);
+    let change = move |event: web_sys::Event| {
+        let mut all = chosen.write();
+        all.retain(|other| *other != own);
+        all.extend(event_target_checked(&event).then(|| own.clone()));
+    };
+    view! {
+        <label class="check"><input type="checkbox" prop:checked=is_chosen on:change=change/>{title}</label>
+    }
+    .into_any()
+}
+
+/// Makes the zip and lets the browser save it. Returns a sentence on the outcome, either way.
+async fn pack(
+    title: String,
+    chosen: Vec<Choice>,
+    drafts: Vec<String>,
+    status: RwSignal<Status>,
+) -> Result<String, String> {
+    let report = |done: usize| match status.try_get_untracked() {
+        Some(Status::Packing(_)) => {
+            status.set(Status::Packing(done));
+            Ok(())
+        }
+        _ => Err("Stopped.".to_owned()),
+    };
+    let mut units = Vec::new();
+    for choice in chosen {
+        report(0)?;
+        units.push(match choice {
+            Choice::BuiltIn(file) => Unit { lesson: catalog::lesson(&file).await?, markdown: None },
+            Choice::Draft(n) => reviewed(drafts.get(n).ok_or("That draft is gone.")?).await?,
+        });
+    }
+    let title = match (&units[..], title.trim()) {
+        ([], _) => return Err("Tick a lesson first.".to_owned()),
+        ([only], _) => &only.lesson.title,
+        (_, "") => UNTITLED,
+        (_, given) => given,
+    };
+    let files = plan(title, &units, &fetch_text(FILE_LIST).await?);
+    let failed = |why| format!("The zip cannot be made: {why}.");
+    let mut archive = Archive::default();
+    for (n, (path, content)) in files.iter().enumerate() {
+        let bytes = match content {
+            Content::Text(text) => text.clone().into_bytes(),
+            Content::SiteFile(file) => fetch_bytes(file).await?,
+        };
+        archive.add(path, &bytes, yield_to_browser).await.map_err(failed)?;
+        report(100 * (n + 1) / files.len())?;
+    }
+    let zip = archive.finish().map_err(failed)?;
+    let name = format!("{}.zip", write::file_stem(title));
+    let outcome = format!("Made {name} ({:.1} MB).", zip.len() as f64 / 1e6);
+    download::save(name, vec![zip.into()], |_| true).await;
+    Ok(outcome)
+}
+
+/// Plays a draft as a learner's page will, so that no package has a lesson with an error.
+async fn reviewed(text: &str) -> Result<Unit, String> {
+    let mut review = Review::new(text, Audience::Learner);
+    while work_briefly(|| (!review.advance()).then_some(())).is_none() {
+        yield_to_browser().await;
+    }
+    let verdict = review.finish();
+    if let Some(error) = verdict.errors().next() {
+        let title = write::title(text);
+        return Err(format!("Correct “{title}” first. Line {}: {}", error.line, error.what));
+    }
+    Ok(Unit { lesson: Arc::unwrap_or_clone(verdict.lesson?), markdown: Some(text.to_owned()) })
+}
