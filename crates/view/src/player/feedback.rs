@@ -55,14 +55,19 @@ impl Feedback {
         self.pulses.extend(events);
     }
 
-    /// Returns the pulses to draw. With reduced motion they stand still.
+    /// Returns the newest pulse of each place. With reduced motion they stand still.
     pub(crate) fn pulses(&self, world: &World, stage: &Stage, still: bool) -> Vec<Pulse> {
         let age = |born: f64| match still {
             true => STILL_AGE,
             false => ((self.screen_ms - born) / PULSE_MS).clamp(0.0, 1.0),
         };
-        let pulses = self.pulses.iter();
-        pulses.filter_map(|(event, born)| motion::pulse(world, stage, *event, age(*born))).collect()
+        let mut shown: Vec<Pulse> = Vec::new();
+        for (event, born) in self.pulses.iter().rev() {
+            let pulse = motion::pulse(world, stage, *event, age(*born));
+            // Under load, the older rings around the same server would only hide its neighbours.
+            shown.extend(pulse.filter(|pulse| shown.iter().all(|newer| newer.at != pulse.at)));
+        }
+        shown
     }
 
     /// Returns the text of the live region.
