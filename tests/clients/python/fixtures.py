@@ -104,7 +104,14 @@ async def set_up(nc, js, snippet, target):
             if target.kind == "Publish":
                 # The snippet is to store its message, which would otherwise be a duplicate.
                 headers.pop("Nats-Msg-Id", None)
-            ack = await js.publish(message["subject"], data, headers=headers or None)
+            try:
+                ack = await js.publish(message["subject"], data, headers=headers or None)
+            except nats.js.errors.NoStreamResponseError:
+                # The stream has stored it under a subject that it has given up since.
+                update = "STREAM.UPDATE." + config["name"]
+                await api(nc, update, config | {"subjects": [*config["subjects"], message["subject"]]})
+                ack = await js.publish(message["subject"], data, headers=headers or None)
+                await api(nc, update, config)
             if target.kind == "Get" and ack.seq != message["seq"]:
                 raise RuntimeError("the world's messages are not numbered without gaps")
         if target.kind == "Work" and config["name"] == target.fields["stream"]:
