@@ -8,6 +8,7 @@ use windtunnel_engine::client::{Call, kv, object};
 use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, Meter, Span, Time};
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, Role, TopologyError, World};
+use windtunnel_lesson::suits_setup;
 
 use crate::caption::describe_input;
 use crate::events::routine::busy_apps;
@@ -30,7 +31,7 @@ pub struct Recording {
 }
 
 /// The server that leads a stream.
-#[derive(Debug)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Leader {
     pub(super) cluster: usize,
     pub(super) stream: Arc<str>,
@@ -55,6 +56,8 @@ pub(super) struct Action {
     pub(super) busy_for: Span,
     /// The leaders just before it.
     pub(super) leaders: Vec<Leader>,
+    /// If it is a fault or a repair, the leaders that were elected until the next action.
+    pub(super) elected: Vec<Leader>,
     /// The captions that told of its effects.
     pub(super) captions: Vec<Caption>,
 }
@@ -95,7 +98,13 @@ impl Recording {
         }
         run_to(&mut world, self.run.end, self.ends_at).await;
         let (mut end, mut ends_at) = (self.run.end, self.ends_at);
+        let mut later = leaders(&world);
         for action in actions.iter_mut().rev() {
+            let after = std::mem::replace(&mut later, action.leaders.clone());
+            if !suits_setup(&action.input) {
+                action.elected =
+                    after.into_iter().filter(|it| !action.leaders.contains(it)).collect();
+            }
             action.wait = ends_at.since(action.at);
             action.captions = self.captions(action, end);
             if let (Input::Call { call: Call::Api { .. }, .. }, Some(caption)) =
@@ -138,6 +147,7 @@ impl Recording {
             wait: Span::ZERO,
             busy_for,
             leaders: leaders(world),
+            elected: Vec::new(),
             captions: Vec::new(),
         })
     }

@@ -18,6 +18,18 @@ use crate::model::CaptionSpan;
 const TITLES: &str = "title: My run\nsummary: A run of NATS JetStream, step by step.\n\
     takeaway: You have seen what each action does.\n";
 
+/// How a lesson comes to the leaders that were elected in the run. Its own elections take another time, and
+/// may have another winner.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Elections {
+    /// A step waits for them.
+    Awaited,
+    /// It also settles the winner beforehand.
+    Settled,
+    /// Neither has worked.
+    Free,
+}
+
 #[derive(Clone)]
 pub(super) struct Draft<'a> {
     front: FrontMatter,
@@ -26,6 +38,7 @@ pub(super) struct Draft<'a> {
     /// The number of these that belong to the set-up, but need a step: faults, and what follows them.
     early: usize,
     longest_wait: Option<Span>,
+    elections: Elections,
     /// An `ask` block for the last step.
     question: Option<String>,
 }
@@ -52,7 +65,7 @@ impl<'a> Draft<'a> {
                 "A lesson has at most {MAX_LESSON_STEPS} steps, so it ends {lost} early."
             ));
         }
-        Self { front, rest, early, longest_wait: None, question: None }
+        Self { front, rest, early, longest_wait: None, elections: Elections::Free, question: None }
     }
 
     /// Returns the leaders that the streams had after the setup.
@@ -77,6 +90,17 @@ impl<'a> Draft<'a> {
             .left_out
             .push(format!("The setup leaves out “{line}”: {}.", why.trim_end_matches('.')));
         true
+    }
+
+    /// Returns versions of it in which the run's leaders are elected, the more readable first.
+    pub(super) fn with_elections(&self) -> Vec<Self> {
+        let ways =
+            [Elections::Awaited, Elections::Settled].into_iter().filter(|_| self.has_elections());
+        ways.map(|elections| Self { elections, ..self.clone() }).collect()
+    }
+
+    fn has_elections(&self) -> bool {
+        self.rest.iter().any(|it| !it.elected.is_empty())
     }
 
     /// Limits all waits. Returns whether one was longer.
@@ -106,7 +130,10 @@ impl<'a> Draft<'a> {
         let waits = self.longest_wait.map(|wait| {
             format!("The run is too long for a lesson, so no step waits more than {wait}.")
         });
-        self.front.left_out.iter().cloned().chain(waits).collect()
+        let elections = (self.elections == Elections::Free && self.has_elections()).then(|| {
+            "Its elections end differently. Check the servers that its text names.".to_owned()
+        });
+        self.front.left_out.iter().cloned().chain(waits).chain(elections).collect()
     }
 
     /// Returns its file, with remarks for the author as comments.
@@ -121,15 +148,15 @@ impl<'a> Draft<'a> {
         let (early, steps) = self.rest.split_at(self.early);
         // A condition counts the time from the beginning of its step.
         let mut elapsed = self.rounded(self.lead_time());
-        blocks.extend(until(elapsed));
+        blocks.extend(self.until(elapsed, &[]));
         for action in early {
             elapsed = elapsed + self.rounded(action.wait);
-            blocks.extend(run(action).into_iter().chain(until(elapsed)));
+            blocks.extend(self.run(action).into_iter().chain(self.until(elapsed, &action.elected)));
         }
         blocks.push("This is where the story begins.".to_owned());
         for (n, action) in steps.iter().enumerate() {
-            let wait = until(self.rounded(action.wait));
-            match run(action) {
+            let wait = self.until(self.rounded(action.wait), &action.elected);
+            match self.run(action) {
                 Some(command) => {
                     blocks.push(format!("## {}", action.title));
                     blocks.extend(self.question.clone().filter(|_| n + 1 == steps.len()));
@@ -142,6 +169,27 @@ impl<'a> Draft<'a> {
             }
         }
         blocks.join("\n\n") + "\n"
+    }
+
+    fn run(&self, action: &Action) -> Option<String> {
+        let winners = action.elected.iter().filter(|_| self.elections == Elections::Settled);
+        let wins: String =
+            winners.map(|it| format!("fault win {} {}\n", it.server, it.stream)).collect();
+        Some(format!("```run\n{wins}{}\n```", as_typed(action.line.as_ref()?)))
+    }
+
+    fn until(&self, elapsed: Span, elected: &[Leader]) -> Option<String> {
+        let mut lines = format!("elapsed >= {}\n", go_duration(elapsed.as_nanos()));
+        for Leader { stream, server, .. } in
+            elected.iter().filter(|_| self.elections != Elections::Free)
+        {
+            let (cluster, _) = server.split_once('/')?;
+            lines += &format!("stream {cluster}/{stream} leader == {server}\n");
+        }
+        if elapsed > PATIENCE {
+            lines += &format!("within: {}\n", go_duration(elapsed.as_nanos()));
+        }
+        (elapsed > Span::ZERO).then(|| format!("```until\n{lines}```"))
     }
 
     /// Returns the time for which applications run before the first action. In a setup, they do not.
@@ -175,16 +223,6 @@ fn listens(input: &Input) -> bool {
 /// Returns a command without the prompt of the usual console.
 fn as_typed(line: &str) -> &str {
     line.strip_prefix("cli> ").unwrap_or(line)
-}
-
-fn run(action: &Action) -> Option<String> {
-    Some(format!("```run\n{}\n```", as_typed(action.line.as_ref()?)))
-}
-
-fn until(elapsed: Span) -> Option<String> {
-    let time = go_duration(elapsed.as_nanos());
-    let within = if elapsed > PATIENCE { format!("within: {time}\n") } else { String::new() };
-    (elapsed > Span::ZERO).then(|| format!("```until\nelapsed >= {time}\n{within}```"))
 }
 
 /// Returns the paragraph of a step: its captions, or else its title.

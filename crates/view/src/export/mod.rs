@@ -62,7 +62,14 @@ impl Export {
             .unwrap_or(0);
         let world = front_matter::of(&recording.run.topology, meter).await?;
         let mut draft = Draft::new(world, &actions, first);
-        let trial = settle(&mut draft, meter).await;
+        let mut trial = settle(&mut draft, meter).await;
+        for version in draft.with_elections() {
+            let own = Trial::of(&version.markdown(&[]), meter).await;
+            if own.errors.is_empty() {
+                (draft, trial) = (version, own);
+                break;
+            }
+        }
         let fullest = trial.end.iter().flat_map(messages).max_by_key(|(_, held)| *held);
         if let Some((stream, held)) = fullest.filter(|_| trial.errors.is_empty()) {
             let mut asking = draft.clone();

@@ -122,6 +122,21 @@ fn a_publish_in_the_setup_finds_the_stream_that_was_made_just_before() {
 }
 
 #[test]
+fn a_step_ends_with_the_leader_that_its_text_names() {
+    for publishes in 1..=3 {
+        let mut lines = vec![FAILOVER[4]; publishes];
+        lines.push("fault crash leader ORDERS");
+        let player = played("one-order", &lines);
+        let markdown = exported(&player, None).markdown;
+        let lesson =
+            windtunnel_lesson::check::play(&Arc::new(Lesson::parse("a.md", &markdown).unwrap()))
+                .unwrap();
+        let leader = |world: &World| world.stream(0, "ORDERS").unwrap().leader().unwrap();
+        assert_eq!(leader(lesson.history.cursor()), leader(player.world()), "{markdown}");
+    }
+}
+
+#[test]
 fn counts_that_differ_are_named() {
     let export = exported(&played("one-order", &["nats pub -J orders.new tea"; 31]), None);
     assert_eq!(export.left_out, ["A lesson has at most 30 steps, so it ends 2 actions early."]);
