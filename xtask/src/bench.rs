@@ -101,7 +101,7 @@ const TRAFFIC: [(&str, &str); 8] = [
 ];
 
 /// Sends the same traffic to a real nats-server, through the bridge, and through the engine in process, and
-/// prints a table for docs/speed.md.
+/// prints a table.
 fn beside_real_server(sh: &Shell) -> Result<()> {
     require(sh, &[Requirement::Python])?;
     let server = tools::nats_server(sh)?;

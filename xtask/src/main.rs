@@ -127,7 +127,7 @@ fn run(task: Task) -> Result<()> {
         Task::Test { quick: true, .. } => steps::quick(sh),
         Task::Test { only, full, .. } => {
             if only.is_empty() {
-                let minutes = if full { 50 } else { 30 };
+                let minutes = if full { 80 } else { 50 };
                 println!("From a clean clone, this takes about {minutes} minutes on two cores.");
             }
             runner::run(sh, &steps::select(&only, full), full)
