@@ -122,7 +122,7 @@ async function frames() {
 /** Restores a saved session of an hour: that takes the same steps as playing it, and keeps the same. */
 async function hour() {
   const body = deflateRawSync(JSON.stringify({ s: SCENE, p: HOUR, d: "" })).toString("base64url");
-  const opened = await open("?resume=1", { link: `4.${body}`, position: HOUR, panels: {} });
+  const opened = await open("?resume=1", { link: `5.${body}`, position: HOUR, panels: {} });
   const { page, metrics } = opened;
   async function memory(when) {
     const module = await page.evaluate(() => bench.memory.buffer.byteLength);

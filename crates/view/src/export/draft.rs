@@ -14,6 +14,10 @@ use super::front_matter::{FrontMatter, section};
 use crate::base::format::count;
 use crate::model::CaptionSpan;
 
+/// The time for the longest election timeout, and for all servers to hear of the winner. A publish at the
+/// very moment of an election would get no answer.
+const ELECTION: Span = Span::secs(10);
+
 /// The keys that the author is to change.
 const TITLES: &str = "title: My run\nsummary: A run of NATS JetStream, step by step.\n\
     takeaway: You have seen what each action does.\n";
@@ -179,6 +183,7 @@ impl<'a> Draft<'a> {
     }
 
     fn until(&self, elapsed: Span, elected: &[Leader]) -> Option<String> {
+        let elapsed = if elected.is_empty() { elapsed } else { elapsed.max(ELECTION) };
         let mut lines = format!("elapsed >= {}\n", go_duration(elapsed.as_nanos()));
         for Leader { stream, server, .. } in
             elected.iter().filter(|_| self.elections != Elections::Free)

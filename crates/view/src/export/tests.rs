@@ -137,6 +137,21 @@ fn a_step_ends_with_the_leader_that_its_text_names() {
 }
 
 #[test]
+fn an_order_after_an_election_is_stored_in_the_lesson_too() {
+    let mut player = played("one-order", &[]);
+    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    watch(&mut player);
+    for line in ["fault crash n2", "nats pub -J orders.new tea"] {
+        player.type_text(line);
+        watch(&mut player);
+    }
+    for first in [0, 1] {
+        let Export { markdown, left_out, differences, .. } = exported(&player, Some(first));
+        assert_eq!([left_out, differences].concat(), [""; 0], "{markdown}");
+    }
+}
+
+#[test]
 fn counts_that_differ_are_named() {
     let export = exported(&played("one-order", &["nats pub -J orders.new tea"; 31]), None);
     assert_eq!(export.left_out, ["A lesson has at most 30 steps, so it ends 2 actions early."]);
