@@ -25,7 +25,7 @@ pub struct AddMenuItem {
 pub enum AddTarget {
     /// What the action of a cluster with this label creates.
     Action(&'static str),
-    /// What the action of a stream with this label creates: a copy of the selected or the busiest one.
+    /// A copy of the selected or the busiest stream, made by its action with this label.
     Copy(&'static str),
     /// An application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]).
     App(&'static str),

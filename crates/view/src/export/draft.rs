@@ -22,7 +22,7 @@ const ELECTION: Span = Span::secs(10);
 const TITLES: &str = "title: My run\nsummary: A run of NATS JetStream, step by step.\n\
     takeaway: You have seen what each action does.\n";
 
-/// How a lesson comes to the leaders that were elected in the run. Its own elections take another time, and
+/// The way in which a lesson gets the leaders of the run. Its own elections take another time, and
 /// may have another winner.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Elections {
@@ -30,7 +30,7 @@ enum Elections {
     Awaited,
     /// It also settles the winner beforehand.
     Settled,
-    /// Neither has worked.
+    /// Any server may win.
     Free,
 }
 

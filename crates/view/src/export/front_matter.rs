@@ -19,7 +19,7 @@ pub(super) struct FrontMatter {
     pub(super) keys: String,
     /// The commands of its setup.
     pub(super) setup: Vec<String>,
-    /// What the text lacks, a sentence each.
+    /// The parts that the text lacks, a sentence each.
     pub(super) left_out: Vec<String>,
 }
 

@@ -36,7 +36,7 @@ pub struct Export {
     pub actions: Vec<String>,
     /// The index of the action that is the first step. Those before it are the set-up.
     pub first: usize,
-    /// What a lesson cannot express, a sentence each.
+    /// The parts of the run that a lesson cannot express, a sentence each.
     pub left_out: Vec<String>,
     /// The counts at the lesson's end that differ from the run's, a sentence each.
     pub differences: Vec<String>,

@@ -32,7 +32,7 @@ pub enum Request {
     },
     /// Shows something else.
     Open {
-        /// What to show.
+        /// The content to show.
         #[serde(flatten)]
         content: Content,
         /// The address of a third-party lesson's file, for its relative links.

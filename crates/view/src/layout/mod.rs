@@ -75,7 +75,7 @@ impl ClusterLayout {
     }
 }
 
-/// How much room the contents of folded regions get, from most to least.
+/// The room that the contents of folded regions get, from most to least.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Density {
     /// Cells have three lines of text, and the arrows of apps are long.

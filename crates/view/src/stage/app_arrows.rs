@@ -16,7 +16,7 @@ use super::StageContext;
 const BELOW: f64 = 4.0;
 const BESIDE: [f64; 3] = [8.0, 11.5, 15.0];
 
-/// What a message says about the stream that it goes to or comes from.
+/// A reference to a stream, by its name or by a subject.
 #[derive(Clone, Copy)]
 pub(super) enum StreamRef<'a> {
     Named(&'a str),

@@ -1,4 +1,4 @@
-//! What is special about the messages of a stream, in a few words for their cells.
+//! Short notes for cells: duplicates, redeliveries and sequences in the origin.
 
 use std::collections::BTreeMap;
 

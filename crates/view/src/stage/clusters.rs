@@ -115,7 +115,7 @@ pub(super) fn add_note(
 /// The state of a region.
 struct State {
     health: Health,
-    /// How many servers are up, and its worst other problem if it has one.
+    /// The number of servers that are up, and its worst other problem if it has one.
     words: Vec<String>,
 }
 

@@ -56,7 +56,7 @@ struct StreamPlace {
     slot: usize,
 }
 
-/// What the user looks at and works with.
+/// The things that the user looks at and works with.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Attention<'a> {
     pub(crate) selection: Option<&'a Entity>,

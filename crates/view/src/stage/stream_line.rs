@@ -37,9 +37,9 @@ pub(super) fn fill(
         flow_status::status_texts(view, stream).unwrap_or((Vec::new(), Token::Ack));
     let notes = cell_notes::summary(view, stream);
     let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
-    let mut inflows =
+    let mut sources =
         view.flows.iter().filter(|it| (it.cluster, it.stream) == (stream.cluster, stream.name));
-    let only = inflows.next().filter(|_| inflows.next().is_none());
+    let only = sources.next().filter(|_| sources.next().is_none());
     let filter = only.and_then(flows::label).filter(|text| style.width(text) < rect.w / 2.0);
     let (text, tone) = match (tone, &notes) {
         (Token::Fault, _) => (
