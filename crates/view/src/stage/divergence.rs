@@ -26,13 +26,14 @@ pub(super) fn words(view: StageContext<'_>, owner: &StreamView<'_>) -> Vec<Strin
         let other = divergence.other(owner.cluster, owner.name)?;
         let is_near = other.cluster == owner.cluster;
         let other = if is_near { &**other.name } else { view.names.cluster(other.cluster) };
-        let short = match divergence.seqs().count() as u64 {
+        let differing = divergence.seqs().count() as u64;
+        let verb = match differing {
             0 => return None,
-            1 => "1 sequence differs".to_owned(),
-            n => format!("{} differ", count(n, "sequence")),
+            1 => "differs",
+            _ => "differ",
         };
-        let shortest = short.replace(" sequences", "").replace(" sequence", "");
-        Some(vec![format!("{short} from {other}"), short, shortest])
+        let short = format!("{} {verb}", count(differing, "sequence"));
+        Some(vec![format!("{short} from {other}"), short, format!("{differing} {verb}")])
     });
     found.unwrap_or_default()
 }
