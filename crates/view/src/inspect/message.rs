@@ -36,7 +36,7 @@ pub(super) fn inspect(
     match stored {
         None => {
             let is_ahead = seq > stream_content::last_seq(best.stream);
-            badges.push(badge(if is_ahead { "not stored yet" } else { "removed" }, Token::Muted));
+            badges.push(badge(if is_ahead { "not stored" } else { "removed" }, Token::Muted));
             list.push(fact("state", "not in this stream"));
             sections.push(facts("", list));
         }
