@@ -47,7 +47,7 @@ jobs:
   # Everything: lints, the real nats-server, official clients, and the page in a browser.
   xtask-test:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
       - uses: dtolnay/rust-toolchain@master
