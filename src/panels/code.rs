@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 use leptos::task::spawn_local;
 
-use windtunnel_console::samples::{Code, Language, Note};
+use windtunnel_samples::{Code, Language, Note};
 use windtunnel_view::Entity;
 use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::editing::runtime_of;

@@ -4,7 +4,7 @@ use codee::string::FromToStringCodec;
 use leptos::prelude::*;
 use leptos_use_storage::{UseStorageOptions, use_local_storage_with_options};
 
-use windtunnel_console::samples::Language;
+use windtunnel_samples::Language;
 
 const KEY: &str = "windtunnel.language";
 

@@ -11,8 +11,8 @@ type Imports = BTreeMap<String, BTreeSet<String>>;
 /// The folders outside the engine whose modules are checked.
 const OTHER_LAYERS: &[&str] = &[
     "crates/console/src/",
-    "crates/console/src/samples/",
     "crates/lesson/src/",
+    "crates/samples/src/",
     "crates/testing/src/conformance/",
     "crates/view/src/",
     "src/",

@@ -7,9 +7,8 @@
 //! * `scripts`: one script per command; a script runs again for each printing.
 //! * `session`: the [`Session`] that a page or a lesson drives.
 //! * `terminal`: the [`Terminal`] in front of it, for a person: pasted blocks, questions, pipes and files.
-//! * [`samples`]: the same calls as code for the official clients.
 //!
-//! This crate knows only the engine: nothing of lessons, drawing or the browser. It reads a world and returns
+//! This crate knows nothing of lessons, drawing or the browser. It reads a world and returns
 //! inputs, which its caller applies.
 //!
 //! Lines that begin with `fault`, `link`, `region` or `topology` are this console's own: they do what can
@@ -41,7 +40,6 @@ mod random_values;
 mod regions;
 mod reports;
 mod runnable;
-pub mod samples;
 mod scripts;
 mod servers;
 mod session;

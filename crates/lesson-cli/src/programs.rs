@@ -9,10 +9,10 @@ use anyhow::{Context, Result, anyhow, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
-use windtunnel_console::samples::{self, Code, Language, NOTES};
 use windtunnel_engine::nats::Headers;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::{Lesson, LessonEvent, Part, check};
+use windtunnel_samples::{self as samples, Code, Language, NOTES};
 
 /// The address to which a shown program connects.
 const URL: &str = "\"nats://localhost:4222\"";

@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use windtunnel_console::samples::Language;
+use windtunnel_samples::Language;
 
 use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
 use super::error::Diagnostic;

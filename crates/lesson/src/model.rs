@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use windtunnel_console::Change;
-use windtunnel_console::samples::Snippet;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Input, Topology};
+use windtunnel_samples::Snippet;
 
 use super::condition::{Condition, Query, Value};
 use super::prose::{Block, StyledText};

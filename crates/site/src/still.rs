@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use anyhow::Result;
 use maud::{Markup, html};
-use windtunnel_console::samples::{Code, Language};
 use windtunnel_console::{self as console, commands_in};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::scenes::Scene;
 use windtunnel_lesson::index::DEMOS;
 use windtunnel_lesson::prose::{Block, StyledText, Target};
 use windtunnel_lesson::{Lesson, Part, check, page};
+use windtunnel_samples::{Code, Language};
 use windtunnel_view::shapes::{Shape, svg};
 use windtunnel_view::{LessonCommand, Player, PlayerCommand, ViewModel};
 

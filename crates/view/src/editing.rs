@@ -1,7 +1,7 @@
 //! Code in the editor for programs: the language that it seems to be in, and the lines to mark in it.
 
-use windtunnel_console::samples;
 use windtunnel_engine::client::user_program::{Language, Source};
+use windtunnel_samples as samples;
 
 use super::model::ProgramView;
 
@@ -141,7 +141,7 @@ pub fn is_source_file(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_console::samples::Code;
+    use windtunnel_samples::Code;
 
     #[test]
     fn fragments_and_whole_programs_are_recognised() {

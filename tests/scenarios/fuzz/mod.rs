@@ -9,7 +9,6 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
-use windtunnel_console::samples::Language;
 use windtunnel_console::{Session, State};
 use windtunnel_engine::jetstream::backup::Backup;
 use windtunnel_engine::kernel::Span;
@@ -17,6 +16,7 @@ use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
 use windtunnel_engine::world::{Topology, World, scenes};
 use windtunnel_lesson::link::{Link, VERSION};
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
+use windtunnel_samples::Language;
 use windtunnel_testing::fuzzer::Target;
 use windtunnel_view::{Player, Source};
 
@@ -130,7 +130,7 @@ fn lesson() {
         for item in items {
             if let Part::Code(all) = &item.part {
                 for one in all {
-                    let code = windtunnel_console::samples::code(one, world, Some(&begins));
+                    let code = windtunnel_samples::code(one, world, Some(&begins));
                     let _ = code.map(|code| Language::ALL.map(|language| code.program(language)));
                 }
             }

@@ -1,7 +1,7 @@
 //! The page right after an action of the learner: what it says then is true, and stays true.
 
-use windtunnel_console::samples::Language;
 use windtunnel_engine::kernel::Span;
+use windtunnel_samples::Language;
 use windtunnel_view::PlayerCommand;
 use windtunnel_view::model::lesson::{LessonView, NextStep};
 

@@ -13,11 +13,11 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use windtunnel_console::samples::{self, Language};
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::check::{self, CheckedLesson};
 use windtunnel_lesson::condition::{ATTRIBUTES, Condition, EVENTS};
 use windtunnel_lesson::{Lesson, LessonEvent, Part};
+use windtunnel_samples::{self as samples, Language};
 use windtunnel_view::{LONGEST_WAIT_MS, pacing};
 
 use learner::Learner;

@@ -1,7 +1,7 @@
 //! The code of the last call is that of the command that was typed last, or none at all.
 
-use windtunnel_console::samples::{self, Language};
 use windtunnel_lesson::{LessonEvent, check};
+use windtunnel_samples::{self as samples, Language};
 
 use super::read;
 

@@ -8,7 +8,7 @@ use super::Session;
 use crate::echo::echo;
 use crate::entry::{ConsoleEntry, EntryKind};
 use crate::parse::{Parsed, parse};
-use crate::samples::{Language, latest_of};
+use windtunnel_samples::{Language, latest_of};
 
 /// A width at which no command is broken into lines, in characters.
 const UNBROKEN: usize = 10_000;

@@ -1,8 +1,8 @@
 //! Mirrors and sources, created and shown with the commands of the real CLI.
 
 use super::*;
-use crate::samples::{self, Language};
 use windtunnel_engine::world::{ClientSpec, Cluster, ClusterLink, Role, Topology};
+use windtunnel_samples::{self as samples, Language};
 
 /// Returns two regions with their own domains, joined by a leaf link; the console is in the first.
 pub(super) fn two_regions() -> TestConsole {

@@ -1,8 +1,8 @@
 //! Parses the calls that a `code` block shows.
 
 use crate::error::{Diagnostic, ParseResult, unknown};
-use windtunnel_console::samples::{KeyCall, ObjectCall, Snippet, WorkAnswer};
 use windtunnel_engine::nats::subject::is_valid_pattern;
+use windtunnel_samples::{KeyCall, ObjectCall, Snippet, WorkAnswer};
 
 use super::Line;
 

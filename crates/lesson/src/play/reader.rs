@@ -3,7 +3,7 @@
 use crate::condition::Value;
 use crate::model::{Item, ItemId, Part, Prediction};
 use crate::prose::plain;
-use windtunnel_console::samples::{self, Code};
+use windtunnel_samples::{self as samples, Code};
 
 use super::{LessonEvent, LogEntry, Playthrough, WaitReason, place_after};
 

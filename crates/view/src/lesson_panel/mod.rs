@@ -3,12 +3,12 @@
 mod actions;
 
 use super::base::entity::Entity;
-use windtunnel_console::samples;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::condition::{Query, Selector};
 use windtunnel_lesson::model::{Goal, Panel};
 use windtunnel_lesson::prose::{EntityKind, StyledText, Target};
 use windtunnel_lesson::{ItemState, Judgement, Part, Playthrough, WaitReason};
+use windtunnel_samples as samples;
 
 use super::model::lesson::{
     AskView, ChoiceView, ExerciseView, GoalView, LessonItem, LessonView, MissView, NextStep,

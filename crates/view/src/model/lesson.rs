@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use windtunnel_console::samples::Code;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_lesson::prose::Block;
+use windtunnel_samples::Code;
 
 use crate::base::entity::Entity;
 

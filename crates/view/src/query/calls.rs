@@ -1,8 +1,8 @@
 //! The calls that a developer would write for the selected thing, and the last one that was made.
 
-use windtunnel_console::samples::{self, Code, KeyCall, ObjectCall, Snippet, WorkAnswer};
 use windtunnel_engine::client::object::name::{SubjectKind, subject_kind};
 use windtunnel_engine::world::World;
+use windtunnel_samples::{self as samples, Code, KeyCall, ObjectCall, Snippet, WorkAnswer};
 
 use crate::base::entity::Entity;
 

@@ -7,12 +7,12 @@ use super::*;
 use crate::LessonCommand;
 use crate::model::lesson::{LessonItem, LessonView, NextStep, Verdict};
 use crate::sample_lesson::small_lesson;
-use windtunnel_console::samples::Language;
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::prose::Block;
+use windtunnel_samples::Language;
 
 fn player() -> Player {
     Player::for_lesson(small_lesson()).unwrap()

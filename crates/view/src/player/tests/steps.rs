@@ -304,6 +304,6 @@ fn the_code_for_a_message_that_did_not_come_still_takes_one() {
         player.enter(line);
         settle(&mut player);
     }
-    let code = windtunnel_console::samples::latest(player.world()).unwrap();
+    let code = windtunnel_samples::latest(player.world()).unwrap();
     assert_eq!(code.title(), "Take a message and answer it", "{code:?}");
 }

@@ -2,11 +2,10 @@
 
 use super::{Call, Cells};
 
-pub(in crate::samples) static CALLS: &[&Call] =
-    &[&CREATE, &UPDATE, &PAUSE, &RESUME, &INFO, &DELETE, &WORK];
+pub(crate) static CALLS: &[&Call] = &[&CREATE, &UPDATE, &PAUSE, &RESUME, &INFO, &DELETE, &WORK];
 
 /// The answers to a message, for [`WORK`].
-pub(in crate::samples) static ACK: Cells = Cells {
+pub(crate) static ACK: Cells = Cells {
     python: "await msg.ack()",
     go: "err = msg.Ack()?",
     javascript: "msg.ack();",
@@ -14,7 +13,7 @@ pub(in crate::samples) static ACK: Cells = Cells {
     cli: "--ack",
 };
 
-pub(in crate::samples) static NAK: Cells = Cells {
+pub(crate) static NAK: Cells = Cells {
     python: "await msg.nak()",
     go: "err = msg.Nak()?",
     javascript: "msg.nak();",
@@ -22,7 +21,7 @@ pub(in crate::samples) static NAK: Cells = Cells {
     cli: "--nak",
 };
 
-pub(in crate::samples) static NAK_LATER: Cells = Cells {
+pub(crate) static NAK_LATER: Cells = Cells {
     python: "await msg.nak(delay=$delay)",
     go: "err = msg.NakWithDelay($delay)?",
     javascript: "msg.nak($millis);",
@@ -30,7 +29,7 @@ pub(in crate::samples) static NAK_LATER: Cells = Cells {
     cli: "--nak",
 };
 
-pub(in crate::samples) static TERM: Cells = Cells {
+pub(crate) static TERM: Cells = Cells {
     python: "await msg.term()",
     go: "err = msg.Term()?",
     javascript: "msg.term();",
@@ -39,7 +38,7 @@ pub(in crate::samples) static TERM: Cells = Cells {
 };
 
 /// No answer yet.
-pub(in crate::samples) static LATER: Cells = Cells {
+pub(crate) static LATER: Cells = Cells {
     python: "# Later: await msg.ack()",
     go: "// Later: msg.Ack()",
     javascript: "// Later: msg.ack();",
@@ -47,7 +46,7 @@ pub(in crate::samples) static LATER: Cells = Cells {
     cli: "--no-ack",
 };
 
-pub(in crate::samples) static IN_PROGRESS: Cells = Cells {
+pub(crate) static IN_PROGRESS: Cells = Cells {
     python: "# Every few seconds, while the work goes on:\n\
              await msg.in_progress()\n\
              # When it is done:\n\
@@ -67,7 +66,7 @@ pub(in crate::samples) static IN_PROGRESS: Cells = Cells {
     cli: "--ack",
 };
 
-pub(in crate::samples) static CREATE: Call = Call {
+pub(crate) static CREATE: Call = Call {
     title: "Create a consumer",
     opens: None,
     says: "The consumer is ready.",
@@ -82,7 +81,7 @@ pub(in crate::samples) static CREATE: Call = Call {
     },
 };
 
-pub(in crate::samples) static UPDATE: Call = Call {
+pub(crate) static UPDATE: Call = Call {
     title: "Change a consumer",
     opens: None,
     says: "The consumer is changed.",
@@ -103,7 +102,7 @@ pub(in crate::samples) static UPDATE: Call = Call {
     },
 };
 
-pub(in crate::samples) static PAUSE: Call = Call {
+pub(crate) static PAUSE: Call = Call {
     title: "Pause a consumer",
     opens: None,
     says: "The consumer is paused.",
@@ -119,7 +118,7 @@ pub(in crate::samples) static PAUSE: Call = Call {
     },
 };
 
-pub(in crate::samples) static RESUME: Call = Call {
+pub(crate) static RESUME: Call = Call {
     title: "Resume a consumer",
     opens: None,
     says: "The consumer continues.",
@@ -133,7 +132,7 @@ pub(in crate::samples) static RESUME: Call = Call {
     },
 };
 
-pub(in crate::samples) static INFO: Call = Call {
+pub(crate) static INFO: Call = Call {
     title: "Get the state of a consumer",
     opens: None,
     says: "",
@@ -152,7 +151,7 @@ pub(in crate::samples) static INFO: Call = Call {
     },
 };
 
-pub(in crate::samples) static DELETE: Call = Call {
+pub(crate) static DELETE: Call = Call {
     title: "Delete a consumer",
     opens: None,
     says: "The consumer is deleted.",
@@ -166,7 +165,7 @@ pub(in crate::samples) static DELETE: Call = Call {
     },
 };
 
-pub(in crate::samples) static WORK: Call = Call {
+pub(crate) static WORK: Call = Call {
     title: "Take a message and answer it",
     opens: None,
     says: "",

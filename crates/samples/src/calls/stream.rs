@@ -2,7 +2,7 @@
 
 use super::{Call, Cells};
 
-pub(in crate::samples) static CALLS: &[&Call] = &[
+pub(crate) static CALLS: &[&Call] = &[
     &CREATE,
     &UPDATE,
     &UPDATE_SOURCES,
@@ -16,7 +16,7 @@ pub(in crate::samples) static CALLS: &[&Call] = &[
     &DELETE_MESSAGE,
 ];
 
-pub(in crate::samples) static CREATE: Call = Call {
+pub(crate) static CREATE: Call = Call {
     title: "Create a stream",
     opens: None,
     says: "The stream is ready.",
@@ -53,10 +53,10 @@ js.update_stream(config).await?;",
     }
 }
 
-pub(in crate::samples) static UPDATE: Call =
+pub(crate) static UPDATE: Call =
     update("Change a stream", "The stream is changed.", "nats stream edit $stream $fields --force");
 
-pub(in crate::samples) static UPDATE_SOURCES: Call = update(
+pub(crate) static UPDATE_SOURCES: Call = update(
     "Change the sources of a stream",
     "The stream is changed.",
     "# natscli takes new sources only from a file:\n\
@@ -64,13 +64,13 @@ pub(in crate::samples) static UPDATE_SOURCES: Call = update(
 );
 
 /// Most clients can change a bucket only through its stream.
-pub(in crate::samples) static UPDATE_BUCKET: Call =
+pub(crate) static UPDATE_BUCKET: Call =
     update("Change a bucket", "The bucket is changed.", "nats kv edit $bucket $flags");
 
-pub(in crate::samples) static UPDATE_STORE: Call =
+pub(crate) static UPDATE_STORE: Call =
     update("Change an object store", "The store is changed.", "nats object edit $bucket $flags");
 
-pub(in crate::samples) static INFO: Call = Call {
+pub(crate) static INFO: Call = Call {
     title: "Get the state of a stream",
     opens: None,
     says: "",
@@ -90,7 +90,7 @@ pub(in crate::samples) static INFO: Call = Call {
     },
 };
 
-pub(in crate::samples) static MIRROR_INFO: Call = Call {
+pub(crate) static MIRROR_INFO: Call = Call {
     title: "Get the lag of a mirror",
     opens: None,
     says: "",
@@ -115,7 +115,7 @@ pub(in crate::samples) static MIRROR_INFO: Call = Call {
     },
 };
 
-pub(in crate::samples) static PURGE: Call = Call {
+pub(crate) static PURGE: Call = Call {
     title: "Purge a stream",
     opens: None,
     says: "The messages are deleted.",
@@ -132,7 +132,7 @@ pub(in crate::samples) static PURGE: Call = Call {
     },
 };
 
-pub(in crate::samples) static DELETE: Call = Call {
+pub(crate) static DELETE: Call = Call {
     title: "Delete a stream",
     opens: None,
     says: "The stream is deleted.",
@@ -145,7 +145,7 @@ pub(in crate::samples) static DELETE: Call = Call {
     },
 };
 
-pub(in crate::samples) static GET_MESSAGE: Call = Call {
+pub(crate) static GET_MESSAGE: Call = Call {
     title: "Get a message",
     opens: None,
     says: "",
@@ -165,7 +165,7 @@ pub(in crate::samples) static GET_MESSAGE: Call = Call {
     },
 };
 
-pub(in crate::samples) static DELETE_MESSAGE: Call = Call {
+pub(crate) static DELETE_MESSAGE: Call = Call {
     title: "Delete a message",
     opens: None,
     says: "The message is deleted.",

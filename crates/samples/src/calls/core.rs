@@ -2,7 +2,7 @@
 
 use super::{Call, Cells};
 
-pub(in crate::samples) static CALLS: &[&Call] = &[
+pub(crate) static CALLS: &[&Call] = &[
     &PUBLISH,
     &PUBLISH_WITH_HEADERS,
     &PUBLISH_TO_ANYONE,
@@ -13,7 +13,7 @@ pub(in crate::samples) static CALLS: &[&Call] = &[
 ];
 
 /// A header, for calls that send some.
-pub(in crate::samples) static HEADER: Cells = Cells {
+pub(crate) static HEADER: Cells = Cells {
     python: "$name: $text",
     go: "message.Header.Add($name, $text)",
     javascript: "header.append($name, $text);",
@@ -21,7 +21,7 @@ pub(in crate::samples) static HEADER: Cells = Cells {
     cli: "",
 };
 
-pub(in crate::samples) static PUBLISH: Call = Call {
+pub(crate) static PUBLISH: Call = Call {
     title: "Publish to a stream",
     opens: None,
     says: "",
@@ -38,7 +38,7 @@ pub(in crate::samples) static PUBLISH: Call = Call {
     },
 };
 
-pub(in crate::samples) static PUBLISH_WITH_HEADERS: Call = Call {
+pub(crate) static PUBLISH_WITH_HEADERS: Call = Call {
     title: "Publish to a stream, with headers",
     opens: None,
     says: "",
@@ -62,7 +62,7 @@ pub(in crate::samples) static PUBLISH_WITH_HEADERS: Call = Call {
     },
 };
 
-pub(in crate::samples) static PUBLISH_TO_ANYONE: Call = Call {
+pub(crate) static PUBLISH_TO_ANYONE: Call = Call {
     title: "Publish without waiting for an ack",
     opens: None,
     says: "Published.",
@@ -75,7 +75,7 @@ pub(in crate::samples) static PUBLISH_TO_ANYONE: Call = Call {
     },
 };
 
-pub(in crate::samples) static PUBLISH_TO_ANYONE_WITH_HEADERS: Call = Call {
+pub(crate) static PUBLISH_TO_ANYONE_WITH_HEADERS: Call = Call {
     title: "Publish with headers, without waiting for an ack",
     opens: None,
     says: "Published.",
@@ -95,7 +95,7 @@ pub(in crate::samples) static PUBLISH_TO_ANYONE_WITH_HEADERS: Call = Call {
     },
 };
 
-pub(in crate::samples) static REQUEST: Call = Call {
+pub(crate) static REQUEST: Call = Call {
     title: "Send a request",
     opens: None,
     says: "",
@@ -112,7 +112,7 @@ pub(in crate::samples) static REQUEST: Call = Call {
     },
 };
 
-pub(in crate::samples) static SUBSCRIBE: Call = Call {
+pub(crate) static SUBSCRIBE: Call = Call {
     title: "Subscribe",
     opens: None,
     says: "",
@@ -139,7 +139,7 @@ pub(in crate::samples) static SUBSCRIBE: Call = Call {
     },
 };
 
-pub(in crate::samples) static ROUND_TRIP: Call = Call {
+pub(crate) static ROUND_TRIP: Call = Call {
     title: "Reach the server and back",
     opens: None,
     says: "The server answers.",

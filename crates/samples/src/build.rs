@@ -369,7 +369,7 @@ fn with_meta(code: Code, meta: &ObjectMeta) -> Code {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::samples::Language;
+    use crate::Language;
     use windtunnel_engine::jetstream::store::Ttl;
     use windtunnel_engine::nats::api::Storage;
 

@@ -2,7 +2,7 @@
 
 use super::{Call, Cells};
 
-pub(in crate::samples) static CALLS: &[&Call] =
+pub(crate) static CALLS: &[&Call] =
     &[&CREATE_STORE, &DELETE_STORE, &SEAL, &PUT, &GET, &INFO, &LIST, &WATCH, &DELETE];
 
 static OPEN: Cells = Cells {
@@ -13,7 +13,7 @@ static OPEN: Cells = Cells {
     cli: "",
 };
 
-pub(in crate::samples) static CREATE_STORE: Call = Call {
+pub(crate) static CREATE_STORE: Call = Call {
     title: "Create an object store",
     opens: None,
     says: "The store is ready.",
@@ -26,7 +26,7 @@ pub(in crate::samples) static CREATE_STORE: Call = Call {
     },
 };
 
-pub(in crate::samples) static DELETE_STORE: Call = Call {
+pub(crate) static DELETE_STORE: Call = Call {
     title: "Delete an object store",
     opens: None,
     says: "The store is deleted.",
@@ -40,7 +40,7 @@ pub(in crate::samples) static DELETE_STORE: Call = Call {
     },
 };
 
-pub(in crate::samples) static SEAL: Call = Call {
+pub(crate) static SEAL: Call = Call {
     title: "Seal an object store",
     opens: Some(&OPEN),
     says: "The store cannot change any more.",
@@ -54,7 +54,7 @@ pub(in crate::samples) static SEAL: Call = Call {
     },
 };
 
-pub(in crate::samples) static PUT: Call = Call {
+pub(crate) static PUT: Call = Call {
     title: "Put a file",
     opens: Some(&OPEN),
     says: "",
@@ -93,7 +93,7 @@ pub(in crate::samples) static PUT: Call = Call {
     },
 };
 
-pub(in crate::samples) static GET: Call = Call {
+pub(crate) static GET: Call = Call {
     title: "Get an object",
     opens: Some(&OPEN),
     says: "",
@@ -112,7 +112,7 @@ pub(in crate::samples) static GET: Call = Call {
     },
 };
 
-pub(in crate::samples) static INFO: Call = Call {
+pub(crate) static INFO: Call = Call {
     title: "Get the info of an object",
     opens: Some(&OPEN),
     says: "",
@@ -129,7 +129,7 @@ pub(in crate::samples) static INFO: Call = Call {
     },
 };
 
-pub(in crate::samples) static LIST: Call = Call {
+pub(crate) static LIST: Call = Call {
     title: "List the objects",
     opens: Some(&OPEN),
     says: "",
@@ -151,7 +151,7 @@ pub(in crate::samples) static LIST: Call = Call {
     },
 };
 
-pub(in crate::samples) static WATCH: Call = Call {
+pub(crate) static WATCH: Call = Call {
     title: "Watch objects",
     opens: Some(&OPEN),
     says: "",
@@ -182,7 +182,7 @@ pub(in crate::samples) static WATCH: Call = Call {
     },
 };
 
-pub(in crate::samples) static DELETE: Call = Call {
+pub(crate) static DELETE: Call = Call {
     title: "Delete an object",
     opens: Some(&OPEN),
     says: "The object is deleted.",

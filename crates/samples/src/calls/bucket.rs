@@ -2,7 +2,7 @@
 
 use super::{Call, Cells};
 
-pub(in crate::samples) static CALLS: &[&Call] = &[
+pub(crate) static CALLS: &[&Call] = &[
     &CREATE_BUCKET,
     &DELETE_BUCKET,
     &PUT,
@@ -24,7 +24,7 @@ static OPEN: Cells = Cells {
     cli: "",
 };
 
-pub(in crate::samples) static CREATE_BUCKET: Call = Call {
+pub(crate) static CREATE_BUCKET: Call = Call {
     title: "Create a bucket",
     opens: None,
     says: "The bucket is ready.",
@@ -37,7 +37,7 @@ pub(in crate::samples) static CREATE_BUCKET: Call = Call {
     },
 };
 
-pub(in crate::samples) static DELETE_BUCKET: Call = Call {
+pub(crate) static DELETE_BUCKET: Call = Call {
     title: "Delete a bucket",
     opens: None,
     says: "The bucket is deleted.",
@@ -51,7 +51,7 @@ pub(in crate::samples) static DELETE_BUCKET: Call = Call {
     },
 };
 
-pub(in crate::samples) static PUT: Call = Call {
+pub(crate) static PUT: Call = Call {
     title: "Put a value",
     opens: Some(&OPEN),
     says: "",
@@ -68,7 +68,7 @@ pub(in crate::samples) static PUT: Call = Call {
     },
 };
 
-pub(in crate::samples) static GET: Call = Call {
+pub(crate) static GET: Call = Call {
     title: "Get a value",
     opens: Some(&OPEN),
     says: "",
@@ -87,7 +87,7 @@ pub(in crate::samples) static GET: Call = Call {
     },
 };
 
-pub(in crate::samples) static CREATE: Call = Call {
+pub(crate) static CREATE: Call = Call {
     title: "Put a value if the key has none",
     opens: Some(&OPEN),
     says: "",
@@ -116,7 +116,7 @@ pub(in crate::samples) static CREATE: Call = Call {
     },
 };
 
-pub(in crate::samples) static UPDATE: Call = Call {
+pub(crate) static UPDATE: Call = Call {
     title: "Put a value if the key has not changed",
     opens: Some(&OPEN),
     says: "",
@@ -144,7 +144,7 @@ pub(in crate::samples) static UPDATE: Call = Call {
     },
 };
 
-pub(in crate::samples) static DELETE: Call = Call {
+pub(crate) static DELETE: Call = Call {
     title: "Delete a key",
     opens: Some(&OPEN),
     says: "The key is deleted.",
@@ -157,7 +157,7 @@ pub(in crate::samples) static DELETE: Call = Call {
     },
 };
 
-pub(in crate::samples) static PURGE: Call = Call {
+pub(crate) static PURGE: Call = Call {
     title: "Delete a key and its history",
     opens: Some(&OPEN),
     says: "The key and its history are deleted.",
@@ -170,7 +170,7 @@ pub(in crate::samples) static PURGE: Call = Call {
     },
 };
 
-pub(in crate::samples) static HISTORY: Call = Call {
+pub(crate) static HISTORY: Call = Call {
     title: "Get the history of a key",
     opens: Some(&OPEN),
     says: "",
@@ -193,7 +193,7 @@ pub(in crate::samples) static HISTORY: Call = Call {
     },
 };
 
-pub(in crate::samples) static WATCH: Call = Call {
+pub(crate) static WATCH: Call = Call {
     title: "Watch keys",
     opens: Some(&OPEN),
     says: "",
@@ -230,7 +230,7 @@ pub(in crate::samples) static WATCH: Call = Call {
     },
 };
 
-pub(in crate::samples) static KEYS: Call = Call {
+pub(crate) static KEYS: Call = Call {
     title: "List the keys",
     opens: Some(&OPEN),
     says: "",
