@@ -2,8 +2,7 @@
 //! where to look on a real cluster.
 
 use leptos::prelude::*;
-
-use windtunnel_console::diagnosis::{Clue, Diagnosis, Explanation, Remedy};
+use windtunnel_diagnosis::{Clue, Diagnosis, Explanation, Remedy};
 use windtunnel_lesson::page;
 use windtunnel_view::PlayerCommand;
 

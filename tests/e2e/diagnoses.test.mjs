@@ -1,5 +1,5 @@
 // "Why not?" below the real error: at the console, in the inspector and in programs. Each cause and each
-// remedy is tested without a browser, in crates/console.
+// remedy is tested without a browser, in crates/diagnosis.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";

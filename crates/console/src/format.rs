@@ -19,7 +19,7 @@ pub(crate) fn pretty_json(value: &impl Serialize) -> Vec<String> {
 }
 
 /// Formats a whole number with commas between the thousands: `1,234,567`.
-pub(crate) fn comma(value: i128) -> String {
+pub fn comma(value: i128) -> String {
     let digits = value.unsigned_abs().to_string();
     let mut text = String::from(if value < 0 { "-" } else { "" });
     for (i, digit) in digits.chars().enumerate() {
@@ -38,7 +38,7 @@ pub fn capitalized(text: &str) -> String {
 }
 
 /// Formats a size in units of 1024: `512 B`, `1.5 KiB`, `12 MiB`. Below ten units it has one decimal.
-pub(crate) fn ibytes(bytes: u64) -> String {
+pub fn ibytes(bytes: u64) -> String {
     const UNITS: [&str; 7] = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
     let mut exponent = 0;
     let mut rest = bytes;

@@ -7,7 +7,7 @@ const LONGEST: usize = 256;
 
 /// Returns the nearest known word, if it is near enough. A word that begins with the unknown one counts as
 /// near.
-pub(crate) fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let word = word.to_lowercase();
     let length = word.chars().count();
     if length == 0 || length > LONGEST {

@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use leptos::prelude::*;
-
-use windtunnel_console::diagnosis::Diagnosis;
 use windtunnel_console::{Completion, ConsoleEntry, Output, Question, consequences};
+use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Consequence;
 use windtunnel_view::actions::table::is_query;

@@ -10,6 +10,7 @@ use windtunnel_engine::world::Input;
 use bucket::{kv, object};
 use fault::fault;
 pub(super) use line_builder::LineBuilder;
+pub use line_builder::nats_line;
 
 /// Returns the line that would do the same as an input, if there is one. It names the client that acts.
 ///

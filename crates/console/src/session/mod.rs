@@ -19,7 +19,6 @@ use windtunnel_engine::world::{ClientSpec, Input, Role, World};
 
 mod commands;
 mod context;
-mod diagnose;
 mod progress;
 mod terminal;
 

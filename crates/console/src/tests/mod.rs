@@ -3,7 +3,6 @@
 mod any_line;
 mod backup;
 mod balance;
-mod diagnoses;
 mod fault;
 mod forms;
 mod heavy;
@@ -18,9 +17,10 @@ mod trace;
 mod tutorials;
 mod walkthroughs;
 
-use super::{Output, Session, State};
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::{Topology, World, scenes};
+use windtunnel_engine::world::{World, scenes};
+
+use super::{Output, Session, State};
 
 /// A user of the console.
 struct TestConsole {
@@ -30,11 +30,7 @@ struct TestConsole {
 
 impl TestConsole {
     fn new() -> Self {
-        Self::with_seed(scenes::one_order().seed)
-    }
-
-    fn with_seed(seed: u64) -> Self {
-        let world = World::new(Topology { seed, ..scenes::one_order() }).expect("a scene");
+        let world = World::new(scenes::one_order()).expect("a scene");
         Self { world, session: Session::new("cli") }
     }
 

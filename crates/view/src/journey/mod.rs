@@ -8,7 +8,7 @@ mod words;
 
 use std::sync::Arc;
 
-use windtunnel_console::diagnosis::{of_copy, of_delivery};
+use windtunnel_diagnosis::{of_copy, of_delivery};
 use windtunnel_engine::jetstream::store::{StoredId, StoredMessage};
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::results::{Placement, StreamKey, TrackedMessage};

@@ -1,6 +1,6 @@
 //! The journey of the selected message, as the inspector lists it.
 
-use windtunnel_console::diagnosis::Diagnosis;
+use windtunnel_diagnosis::Diagnosis;
 
 use super::Caption;
 

@@ -28,7 +28,7 @@ mod way;
 
 use std::sync::Arc;
 
-use windtunnel_console::diagnosis::Diagnosis;
+use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::kernel::{EventId, Time};
 
 use super::base::entity::Entity;

@@ -1,6 +1,6 @@
 //! The user's programs, as their tab shows them.
 
-use windtunnel_console::diagnosis::Diagnosis;
+use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::client::user_program::{Fragment, Language, Output, Source, UserProgram};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 

@@ -3,15 +3,8 @@
 
 use std::sync::Arc;
 
-use crate::actions::run_until::{Suggestion, suggestions};
-use crate::actions::table::{self, MenuAction};
-use crate::base::entity::Entity;
-use crate::caption::Story;
-use crate::model::LayoutHints;
-use crate::query::calls::{Calls, calls};
-use crate::query::files::{self, FilePanel};
-use windtunnel_console::diagnosis::Diagnosis;
 use windtunnel_console::{Completion, ConsoleEntry, Form, Output, TypedCommand, abridged};
+use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::client::object::Download;
 use windtunnel_engine::client::{Client, OpId};
 use windtunnel_engine::kernel::{EventId, LoggedInput, ProcId, Time};
@@ -21,6 +14,13 @@ use windtunnel_lesson::Playthrough;
 
 use super::Player;
 use super::playback::Playback;
+use crate::actions::run_until::{Suggestion, suggestions};
+use crate::actions::table::{self, MenuAction};
+use crate::base::entity::Entity;
+use crate::caption::Story;
+use crate::model::LayoutHints;
+use crate::query::calls::{Calls, calls};
+use crate::query::files::{self, FilePanel};
 
 /// A story with its place in a run.
 #[derive(Debug, Clone)]
@@ -182,7 +182,8 @@ impl Player {
     /// lesson explains its own lines.
     pub fn console_diagnosis(&self) -> Option<(u64, Diagnosis)> {
         let timeline = &self.playback.timeline;
-        let (entry, found) = timeline.console().diagnosis(timeline.world())?;
+        let (entry, found) =
+            windtunnel_diagnosis::of_session(timeline.console(), timeline.world())?;
         Some((entry.position, found))
     }
 

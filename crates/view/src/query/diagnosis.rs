@@ -1,6 +1,6 @@
 //! The diagnoses that the page shows for a selected thing, for a caption, and for a user's program.
 
-use windtunnel_console::diagnosis::{self, Diagnosis, Ending};
+use windtunnel_diagnosis::{self as diagnosis, Diagnosis, Ending};
 use windtunnel_engine::client::user_program::ProgramNote;
 use windtunnel_engine::client::{self, Activity, Client};
 use windtunnel_engine::kernel::{EventId, ProcId, ProcState};
@@ -8,10 +8,9 @@ use windtunnel_engine::server;
 use windtunnel_engine::world::results::Request;
 use windtunnel_engine::world::{EventKind, Note, World};
 
+use super::causes::causes;
 use crate::base::entity::Entity;
 use crate::base::names::Names;
-
-use super::causes::causes;
 
 /// All positions of a run.
 pub(crate) const EVER: std::ops::Range<u64> = 0..u64::MAX;

@@ -2,6 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use windtunnel_diagnosis::are_joined;
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::world::StreamView;
+
+use super::StageContext;
+use super::apps::{self, AppPlace};
 use crate::base::entity::Entity;
 use crate::base::format::{count, list};
 use crate::base::palette::Token;
@@ -11,12 +17,6 @@ use crate::model::{
     Anchor, AppCount, ClusterPanel, FoldButton, Health, Label, Point, Rect, TextStyle,
 };
 use crate::query::flow::FlowState;
-use windtunnel_console::diagnosis::are_joined;
-use windtunnel_engine::kernel::{ProcId, ProcState};
-use windtunnel_engine::world::StreamView;
-
-use super::StageContext;
-use super::apps::{self, AppPlace};
 
 /// Draws the panels.
 pub(super) fn draw(

@@ -3,6 +3,15 @@
 
 mod reachability;
 
+use windtunnel_diagnosis::{are_joined, is_cut_off};
+use windtunnel_engine::client::app_config::Job;
+use windtunnel_engine::client::{Activity, App, Behaviour, Call, OpRecord};
+use windtunnel_engine::kernel::{EventKind, ProcId, ProcState, Span, Time};
+use windtunnel_engine::nats::api::AckPolicy;
+use windtunnel_engine::server::GroupRaft;
+use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
+use windtunnel_engine::world::{ConsumerView, StreamView, World};
+
 use crate::base::entity::Entity;
 use crate::base::format::{count, list, time_left};
 use crate::base::names::Names;
@@ -13,15 +22,6 @@ use crate::query::flow::RECENT;
 use crate::query::promotion::Promoted;
 use crate::query::stream_content::{get, last_seq};
 use crate::query::stream_move::Move;
-use windtunnel_console::diagnosis::{are_joined, is_cut_off};
-use windtunnel_engine::client::app_config::Job;
-use windtunnel_engine::client::{Activity, App, Behaviour, Call, OpRecord};
-use windtunnel_engine::kernel::{EventKind, ProcId, ProcState, Span, Time};
-use windtunnel_engine::nats::api::AckPolicy;
-use windtunnel_engine::server::GroupRaft;
-use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
-use windtunnel_engine::world::{ConsumerView, StreamView, World};
-
 use reachability::{describe_broken_gateway, describe_cut};
 
 /// The longest wait that counts as soon.

@@ -1,15 +1,15 @@
 //! The story of a publish that gets "no responders", with the cause that its diagnosis finds.
 
-use crate::base::entity::Entity;
-use crate::query::diagnosis::EVER;
-use windtunnel_console::diagnosis::outage::Outage;
-use windtunnel_console::diagnosis::publish::Publish;
-use windtunnel_console::diagnosis::{Cause, Ending, of_call};
+use windtunnel_diagnosis::outage::Outage;
+use windtunnel_diagnosis::publish::Publish;
+use windtunnel_diagnosis::{Cause, Ending, of_call};
 
 use super::Context;
 use super::template::{Template, tell};
 use super::topic::NO_RESPONDERS;
 use super::words::Word;
+use crate::base::entity::Entity;
+use crate::query::diagnosis::EVER;
 
 /// Returns the story of such a publish to a subject. It names no cause that is not known.
 pub(super) fn publish<'a>(cx: &Context<'a>, subject: &'a str) -> Option<Template<'a>> {

@@ -2,6 +2,11 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::Ending;
+use windtunnel_engine::kernel::BranchId;
+use windtunnel_engine::world::{Input, Role};
+use windtunnel_lesson::WaitReason;
+
 use crate::base::format::{brief, clock};
 use crate::caption::describe_input;
 use crate::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
@@ -13,10 +18,6 @@ use crate::player::timeline::Timeline;
 use crate::player::timeline_scale::Scale;
 use crate::query::diagnosis;
 use crate::under_way::{describe, waits_for_run};
-use windtunnel_console::diagnosis::Ending;
-use windtunnel_engine::kernel::BranchId;
-use windtunnel_engine::world::{Input, Role};
-use windtunnel_lesson::WaitReason;
 
 /// The speed of the clock from which on a frame between two servers arrives within one picture.
 const FAST_CLOCK: f64 = 0.1;

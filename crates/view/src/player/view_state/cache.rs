@@ -2,6 +2,10 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::Diagnosis;
+use windtunnel_engine::kernel::{BranchId, Time};
+
+use super::bar::Standstill;
 use crate::LayoutHints;
 use crate::base::entity::Entity;
 use crate::base::traffic_class::Class;
@@ -10,10 +14,6 @@ use crate::model::lesson::LessonView;
 use crate::model::{
     Caption, Diagram, Faults, Inspection, JourneyView, Programs, Stage, TimelineEvent, WireLine,
 };
-use windtunnel_console::diagnosis::Diagnosis;
-use windtunnel_engine::kernel::{BranchId, Time};
-
-use super::bar::Standstill;
 
 /// The moment that a part of the picture shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -6,8 +6,17 @@ mod journey;
 
 use std::sync::Arc;
 
-use crate::actions::faults;
-use crate::actions::link_sliders;
+use windtunnel_diagnosis::Diagnosis;
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::{Topology, scenes};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::index::DEMOS;
+
+use super::playback::Playback;
+use super::runner::{Runner, Style};
+use super::timeline::Timeline;
+use super::timeline_scale::Scale;
+use crate::actions::{faults, link_sliders};
 use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::base::traffic_class::Class;
@@ -26,19 +35,7 @@ use crate::model::{
     PlaybackView, Programs, Stage, Status, ViewModel, WireLine,
 };
 use crate::query::diagnosis;
-use crate::stage::ack_timers;
-use crate::stage::motion;
-use crate::stage::{self, Attention};
-use windtunnel_console::diagnosis::Diagnosis;
-use windtunnel_engine::kernel::Time;
-use windtunnel_engine::world::{Topology, scenes};
-use windtunnel_lesson::Lesson;
-use windtunnel_lesson::index::DEMOS;
-
-use super::playback::Playback;
-use super::runner::{Runner, Style};
-use super::timeline::Timeline;
-use super::timeline_scale::Scale;
+use crate::stage::{self, Attention, ack_timers, motion};
 use bar::Standstill;
 use cache::{Cache, Cached, Key, Moment};
 

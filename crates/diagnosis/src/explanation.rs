@@ -112,7 +112,11 @@ impl Explanation {
 
 /// Returns a number with its noun: "1 message", "1,200 messages".
 pub(super) fn count(number: u64, noun: &str) -> String {
-    format!("{} {noun}{}", crate::format::comma(number.into()), if number == 1 { "" } else { "s" })
+    format!(
+        "{} {noun}{}",
+        windtunnel_console::comma(number.into()),
+        if number == 1 { "" } else { "s" }
+    )
 }
 
 /// Returns subjects or settings as part of a sentence: "`a`, `b`".

@@ -1,21 +1,19 @@
 //! The diagnosis of a request to the JetStream API: of its answer, its error, or the lack of both.
 
 use serde::Deserialize;
-
 use windtunnel_engine::jetstream::api::{ConsumerCall, Endpoint};
 use windtunnel_engine::nats::api::{
     AckPolicy, ApiError, ConsumerCreateRequest, ConsumerInfo, StreamConfig,
 };
 
-use crate::diagnosis::assets::{lacks, of_stream};
-use crate::diagnosis::cause::{Cause, Diagnosis};
-use crate::diagnosis::explanation::Found;
-use crate::diagnosis::message::Wanted;
-use crate::diagnosis::outage::{self, Outage};
-use crate::diagnosis::stream_ref::{StreamRef, is_taken};
-use crate::diagnosis::{consumer, publish, sourcing, stream, subscription};
-
 use super::{Asked, Ending};
+use crate::assets::{lacks, of_stream};
+use crate::cause::{Cause, Diagnosis};
+use crate::explanation::Found;
+use crate::message::Wanted;
+use crate::outage::{self, Outage};
+use crate::stream_ref::{StreamRef, is_taken};
+use crate::{consumer, publish, sourcing, stream, subscription};
 
 /// The part that all answers of the API have.
 #[derive(Deserialize)]

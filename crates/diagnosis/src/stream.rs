@@ -2,18 +2,15 @@
 //! conflicts with another.
 
 use serde_json::Value;
-
+use windtunnel_console::{capitalized, nats_line, nearest};
 use windtunnel_engine::jetstream::stream::{Limits, check_update, normalise_update};
 use windtunnel_engine::nats::api::{StreamConfig, StreamCreateRequest};
 use windtunnel_engine::nats::subject::overlaps;
 use windtunnel_engine::server;
 use windtunnel_engine::world::{EventKind, Note, StreamView, World};
 
-use crate::format::capitalized;
-use crate::suggest::nearest;
-
 use super::explanation::{Explanation, Found, Remedy, latest_events};
-use super::stream_ref::{StreamRef, add_region, command, is_taken};
+use super::stream_ref::{StreamRef, add_region, is_taken};
 
 /// The number of differing fields that are named.
 const NAMED_FIELDS: usize = 3;
@@ -123,7 +120,7 @@ impl Stream {
                 "`{subject}` overlaps with `{its}`, which {other} has. A subject can belong \
                  to only one stream. To copy its messages, use it as a source."
             ))
-            .clue(command(&["stream", "ls", "--subject", subject]), "Name"),
+            .clue(nats_line(&["stream", "ls", "--subject", subject]), "Name"),
             Self::TooFewServers { region, servers, replicas } => says(format!(
                 "Each replica needs a server of its own. {region} has {servers}, and \
                  {replicas} replicas were asked for."

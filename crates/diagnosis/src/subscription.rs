@@ -1,14 +1,13 @@
 //! Causes in core NATS: why a plain subscription gets nothing, or a plain publish does not reach it.
 
+use windtunnel_console::{nats_line, nearest};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::results::{Published, Subscribed};
 use windtunnel_engine::world::{StreamView, World};
 
-use crate::suggest::nearest;
-
 use super::explanation::Explanation;
-use super::stream_ref::{command, example};
+use super::stream_ref::example;
 
 /// The reason why a subscription gets nothing.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,7 +40,7 @@ impl Subscription {
                     "Nothing comes until something is published on `{subject}`.{}",
                     earlier.unwrap_or_default()
                 ))
-                .remedy(format!("Publish on {sample}"), command(&["pub", &sample, "sample"]))
+                .remedy(format!("Publish on {sample}"), nats_line(&["pub", &sample, "sample"]))
             }
             Self::CameLater { subject } => Explanation::new(format!(
                 "The last message on `{subject}` was published before this subscription was \

@@ -1,13 +1,12 @@
 //! Causes in the servers and links: what is down, frozen or cut off now, and what a request met on its way.
 
+use windtunnel_console::capitalized;
 use windtunnel_engine::kernel::{DropReason, EventId, ProcId, ProcState, Span};
 use windtunnel_engine::nats::Subject;
 use windtunnel_engine::nats::protocol::ServerOp;
 use windtunnel_engine::server::{self, Frame};
 use windtunnel_engine::world::results::{Published, Request};
 use windtunnel_engine::world::{Event, EventKind, Note, StreamView, World};
-
-use crate::format::capitalized;
 
 use super::explanation::{Explanation, Found, Remedy};
 use super::reach::{are_joined, is_cut_off, route};
@@ -270,7 +269,7 @@ pub(super) fn on_the_way(
     let Some(route) = route(world, here, cluster) else {
         return Some(Found::now(Outage::NotLinked { from: name(here)?, to: name(cluster)? }));
     };
-    if let Some(dark) = route.iter().find(|at| !crate::regions::is_running(world, **at)) {
+    if let Some(dark) = route.iter().find(|at| !windtunnel_console::is_running(world, **at)) {
         return Some(Found::now(Outage::RegionDown { region: name(*dark)?, affected: stream }));
     }
     let (a, b) =

@@ -17,14 +17,18 @@ mod message;
 pub mod outage;
 pub mod publish;
 mod reach;
+mod session;
 pub mod sourcing;
 pub mod stream;
 mod stream_ref;
 pub mod subscription;
+#[cfg(test)]
+mod tests;
 
 pub use assets::{of_consumer, of_copy, of_delivery, of_message, of_source, of_stream};
 pub use calls::{Ending, of_call};
 pub use cause::{Cause, Diagnosis};
 pub use explanation::{Clue, Explanation, Found, Remedy};
 pub use reach::{are_joined, is_cut_off};
+pub use session::of_session;
 pub use stream_ref::StreamRef;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use windtunnel_console::nearest;
 use windtunnel_engine::client::Call;
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::kernel::Span;
@@ -11,11 +12,9 @@ use windtunnel_engine::nats::subject::overlaps;
 use windtunnel_engine::server::{self, ConsumerNote};
 use windtunnel_engine::world::{ConsumerView, Event, EventKind, Note, StreamView, World};
 
-use crate::diagnosis::explanation::{Found, Remedy, latest_events, notes_of};
-use crate::diagnosis::stream_ref::{StreamRef, sample};
-use crate::suggest::nearest;
-
 use super::{Consumer, State};
+use crate::explanation::{Found, Remedy, latest_events, notes_of};
+use crate::stream_ref::{StreamRef, sample};
 
 /// The length of a chain of causes that is followed back from the deletion of a consumer.
 const CAUSES: usize = 60;

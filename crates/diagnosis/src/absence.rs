@@ -1,13 +1,12 @@
 //! Causes in the last thing that has happened to a stream, which leaves no sign in its state: why it has
 //! nothing new, although something was published or has changed.
 
+use windtunnel_console::capitalized;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::server::{Note, Removal};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{StreamView, World};
-
-use crate::format::capitalized;
 
 use super::explanation::{Explanation, Found, notes_of};
 use super::stream_ref::StreamRef;

@@ -1,5 +1,6 @@
 //! Causes in the history of a message or a key: why it is not here, or here twice.
 
+use windtunnel_console::capitalized;
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::jetstream::stream::MSG_ID;
 use windtunnel_engine::kernel::{EventId, Span};
@@ -7,8 +8,6 @@ use windtunnel_engine::nats::api::{Retention, StreamConfig};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
 use windtunnel_engine::world::{StreamView, World};
-
-use crate::format::capitalized;
 
 use super::explanation::{Explanation, Found, notes_of};
 use super::stream_ref::StreamRef;

@@ -1,6 +1,7 @@
 //! Causes of a publish or a plain request: nothing takes its subject, or the stream answers in a way that
 //! the publisher may not expect.
 
+use windtunnel_console::{capitalized, ibytes, nats_line, nearest};
 use windtunnel_engine::client::Call;
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::jetstream::stream::MSG_ID;
@@ -12,11 +13,8 @@ use windtunnel_engine::world::bucket::Revision;
 use windtunnel_engine::world::results::Request;
 use windtunnel_engine::world::{StreamView, World};
 
-use crate::format::{capitalized, ibytes};
-use crate::suggest::nearest;
-
 use super::explanation::{Explanation, Remedy, codes};
-use super::stream_ref::{StreamRef, command};
+use super::stream_ref::StreamRef;
 
 /// What a caller expects, as far as that is known: the frames of a program do not say.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -105,7 +103,7 @@ impl Publish {
                 let stream = new.as_ref().filter(|_| *expected != Expected::Reply);
                 let service = Remedy {
                     label: "Start a service".to_owned(),
-                    line: command(&["reply", subject, "ok"]),
+                    line: nats_line(&["reply", subject, "ok"]),
                 };
                 says(first + &second.unwrap_or_default())
                     .or_try(stream.map(|new| new.create(&[family(subject)])))

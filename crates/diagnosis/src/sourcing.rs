@@ -1,12 +1,11 @@
 //! Causes in a mirror or source whose origin exists and can be reached, or that names itself.
 
+use windtunnel_console::capitalized;
 use windtunnel_engine::nats::Subject;
 use windtunnel_engine::nats::api::{ApiError, StreamConfig, StreamSource};
 use windtunnel_engine::server::{Note, SourcingNote};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{SourcingView, StreamView, World};
-
-use crate::format::capitalized;
 
 use super::explanation::{Explanation, Remedy, codes, count, matches_none, notes_of};
 use super::stream_ref::{StreamRef, add_region, passes, sample, unmatched_sample};

@@ -5,11 +5,13 @@
 //! look at a thing. The last line, after `=`, is a part of the diagnosis. The cases in
 //! `public_mistakes.txt` are made after questions that people have asked about the real server.
 
+mod console;
+
+use windtunnel_console::State;
 use windtunnel_engine::kernel::{Rng, Span};
 
-use super::TestConsole;
-use crate::State;
-use crate::diagnosis::{self, Cause, Diagnosis, Ending};
+use crate::{Cause, Diagnosis, Ending};
+use console::TestConsole;
 
 /// The most remedies that follow one another.
 const STEPS: usize = 5;
@@ -17,14 +19,14 @@ const STEPS: usize = 5;
 const RECOVERY: Span = Span::secs(20);
 /// The files that define the causes, and the enum in each.
 const GROUPS: [(&str, &str); 8] = [
-    (include_str!("../diagnosis/absence.rs"), "Absence"),
-    (include_str!("../diagnosis/subscription.rs"), "Subscription"),
-    (include_str!("../diagnosis/outage.rs"), "Outage"),
-    (include_str!("../diagnosis/publish.rs"), "Publish"),
-    (include_str!("../diagnosis/stream.rs"), "Stream"),
-    (include_str!("../diagnosis/consumer/mod.rs"), "State"),
-    (include_str!("../diagnosis/message.rs"), "Fate"),
-    (include_str!("../diagnosis/sourcing.rs"), "Sourcing"),
+    (include_str!("../absence.rs"), "Absence"),
+    (include_str!("../subscription.rs"), "Subscription"),
+    (include_str!("../outage.rs"), "Outage"),
+    (include_str!("../publish.rs"), "Publish"),
+    (include_str!("../stream.rs"), "Stream"),
+    (include_str!("../consumer/mod.rs"), "State"),
+    (include_str!("../message.rs"), "Fate"),
+    (include_str!("../sourcing.rs"), "Sourcing"),
 ];
 
 impl TestConsole {
@@ -41,17 +43,13 @@ impl TestConsole {
         let world = &self.world;
         let stream = |name: &str| world.streams().into_iter().find(|view| **view.name == *name);
         match asks.split(' ').collect::<Vec<_>>()[..] {
-            ["?", "stream", name] => diagnosis::of_stream(world, &stream(name)?),
-            ["?", "consumer", of, name] => {
-                diagnosis::of_consumer(world, &world.consumer(0, of, name)?)
-            }
-            ["?", "message", of, seq] => {
-                diagnosis::of_message(world, &stream(of)?, seq.parse().ok()?)
-            }
+            ["?", "stream", name] => crate::of_stream(world, &stream(name)?),
+            ["?", "consumer", of, name] => crate::of_consumer(world, &world.consumer(0, of, name)?),
+            ["?", "message", of, seq] => crate::of_message(world, &stream(of)?, seq.parse().ok()?),
             ["?", "app", name] => {
-                diagnosis::of_call(world, world.process(name)?, 0..u64::MAX, Ending::Listening)
+                crate::of_call(world, world.process(name)?, 0..u64::MAX, Ending::Listening)
             }
-            _ => self.session.diagnosis(world).map(|(_, found)| found),
+            _ => crate::of_session(&self.session, world).map(|(_, found)| found),
         }
     }
 
@@ -69,7 +67,7 @@ impl TestConsole {
             let Some(remedy) = found.cause.explain().remedies.into_iter().next() else { break };
             does_instead |= matches!(
                 found.cause,
-                Cause::Sourcing(_) | Cause::Stream(diagnosis::stream::Stream::Differs { .. })
+                Cause::Sourcing(_) | Cause::Stream(crate::stream::Stream::Differs { .. })
             );
             let (printed, state) = self.types(&remedy.line);
             if state == State::Failed {

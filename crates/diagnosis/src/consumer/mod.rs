@@ -2,13 +2,12 @@
 
 mod find;
 
+use windtunnel_console::{capitalized, nats_line};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::DeliverPolicy;
 
-use crate::format::capitalized;
-
 use super::explanation::{Explanation, Remedy, codes, count, matches_none};
-use super::stream_ref::{StreamRef, command};
+use super::stream_ref::StreamRef;
 
 pub(super) use find::{missing, rival, silent};
 
@@ -85,7 +84,7 @@ impl Consumer {
         let line = |verb: &str, more: &[&str]| {
             stream.line(&[&["consumer", verb, &stream.name, name], more].concat())
         };
-        let info = || command(&["consumer", "info", &stream.name, name]);
+        let info = || nats_line(&["consumer", "info", &stream.name, name]);
         match state {
             State::Missing { similar, was_deleted } => {
                 let text = match was_deleted {
@@ -109,7 +108,7 @@ impl Consumer {
                  already. Let all workers pull from {name}.",
                 if filters.is_empty() { "all subjects".to_owned() } else { codes(filters) }
             ))
-            .clue(command(&["consumer", "report", &stream.name]), "Filter"),
+            .clue(nats_line(&["consumer", "report", &stream.name]), "Filter"),
             State::Leaderless => {
                 says(format!("The consumer {name} has no leader now.")).clue(info(), "Leader")
             }

@@ -2,13 +2,11 @@
 
 use std::fmt;
 
+use windtunnel_console::{console_for, nats_line};
 use windtunnel_engine::nats::api::StreamConfig;
 use windtunnel_engine::nats::subject::{matches, overlaps};
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::{StreamView, World};
-
-use crate::echo::LineBuilder;
-use crate::regions::console_for;
 
 use super::explanation::Remedy;
 
@@ -42,7 +40,7 @@ impl StreamRef {
 
     /// Returns the line of a `nats` command that runs in its region.
     pub(super) fn line(&self, words: &[&str]) -> String {
-        let line = command(words);
+        let line = nats_line(words);
         self.console.as_ref().map_or_else(|| line.clone(), |console| format!("{console}> {line}"))
     }
 
@@ -53,7 +51,7 @@ impl StreamRef {
 
     /// Returns the real command that shows it.
     pub(super) fn info(&self) -> String {
-        command(&["stream", "info", &self.name])
+        nats_line(&["stream", "info", &self.name])
     }
 
     /// Returns the remedy that creates it. A plain stream gets these subjects, or else some from its name.
@@ -95,13 +93,6 @@ impl fmt::Display for StreamRef {
         }?;
         self.region.iter().try_for_each(|region| write!(f, " in {region}"))
     }
-}
-
-/// Returns the line of a `nats` command, with quotes where a word needs them.
-pub(super) fn command(words: &[&str]) -> String {
-    let mut line = LineBuilder::new();
-    words.iter().for_each(|word| _ = line.add(word));
-    line.0
 }
 
 /// Returns whether a subject matches one of the filters, or there are none.

@@ -1,0 +1,62 @@
+//! The diagnosis of the latest lines.
+
+use windtunnel_console::{ConsoleEntry, LineKind, Session, State};
+use windtunnel_engine::world::World;
+
+use crate::{Cause, Diagnosis, Ending, consumer, of_call, stream};
+
+/// The number of the latest lines that are diagnosed. A remedy is a line too, and may lead to another.
+const LATEST: usize = 3;
+
+/// Returns the latest line that has a diagnosis now, with that.
+pub fn of_session<'a>(
+    session: &'a Session,
+    world: &World,
+) -> Option<(&'a ConsoleEntry, Diagnosis)> {
+    let visible =
+        session.entries().iter().rev().filter(|entry| entry.is_visible_at(world.position()));
+    let mut until = u64::MAX;
+    let mut later: Vec<&str> = Vec::new();
+    visible.take(LATEST).find_map(|entry| {
+        let positions = entry.position + 1..std::mem::replace(&mut until, entry.position + 1);
+        // What a line does the second time replaces the first.
+        if later.contains(&&*entry.line) {
+            return None;
+        }
+        later.push(&entry.line);
+        Some((entry, diagnose(session, entry, positions, world)?))
+    })
+}
+
+fn diagnose(
+    session: &Session,
+    entry: &ConsoleEntry,
+    positions: std::ops::Range<u64>,
+    world: &World,
+) -> Option<Diagnosis> {
+    let app = world.process(&entry.client).filter(|_| entry.has_ops())?;
+    let output = session.render(entry, world);
+    let ending = match output.state {
+        State::Failed if output.questions.is_empty() => Ending::Failed,
+        State::Running | State::Listening => Ending::Listening,
+        State::Done => Ending::Done,
+        State::Failed | State::NotYet => return None,
+    };
+    let found = of_call(world, app, positions, ending)?;
+    let is_only_missing = match &found.cause {
+        Cause::Stream(stream::Stream::Missing { was_deleted, .. }) => !was_deleted,
+        Cause::Consumer(it) => {
+            matches!(it.state, consumer::State::Missing { was_deleted: false, .. })
+        }
+        _ => false,
+    };
+    // The command has listed the names that there are.
+    let is_said = is_only_missing
+        && ending == Ending::Failed
+        && output.lines.last().is_some_and(|it| it.kind == LineKind::Hint);
+    // Whoever has not asked for a message does not miss one.
+    let is_waiting = ending != Ending::Failed
+        && found.cause.is_idle()
+        && !matches!(found.cause, Cause::Sourcing(_));
+    (!is_said && !is_waiting).then_some(found)
+}

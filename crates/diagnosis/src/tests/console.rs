@@ -1,0 +1,55 @@
+//! A console in a world, with which the tests provoke causes and apply remedies.
+
+use windtunnel_console::{Output, Session, State};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::{Topology, World, scenes};
+
+/// A user of the console.
+pub(super) struct TestConsole {
+    pub(super) world: World,
+    pub(super) session: Session,
+}
+
+impl TestConsole {
+    pub(super) fn new() -> Self {
+        Self::with_seed(scenes::one_order().seed)
+    }
+
+    pub(super) fn with_seed(seed: u64) -> Self {
+        let world = World::new(Topology { seed, ..scenes::one_order() }).expect("a scene");
+        Self { world, session: Session::new("cli") }
+    }
+
+    /// Lets time pass, giving the world the inputs of running lines.
+    pub(super) fn waits(&mut self, span: Span) {
+        let end = self.world.now() + span;
+        loop {
+            for input in self.session.poll(&self.world) {
+                self.world.try_apply_input(&input).expect("what a line needs");
+            }
+            if self.world.now() >= end {
+                return;
+            }
+            let next = (self.world.now() + Span::millis(50)).min(end);
+            let wakes = self.session.wakes_at(&self.world);
+            self.world.run_until(wakes.map_or(next, |at| at.min(next)));
+        }
+    }
+
+    /// Types a line, waits until it ends or listens, and returns its output.
+    fn output_of(&mut self, line: &str) -> Output {
+        let Self { world, session } = self;
+        for input in session.enter(line, world) {
+            world.try_apply_input(&input).expect(line);
+        }
+        session.run(world, Span::secs(30));
+        session.render(session.entries().last().expect(line), world)
+    }
+
+    /// Types a line, waits until it ends or listens, and returns its output as text, and its state.
+    pub(super) fn types(&mut self, line: &str) -> (String, State) {
+        let output = self.output_of(line);
+        let lines: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
+        (lines.join("\n"), output.state)
+    }
+}
