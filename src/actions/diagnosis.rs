@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use windtunnel_diagnosis::{Clue, Diagnosis, Explanation, Remedy};
 use windtunnel_lesson::page;
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 
 use super::command_link::{whole_words, with_command_links};
 use crate::browser::url_options::UrlOptions;

@@ -1,11 +1,10 @@
 //! The tab *Embed* of the share dialog: what to show in another page and how, a preview, and the HTML.
 
 use leptos::prelude::*;
-
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::LessonSummary;
-use windtunnel_view::drawer::DrawerTab;
-use windtunnel_view::embed::{Embed, Subject};
+use windtunnel_player::drawer::DrawerTab;
+use windtunnel_player::embed::{Embed, Subject};
 
 use crate::browser::url_options::site_url;
 use crate::state::catalog;

@@ -1,8 +1,8 @@
 //! Names in texts: pointing at one highlights the thing that it stands for, and a click selects it.
 
 use leptos::prelude::*;
-
-use windtunnel_view::{Entity, PlayerCommand};
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::Entity;
 
 use crate::state::handle::PlayerHandle;
 

@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_engine::client::object::{Content, File};
 use windtunnel_engine::client::{Call, OpId};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Input;
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::Entity;
 use windtunnel_view::query::files::{FileClient, FilePanel, ListedObject, get, put};
-use windtunnel_view::{Entity, PlayerCommand};
 
 use crate::browser::download::save;
 use crate::browser::read_file::read_file;

@@ -1,9 +1,9 @@
 //! The button that follows a message, and ends that. It is the same element for both, so it keeps the focus.
 
 use leptos::prelude::*;
-
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::Entity;
 use windtunnel_view::model::Following;
-use windtunnel_view::{Entity, PlayerCommand};
 
 use crate::state::handle::PlayerHandle;
 

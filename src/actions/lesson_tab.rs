@@ -2,9 +2,8 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_lesson::third_party::link;
-use windtunnel_view::export::{Export, Recording};
+use windtunnel_player::export::{Export, Recording};
 
 use crate::browser::url_options::site_url;
 use crate::state::handle::PlayerHandle;

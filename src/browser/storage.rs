@@ -4,8 +4,7 @@ use leptos::prelude::window;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use web_sys::Storage;
-
-use windtunnel_view::saved::SaveError;
+use windtunnel_player::saved::SaveError;
 
 /// One of the two kinds of storage.
 #[derive(Debug, Clone, Copy)]

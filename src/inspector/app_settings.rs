@@ -5,9 +5,8 @@
 
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
-
 use windtunnel_engine::client::app_config::KnobKind;
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 use windtunnel_view::model::{KnobPanel, KnobRow};
 
 use crate::state::handle::PlayerHandle;

@@ -2,10 +2,10 @@
 //! the plain stream.
 
 use leptos::prelude::*;
-
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::Entity;
 use windtunnel_view::base::format::px;
 use windtunnel_view::model::{CellKind, EntryCell, ShownAs, StoredEntry, TimeLeft};
-use windtunnel_view::{Entity, PlayerCommand};
 
 use crate::actions::buttons::action_buttons;
 use crate::state::handle::PlayerHandle;

@@ -1,8 +1,7 @@
 //! The logs of a Raft group side by side: a row for each entry, a column for each member.
 
 use leptos::prelude::*;
-
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 use windtunnel_view::model::{LogMark, LogRow};
 
 use crate::state::handle::PlayerHandle;

@@ -1,6 +1,6 @@
 // The frame's end of the protocol with the page around it (docs/embedding.md). It listens from the first
 // moment, checks the form of each message, answers what a still can answer, and keeps the rest for the
-// engine, which takes them one at a time (src/browser/host.rs). crates/view/src/host has their meaning.
+// engine, which takes them one at a time (src/browser/host.rs). crates/player/src/host has their meaning.
 // A deferred classic script, because a sandboxed frame runs no module from a host without CORS headers.
 
 /** @import { Request, Theme } from "./embed.js" */

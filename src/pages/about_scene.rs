@@ -1,10 +1,9 @@
 //! A scene's introduction: the first thing to try, over the stage, and the rest on request.
 
 use leptos::prelude::*;
-
 use windtunnel_engine::world::scenes::FirstAction;
-use windtunnel_view::PlayerCommand;
-use windtunnel_view::drawer::DrawerTab;
+use windtunnel_player::PlayerCommand;
+use windtunnel_player::drawer::DrawerTab;
 
 use crate::actions::command_link::with_command_links;
 use crate::browser::dom::closest;

@@ -3,8 +3,7 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
-
-use windtunnel_view::drawer::DrawerTab;
+use windtunnel_player::drawer::DrawerTab;
 
 use super::splitter::Splitter;
 use crate::browser::dom::query;

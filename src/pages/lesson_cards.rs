@@ -1,10 +1,9 @@
 //! The lessons as cards with the learner's progress, in a dialog. The start page has the same as static HTML.
 
 use leptos::prelude::*;
-
 use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::page;
-use windtunnel_view::saved::{LessonProgress, Progress};
+use windtunnel_player::saved::{LessonProgress, Progress};
 
 use crate::state::catalog;
 use crate::state::progress::ProgressStore;

@@ -6,11 +6,10 @@ use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
-
-use windtunnel_view::drawer::{DrawerTab, OpenPanels};
-use windtunnel_view::saved::SavedSession;
-use windtunnel_view::what_if::WhatIf;
-use windtunnel_view::{Opened, PlayerCommand};
+use windtunnel_player::drawer::{DrawerTab, OpenPanels};
+use windtunnel_player::saved::SavedSession;
+use windtunnel_player::what_if::WhatIf;
+use windtunnel_player::{Opened, PlayerCommand};
 
 use super::header::Header;
 use super::help::HelpDialog;
@@ -28,11 +27,8 @@ use crate::browser::focus;
 use crate::browser::screen::Screen;
 use crate::browser::theme::{Theme, use_theme};
 use crate::browser::url_options::{UrlOptions, is_framed, is_revisit};
-use crate::state::autosave;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
-use crate::state::host;
-use crate::state::initial_world;
 use crate::state::keys::{KeyAction, action_of};
 use crate::state::language::CodeLanguage;
 use crate::state::lesson_loader::LessonLoader;
@@ -41,6 +37,7 @@ use crate::state::overlays::Overlays;
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
 use crate::state::session::SessionStore;
+use crate::state::{autosave, host, initial_world};
 use crate::widgets::popover;
 
 /// The whole page.

@@ -8,9 +8,8 @@ use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
-
-use windtunnel_view::PlayerCommand;
-use windtunnel_view::saved::LessonProgress;
+use windtunnel_player::PlayerCommand;
+use windtunnel_player::saved::LessonProgress;
 
 use super::header::ThemeButton;
 use super::help::HelpDialog;

@@ -5,10 +5,9 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 use leptos::task::spawn_local;
-
+use windtunnel_player::drawer::DrawerTab;
 use windtunnel_samples::{Code, Language, Note};
 use windtunnel_view::Entity;
-use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::editing::runtime_of;
 use windtunnel_view::query::calls::Calls;
 

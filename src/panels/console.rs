@@ -5,11 +5,11 @@ use std::sync::Arc;
 use leptos::html::{Div, Textarea};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_console::{Line, LineKind, State};
 use windtunnel_engine::client::object::File;
-use windtunnel_view::drawer::DrawerTab;
+use windtunnel_player::drawer::DrawerTab;
 
+use super::console_question::{give_files, question, waiting};
 use crate::actions::command_link::with_command_links;
 use crate::actions::diagnosis::diagnosis_view;
 use crate::browser::download::save;
@@ -17,8 +17,6 @@ use crate::browser::focus;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
-
-use super::console_question::{give_files, question, waiting};
 
 /// The most lines of a pasted block that the input shows at once.
 const MOST_ROWS: usize = 5;

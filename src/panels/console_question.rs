@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_console::Question;
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 
 use crate::browser::read_file::read_file;
 use crate::state::handle::PlayerHandle;

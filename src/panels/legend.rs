@@ -1,10 +1,10 @@
 //! The legend: the meaning of shapes and colours on the stage, and the traffic that is shown.
 
 use leptos::prelude::*;
-
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::Class;
 use windtunnel_view::model::{Legend as LegendModel, Sign};
 use windtunnel_view::shapes::{sign_path, symbol_path};
-use windtunnel_view::{Class, PlayerCommand};
 
 use crate::state::handle::PlayerHandle;
 

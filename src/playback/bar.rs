@@ -1,9 +1,9 @@
 //! The playback bar: back, play, forward, the timeline, the speed, and a menu for everything else.
 
 use leptos::prelude::*;
-
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::Pace;
 use windtunnel_view::model::PlaybackView;
-use windtunnel_view::{Pace, PlayerCommand};
 
 use super::menu::PlaybackMenu;
 use super::timeline::Timeline;

@@ -2,9 +2,8 @@
 //! way. Names in it highlight the things they stand for.
 
 use leptos::prelude::*;
-
-use windtunnel_view::PlayerCommand;
-use windtunnel_view::drawer::DrawerTab;
+use windtunnel_player::PlayerCommand;
+use windtunnel_player::drawer::DrawerTab;
 use windtunnel_view::model::lesson::{LessonView, NextStep};
 use windtunnel_view::model::{Caption as CaptionModel, CaptionSpan, Following};
 

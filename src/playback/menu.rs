@@ -1,8 +1,7 @@
 //! The menu of the playback bar: hops, *Run until*, undo, the other runs, details and the seed.
 
 use leptos::prelude::*;
-
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 use windtunnel_view::base::format::{grouped, seconds};
 use windtunnel_view::model::BranchInfo;
 

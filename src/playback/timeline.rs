@@ -2,8 +2,7 @@
 
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
-
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 use windtunnel_view::base::format::rounded;
 use windtunnel_view::model::{TimelineEvent, TimelineLabel};
 

@@ -7,9 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
-
 use windtunnel_engine::world::results::Moment;
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 use windtunnel_view::base::format::clock;
 use windtunnel_view::results::{Figure, Listing, Runs, SAME_MESSAGE, Target, column_head};
 

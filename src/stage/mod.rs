@@ -15,11 +15,11 @@ pub(crate) mod play_area;
 mod zoom;
 
 use leptos::prelude::*;
-
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::Entity;
 use windtunnel_view::base::format::px;
 use windtunnel_view::model::{Point, Rect, Stage as Picture};
 use windtunnel_view::shapes::{background, motion, topology, view_box};
-use windtunnel_view::{Entity, PlayerCommand};
 
 use super::actions::link_sliders::StageLinkSliders;
 use super::browser::dom::{closest, entity_of};

@@ -2,8 +2,7 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
-
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 
 use super::Stage;
 use crate::actions::context_menu::ContextMenu;

@@ -8,11 +8,10 @@ use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
-
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::Link;
-use windtunnel_view::saved::{SaveError, SavedSession};
-use windtunnel_view::{PlayerCommand, SavedLesson};
+use windtunnel_player::saved::{SaveError, SavedSession};
+use windtunnel_player::{PlayerCommand, SavedLesson};
 
 use super::handle::PlayerHandle;
 use super::panels::Panels;

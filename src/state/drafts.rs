@@ -12,10 +12,8 @@ use leptos_use_storage::{
     use_session_storage_with_options,
 };
 use serde::{Deserialize, Serialize};
-
 use windtunnel_engine::client::user_program::Language;
-use windtunnel_view::PlayerCommand;
-use windtunnel_view::ProgramCommand;
+use windtunnel_player::{PlayerCommand, ProgramCommand};
 use windtunnel_view::model::lesson::ExerciseView;
 use windtunnel_view::model::{ProgramState, ProgramView, Programs};
 

@@ -7,10 +7,9 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
-
-use windtunnel_view::host::{Report, Reporter, Request, Wanted, step_command};
-use windtunnel_view::what_if::WhatIf;
-use windtunnel_view::{LessonStart, PlayerCommand, Source};
+use windtunnel_player::host::{Report, Reporter, Request, Wanted, step_command};
+use windtunnel_player::what_if::WhatIf;
+use windtunnel_player::{LessonStart, PlayerCommand, Source};
 
 use super::catalog;
 use super::handle::PlayerHandle;

@@ -2,8 +2,8 @@
 
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::link::{Link, SceneRef};
-use windtunnel_view::saved::SavedSession;
-use windtunnel_view::{OpenError, Opened, PlayerCommand, Source, is_talk};
+use windtunnel_player::saved::SavedSession;
+use windtunnel_player::{OpenError, Opened, PlayerCommand, Source, is_talk};
 
 use super::opener::Opener;
 use crate::browser::url_options::UrlOptions;

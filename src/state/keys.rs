@@ -1,7 +1,7 @@
 //! The keyboard: one table that binds the keys and is shown in the help.
 
-use windtunnel_view::PlayerCommand;
-use windtunnel_view::drawer::DrawerTab;
+use windtunnel_player::PlayerCommand;
+use windtunnel_player::drawer::DrawerTab;
 
 use KeyAction::{Command, Menu, Tab};
 

@@ -7,11 +7,11 @@ use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
-
 use windtunnel_lesson::link::Link;
 use windtunnel_lesson::third_party::{self, Audience, Finding, Verdict};
-use windtunnel_view::saved::LessonProgress;
-use windtunnel_view::{LessonView, SavedLesson};
+use windtunnel_player::SavedLesson;
+use windtunnel_player::saved::LessonProgress;
+use windtunnel_view::LessonView;
 
 use super::handle::PlayerHandle;
 use super::progress::ProgressStore;

@@ -1,8 +1,7 @@
 //! The panels of the page that open and close: the drawer with its tabs, and the dialogs.
 
 use leptos::prelude::*;
-
-use windtunnel_view::drawer::{DrawerTab, OpenPanels};
+use windtunnel_player::drawer::{DrawerTab, OpenPanels};
 
 /// The width of the drawer until the user changes it.
 const DEFAULT_WIDTH: u8 = 38;

@@ -3,8 +3,7 @@
 use codee::string::JsonSerdeCodec;
 use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
-
-use windtunnel_view::saved::{LessonProgress, Progress};
+use windtunnel_player::saved::{LessonProgress, Progress};
 
 const KEY: &str = "windtunnel.progress";
 

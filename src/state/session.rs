@@ -1,8 +1,7 @@
 //! Keeps the sandbox's sessions in the browser's storage: that of this tab, and the last one of any tab.
 
 use leptos::prelude::*;
-
-use windtunnel_view::saved::{SaveError, SavedSession, Sessions, Visit};
+use windtunnel_player::saved::{SaveError, SavedSession, Sessions, Visit};
 
 use crate::browser::storage::Area;
 use crate::browser::url_options::{UrlOptions, path_and_query};

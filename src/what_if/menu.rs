@@ -1,8 +1,7 @@
 //! The menu *What if…*: a row for each kind of change, with ready values.
 
 use leptos::prelude::*;
-
-use windtunnel_view::what_if::{MenuChoice, MenuRow, MenuTarget, SEEDS, WhatIf};
+use windtunnel_player::what_if::{MenuChoice, MenuRow, MenuTarget, SEEDS, WhatIf};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::popover::Popover;

@@ -2,8 +2,7 @@
 //! actions that went another way, and the outcomes of other seeds.
 
 use leptos::prelude::*;
-
-use windtunnel_view::what_if::{PairModel, SeedOutcome};
+use windtunnel_player::what_if::{PairModel, SeedOutcome};
 
 use crate::state::handle::PlayerHandle;
 

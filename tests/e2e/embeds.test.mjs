@@ -1,5 +1,5 @@
 // Embeds in a course on another origin: the element <wind-tunnel>, the messages of a plain frame, and a
-// sandboxed frame. What the messages mean for score and state is tested natively, in crates/view/src/host.
+// sandboxed frame. What the messages mean for score and state is tested natively, in crates/player/src/host.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, test as base, expect } from "./support/fixtures.mjs";

@@ -1,4 +1,4 @@
-// Following one message. Its journey is tested without a browser, in crates/view.
+// Following one message. Its journey is tested without a browser, in crates/player.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";

@@ -19,9 +19,9 @@ use windtunnel_engine::client::user_program::{Language, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, Topology, WorkerId, World, scenes};
 use windtunnel_lesson::{Lesson, Step};
+use windtunnel_player::{LessonStart, Player, PlayerCommand, ProgramCommand, Source};
 use windtunnel_view::model::ProgramView;
 use windtunnel_view::model::lesson::{TestState, WordsView};
-use windtunnel_view::{LessonStart, Player, PlayerCommand, ProgramCommand, Source};
 
 /// The screen time of a tick, in milliseconds.
 const TICK_MS: f64 = 100.0;

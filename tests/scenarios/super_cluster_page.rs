@@ -3,8 +3,9 @@
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::world::scenes::super_cluster;
 use windtunnel_engine::world::{ClientSpec, Role, Topology, World};
+use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_view::Entity;
 use windtunnel_view::model::{LayoutHints, LinkKind, LinkLine, LinkState, Rect, Sign, Stage};
-use windtunnel_view::{Entity, Player, PlayerCommand};
 
 /// The stage of the sandbox, of a lesson, of an embed, and of a phone.
 const SIZES: [(f64, f64); 4] = [(1280.0, 480.0), (860.0, 520.0), (700.0, 340.0), (390.0, 480.0)];

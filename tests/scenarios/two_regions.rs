@@ -4,10 +4,11 @@ use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::faults::CUT;
 use windtunnel_engine::world::{History, Input, World, scenes};
+use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::wire;
 use windtunnel_view::model::LinkKind;
-use windtunnel_view::{Entity, LayoutHints, Player, PlayerCommand, caption, inspect};
+use windtunnel_view::{Entity, LayoutHints, caption, inspect};
 
 use crate::cluster::Cluster;
 

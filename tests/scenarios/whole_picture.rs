@@ -7,8 +7,9 @@ use windtunnel_engine::client::Outcome;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{World, scenes};
+use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_view::LayoutHints;
 use windtunnel_view::model::LinkKind;
-use windtunnel_view::{LayoutHints, Player, PlayerCommand};
 
 use crate::cluster::Cluster;
 

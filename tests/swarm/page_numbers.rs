@@ -8,7 +8,8 @@ use windtunnel_engine::client::{self, Call, Outcome};
 use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{EventKind, Note, Topology, World, scenes};
-use windtunnel_view::{Entity, Player, PlayerCommand};
+use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_view::Entity;
 
 const SEEDS: u64 = 12;
 /// The number of changes in each world.

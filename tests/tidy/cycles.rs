@@ -12,6 +12,7 @@ type Imports = BTreeMap<String, BTreeSet<String>>;
 const OTHER_LAYERS: &[&str] = &[
     "crates/console/src/",
     "crates/lesson/src/",
+    "crates/player/src/",
     "crates/samples/src/",
     "crates/testing/src/conformance/",
     "crates/view/src/",

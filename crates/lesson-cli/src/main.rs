@@ -14,7 +14,7 @@ use anyhow::{Context, Result, anyhow, ensure};
 use clap::Parser;
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::{Diagnostic, Lesson, Playthrough, advice, check, prose, wrong_answers};
-use windtunnel_view::{LONGEST_WAIT_MS, pacing};
+use windtunnel_player::{LONGEST_WAIT_MS, pacing};
 
 /// Works with Windtunnel's lessons without the page.
 #[derive(Parser)]

@@ -4,8 +4,9 @@
 //! sheets show one that is not wider than its room. One that is higher is cut off, as on the live stage.
 
 use maud::{Markup, PreEscaped, html};
+use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_view::shapes::{Shape, background, svg};
-use windtunnel_view::{LayoutHints, Player, PlayerCommand, ViewModel};
+use windtunnel_view::{LayoutHints, ViewModel};
 
 /// A stage for which a picture is laid out.
 #[derive(Clone, Copy)]

@@ -7,8 +7,8 @@ use maud::{Markup, html};
 use windtunnel_engine::world::scenes::{self, Scene};
 use windtunnel_lesson::index::{self, LessonSummary};
 use windtunnel_lesson::page;
+use windtunnel_player::embed::{Embed, Subject};
 use windtunnel_view::ViewModel;
-use windtunnel_view::embed::{Embed, Subject};
 use windtunnel_view::shapes::Icon;
 
 use crate::catalog::Catalog;

@@ -10,9 +10,10 @@ use windtunnel_engine::world::scenes::Scene;
 use windtunnel_lesson::index::DEMOS;
 use windtunnel_lesson::prose::{Block, StyledText, Target};
 use windtunnel_lesson::{Lesson, Part, check, page};
+use windtunnel_player::{LessonCommand, Player, PlayerCommand};
 use windtunnel_samples::{Code, Language};
+use windtunnel_view::ViewModel;
 use windtunnel_view::shapes::{Shape, svg};
-use windtunnel_view::{LessonCommand, Player, PlayerCommand, ViewModel};
 
 use crate::document::Page;
 use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, drawing, patterns};

@@ -3,10 +3,9 @@
 use std::mem::discriminant;
 
 use leptos::prelude::*;
-
-use windtunnel_view::drawer::DrawerTab;
+use windtunnel_player::drawer::DrawerTab;
+use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_view::model::lesson::{GoalView, TestState};
-use windtunnel_view::{LessonCommand, PlayerCommand};
 
 use super::inline::words;
 use super::text::show_open_part;

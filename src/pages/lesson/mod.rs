@@ -16,16 +16,14 @@ mod text;
 mod third_party;
 
 use leptos::prelude::*;
-
+use windtunnel_player::drawer::DrawerTab;
 use windtunnel_view::ViewModel;
-use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::model::lesson::{NextStep, Panels as NeededPanels};
 
 use crate::browser::screen::Screen;
 use crate::state::handle::PlayerHandle;
 use crate::state::lesson_loader::CurrentLesson;
 use crate::state::panels::Panels;
-
 use navigation::Navigation;
 use text::Text;
 

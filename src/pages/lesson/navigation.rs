@@ -1,12 +1,10 @@
 //! The buttons that lead through a lesson: back, next, again, and from its end to the next lesson.
 
 use leptos::prelude::*;
-
 use windtunnel_lesson::index::LessonSummary;
-use windtunnel_view::model::lesson::NextStep;
-use windtunnel_view::model::lesson::TestState;
-use windtunnel_view::saved::LessonProgress;
-use windtunnel_view::{LessonCommand, PlayerCommand};
+use windtunnel_player::saved::LessonProgress;
+use windtunnel_player::{LessonCommand, PlayerCommand};
+use windtunnel_view::model::lesson::{NextStep, TestState};
 
 use super::text::go_to_open_part;
 use super::{CurrentLesson, is_at_rest};

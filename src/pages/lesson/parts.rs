@@ -1,11 +1,10 @@
 //! The parts of a step: text, the lesson's own actions, questions and tasks. Finished ones take little room.
 
 use leptos::prelude::*;
-
+use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_view::model::lesson::{
     ActionText, AskView, ChoiceView, GoalView, LessonItem, Verdict,
 };
-use windtunnel_view::{LessonCommand, PlayerCommand};
 
 use super::exercise::exercise;
 use super::inline::{plain, words};

@@ -1,8 +1,7 @@
 //! The steps of a lesson in the header: how far the learner is, and a way to each of them.
 
 use leptos::prelude::*;
-
-use windtunnel_view::{LessonCommand, PlayerCommand};
+use windtunnel_player::{LessonCommand, PlayerCommand};
 
 use super::CurrentLesson;
 use crate::state::handle::PlayerHandle;

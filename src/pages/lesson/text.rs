@@ -5,8 +5,7 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use leptos_use_resize_observer::use_resize_observer;
 use wasm_bindgen::JsCast;
-
-use windtunnel_view::PlayerCommand;
+use windtunnel_player::PlayerCommand;
 use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep};
 
 use super::code::CodePanel;

@@ -7,9 +7,8 @@ use leptos::task::spawn_local;
 use leptos_use_storage::use_local_storage;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
-
 use windtunnel_lesson::third_party::{TEMPLATE, check_size, link};
-use windtunnel_view::write::{self, Drafts};
+use windtunnel_player::write::{self, Drafts};
 
 use crate::browser::download;
 use crate::browser::url_options::{UrlOptions, path_and_query};

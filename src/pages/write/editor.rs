@@ -2,9 +2,8 @@
 
 use leptos::html::Textarea;
 use leptos::prelude::*;
-
 use windtunnel_lesson::third_party::{Finding, Severity, Verdict};
-use windtunnel_view::write;
+use windtunnel_player::write;
 
 use super::drafts::DraftStore;
 use crate::browser::dom::query;

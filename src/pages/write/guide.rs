@@ -2,8 +2,7 @@
 
 use leptos::html::custom;
 use leptos::prelude::*;
-
-use windtunnel_view::write::guide::{self, Node};
+use windtunnel_player::write::guide::{self, Node};
 
 #[component]
 pub(super) fn Guide() -> impl IntoView {

@@ -11,10 +11,9 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::html::{Iframe, Textarea};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_lesson::page;
 use windtunnel_lesson::third_party::{Audience, Verdict, link};
-use windtunnel_view::write;
+use windtunnel_player::write;
 
 use super::header::{Brand, ThemeButton};
 use crate::browser::theme::Theme;

@@ -4,10 +4,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_course::{Archive, Content, FILE_LIST, Unit, plan};
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
-use windtunnel_view::write;
+use windtunnel_player::write;
 
 use super::drafts::DraftStore;
 use crate::browser::download;

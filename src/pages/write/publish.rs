@@ -1,11 +1,10 @@
 //! The ways to publish a lesson: in the author's own page, as a link, as a talk, or as a package.
 
 use leptos::prelude::*;
-
 use windtunnel_lesson::page;
 use windtunnel_lesson::third_party::{Verdict, link};
-use windtunnel_view::embed::{self, Source};
-use windtunnel_view::write;
+use windtunnel_player::embed::{self, Source};
+use windtunnel_player::write;
 
 use super::drafts::DraftStore;
 use super::package::PackageForm;

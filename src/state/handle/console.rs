@@ -8,9 +8,10 @@ use windtunnel_console::{Completion, ConsoleEntry, Output, Question, consequence
 use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Consequence;
+use windtunnel_player::PlayerCommand;
+use windtunnel_player::drawer::DrawerTab;
+use windtunnel_view::Entity;
 use windtunnel_view::actions::table::is_query;
-use windtunnel_view::drawer::DrawerTab;
-use windtunnel_view::{Entity, PlayerCommand};
 
 use super::PlayerHandle;
 

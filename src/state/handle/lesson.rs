@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::link::Link;
-use windtunnel_view::saved::LessonProgress;
-use windtunnel_view::{LessonStart, OpenError, SavedLesson, Source};
+use windtunnel_player::saved::LessonProgress;
+use windtunnel_player::{LessonStart, OpenError, SavedLesson, Source};
 
 use super::PlayerHandle;
 

@@ -11,7 +11,6 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_console::Form;
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::File;
@@ -20,13 +19,14 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::scenes::{self, Scene};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_player::drawer::DrawerTab;
+use windtunnel_player::what_if::{WhatIf, WhatIfModel};
+use windtunnel_player::{Opened, Player, PlayerCommand, Revision, Source};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
-use windtunnel_view::drawer::DrawerTab;
 use windtunnel_view::query::calls::Calls;
 use windtunnel_view::query::files::{self, FilePanel};
-use windtunnel_view::what_if::{WhatIf, WhatIfModel};
-use windtunnel_view::{Entity, Opened, Player, PlayerCommand, Revision, Source, ViewModel};
+use windtunnel_view::{Entity, ViewModel};
 
 use super::opener::Opener;
 use crate::browser::url_options::{UrlOptions, was_presenting};

@@ -2,10 +2,9 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_lesson::link::Link;
-use windtunnel_view::drawer::DrawerTab;
-use windtunnel_view::what_if::{OnStage, WhatIf, WhatIfMenu};
+use windtunnel_player::drawer::DrawerTab;
+use windtunnel_player::what_if::{OnStage, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
 use crate::state::slices::{work_briefly, yield_to_browser};

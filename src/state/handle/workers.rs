@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::world::{WorkerCommand, WorkerId};
-use windtunnel_view::Player;
+use windtunnel_player::Player;
 
 use super::PlayerHandle;
 use crate::browser::programs::{SandboxModule, Worker, WorkerEvent, load_sandbox};

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::World;
-use windtunnel_view::{Entity, Player, PlayerCommand};
+use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_view::Entity;
 
 /// The number of last events that are selected.
 const EVENTS: u64 = 6;

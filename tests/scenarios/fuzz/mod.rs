@@ -16,9 +16,9 @@ use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
 use windtunnel_engine::world::{Topology, World, scenes};
 use windtunnel_lesson::link::{Link, VERSION};
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
+use windtunnel_player::{Player, Source};
 use windtunnel_samples::Language;
 use windtunnel_testing::fuzzer::Target;
-use windtunnel_view::{Player, Source};
 
 use client::{RawClient, pass};
 use look::look;

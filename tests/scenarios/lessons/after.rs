@@ -1,8 +1,8 @@
 //! The page right after an action of the learner: what it says then is true, and stays true.
 
 use windtunnel_engine::kernel::Span;
+use windtunnel_player::PlayerCommand;
 use windtunnel_samples::Language;
-use windtunnel_view::PlayerCommand;
 use windtunnel_view::model::lesson::{LessonView, NextStep};
 
 use super::learner::Learner;

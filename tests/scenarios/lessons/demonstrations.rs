@@ -8,13 +8,12 @@ use windtunnel_engine::kernel::{ProcState, Span};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, Downtime, Measure};
-use windtunnel_lesson::Autoplay;
 use windtunnel_lesson::index::{self, DEMOS, LessonSummary};
 use windtunnel_lesson::prose::Block;
-use windtunnel_lesson::{Lesson, Part};
+use windtunnel_lesson::{Autoplay, Lesson, Part};
+use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
 use windtunnel_view::model::lesson::{LessonItem, NextStep};
 use windtunnel_view::model::{CellKind, Stage};
-use windtunnel_view::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
 
 use super::learner::Learner;
 

@@ -4,7 +4,7 @@
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::guessing::{self, GUESSES};
 use windtunnel_lesson::{advice, wrong_answers};
-use windtunnel_view::LessonCommand;
+use windtunnel_player::LessonCommand;
 
 use super::learner::Learner;
 use super::{named, play, published, ways};

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use windtunnel_lesson::{Lesson, Part};
+use windtunnel_player::{LONGEST_WAIT_MS, LessonCommand, Player, PlayerCommand};
 use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, Verdict};
-use windtunnel_view::{LONGEST_WAIT_MS, LessonCommand, Player, PlayerCommand};
 
 /// The time between two pictures, in milliseconds.
 const TICK_MS: f64 = 50.0;

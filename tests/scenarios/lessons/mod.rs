@@ -17,8 +17,8 @@ use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::check::{self, CheckedLesson};
 use windtunnel_lesson::condition::{ATTRIBUTES, Condition, EVENTS};
 use windtunnel_lesson::{Lesson, LessonEvent, Part};
+use windtunnel_player::{LONGEST_WAIT_MS, pacing};
 use windtunnel_samples::{self as samples, Language};
-use windtunnel_view::{LONGEST_WAIT_MS, pacing};
 
 use learner::Learner;
 

@@ -4,7 +4,8 @@
 use windtunnel_engine::kernel::Rng;
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE, STOP};
-use windtunnel_view::{Entity, LessonCommand, PlayerCommand};
+use windtunnel_player::{LessonCommand, PlayerCommand};
+use windtunnel_view::Entity;
 
 use super::Learner;
 

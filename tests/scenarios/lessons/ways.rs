@@ -3,8 +3,9 @@
 
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE, STOP};
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::Entity;
 use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep};
-use windtunnel_view::{Entity, PlayerCommand};
 
 use super::Learner;
 

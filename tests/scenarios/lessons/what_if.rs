@@ -5,8 +5,8 @@ use std::sync::Arc;
 use windtunnel_engine::world::what_if::{Repeat, Script};
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{Autoplay, Lesson};
-use windtunnel_view::Player;
-use windtunnel_view::what_if::{OnStage, PairModel, WhatIf};
+use windtunnel_player::Player;
+use windtunnel_player::what_if::{OnStage, PairModel, WhatIf};
 
 use super::{files_in, published, read};
 

@@ -7,7 +7,7 @@ use windtunnel_engine::world::{ClientSpec, World};
 use crate::base::entity::Entity;
 
 /// Returns a new application of this kind, near the selected thing.
-pub(crate) fn new_app(world: &World, kind: &str, near: Option<&Entity>) -> Option<ClientSpec> {
+pub fn new_app(world: &World, kind: &str, near: Option<&Entity>) -> Option<ClientSpec> {
     let cluster = near.and_then(|entity| cluster_of(world, entity)).unwrap_or(0);
     let stream = near
         .and_then(stream_of)

@@ -17,7 +17,7 @@ const COUNT_FROM: u64 = 100;
 const RETRIES: u32 = 2;
 
 /// Returns the input that an application's *Publish* button gives now.
-pub(crate) fn publish(world: &World, process: ProcId) -> Option<Input> {
+pub fn publish(world: &World, process: ProcId) -> Option<Input> {
     let spec = world.client_spec(process)?;
     let (subject, text) = spec.publishes.as_ref()?;
     // A second shop begins at 201, so that its first order does not look like a duplicate.

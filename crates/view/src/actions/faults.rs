@@ -16,7 +16,7 @@ use crate::model::{Action, ActionKind, ActiveFault, Faults, Point};
 use crate::query::partition::partitions;
 
 /// Returns everything about faults, with the actions for the selected thing.
-pub(crate) fn build(world: &World, selection: Option<&Entity>) -> Faults {
+pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
     let names = Names::new(world);
     let faults = world.faults();
     let apart = clusters_apart(names, &faults);
@@ -108,7 +108,7 @@ fn entity(names: Names<'_>, fault: &Fault) -> Option<Entity> {
 }
 
 /// Returns the faults of a process, each in a word or two and with its value: "disk 50 ms".
-pub(crate) fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
+pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
     let name = names.world().name(process);
     let own = faults.iter().filter(|fault| fault.at.len() == 1 && fault.target_name() == name);
     let badges = own.filter(|fault| !fault.kind.badge.is_empty());
@@ -229,11 +229,7 @@ fn of_cluster(names: Names<'_>, cluster: usize) -> Vec<Action> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::CellKind;
-    use crate::{Player, PlayerCommand};
-    use windtunnel_engine::client::{Call, Draft};
-    use windtunnel_engine::kernel::Span;
-    use windtunnel_engine::world::faults::{CLOCK, CRASH, STOP, partition};
+    use windtunnel_engine::world::faults::{STOP, partition};
     use windtunnel_engine::world::scenes;
 
     /// Every fault that is offered is possible, and can be healed.
@@ -286,57 +282,5 @@ mod tests {
         let active = build(&world, None).active.into_iter().map(|fault| fault.text);
         let expected = ["n1 is cut off from n2 and n3", "the link us-east/n2 – us-east/n3 is cut"];
         assert_eq!(active.collect::<Vec<String>>(), expected);
-    }
-
-    /// A message that a follower cannot read is marked, although the leader is shown.
-    #[test]
-    fn a_damaged_message_has_a_crack_and_says_where() {
-        let mut world = World::new(scenes::one_order()).unwrap();
-        let message = Draft { subject: "orders.new".to_owned(), ..Draft::default() };
-        let call = Call::JsPublish { message, count: 3, retries: 0 };
-        world.try_apply_input(&Input::Call { client: "checkout".to_owned(), call }).unwrap();
-        world.run_until(world.now() + Span::secs(2));
-        let leader = world.stream(0, "ORDERS").unwrap().leader();
-        let follower = world.servers().map(|(id, ..)| id).find(|id| Some(*id) != leader).unwrap();
-        let name = world.name(follower).to_owned();
-        let short = world.short_name(follower).to_owned();
-        let entity = Entity::Server(follower);
-        let label = "Damage a stored message";
-        let offered = build(&world, Some(&entity)).more;
-        let damage = offered.iter().find(|action| action.label == label).unwrap();
-        world.try_apply_input(&damage.input).unwrap();
-        assert_eq!(words(Names::new(&world), &world.faults(), follower), ["damaged message"]);
-        assert!(name.ends_with(&short));
-        let model = Player::new(world).view_model();
-        let cells = model.stage.tapes.iter().flat_map(|tape| &tape.cells);
-        let marked: Vec<_> = cells.filter(|cell| cell.kind == CellKind::Damaged).collect();
-        assert_eq!(marked.len(), 1);
-        let says = format!("which {short} cannot read on its disk");
-        assert!(marked[0].seq == 2 && marked[0].a11y.contains(&says), "{}", marked[0].a11y);
-    }
-
-    /// A server that is down shows only that; another faulty one has a sign, and the fault in its name for
-    /// screen readers.
-    #[test]
-    fn small_servers_have_a_sign_and_a_name_in_words() {
-        let mut player = Player::new(World::new(scenes::whole_picture()).unwrap());
-        let process = "us-east/n1".to_owned();
-        let give = |player: &mut Player, input| {
-            player.dispatch(PlayerCommand::ApplyInput(input));
-            player.dispatch(PlayerCommand::Skip);
-            while player.is_showing() {
-                player.tick(0.0);
-            }
-            let model = player.view_model();
-            let server = player.world().process("us-east/n1").unwrap();
-            let hex = model.stage.servers.iter().find(|hex| hex.process == server).unwrap();
-            (hex.mark.as_ref().map(|mark| mark.label.text.clone()), hex.a11y.clone())
-        };
-        let (sign, name) = give(&mut player, CLOCK.set(&process, 60_000_000_000));
-        assert_eq!(sign.as_deref(), Some("!"));
-        assert!(name.contains("up, ") && name.contains("clock +1 min"), "{name}");
-        let (sign, name) = give(&mut player, CRASH.at(process));
-        assert_eq!(sign, None);
-        assert!(name.contains("down"), "{name}");
     }
 }

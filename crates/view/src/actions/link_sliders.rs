@@ -11,7 +11,7 @@ const OFF: f64 = 14.0;
 
 /// Returns the sliders of the link between two processes. If the link joins two clusters, the sliders change
 /// all links between these: if only one were bad, a leaf node would use another.
-pub(crate) fn build(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<LinkSliders> {
+pub fn build(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<LinkSliders> {
     let spec = world.sim().link(a, b)?.spec;
     let names = Names::new(world);
     let clusters = &world.topology().clusters;

@@ -1,15 +1,15 @@
 //! The actions that the page offers for the selected thing, and the commands that they stand for.
 
-pub(crate) mod add_app;
+pub mod add_app;
 pub mod add_menu;
-pub(crate) mod advice;
+pub mod advice;
 pub(crate) mod arguments;
-pub(crate) mod buttons;
+pub mod buttons;
 pub mod cut;
 pub(crate) mod fault_levels;
-pub(crate) mod faults;
+pub mod faults;
 mod growth;
-pub(crate) mod link_sliders;
+pub mod link_sliders;
 mod move_app;
 pub mod quick_faults;
 pub mod run_until;

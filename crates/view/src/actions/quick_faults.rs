@@ -54,22 +54,3 @@ pub fn quick_faults(stage: &Stage) -> Vec<Action> {
 fn short(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::Player;
-    use windtunnel_engine::world::{World, scenes};
-
-    #[test]
-    fn every_scene_has_quick_faults_that_are_possible() {
-        for scene in scenes::ALL {
-            let mut player = Player::new(World::new((scene.topology)()).unwrap());
-            let quick = quick_faults(&player.view_model().stage);
-            assert!(!quick.is_empty(), "{}", scene.name);
-            for action in quick {
-                assert_eq!(player.world().check(&action.input), Ok(()), "{}", action.label);
-            }
-        }
-    }
-}

@@ -61,7 +61,7 @@ const CONDITIONS: [(AppliesTo, &str, &str); 22] = [
 
 /// Returns the conditions for a thing, or for the world if none is selected. Those that hold already are left
 /// out.
-pub(crate) fn suggestions(world: &World, selection: Option<&Entity>) -> Vec<Suggestion> {
+pub fn suggestions(world: &World, selection: Option<&Entity>) -> Vec<Suggestion> {
     let Target { kinds, short, name } = target(world, selection);
     let context = Context::now(world);
     let mut found = Vec::new();

@@ -294,7 +294,7 @@ fn kinds(world: &World, entity: &Entity) -> &'static [AppliesTo] {
 }
 
 /// Returns the actions that a thing offers now, with their labels.
-pub(crate) fn menu_actions(
+pub fn menu_actions(
     world: &World,
     entity: &Entity,
     console_client: &str,
@@ -314,7 +314,7 @@ pub(crate) fn menu_actions(
 }
 
 /// Returns the form of an action. `other` is a second thing that it concerns.
-pub(crate) fn form(
+pub fn form(
     world: &World,
     action: MenuAction,
     entity: &Entity,
@@ -403,12 +403,7 @@ fn regions(
 
 /// Returns the form that copies one stream or bucket to the place of another thing: to a stream, as a further
 /// source, or to a cluster or one of its servers, as a new mirror.
-pub(crate) fn copy(
-    world: &World,
-    from: &Entity,
-    to: &Entity,
-    console_client: &str,
-) -> Option<Form> {
+pub fn copy(world: &World, from: &Entity, to: &Entity, console_client: &str) -> Option<Form> {
     let (on, label, other) = match to {
         _ if from == to => return None,
         Entity::Stream { .. } => (to, "Add source{others}", from),

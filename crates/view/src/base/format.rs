@@ -38,7 +38,7 @@ pub(crate) fn age(span: Span) -> String {
 }
 
 /// Returns a length of time without units that are zero: `250 µs`, `500 ms`, `30 s`, `5 min`, `2 h`.
-pub(crate) fn brief(span: Span) -> String {
+pub fn brief(span: Span) -> String {
     if span < Span::secs(1) {
         return span.to_string();
     }
@@ -181,7 +181,7 @@ pub(crate) fn spelled(number: u64) -> String {
 }
 
 /// Returns a list of words: `a`, `a and b`, `a, b and c`.
-pub(crate) fn list(words: &[String]) -> String {
+pub fn list(words: &[String]) -> String {
     match words {
         [] => String::new(),
         [one] => one.clone(),

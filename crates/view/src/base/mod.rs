@@ -1,9 +1,9 @@
 //! The vocabulary of this layer: entities, names, colours, classes of traffic, number formats.
 
-pub(crate) mod entity;
+pub mod entity;
 mod entity_id;
 pub mod format;
 pub mod names;
 pub(crate) mod pace;
 pub(crate) mod palette;
-pub(crate) mod traffic_class;
+pub mod traffic_class;

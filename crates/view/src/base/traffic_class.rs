@@ -76,8 +76,7 @@ impl Class {
     ];
 
     /// The traffic among servers that keeps replicas equal and leaders known: Raft, and heartbeats.
-    pub(crate) const INNER: [Self; 4] =
-        [Self::Replicate, Self::ReplicateAck, Self::Vote, Self::Heartbeat];
+    pub const INNER: [Self; 4] = [Self::Replicate, Self::ReplicateAck, Self::Vote, Self::Heartbeat];
 
     /// Returns its name, for the legend, the filter and screen readers.
     pub const fn label(self) -> &'static str {

@@ -9,7 +9,7 @@ use super::describe_call;
 use super::input::describe_program_input;
 
 /// Returns an input in a few words: "checkout publishes orders.new".
-pub(crate) fn describe_input(input: &Input) -> String {
+pub fn describe_input(input: &Input) -> String {
     match input {
         Input::Call { client, call } => {
             let said = describe_call(CaptionBuilder::default().text(client), call).build().text();

@@ -37,10 +37,10 @@ use super::model::caption_builder::CaptionBuilder;
 
 pub(crate) use api_name::api_name;
 pub(crate) use input::describe_call;
-pub(crate) use input_summary::describe_input;
+pub use input_summary::describe_input;
 pub(crate) use pulls_and_acks::{AckKind, AckMessage, Pull};
-pub(crate) use story::topic::{MATTERS, NEWS, SLIGHT};
-pub(crate) use story::{Story, story};
+pub use story::topic::{MATTERS, NEWS, SLIGHT};
+pub use story::{Story, story};
 
 /// The number of earlier events that are searched for a similar one.
 const RECENT: usize = 20_000;
@@ -74,7 +74,7 @@ impl<'a> HopEvents<'a> {
 }
 
 /// Returns the caption for a hop.
-pub(crate) fn hop(names: Names<'_>, hop: &Hop) -> Caption {
+pub fn hop(names: Names<'_>, hop: &Hop) -> Caption {
     let step = HopEvents { names, first: hop.first, end: hop.end };
     let mut best: Option<(u8, &Event)> = None;
     for event in step.events() {
@@ -109,7 +109,7 @@ pub fn event(names: Names<'_>, event: &Event) -> Caption {
 }
 
 /// Returns the caption for the beginning, before anything has happened. `invites`: it says what to do next.
-pub(crate) fn beginning(names: Names<'_>, invites: bool) -> Caption {
+pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
     let streams = names.world().streams();
     let Some(stream) = streams.first() else {
         let text = "Everything is at rest. Create a stream to begin.";

@@ -4,7 +4,7 @@
 //! well, and draws only what is in the window.
 
 mod axis;
-pub(crate) mod lanes;
+pub mod lanes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,25 +39,25 @@ const SAME: f64 = 3.0;
 
 /// Everything that the diagram is drawn from.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct DiagramInput<'a> {
+pub struct DiagramInput<'a> {
     /// The world at the current moment.
-    pub(crate) world: &'a World,
+    pub world: &'a World,
     /// The furthest world of the branch that knows the events around the current moment.
-    pub(crate) head: &'a World,
+    pub head: &'a World,
     /// The visible events of the branch.
-    pub(crate) step_index: &'a StepIndex,
+    pub step_index: &'a StepIndex,
     /// The size of the drawing area.
-    pub(crate) hints: LayoutHints,
+    pub hints: LayoutHints,
     /// The clusters that the user folded or unfolded.
-    pub(crate) folds: &'a Folds,
+    pub folds: &'a Folds,
     /// Everything related to the selected thing.
-    pub(crate) selected: &'a Related,
+    pub selected: &'a Related,
     /// Everything related to the thing under the pointer.
-    pub(crate) pointed: &'a Related,
+    pub pointed: &'a Related,
 }
 
 /// Draws the diagram.
-pub(crate) fn build(input: DiagramInput<'_>) -> Diagram {
+pub fn build(input: DiagramInput<'_>) -> Diagram {
     let w = input.hints.diagram_width;
     let h = input.hints.diagram_height;
     if w < 200.0 || h < 60.0 {

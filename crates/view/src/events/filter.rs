@@ -11,14 +11,14 @@ use crate::model::MarkKind;
 
 /// The hidden classes of traffic. Hidden traffic is not drawn, and its arrival is no step.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Filter {
+pub struct Filter {
     hidden: BTreeSet<Class>,
 }
 
 impl Filter {
     /// Returns the default for a world with this number of clusters: heartbeats and protocol are hidden, and
     /// with more than one cluster also the Raft traffic.
-    pub(crate) fn for_clusters(clusters: usize) -> Self {
+    pub fn for_clusters(clusters: usize) -> Self {
         let mut hidden = BTreeSet::from([Class::Heartbeat, Class::Protocol]);
         if clusters > 1 {
             hidden.extend([Class::Replicate, Class::ReplicateAck, Class::Vote]);
@@ -27,33 +27,37 @@ impl Filter {
     }
 
     /// Returns whether a class is shown.
-    pub(crate) fn shows(&self, class: Class) -> bool {
+    pub fn shows(&self, class: Class) -> bool {
         !self.hidden.contains(&class)
     }
 
     /// Returns whether all of [`Class::INNER`] is shown.
-    pub(crate) fn shows_inner(&self) -> bool {
+    pub fn shows_inner(&self) -> bool {
         Class::INNER.into_iter().all(|class| self.shows(class))
     }
 
     /// Shows or hides a class. Returns false if it was so already.
-    pub(crate) fn set(&mut self, class: Class, shown: bool) -> bool {
+    pub fn set(&mut self, class: Class, shown: bool) -> bool {
         if shown { self.hidden.remove(&class) } else { self.hidden.insert(class) }
     }
 }
 
 /// The visible side of an event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Appearance {
+pub enum Appearance {
     /// A frame leaves.
     Leaves(Class),
     /// A frame arrives.
     Arrives(Class),
     /// A frame gets lost.
     Lost(Class),
-    /// Something happens at a process. The flag is true if it is a step by itself, and not part of an
-    /// arrival.
-    Mark { kind: MarkKind, is_step: bool },
+    /// Something happens at a process.
+    Mark {
+        /// The kind of mark that the diagram draws.
+        kind: MarkKind,
+        /// True if it is a step by itself, and not part of an arrival.
+        is_step: bool,
+    },
 }
 
 impl Appearance {
@@ -82,7 +86,7 @@ impl Appearance {
     }
 
     /// Returns whether it is a step of its own.
-    pub(crate) fn is_step(self, filter: &Filter) -> bool {
+    pub fn is_step(self, filter: &Filter) -> bool {
         match self {
             Self::Leaves(_) => false,
             Self::Mark { is_step, .. } => is_step && self.is_shown(filter),

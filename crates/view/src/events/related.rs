@@ -14,7 +14,7 @@ use crate::query::flow::Flow;
 
 /// Everything related to one or two things.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Related {
+pub struct Related {
     focus: Vec<Entity>,
     processes: BTreeSet<ProcId>,
     links: BTreeSet<(ProcId, ProcId)>,
@@ -24,7 +24,7 @@ pub(crate) struct Related {
 
 impl Related {
     /// Finds everything related to these things.
-    pub(crate) fn new<'a>(world: &World, things: impl IntoIterator<Item = &'a Entity>) -> Self {
+    pub fn new<'a>(world: &World, things: impl IntoIterator<Item = &'a Entity>) -> Self {
         let mut related = Self::default();
         let names = Names::new(world);
         for thing in things {
@@ -129,7 +129,7 @@ impl Related {
     }
 
     /// Returns whether an event is related to them: it is one of them, or began with the same input.
-    pub(crate) fn event(&self, names: Names<'_>, event: EventId) -> bool {
+    pub fn event(&self, names: Names<'_>, event: EventId) -> bool {
         !self.roots.is_empty() && self.roots.contains(&root(names, event))
     }
 }

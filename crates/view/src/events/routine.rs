@@ -10,7 +10,7 @@ use windtunnel_engine::world::{Event, NodeInput, Note, World};
 use super::kinds::went_wrong;
 
 /// Returns the applications that act again and again without being asked, such as a publisher.
-pub(crate) fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
+pub fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
     let apps = world.clients().filter_map(|(process, state, client)| {
         let behaviour = client.app()?.behaviour();
         let acts = match &**behaviour {
@@ -28,12 +28,12 @@ pub(crate) fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
 }
 
 /// Returns whether there is such an application.
-pub(crate) fn is_busy(world: &World) -> bool {
+pub fn is_busy(world: &World) -> bool {
     busy_apps(world).next().is_some()
 }
 
 /// Returns whether a publisher's call repeats the one before it, which has failed.
-pub(crate) fn is_retry(world: &World, by: ProcId, op: OpId) -> bool {
+pub fn is_retry(world: &World, by: ProcId, op: OpId) -> bool {
     let Some(client) = world.client(by) else { return false };
     let mut publishes = client.ops().rev().skip_while(|(id, _)| *id > op).map(|(_, record)| record);
     let (Some(now), Some(before)) = (publishes.next(), publishes.next()) else { return false };
@@ -44,7 +44,7 @@ pub(crate) fn is_retry(world: &World, by: ProcId, op: OpId) -> bool {
 }
 
 /// Returns whether an event is of a kind that happens all the time.
-pub(crate) fn is_routine(world: &World, event: &Event) -> bool {
+pub fn is_routine(world: &World, event: &Event) -> bool {
     match &event.kind {
         EventKind::Sent { .. } | EventKind::Arrived { .. } | EventKind::Timer(_) => true,
         EventKind::Input(NodeInput::Program(ProgramInput::Reply(_))) => true,

@@ -12,19 +12,21 @@ use crate::base::traffic_class::Class;
 
 /// A step of the player.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Hop {
+pub struct Hop {
     /// The position just after it.
-    pub(crate) position: u64,
-    pub(crate) at: Time,
-    pub(crate) first: EventId,
+    pub position: u64,
+    /// The virtual time at which it happens.
+    pub at: Time,
+    /// Its first event.
+    pub first: EventId,
     /// The event after its last one.
-    pub(crate) end: EventId,
+    pub end: EventId,
     /// Its most interesting class of traffic.
-    pub(crate) class: Option<Class>,
+    pub class: Option<Class>,
     /// True if it is an input from outside.
-    pub(crate) input: bool,
+    pub input: bool,
     /// True if it is a fault or the end of one.
-    pub(crate) fault: bool,
+    pub fault: bool,
 }
 
 impl Hop {
@@ -34,12 +36,12 @@ impl Hop {
     }
 
     /// Returns its events, in a world that has got past it.
-    pub(crate) fn events(self, world: &World) -> impl Iterator<Item = &Event> {
+    pub fn events(self, world: &World) -> impl Iterator<Item = &Event> {
         world.sim().trace().since(self.first).take_while(move |event| event.id < self.end)
     }
 
     /// Returns the latest step of a world, which began with this event and shows nothing.
-    pub(crate) fn hidden(world: &World, first: EventId) -> Self {
+    pub fn hidden(world: &World, first: EventId) -> Self {
         Self {
             position: world.position(),
             at: world.now(),
@@ -54,11 +56,12 @@ impl Hop {
 
 /// A visible event in the diagram.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct VisibleEvent {
-    pub(crate) event: EventId,
+pub struct VisibleEvent {
+    /// The event in the trace.
+    pub event: EventId,
     pub(crate) at: Time,
     /// The visible side of the event.
-    pub(crate) appearance: Appearance,
+    pub appearance: Appearance,
 }
 
 /// The stop or start of a process.
@@ -73,7 +76,7 @@ pub(crate) struct LifecycleEvent {
 
 /// The index of a branch.
 #[derive(Debug, Clone)]
-pub(crate) struct StepIndex {
+pub struct StepIndex {
     /// The position at which the remembered stretch begins.
     start: u64,
     /// The number of events at each position from `start` on.
@@ -85,7 +88,7 @@ pub(crate) struct StepIndex {
 
 impl StepIndex {
     /// Creates the index of a branch that begins here.
-    pub(crate) fn new(world: &World) -> Self {
+    pub fn new(world: &World) -> Self {
         Self {
             start: world.position(),
             events: vec![world.sim().trace().len()],
@@ -97,7 +100,7 @@ impl StepIndex {
 
     /// Records the current position of a world, if it is not recorded yet. Returns the hop at this position,
     /// if it is one.
-    pub(crate) fn record(&mut self, world: &World, filter: &Filter) -> Option<Hop> {
+    pub fn record(&mut self, world: &World, filter: &Filter) -> Option<Hop> {
         let place = usize::try_from(world.position().checked_sub(self.start)?).ok()?;
         if place < self.events.len() {
             return None;
@@ -112,7 +115,7 @@ impl StepIndex {
     }
 
     /// Rebuilds the remembered stretch with another filter. The index is that of the current branch.
-    pub(crate) fn refilter(&mut self, history: &History, filter: &Filter) {
+    pub fn refilter(&mut self, history: &History, filter: &Filter) {
         // The last few positions may lie beyond the last keyframe.
         let known = history.ahead_of(self.remembered_end()).position().saturating_sub(self.start);
         self.events.truncate(usize::try_from(known + 1).unwrap_or(usize::MAX));
@@ -132,7 +135,7 @@ impl StepIndex {
     }
 
     /// Returns the index of a branch that leaves this one at a position.
-    pub(crate) fn fork(&self, position: u64) -> Self {
+    pub fn fork(&self, position: u64) -> Self {
         let mut fork = self.clone();
         let known = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
         fork.events.truncate(known.saturating_add(1));
@@ -144,7 +147,7 @@ impl StepIndex {
     }
 
     /// Forgets the details up to a position.
-    pub(crate) fn forget_until(&mut self, position: u64) {
+    pub fn forget_until(&mut self, position: u64) {
         let count = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
         let count = count.min(self.events.len() - 1);
         if count > 0 {
@@ -156,7 +159,7 @@ impl StepIndex {
     }
 
     /// Makes a stretch that was recorded again the remembered one.
-    pub(crate) fn restore(&mut self, stretch: Self) {
+    pub fn restore(&mut self, stretch: Self) {
         let start = stretch.start;
         let end = stretch.remembered_end();
         self.hops.retain(Hop::is_lasting);
@@ -165,22 +168,22 @@ impl StepIndex {
     }
 
     /// Returns the hops, in order.
-    pub(crate) fn hops(&self) -> &[Hop] {
+    pub fn hops(&self) -> &[Hop] {
         &self.hops
     }
 
     /// Returns the number of hops up to a position.
-    pub(crate) fn hops_until(&self, position: u64) -> usize {
+    pub fn hops_until(&self, position: u64) -> usize {
         self.hops.partition_point(|hop| hop.position <= position)
     }
 
     /// Returns the visible events, in order.
-    pub(crate) fn items(&self) -> &[VisibleEvent] {
+    pub fn items(&self) -> &[VisibleEvent] {
         &self.items
     }
 
     /// Returns the number of visible events among the first `events` events.
-    pub(crate) fn seen(&self, events: u64) -> usize {
+    pub fn seen(&self, events: u64) -> usize {
         self.items.partition_point(|item| item.event.0 < events)
     }
 
@@ -190,7 +193,7 @@ impl StepIndex {
     }
 
     /// Returns the position just after an event of the remembered stretch.
-    pub(crate) fn position_of(&self, event: EventId) -> u64 {
+    pub fn position_of(&self, event: EventId) -> u64 {
         self.start + self.events.partition_point(|&events| events <= event.0) as u64
     }
 

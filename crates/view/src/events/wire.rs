@@ -57,7 +57,7 @@ impl WireText {
 }
 
 /// Returns the frame that was sent with an event, as a line of the wire view; none for other events.
-pub(crate) fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLine> {
+pub fn line(names: Names<'_>, event: &Event, highlighted: bool) -> Option<WireLine> {
     let EventKind::Sent { to, frame, .. } = &event.kind else { return None };
     let text = sent_text(names, event, frame);
     let (verb, rest) = text.line.split_once(' ').unwrap_or((&text.line, ""));

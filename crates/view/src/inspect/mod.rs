@@ -16,7 +16,7 @@ mod message;
 mod objects;
 mod origins;
 mod parts;
-pub(crate) mod program;
+pub mod program;
 mod raft_log;
 mod server;
 mod stream;
@@ -31,7 +31,7 @@ use super::base::palette::Token;
 use super::model::{Inspection, Section};
 
 /// The number of rows that a long list shows at first.
-pub(crate) const FEW_ROWS: usize = 12;
+pub const FEW_ROWS: usize = 12;
 
 /// Returns everything about a thing, with at most `rows` rows in long lists; none if it does not exist at
 /// this moment. Buckets and stores are shown as such, except those in `plain`.
@@ -81,7 +81,7 @@ fn with_fault_badges(
 }
 
 /// Marks the values in an inspection that changed since `before`.
-pub(crate) fn mark_changes(now: &mut Inspection, before: &Inspection) {
+pub fn mark_changes(now: &mut Inspection, before: &Inspection) {
     if now.entity != before.entity {
         return;
     }
@@ -134,6 +134,3 @@ fn mark_section(section: &mut Section, old: &Section) {
         _ => {}
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -13,7 +13,7 @@ use windtunnel_engine::world::{Event, Note, Workers, World};
 use super::parts::{fact, fact_of, facts, stat};
 
 /// Returns the programs of a world, for their tab.
-pub(crate) fn programs(world: &World, workers: &Workers, selection: Option<&Entity>) -> Programs {
+pub fn programs(world: &World, workers: &Workers, selection: Option<&Entity>) -> Programs {
     let view = |(process, state, program): (ProcId, ProcState, &UserProgram)| ProgramView {
         name: world.name(process).to_owned(),
         process,

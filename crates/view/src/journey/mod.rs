@@ -21,18 +21,18 @@ use crate::model::Miss;
 use crate::query::bucket::Watcher;
 use crate::query::flow::Flow;
 
-pub(crate) use steps::Journey;
+pub use steps::Journey;
 
 /// Identifies a message at any moment of its branch, by one of the places where it is stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct MessageKey {
+pub struct MessageKey {
     stream: StreamKey,
     id: StoredId,
 }
 
 impl MessageKey {
     /// Returns the key of a thing, if that is a message which this world has stored.
-    pub(crate) fn of(world: &World, entity: &Entity) -> Option<Self> {
+    pub fn of(world: &World, entity: &Entity) -> Option<Self> {
         let Entity::Message { cluster, stream, seq } = entity else { return None };
         let stream = StreamKey {
             jetstream: world.topology().jetstream_of(*cluster),
@@ -43,7 +43,7 @@ impl MessageKey {
     }
 
     /// Returns the key of the only message that an application has published after a position.
-    pub(crate) fn only_one_of(world: &World, app: ProcId, after: u64) -> Option<Self> {
+    pub fn only_one_of(world: &World, app: ProcId, after: u64) -> Option<Self> {
         let mut published =
             world.latest_messages_of(app).take_while(|it| it.published.position > after);
         let first = published.next().filter(|_| published.next().is_none())?.placements.first()?;
@@ -51,14 +51,14 @@ impl MessageKey {
     }
 
     /// Returns the key of the message that a link follows, if this world has stored it.
-    pub(crate) fn linked(world: &World, link: &FollowedMessage) -> Option<Self> {
+    pub fn linked(world: &World, link: &FollowedMessage) -> Option<Self> {
         let stream = StreamKey { jetstream: link.jetstream, name: link.stream.as_str().into() };
         let (id, _) = world.tracked_at(&stream, link.seq, link.stored)?;
         Some(Self { stream, id })
     }
 
     /// Returns it for a link that shows a position.
-    pub(crate) fn for_link(&self, position: u64) -> FollowedMessage {
+    pub fn for_link(&self, position: u64) -> FollowedMessage {
         FollowedMessage {
             jetstream: self.stream.jetstream,
             stream: self.stream.name.to_string(),
@@ -69,7 +69,7 @@ impl MessageKey {
     }
 
     /// Returns the copy by which it knows the message.
-    pub(crate) fn entity(&self) -> Entity {
+    pub fn entity(&self) -> Entity {
         Entity::Message {
             cluster: self.stream.jetstream,
             stream: Arc::clone(&self.stream.name),
@@ -78,14 +78,14 @@ impl MessageKey {
     }
 
     /// Returns what a world knows about the message.
-    pub(crate) fn tracked<'a>(&self, world: &'a World) -> Option<&'a TrackedMessage> {
+    pub fn tracked<'a>(&self, world: &'a World) -> Option<&'a TrackedMessage> {
         let (id, tracked) = world.tracked_at(&self.stream, self.id.seq, self.id.at)?;
         (id == self.id).then_some(tracked)
     }
 }
 
 /// Returns the copies of a message that the streams of a world have now. `tracked` may know later ones.
-pub(crate) fn copies<'a>(
+pub fn copies<'a>(
     world: &'a World,
     tracked: &TrackedMessage,
 ) -> Vec<(StreamView<'a>, &'a StoredMessage)> {
@@ -102,7 +102,7 @@ fn stored<'a>(
 }
 
 /// Returns the readers of these copies that have not got the message, each with the reason.
-pub(crate) fn misses(world: &World, tracked: &TrackedMessage) -> Vec<Miss> {
+pub fn misses(world: &World, tracked: &TrackedMessage) -> Vec<Miss> {
     let names = Names::new(world);
     let flows = Flow::all(world);
     let mut misses = Vec::new();

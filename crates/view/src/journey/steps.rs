@@ -20,29 +20,24 @@ const MOST_STEPS: usize = 100;
 
 /// All that happens to a message on a branch.
 #[derive(Debug, Clone)]
-pub(crate) struct Journey {
+pub struct Journey {
     /// In order; the first is its publish, if a client has made it.
-    pub(crate) steps: Vec<Step>,
+    pub steps: Vec<Step>,
     /// True if steps from the trace may be missing.
-    pub(crate) is_partial: bool,
+    pub is_partial: bool,
 }
 
 /// One thing that happens to it.
 #[derive(Debug, Clone)]
-pub(crate) struct Step {
-    pub(crate) moment: Moment,
-    pub(crate) story: Story,
+pub struct Step {
+    pub moment: Moment,
+    pub story: Story,
 }
 
 impl Journey {
     /// Finds the journey of a message that is `tracked` at the `end` of a branch. `known` is the world of
     /// that branch whose trace is searched, and `index` has the positions of its events.
-    pub(crate) fn of(
-        tracked: &TrackedMessage,
-        end: &World,
-        known: &World,
-        index: &StepIndex,
-    ) -> Self {
+    pub fn of(tracked: &TrackedMessage, end: &World, known: &World, index: &StepIndex) -> Self {
         let trace = known.sim().trace();
         let published = tracked.published.at;
         let mut search = Search {

@@ -18,7 +18,7 @@ mod unfolded;
 
 use super::model::{LayoutHints, Point, Rect};
 use slots::ClusterSlots;
-pub(crate) use slots::{Row, Side, Slots, StreamNeeds, Unfolding};
+pub use slots::{Row, Side, Slots, StreamNeeds, Unfolding};
 pub(crate) use streams::{CARD_PAD, CARD_ROW, CONSUMER_ROW, TAPE, TWO_COLUMNS, TapePlace};
 
 /// A stage is small if it is narrower and lower than this.
@@ -37,7 +37,7 @@ const FEW_STREAMS: usize = 4;
 
 /// The geometry of the stage.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub(super) struct Layout {
+pub struct Layout {
     /// The whole picture; at least as large as the window.
     pub view: Rect,
     /// The stage's element, in the picture's units.
@@ -48,7 +48,8 @@ pub(super) struct Layout {
 
 /// The geometry of a cluster.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub(super) struct ClusterLayout {
+pub struct ClusterLayout {
+    /// The frame around the whole cluster.
     pub panel: Rect,
     /// True if its servers are a compact row.
     pub folded: bool,
@@ -104,7 +105,7 @@ struct Arrangement {
 
 impl Layout {
     /// Computes the layout.
-    pub(super) fn new(places: &Slots, hints: LayoutHints) -> Self {
+    pub fn new(places: &Slots, hints: LayoutHints) -> Self {
         let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
         let all = places.clusters.as_slice();
         let with = |usually_folded: bool| {

@@ -8,7 +8,7 @@ use windtunnel_engine::world::bucket::BucketKind;
 
 /// The side of its cluster on which an app stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Side {
+pub enum Side {
     /// The side of publishers.
     Left,
     /// The place of apps that belong to neither side.
@@ -21,7 +21,7 @@ pub(crate) enum Side {
 
 /// When regions are unfolded without the user's request.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Unfolding {
+pub enum Unfolding {
     /// Never.
     #[default]
     OnRequest,
@@ -40,7 +40,7 @@ pub(super) struct AppSlot {
 
 /// The rows that a stream needs around its tape.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct StreamNeeds {
+pub struct StreamNeeds {
     /// Above it, for arrows with a label.
     pub(crate) inlets: usize,
     /// Below it, for consumers.
@@ -49,11 +49,12 @@ pub(crate) struct StreamNeeds {
 
 /// The places of all streams and apps, in the order of first appearance.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct Slots {
+pub struct Slots {
     pub(super) clusters: Vec<ClusterSlots>,
-    pub(crate) unfolding: Unfolding,
+    /// The rule for showing the servers of a cluster.
+    pub unfolding: Unfolding,
     /// True if two regions stand below each other, which suits the narrow stage beside a lesson's text.
-    pub(crate) stacks_pair: bool,
+    pub stacks_pair: bool,
 }
 
 /// The places of a cluster.
@@ -73,7 +74,7 @@ pub(super) struct ClusterSlots {
 
 /// A row of a card: the place of a key or an object.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Row {
+pub struct Row {
     /// The name of the key or object.
     pub(crate) id: String,
     /// The earliest number of events at which it was seen. None if it was seen only on another branch.
@@ -106,8 +107,7 @@ impl StreamSlot {
 
 impl Slots {
     /// Creates places for clusters with these numbers of servers.
-    #[cfg(test)]
-    pub(crate) fn new(servers: impl IntoIterator<Item = usize>) -> Self {
+    pub fn new(servers: impl IntoIterator<Item = usize>) -> Self {
         let cluster = |servers| ClusterSlots { servers, ..ClusterSlots::default() };
         Self { clusters: servers.into_iter().map(cluster).collect(), ..Self::default() }
     }
@@ -122,7 +122,7 @@ impl Slots {
     }
 
     /// Makes room for exactly the clusters and servers of a topology, which changes as its world grows.
-    pub(crate) fn fit(&mut self, topology: &Topology) {
+    pub fn fit(&mut self, topology: &Topology) {
         let count = topology.clusters.len();
         let links =
             |name: &str| topology.links.iter().filter(|l| l.from == name || l.to == name).count();
@@ -141,14 +141,14 @@ impl Slots {
     }
 
     /// Folds or unfolds a cluster, whatever room there is.
-    pub(crate) fn fold(&mut self, cluster: usize, folded: bool) {
+    pub fn fold(&mut self, cluster: usize, folded: bool) {
         if let Some(cluster) = self.clusters.get_mut(cluster) {
             cluster.folded = Some(folded);
         }
     }
 
     /// Returns the place of a stream among the tapes of its cluster, and assigns one if it has none.
-    pub(crate) fn stream(&mut self, cluster: usize, name: &Arc<str>) -> Option<usize> {
+    pub fn stream(&mut self, cluster: usize, name: &Arc<str>) -> Option<usize> {
         let streams = &mut self.clusters.get_mut(cluster)?.streams;
         Some(streams.iter().position(|known| known.name == *name).unwrap_or_else(|| {
             streams.push(StreamSlot {
@@ -161,7 +161,7 @@ impl Slots {
     }
 
     /// Takes over which clusters the user has folded and unfolded elsewhere.
-    pub(crate) fn fold_like(&mut self, other: &Self) {
+    pub fn fold_like(&mut self, other: &Self) {
         self.stacks_pair = other.stacks_pair;
         for (own, other) in self.clusters.iter_mut().zip(&other.clusters) {
             own.folded = other.folded;

@@ -36,7 +36,7 @@ const SHORTEST_LINE: f64 = 80.0;
 
 /// The place of a stream.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
-pub(crate) struct TapePlace {
+pub struct TapePlace {
     /// Its tape, card or line.
     pub rect: Rect,
     /// True if it is a line, without consumers and settings.

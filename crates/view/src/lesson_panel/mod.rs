@@ -17,7 +17,7 @@ use super::model::lesson::{
 use actions::describe;
 
 /// Returns the panel of a lesson in this world.
-pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
+pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
     let lesson = play.lesson();
     let here = play.step();
     let furthest = play.furthest_step();
@@ -89,7 +89,7 @@ pub(super) fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonV
 }
 
 /// Returns the state of a test that is over.
-pub(super) fn test_result(play: &Playthrough, world: &World, judgement: &Judgement) -> TestState {
+pub fn test_result(play: &Playthrough, world: &World, judgement: &Judgement) -> TestState {
     let why = PanelContext { play, world }.words(&judgement.text);
     if judgement.has_passed { TestState::Passed(why) } else { TestState::Failed(why) }
 }

@@ -135,7 +135,7 @@ pub struct Arrow {
 
 impl Arrow {
     /// Returns whether it stays within a folded cluster: it is drawn as a tick on its lane.
-    pub(crate) fn is_tick(&self) -> bool {
+    pub fn is_tick(&self) -> bool {
         self.from_lane == self.to_lane
     }
 }

@@ -102,7 +102,7 @@ impl Point {
     }
 
     /// Returns the point between this (0) and another (1).
-    pub(crate) fn lerp(self, other: Self, t: f64) -> Self {
+    pub fn lerp(self, other: Self, t: f64) -> Self {
         Self::new(self.x + (other.x - self.x) * t, self.y + (other.y - self.y) * t)
     }
 }
@@ -114,7 +114,7 @@ impl Rect {
     }
 
     /// Creates a square that reaches this far from a point.
-    pub(crate) fn around(at: Point, by: f64) -> Self {
+    pub fn around(at: Point, by: f64) -> Self {
         Self::new(at.x, at.y, 0.0, 0.0).grow(by)
     }
 

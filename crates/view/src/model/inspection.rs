@@ -112,7 +112,7 @@ pub enum Section {
         members: Vec<String>,
         /// The entries, newest first.
         rows: Vec<LogRow>,
-        /// The number of older entries; [`crate::PlayerCommand::MoreRows`] lists more of them.
+        /// The number of older entries; `PlayerCommand::MoreRows` lists more of them.
         more: u64,
         /// The last compacted index: only a snapshot is left of the entries up to here.
         compacted: u64,
@@ -123,7 +123,7 @@ pub enum Section {
         objects: bool,
         /// The keys or objects.
         rows: Vec<StoredEntry>,
-        /// The number of further ones; [`crate::PlayerCommand::MoreRows`] lists more of them.
+        /// The number of further ones; `PlayerCommand::MoreRows` lists more of them.
         more: usize,
         /// The text to show if there are none.
         empty: &'static str,
@@ -350,7 +350,7 @@ pub struct Action {
     pub fault: bool,
     /// Decides its icon.
     pub kind: ActionKind,
-    /// The input to give to the player with [`crate::PlayerCommand::ApplyInput`].
+    /// The input to give to the player with `PlayerCommand::ApplyInput`.
     pub input: Input,
 }
 

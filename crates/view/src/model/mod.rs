@@ -192,7 +192,7 @@ impl CaptionSpan {
 
 impl Caption {
     /// Returns the things that it names, in order.
-    pub(crate) fn entities(&self) -> impl Iterator<Item = &Entity> {
+    pub fn entities(&self) -> impl Iterator<Item = &Entity> {
         self.spans.iter().filter_map(|span| match span {
             CaptionSpan::Entity { entity, .. } => Some(entity),
             _ => None,

@@ -126,7 +126,7 @@ impl Tape {
     }
 
     /// Returns whether only servers that are down have a cell's message. None has a removed or lost one.
-    pub(crate) const fn is_unreachable(&self, cell: &Cell) -> bool {
+    pub const fn is_unreachable(&self, cell: &Cell) -> bool {
         self.dark && !matches!(cell.kind, CellKind::Gap | CellKind::Lost)
     }
 }

@@ -7,7 +7,7 @@ use crate::base::names::Names;
 
 /// Returns the causes of an event, itself first, back to an input, a fault or a timer. The cause of the timer
 /// is left out: that chain goes back to the beginning of the world.
-pub(crate) fn causes(names: Names<'_>, event: EventId) -> impl Iterator<Item = &Event> {
+pub fn causes(names: Names<'_>, event: EventId) -> impl Iterator<Item = &Event> {
     let mut ended = false;
     names.trace().causes(event).take_while(move |event| {
         !std::mem::replace(&mut ended, matches!(event.kind, EventKind::Timer(_)))
@@ -15,6 +15,6 @@ pub(crate) fn causes(names: Names<'_>, event: EventId) -> impl Iterator<Item = &
 }
 
 /// Returns the first event in a chain of causes: the same for all events of one operation.
-pub(crate) fn root(names: Names<'_>, event: EventId) -> EventId {
+pub fn root(names: Names<'_>, event: EventId) -> EventId {
     causes(names, event).last().map_or(event, |event| event.id)
 }

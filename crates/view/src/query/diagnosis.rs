@@ -16,7 +16,7 @@ use crate::base::names::Names;
 pub(crate) const EVER: std::ops::Range<u64> = 0..u64::MAX;
 
 /// Returns what is wrong with a thing. One that only has nothing to do has no diagnosis.
-pub(crate) fn of_entity(world: &World, entity: &Entity) -> Option<Diagnosis> {
+pub fn of_entity(world: &World, entity: &Entity) -> Option<Diagnosis> {
     let found = match entity {
         Entity::Stream { cluster, name } => {
             return diagnosis::of_stream(world, &world.stream(*cluster, name)?);
@@ -52,12 +52,7 @@ pub(crate) fn of_entity(world: &World, entity: &Entity) -> Option<Diagnosis> {
 
 /// Returns the diagnosis for the event that a caption tells of, as long as it holds. Only the requests before
 /// the position `until` count.
-pub(crate) fn of_event(
-    world: &World,
-    event: EventId,
-    until: u64,
-    ending: Ending,
-) -> Option<Diagnosis> {
+pub fn of_event(world: &World, event: EventId, until: u64, ending: Ending) -> Option<Diagnosis> {
     let names = Names::new(world);
     let event = names.event(event)?;
     let EventKind::Note(note) = &event.kind else { return None };

@@ -63,7 +63,7 @@ pub struct Transfer {
 }
 
 /// Returns the panel of the selected store, if one is selected.
-pub(crate) fn panel(world: &World, selection: Option<&Entity>) -> Option<FilePanel> {
+pub fn panel(world: &World, selection: Option<&Entity>) -> Option<FilePanel> {
     let Entity::Stream { cluster, name } = selection? else { return None };
     let bucket = name::bucket_of(name)?;
     let view = world.stream(*cluster, name)?;
@@ -111,7 +111,7 @@ pub(crate) fn client_of(world: &World, cluster: usize) -> Option<FileClient> {
 }
 
 /// Returns the progress of an upload or a download; none for other operations.
-pub(crate) fn transfer(world: &World, process: ProcId, op: OpId) -> Option<Transfer> {
+pub fn transfer(world: &World, process: ProcId, op: OpId) -> Option<Transfer> {
     let client = world.client(process)?;
     let Call::Object(call) = &*client.op(op)?.call else { return None };
     let mut parts = client.ops().filter(|(_, part)| part.part_of == Some(op));
@@ -146,7 +146,7 @@ pub fn get(client: &str, bucket: &str, object: &str) -> Input {
 pub type Download = Result<(String, Vec<Bytes>), String>;
 
 /// Returns the result of a download; none while it is under way.
-pub(crate) fn download(world: &World, process: ProcId, op: OpId) -> Option<Download> {
+pub fn download(world: &World, process: ProcId, op: OpId) -> Option<Download> {
     let record = world.client(process)?.op(op)?;
     Some(match record.outcome.as_deref()? {
         Outcome::Object(Ok(ObjectResult::Downloaded(got))) => {
@@ -190,7 +190,7 @@ pub fn too_large(file: &str, bytes: u64) -> Option<String> {
 }
 
 /// Returns a notice about files that a shared session contains by name only.
-pub(crate) fn missing<'a>(inputs: impl Iterator<Item = &'a Input>) -> Option<String> {
+pub fn missing<'a>(inputs: impl Iterator<Item = &'a Input>) -> Option<String> {
     let files = inputs.filter_map(|input| match input {
         Input::Call { call: Call::Object(op), .. } => op.content.as_ref()?.missing(),
         _ => None,

@@ -78,7 +78,7 @@ impl FlowState {
     }
 
     /// Returns whether something is wrong.
-    pub(crate) const fn is_bad(self) -> bool {
+    pub const fn is_bad(self) -> bool {
         !matches!(self, Self::InStep | Self::CatchingUp | Self::Starting)
     }
 
@@ -97,7 +97,7 @@ impl FlowState {
 
 /// A mirror or source, with its origin.
 #[derive(Debug, Clone)]
-pub(crate) struct Flow<'a> {
+pub struct Flow<'a> {
     /// The receiving stream's cluster.
     pub(crate) cluster: usize,
     /// The receiving stream's name.
@@ -112,14 +112,15 @@ pub(crate) struct Flow<'a> {
     pub(crate) origin_cluster: Option<usize>,
     /// The state at the receiving stream's leader, if it has one.
     pub(crate) view: Option<SourcingView<'a>>,
-    pub(crate) state: FlowState,
+    /// How the copying is going.
+    pub state: FlowState,
     /// The time since the origin was last heard from.
     pub(crate) silent: Option<Span>,
 }
 
 impl<'a> Flow<'a> {
     /// Returns all flows, ordered by the receiving stream's cluster and name.
-    pub(crate) fn all(world: &'a World) -> Vec<Self> {
+    pub fn all(world: &'a World) -> Vec<Self> {
         Self::among(world, &world.streams())
     }
 
@@ -182,7 +183,7 @@ impl<'a> Flow<'a> {
     }
 
     /// Returns the flow of an entity.
-    pub(crate) fn find(world: &'a World, entity: &Entity) -> Option<Self> {
+    pub fn find(world: &'a World, entity: &Entity) -> Option<Self> {
         Self::all(world).into_iter().find(|flow| flow.entity() == *entity)
     }
 
@@ -294,10 +295,7 @@ impl<'a> Flow<'a> {
 
     /// Returns the messages that the origin has removed and the stream still has, newest first: deletes,
     /// purges and removals by limits are not replicated.
-    pub(crate) fn removed_at_origin(
-        &self,
-        streams: &[StreamView<'a>],
-    ) -> Vec<&'a Arc<StoredMessage>> {
+    pub fn removed_at_origin(&self, streams: &[StreamView<'a>]) -> Vec<&'a Arc<StoredMessage>> {
         let best = |cluster: usize, name: &str| {
             let mut all = streams.iter();
             all.find(|view| view.cluster == cluster && **view.name == *name)
@@ -362,6 +360,3 @@ pub(crate) fn lag(state: FlowState, behind: u64, silent: Option<Span>) -> Vec<St
         (_, None, None) => vec![word],
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -17,7 +17,7 @@ const LOOK_BACK: usize = 2_000;
 /// Returns the stream that a program or console has last used, and then that application itself; nothing if
 /// the moment is about something else. `told` are the things of its caption. `actor` got the user's last
 /// input, and `is_at_work` says whether it is still carrying that out.
-pub(crate) fn in_use(
+pub fn in_use(
     world: &World,
     told: &[Entity],
     actor: Option<ProcId>,

@@ -160,11 +160,7 @@ impl<'a> Promoted<'a> {
 }
 
 /// Returns the promoted mirror of a stream that was deleted.
-pub(crate) fn successor<'a>(
-    world: &'a World,
-    cluster: usize,
-    name: &str,
-) -> Option<StreamView<'a>> {
+pub fn successor<'a>(world: &'a World, cluster: usize, name: &str) -> Option<StreamView<'a>> {
     let mut pairs = Promoted::all(world, &world.streams()).into_iter();
     let pair =
         pairs.find(|pair| matches!(pair.origin, Origin::Gone) && pair.was_mirror_of(cluster, name));

@@ -25,7 +25,7 @@ pub(crate) fn newest(stream: &Stream) -> impl Iterator<Item = &Arc<StoredMessage
 }
 
 /// Returns the numbers of messages, bytes and so on.
-pub(crate) fn state(stream: &Stream) -> StreamState {
+pub fn state(stream: &Stream) -> StreamState {
     stream.store().state()
 }
 

@@ -206,7 +206,7 @@ impl Runs {
 
 /// Returns the length of a period, without digits that nobody cares about: "5.2 s", or "5 s so far" if a
 /// stream still has no leader.
-pub(crate) fn period_length(period: &Period) -> String {
+pub fn period_length(period: &Period) -> String {
     let length = brief(Span::millis(period.length().as_millis().max(1)));
     if period.is_over || period.client.is_some() { length } else { format!("{length} so far") }
 }

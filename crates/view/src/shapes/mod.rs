@@ -16,8 +16,6 @@ mod stage;
 mod streams;
 pub mod svg;
 mod symbols;
-#[cfg(test)]
-mod tests;
 
 pub use diagram::diagram;
 pub use icon::Icon;

@@ -13,7 +13,7 @@ use crate::model::{AckTimer, Anchor, Countdown, Label, Point, Stage, Tape, TextS
 
 /// Returns the rings around cells of the stage: for the selected consumer, or else for all. If several
 /// consumers wait for the same message, the ring shows the shortest time left.
-pub(crate) fn rings(world: &World, stage: &Stage, selected: &Related) -> Vec<AckTimer> {
+pub fn rings(world: &World, stage: &Stage, selected: &Related) -> Vec<AckTimer> {
     if stage.tapes.iter().all(|tape| tape.consumers.is_empty()) {
         return Vec::new();
     }
@@ -59,7 +59,7 @@ fn of_tape(
 
 /// Returns a bar with the time left for each row of a bucket or store that expires. If `still` is true
 /// (reduced motion), a bar shrinks in a few steps.
-pub(crate) fn expiries(now: Time, stage: &Stage, still: bool) -> Vec<Countdown> {
+pub fn expiries(now: Time, stage: &Stage, still: bool) -> Vec<Countdown> {
     let rows = stage.tapes.iter().flat_map(|tape| tape.card.iter().flat_map(|card| &card.rows));
     rows.filter_map(|row| row.expiry.as_ref())
         .map(|expiry| {

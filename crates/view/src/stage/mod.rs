@@ -1,6 +1,6 @@
 //! The stage: the current state of the world, in the places that the layout assigns.
 
-pub(crate) mod ack_timers;
+pub mod ack_timers;
 mod app_arrows;
 mod apps;
 mod cards;
@@ -15,18 +15,14 @@ mod flow_status;
 mod flows;
 mod fullness;
 mod gateways;
-#[cfg(test)]
-mod lesson_tests;
 mod link_bundles;
 mod links;
-pub(crate) mod motion;
+pub mod motion;
 mod packet_way;
 mod servers;
 mod stream_health;
 mod stream_line;
 mod tapes;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 
@@ -58,17 +54,19 @@ struct StreamPlace {
 
 /// The things that the user looks at and works with.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Attention<'a> {
-    pub(crate) selection: Option<&'a Entity>,
-    pub(crate) hover: Option<&'a Entity>,
+pub struct Attention<'a> {
+    /// The selected thing.
+    pub selection: Option<&'a Entity>,
+    /// The thing under the pointer.
+    pub hover: Option<&'a Entity>,
     /// The buckets and stores that are shown as plain streams.
-    pub(crate) plain: &'a [Entity],
+    pub plain: &'a [Entity],
     /// The copies of the message that is selected or followed.
-    pub(crate) lit: &'a [Entity],
+    pub lit: &'a [Entity],
     /// True if the user has chosen that message, and not only published it.
-    pub(crate) pins_lit: bool,
+    pub pins_lit: bool,
     /// The app that got the last input.
-    pub(crate) actor: Option<ProcId>,
+    pub actor: Option<ProcId>,
 }
 
 /// The input of the stage.
@@ -117,7 +115,7 @@ impl StageContext<'_> {
 
 /// Removes the places of streams and apps that neither of these worlds has: they belong to another branch of
 /// history.
-pub(crate) fn clear(places: &mut Slots, worlds: [&World; 2]) {
+pub fn clear(places: &mut Slots, worlds: [&World; 2]) {
     let mut streams = Vec::new();
     let mut apps = Vec::new();
     for world in worlds {
@@ -130,7 +128,7 @@ pub(crate) fn clear(places: &mut Slots, worlds: [&World; 2]) {
 }
 
 /// Draws the stage, and assigns places to new streams and apps.
-pub(crate) fn build(
+pub fn build(
     world: &World,
     places: &mut Slots,
     hints: LayoutHints,

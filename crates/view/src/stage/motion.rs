@@ -32,19 +32,19 @@ const HELD_AT: f64 = 0.42;
 
 /// A visible frame in flight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Flight {
+pub struct Flight {
     /// The event of its sending.
-    pub(crate) sent: EventId,
+    pub sent: EventId,
     /// The time at which it was sent.
     pub(crate) leaves: Time,
     /// The time at which it arrives; [`Time::MAX`] on a blocked link.
-    pub(crate) arrives: Time,
+    pub arrives: Time,
     /// The class of traffic.
     pub(crate) class: Class,
 }
 
 /// Returns the visible frames in flight, in the order of their arrivals.
-pub(crate) fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
+pub fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
     let trace = world.sim().trace();
     let mut flights = Vec::new();
     for (sent, arrives) in world.sim().in_flight() {
@@ -58,7 +58,7 @@ pub(crate) fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
 }
 
 /// Draws the frames in flight. If `still` is true (reduced motion), packets do not move.
-pub(crate) fn packets(
+pub fn packets(
     world: &World,
     stage: &Stage,
     flights: &[Flight],
@@ -220,7 +220,7 @@ pub(crate) fn tag(frame: &Frame, class: Class) -> Option<String> {
 }
 
 /// Returns the pulse around the place of an event, with its colour.
-pub(crate) fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<Pulse> {
+pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<Pulse> {
     let names = Names::new(world);
     let event = names.event(event)?;
     let appearance = Appearance::of(names.trace(), event)?;

@@ -25,7 +25,7 @@ use crate::query::stream_move::Move;
 use reachability::{describe_broken_gateway, describe_cut};
 
 /// The longest wait that counts as soon.
-pub(crate) const SOON: Span = Span::secs(60);
+pub const SOON: Span = Span::secs(60);
 /// The longest time that a press of *Play* waits for the timer of a program.
 const LONGEST_SLEEP: Span = Span::secs(600);
 /// The number of messages by which a copy may always be behind while applications publish.
@@ -35,7 +35,7 @@ const RECENT_CALLS: usize = 20;
 
 /// The time at which something ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Due {
+pub enum Due {
     /// Soon: it is an effect of what the user did.
     Soon,
     /// At this time, which only comes when the user asks for it: they may want to act before.
@@ -46,8 +46,9 @@ pub(crate) enum Due {
 
 /// Something that is under way.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct UnderWay {
-    pub(crate) due: Due,
+pub struct UnderWay {
+    /// When it will end.
+    pub due: Due,
     /// A sentence about it, without a full stop.
     what: String,
     /// The thing whose diagnosis says it better. That is made only when it is shown.
@@ -55,7 +56,7 @@ pub(crate) struct UnderWay {
 }
 
 /// Returns everything that is under way, the earliest first.
-pub(crate) fn under_way(world: &World) -> Vec<UnderWay> {
+pub fn under_way(world: &World) -> Vec<UnderWay> {
     let mut found = Collector { world, busy: is_busy(world), all: Vec::new() };
     found.unfenced_origins();
     found.clients();
@@ -76,12 +77,12 @@ pub(crate) fn under_way(world: &World) -> Vec<UnderWay> {
 }
 
 /// Returns whether anything happens if time passes.
-pub(crate) fn goes_on(world: &World) -> bool {
+pub fn goes_on(world: &World) -> bool {
     is_busy(world) || under_way(world).first().is_some_and(|first| first.due != Due::Blocked)
 }
 
 /// Returns a line that tells the user what is under way, if anything is.
-pub(crate) fn describe(world: &World) -> Option<String> {
+pub fn describe(world: &World) -> Option<String> {
     let all = under_way(world);
     let Some(first) = all.first() else {
         let apps: Vec<String> = busy_apps(world).map(|app| world.name(app).to_owned()).collect();
@@ -110,13 +111,13 @@ pub(crate) fn describe(world: &World) -> Option<String> {
 }
 
 /// Returns the words for a program whose code has come from a link or a reload.
-pub(crate) fn waits_for_run(program: &str) -> String {
+pub fn waits_for_run(program: &str) -> String {
     format!("{program} waits until you choose it in the tab Program and press Run")
 }
 
 /// Returns whether messages are on their way because of an input since then, and not of a timer. One that is
 /// not shown can have effects that are.
-pub(crate) fn is_spreading(world: &World, since: Time) -> bool {
+pub fn is_spreading(world: &World, since: Time) -> bool {
     let names = Names::new(world);
     world.sim().in_flight().into_iter().any(|(sent, arrives)| {
         let root = causes(names, sent).last().filter(|_| arrives < Time::MAX);
@@ -125,20 +126,20 @@ pub(crate) fn is_spreading(world: &World, since: Time) -> bool {
 }
 
 /// Returns whether a link is faulty or a server frozen: then what is under way may never end.
-pub(crate) fn is_obstructed(world: &World) -> bool {
+pub fn is_obstructed(world: &World) -> bool {
     world.servers().any(|(_, state, _)| state == ProcState::Paused)
         || world.sim().links().any(|(_, link)| link.is_faulty())
 }
 
 /// Returns whether every mirror and source is up to date, or cannot be because of a fault.
-pub(crate) fn are_sourcings_settled(world: &World) -> bool {
+pub fn are_sourcings_settled(world: &World) -> bool {
     let mut found = Collector { world, busy: false, all: Vec::new() };
     found.sourcings();
     is_obstructed(world) || found.all.iter().all(|one| one.due != Due::Soon)
 }
 
 /// Returns whether a user's program goes on by itself, or is about to react to something.
-pub(crate) fn are_programs_at_work(world: &World) -> bool {
+pub fn are_programs_at_work(world: &World) -> bool {
     world.programs().any(|(_, state, program)| {
         state == ProcState::Up && (program.is_busy(world.now()) || program.is_awake(world.now()))
     })

@@ -18,7 +18,7 @@ use windtunnel_engine::world::World;
 pub(crate) use step::{Advice, Step};
 
 /// Returns the advice for a thing; it is empty for most.
-pub(crate) fn advice(world: &World, entity: &Entity) -> Advice {
+pub fn advice(world: &World, entity: &Entity) -> Advice {
     let mut advice = Advice::default();
     let Entity::Stream { cluster, name } = entity else { return advice };
     let streams = world.streams();

@@ -6,9 +6,9 @@ use windtunnel_engine::world::{StreamView, World};
 
 /// The advice for a stream.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Advice {
+pub struct Advice {
     /// Its situation, in paragraphs.
-    pub(crate) notes: Vec<String>,
+    pub notes: Vec<String>,
     /// The steps that apply now, the most urgent first.
     pub(crate) steps: Vec<Step>,
 }

@@ -51,17 +51,17 @@ use words::Word;
 
 /// The meaning of a hop for a reader who follows the order, not the packets.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Story {
+pub struct Story {
     /// One or two short sentences.
-    pub(crate) caption: Caption,
+    pub caption: Caption,
     /// The importance of the moment, from 1 to 100.
-    pub(crate) weight: u8,
+    pub weight: u8,
     /// One to three words, for a timeline.
-    pub(crate) label: String,
+    pub label: String,
 }
 
 /// Returns the story of a hop; none if the previous one still applies.
-pub(crate) fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
+pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
     let step = HopEvents { names, first: hop.first, end: hop.end };
     let mut best: Option<(Context<'_>, Template<'_>)> = None;
     for event in step.events() {

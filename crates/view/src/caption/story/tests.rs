@@ -4,13 +4,12 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::base::names::Names;
-use crate::events::filter::Filter;
-use crate::events::step_index::StepIndex;
-use crate::pacing;
 use windtunnel_lesson::{Lesson, LessonEvent, check};
 
 use super::{Story, story};
+use crate::base::names::Names;
+use crate::events::filter::Filter;
+use crate::events::step_index::StepIndex;
 
 /// Returns the stories of a lesson: each step's heading, then its moments with their times.
 fn told(file: &Path) -> Vec<(String, Vec<(f64, Story)>)> {
@@ -179,14 +178,6 @@ fn what_is_done_again_and_again_is_told_once() {
 }
 
 #[test]
-fn what_a_learner_breaks_is_told_though_a_question_follows_at_once() {
-    let text = fs::read_to_string(lesson("ttl-and-service-discovery")).unwrap();
-    let lesson = Arc::new(Lesson::parse("10.md", &text).unwrap());
-    let last = pacing(&lesson).unwrap().waits.pop().unwrap();
-    assert_eq!(last.told[0], "web-2 crashes.");
-}
-
-#[test]
 fn a_marker_is_removed_but_a_value_expires() {
     let text = fs::read_to_string(lesson("ttl-and-service-discovery")).unwrap();
     let text = format!("{text}\n```until\nelapsed >= 60s\nwithin: 90s\n```\n");
@@ -246,13 +237,4 @@ fn after_a_failover_only_the_same_message_is_repeated() {
     let finished = told.iter().filter(|(_, story)| story.caption.text().contains(" finishes "));
     let labels: Vec<&str> = finished.map(|(_, story)| &*story.label).collect();
     assert_eq!(labels, ["repeated", "repeated", "repeated", "done"]);
-}
-
-#[test]
-fn a_publisher_that_had_to_wait_is_told_to_be_connected_again() {
-    let text = fs::read_to_string(lesson("a-rolling-upgrade")).unwrap();
-    let (text, _) = text.split_once("## Back, and current").unwrap();
-    let lesson = Arc::new(Lesson::parse("23.md", text).unwrap());
-    let last = pacing(&lesson).unwrap().waits.pop().unwrap();
-    assert_eq!(last.told.last().unwrap(), "checkout is connected to n2 now, and can publish.");
 }

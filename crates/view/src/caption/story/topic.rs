@@ -4,11 +4,11 @@
 use Label::{Fixed, OfProcess};
 
 /// The least weight of a story that is news, whatever its event.
-pub(crate) const NEWS: u8 = 86;
+pub const NEWS: u8 = 86;
 /// The least weight of a routine story that matters while no application runs by itself.
-pub(crate) const MATTERS: u8 = 60;
+pub const MATTERS: u8 = 60;
 /// The least weight of a story that is told, unless it must be or nothing else happens.
-pub(crate) const SLIGHT: u8 = 40;
+pub const SLIGHT: u8 = 40;
 
 /// A kind of story.
 #[derive(Debug, Clone, Copy)]

@@ -19,19 +19,19 @@ const SOON: Span = Span::millis(250);
 
 /// A refused update.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Loss {
+pub struct Loss {
     /// The event of the refusal.
     pub(crate) event: EventId,
     /// The time of the refusal.
     pub(crate) at: Time,
     /// The application that sent the update.
-    pub(crate) by: ProcId,
+    pub by: ProcId,
     /// The update's subject.
     pub(crate) subject: String,
     /// The expected revision; 0 for a key that does not exist.
-    pub(crate) expected: u64,
+    pub expected: u64,
     /// The key's actual revision; none if another update of the key was just under way.
-    pub(crate) found: Option<u64>,
+    pub found: Option<u64>,
 }
 
 impl Loss {
@@ -64,7 +64,7 @@ impl Loss {
 
     /// Returns the refused updates of a bucket whose key has not changed since: at most one for each key and
     /// application, the latest last.
-    pub(crate) fn all(names: Names<'_>, stream: &Arc<str>, bucket: &Bucket) -> Vec<(String, Self)> {
+    pub fn all(names: Names<'_>, stream: &Arc<str>, bucket: &Bucket) -> Vec<(String, Self)> {
         let trace = names.trace();
         let from = EventId(trace.len().saturating_sub(RECENT));
         let mut losses: Vec<(String, Self)> = Vec::new();

@@ -1,20 +1,18 @@
 //! Descriptions of buckets and object stores beyond their contents ([`windtunnel_engine::world::bucket`]): the words for
 //! revisions, the refused updates, and the watchers.
 
-mod losses;
-#[cfg(test)]
-mod tests;
+pub mod losses;
 mod watchers;
 
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::object::{Link, ObjectInfo};
 use windtunnel_engine::world::bucket::Revision;
 
-pub(crate) use losses::Loss;
+pub use losses::Loss;
 pub(crate) use watchers::Watcher;
 
 /// Returns the word on the cell of a revision; none for a value.
-pub(crate) fn word(revision: &Revision) -> Option<&'static str> {
+pub fn word(revision: &Revision) -> Option<&'static str> {
     match (revision.operation, revision.reason().is_some()) {
         (Operation::Put, _) => None,
         (Operation::Delete, false) => Some("DEL"),

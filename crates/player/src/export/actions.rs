@@ -1,0 +1,235 @@
+//! Finds the actions of a person among the inputs of a run. One command may have made many calls, and a click
+//! has no command until it is given one.
+
+use std::sync::Arc;
+
+use windtunnel_console::{TypedCommand, command_for};
+use windtunnel_engine::client::{Call, kv, object};
+use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, Meter, Span, Time};
+use windtunnel_engine::world::what_if::Run;
+use windtunnel_engine::world::{Input, Role, TopologyError, World};
+use windtunnel_lesson::suits_setup;
+use windtunnel_view::caption::describe_input;
+use windtunnel_view::events::routine::busy_apps;
+use windtunnel_view::model::Caption;
+
+use crate::player::{Player, ToldStory};
+
+/// The most time between two calls of one command.
+const SAME_COMMAND: Span = Span::millis(300);
+
+/// All that an export needs of a player, so that the player can go on meanwhile.
+#[derive(Debug, Clone)]
+pub struct Recording {
+    pub(super) run: Run,
+    /// The position that was shown.
+    pub(super) shown: u64,
+    ends_at: Time,
+    /// Empty for the part of a run that was opened from a link, or restored.
+    typed: Vec<TypedCommand>,
+    stories: Vec<ToldStory>,
+}
+
+/// The server that leads a stream.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Leader {
+    pub(super) cluster: usize,
+    pub(super) stream: Arc<str>,
+    pub(super) server: String,
+}
+
+/// Something that the user did.
+#[derive(Debug)]
+pub(super) struct Action {
+    pub(super) title: String,
+    /// Its command; none if a lesson cannot express it.
+    pub(super) line: Option<String>,
+    /// The input that says most about it.
+    pub(super) input: Input,
+    pub(super) position: u64,
+    at: Time,
+    /// The first event that can follow from it.
+    first_event: EventId,
+    /// The time until the next action, or the end of the run.
+    pub(super) wait: Span,
+    /// The time for which applications had been running by themselves before it.
+    pub(super) busy_for: Span,
+    /// The leaders just before it.
+    pub(super) leaders: Vec<Leader>,
+    /// If it is a fault or a repair, the leaders that were elected until the next action.
+    pub(super) elected: Vec<Leader>,
+    /// The captions that told of its effects.
+    pub(super) captions: Vec<Caption>,
+}
+
+impl Action {
+    pub(super) const fn is_fault(&self) -> bool {
+        matches!(self.input, Input::Fault(_))
+    }
+}
+
+impl Recording {
+    /// Takes the current branch of a player, to its end.
+    pub fn of(player: &Player) -> Self {
+        Self {
+            run: player.run(),
+            shown: player.world().position(),
+            ends_at: player.reached(),
+            typed: player.typed_commands(),
+            stories: player.stories().collect(),
+        }
+    }
+
+    /// Runs it again. Returns its actions, and the world at its end.
+    pub(super) async fn replay(
+        &self,
+        meter: &Meter,
+    ) -> Result<(Vec<Action>, World), TopologyError> {
+        let mut world = World::build(self.run.topology.clone(), meter, World::MAX_SETUP).await?;
+        let mut actions = Vec::new();
+        let mut busy_for = Span::ZERO;
+        for (n, logged) in self.run.inputs.iter().enumerate() {
+            if busy_apps(&world).next().is_some() {
+                busy_for = busy_for + logged.at.since(world.now());
+            }
+            run_to(&mut world, logged.position, logged.at).await;
+            actions.extend(self.action(n, &world, busy_for));
+            world.apply_input(&logged.input);
+        }
+        run_to(&mut world, self.run.end, self.ends_at).await;
+        let (mut end, mut ends_at) = (self.run.end, self.ends_at);
+        let mut later = leaders(&world);
+        for action in actions.iter_mut().rev() {
+            let after = std::mem::replace(&mut later, action.leaders.clone());
+            if !suits_setup(&action.input) {
+                action.elected =
+                    after.into_iter().filter(|it| !action.leaders.contains(it)).collect();
+            }
+            action.wait = ends_at.since(action.at);
+            action.captions = self.captions(action, end);
+            if let (Input::Call { call: Call::Api { .. }, .. }, Some(caption)) =
+                (&action.input, action.captions.last())
+                && let Some((effect, _)) = caption.text().split_once(": ")
+            {
+                // "COPY is promoted" says more than "nats stream edit COPY".
+                action.title = effect.replace('\n', " ");
+            }
+            (end, ends_at) = (action.position, action.at);
+        }
+        Ok((actions, world))
+    }
+
+    /// Returns the action that begins with an input, in the world just before it.
+    fn action(&self, index: usize, world: &World, busy_for: Span) -> Option<Action> {
+        let LoggedInput { position, at, input } = &self.run.inputs[index];
+        // A command that has asked a question runs again, and keeps its earlier calls.
+        let (line, input) = match self.typed.iter().rfind(|it| it.calls.contains(position)) {
+            Some(typed) if typed.calls.first() != Some(position) => return None,
+            Some(typed) => {
+                let own =
+                    self.run.inputs[index..].iter().filter(|it| typed.calls.contains(&it.position));
+                (
+                    Some(typed.line.clone()),
+                    own.map(|it| &it.input).find(|it| !is_lookup(it)).unwrap_or(input),
+                )
+            }
+            None if self.is_implied(index) => return None,
+            None => (command_for(input, world), input),
+        };
+        let is_one_command = |line: &String| !line.starts_with('#') && !line.contains(['\n', '\r']);
+        Some(Action {
+            title: title(input, line.as_deref()),
+            line: line.filter(is_one_command),
+            input: input.clone(),
+            position: *position,
+            at: *at,
+            first_event: EventId(world.sim().trace().len()),
+            wait: Span::ZERO,
+            busy_for,
+            leaders: leaders(world),
+            elected: Vec::new(),
+            captions: Vec::new(),
+        })
+    }
+
+    /// Returns whether an input is part of another action: a program's reply, a new console or program, or
+    /// the question that the CLI asks before or after a change.
+    fn is_implied(&self, index: usize) -> bool {
+        let this = &self.run.inputs[index];
+        match &this.input {
+            Input::AddClient(spec) => matches!(spec.role, Role::Console | Role::Program),
+            Input::Call { client, .. } if is_lookup(&this.input) => {
+                let neighbours = [index.checked_sub(1), Some(index + 1)].into_iter().flatten();
+                neighbours.filter_map(|n| self.run.inputs.get(n)).any(|other| {
+                    matches!(&other.input, Input::Call { client: same, .. } if same == client)
+                        && other.at.max(this.at).since(other.at.min(this.at)) <= SAME_COMMAND
+                })
+            }
+            input => input.is_reply(),
+        }
+    }
+
+    /// Returns the first caption of an action, and the weightiest after it up to a position. Late effects of
+    /// earlier actions are left out, because in the lesson they are over by then.
+    fn captions(&self, action: &Action, end: u64) -> Vec<Caption> {
+        let own =
+            self.stories.iter().filter(|it| action.position < it.position && it.position <= end);
+        let mut told = own.filter(|it| it.root >= action.first_event).map(|it| &it.story);
+        let first = told.next();
+        let outcome = told.max_by_key(|story| story.weight);
+        first.into_iter().chain(outcome).map(|story| story.caption.clone()).collect()
+    }
+}
+
+/// Returns whether an input only asks for the state of a stream, a consumer or a bucket.
+pub(super) fn is_lookup(input: &Input) -> bool {
+    match input {
+        Input::Call { call: Call::Api { subject, .. }, .. } => {
+            subject.split('.').any(|it| matches!(it, "INFO" | "NAMES" | "LIST"))
+        }
+        Input::Call { call: Call::Kv(op), .. } => op.act == kv::OpKind::Status,
+        Input::Call { call: Call::Object(op), .. } => op.act == object::OpKind::Status,
+        _ => false,
+    }
+}
+
+/// Returns the heading of an action. For a request to the API, the command says more than its subject.
+fn title(input: &Input, line: Option<&str>) -> String {
+    let command = line.and_then(|line| Some(line.split_once("> ")?.1));
+    let title = match (input, command) {
+        (Input::Call { call: Call::Api { .. }, .. }, Some(command)) => command
+            .split(' ')
+            .take_while(|word| !word.starts_with(['-', '\'']))
+            .collect::<Vec<_>>()
+            .join(" "),
+        _ => describe_input(input),
+    };
+    title.replace(['\n', '\r'], " ")
+}
+
+async fn run_to(world: &mut World, position: u64, at: Time) {
+    /// The number of steps whose events are kept. Those of a long run would fill the memory.
+    const REMEMBERED: u64 = 20_000;
+    world.meter().pause().await;
+    while world.position() < position && world.step() {
+        if world.position().is_multiple_of(REMEMBERED) {
+            world.forget();
+        }
+        world.meter().pause().await;
+    }
+    world.idle_until(at);
+}
+
+fn leaders(world: &World) -> Vec<Leader> {
+    world
+        .streams()
+        .iter()
+        .filter_map(|view| {
+            Some(Leader {
+                cluster: view.cluster,
+                stream: Arc::clone(view.name),
+                server: world.name(view.leader()?).to_owned(),
+            })
+        })
+        .collect()
+}

@@ -1,0 +1,116 @@
+//! The world in which a run began, as the front matter of a lesson: a scene's name, or else all its parts.
+
+use windtunnel_console::command_for;
+use windtunnel_engine::client::Behaviour;
+use windtunnel_engine::kernel::Meter;
+use windtunnel_engine::nats::time::go_duration;
+use windtunnel_engine::world::{
+    ClientSpec, ClusterLink, Input, LinkKind, Role, Topology, TopologyError, World, scenes,
+};
+use windtunnel_lesson::Lesson;
+use windtunnel_view::caption::describe_input;
+
+use super::actions::is_lookup;
+
+/// A world as text.
+#[derive(Debug, Clone, Default)]
+pub(super) struct FrontMatter {
+    /// The keys before `setup`, each line with its line break.
+    pub(super) keys: String,
+    /// The commands of its setup.
+    pub(super) setup: Vec<String>,
+    /// The parts that the text lacks, a sentence each.
+    pub(super) left_out: Vec<String>,
+}
+
+/// Describes a topology.
+pub(super) async fn of(topology: &Topology, meter: &Meter) -> Result<FrontMatter, TopologyError> {
+    let seed = topology.seed;
+    if let Some(scene) =
+        scenes::ALL.iter().find(|it| Topology { seed, ..(it.topology)() } == *topology)
+    {
+        return Ok(FrontMatter {
+            keys: format!("scene: {}\nseed: {seed}\n", scene.name),
+            ..FrontMatter::default()
+        });
+    }
+    let clusters =
+        topology.clusters.iter().map(|it| format!("{}: {}", it.name, it.servers.join(" ")));
+    let keys = [
+        format!("seed: {seed}\n"),
+        section("topology", clusters),
+        section("links", topology.links.iter().map(link)),
+        section("apps", topology.clients.iter().filter(|it| it.role != Role::Console).map(app)),
+    ]
+    .concat();
+    let read = Lesson::parse("", &format!("---\ntitle: a\nsummary: a\n{keys}---\n## a\na"));
+    let mut front = FrontMatter { keys, ..FrontMatter::default() };
+    if !read.is_ok_and(|it| {
+        it.topology.clusters == topology.clusters && it.topology.links == topology.links
+    }) {
+        front.left_out.push(
+            "Servers and links have the usual settings, not all those of your run.".to_owned(),
+        );
+    }
+    let bare =
+        World::build(Topology { setup: Vec::new(), ..topology.clone() }, meter, World::MAX_SETUP)
+            .await?;
+    let calls = topology
+        .setup
+        .iter()
+        .map(|it| Input::Call { client: it.client.clone(), call: it.call.clone() });
+    for input in calls.filter(|it| !is_lookup(it)) {
+        match command_for(&input, &bare) {
+            Some(line) => front.setup.push(line),
+            None => front
+                .left_out
+                .push(format!("A setup has no command for this: {}.", describe_input(&input))),
+        }
+    }
+    Ok(front)
+}
+
+/// Returns a key with lines below it; nothing if there are none.
+pub(super) fn section(key: &str, lines: impl Iterator<Item = String>) -> String {
+    let lines: String = lines.map(|line| format!("  {line}\n")).collect();
+    if lines.is_empty() { lines } else { format!("{key}:\n{lines}") }
+}
+
+fn link(link: &ClusterLink) -> String {
+    let mut line =
+        format!("{} {}: {}", link.from, link.to, go_duration(link.link.latency.as_nanos()));
+    if link.kind == LinkKind::Gateway {
+        line += " gateway";
+    }
+    for (key, subjects) in
+        [("deny-imports", &link.deny_imports), ("deny-exports", &link.deny_exports)]
+    {
+        if !subjects.is_empty() {
+            line += &format!(" {key}={}", subjects.join(","));
+        }
+    }
+    line
+}
+
+fn app(spec: &ClientSpec) -> String {
+    let setting = |name: &str, value: &str| format!(" {name}='{}'", value.replace('\'', r"'\''"));
+    let does = match (&spec.behaviour, &spec.publishes) {
+        (Some(own), _) => {
+            let usual = Behaviour::of_kind(own.kind()).ok();
+            let changed = own.knobs().into_iter().filter_map(|knob| {
+                let value = own.get(knob.name).ok()?;
+                let is_usual =
+                    usual.as_ref().is_some_and(|it| it.get(knob.name).as_ref() == Ok(&value));
+                // Without its rate, a publisher would get a button instead.
+                (knob.name == "every" || !is_usual).then(|| setting(knob.name, &value))
+            });
+            format!("{}{}", own.kind(), changed.collect::<String>())
+        }
+        (None, Some((subject, text))) => {
+            format!("publisher{}{}", setting("subject", subject), setting("text", text))
+        }
+        (None, None) => "client".to_owned(),
+    };
+    let server = spec.server.as_ref().map(|name| format!("/{name}")).unwrap_or_default();
+    format!("{}: {}{server} {does}", spec.name, spec.cluster)
+}

@@ -1,0 +1,185 @@
+//! The protocol between an embed and the page around it, as far as it needs the engine: the messages, and
+//! what they mean for a player. `src/js/host.js` has the envelope, and the messages that a still can answer.
+
+mod reporter;
+mod state;
+
+use serde::{Deserialize, Serialize};
+use windtunnel_engine::world::scenes;
+use windtunnel_lesson::index::DEMOS;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::{page, third_party};
+
+use super::player::command::{LessonCommand, PlayerCommand};
+use super::player::{Player, Source};
+
+pub use reporter::Reporter;
+
+/// A message from the host.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(tag = "type", rename_all = "camelCase")]
+pub enum Request {
+    /// Plays on.
+    Play,
+    /// Stops virtual time.
+    Pause,
+    /// Goes to a step of the lesson, or on by one moment.
+    Step {
+        /// The step, from 1.
+        step: Option<usize>,
+    },
+    /// Shows something else.
+    Open {
+        /// The content to show.
+        #[serde(flatten)]
+        content: Content,
+        /// The address of a third-party lesson's file, for its relative links.
+        base: Option<String>,
+    },
+    /// Asks for [`Report::State`].
+    GetState,
+    /// Continues from a state of what is shown.
+    SetState {
+        /// The text of a [`Report::State`]; an empty one stands for the beginning.
+        state: String,
+    },
+}
+
+/// Something that a host can open.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Content {
+    /// A lesson, by its name.
+    Lesson(String),
+    /// A scene, by its name.
+    Scene(String),
+    /// A demonstration, by its name.
+    Demo(String),
+    /// A shared moment or third-party lesson: its whole address, or the text after `s=`.
+    Link(String),
+    /// The text of a third-party lesson.
+    Markdown(String),
+}
+
+/// A message to the host. Steps count from 1, and a lesson's name is its file without `.md`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(tag = "type", rename_all = "camelCase")]
+pub enum Report {
+    /// A step is shown.
+    Step {
+        /// The lesson's name.
+        lesson: String,
+        /// The step, from 1.
+        step: usize,
+        /// The number of steps.
+        of: usize,
+        /// The step's heading.
+        title: String,
+    },
+    /// A question was answered for the first time.
+    Answered {
+        /// The lesson's name.
+        lesson: String,
+        /// The question's step.
+        step: usize,
+        /// True if the answer was right.
+        correct: bool,
+    },
+    /// The learner is at the end.
+    Completed {
+        /// The lesson's name.
+        lesson: String,
+        /// The learner's score.
+        score: Score,
+    },
+    /// The state, for [`Request::SetState`].
+    State {
+        /// Up to 4,096 characters that are safe in a URL.
+        state: String,
+    },
+    /// Something was refused, and nothing has changed.
+    Error {
+        /// The reason.
+        message: String,
+    },
+}
+
+/// A learner's score in a lesson.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct Score {
+    /// The number of questions whose first answer was right.
+    pub correct: usize,
+    /// The number of the lesson's questions, answered or not.
+    pub of: usize,
+}
+
+/// A [`Content`], as far as it can be prepared without the browser.
+#[derive(Debug)]
+pub enum Wanted {
+    /// The lesson in this file, which has yet to be fetched.
+    File(String),
+    /// A third-party lesson, which has yet to be checked, and the index of the step at which it opens.
+    Markdown(String, usize),
+    /// A scene or a link, which may also lead into a lesson or to a what-if.
+    World(Box<Source>),
+}
+
+impl Request {
+    /// Parses a message without its envelope.
+    ///
+    /// # Errors
+    /// The message is malformed or too long.
+    pub fn parse(json: &str) -> Result<Self, String> {
+        let length = Limits::HOST_MESSAGE.check_length(json);
+        length.map_err(|why| format!("The message cannot be read: {why}."))?;
+        serde_json::from_str(json).map_err(|why| format!("The message cannot be read: {why}."))
+    }
+}
+
+impl Content {
+    /// Prepares to show it.
+    ///
+    /// # Errors
+    /// The scene is unknown, or the link cannot be opened.
+    pub fn prepare(self) -> Result<Wanted, String> {
+        let file = |name: &str| format!("{}.md", page::name(name));
+        match self {
+            Self::Lesson(name) => Ok(Wanted::File(file(&name))),
+            Self::Demo(name) => Ok(Wanted::File(format!("{DEMOS}{}", file(&name)))),
+            Self::Markdown(text) => Ok(Wanted::Markdown(text, 0)),
+            Self::Scene(name) => {
+                scenes::find(&name).ok_or_else(|| scenes::unknown(&name))?;
+                Ok(Wanted::World(Box::new(Source::Scene(SceneRef::Named(name)))))
+            }
+            Self::Link(address) => {
+                if let Some(start) = address.find(third_party::link::PREFIX) {
+                    let (text, step) = third_party::link::decode(&address[start..])?;
+                    return Ok(Wanted::Markdown(text, step));
+                }
+                let text = address.rsplit("s=").next().unwrap_or_default();
+                let link = Link::decode(text)
+                    .map_err(|why| format!("The link cannot be opened: {why}."))?;
+                Ok(Wanted::World(Box::new(Source::Link(link))))
+            }
+        }
+    }
+}
+
+/// Returns the command that goes to a step of the lesson, counted from 1.
+///
+/// # Errors
+/// There is no such step.
+pub fn step_command(player: &Player, step: usize) -> Result<PlayerCommand, String> {
+    let play = player
+        .playthrough()
+        .ok_or("Only a lesson has steps. Leave out the field \"step\" to go on by one moment.")?;
+    let steps = play.lesson().steps.len();
+    if !(1..=steps).contains(&step) {
+        return Err(format!("There is no step {step}. This lesson has steps 1 to {steps}."));
+    }
+    Ok(PlayerCommand::Lesson(LessonCommand::GoTo(step - 1)))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,110 @@
+//! Follows a learner through a lesson, keeps the score, and says what the host should hear.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use windtunnel_lesson::link::SceneRef;
+use windtunnel_lesson::{ItemId, Playthrough, WaitReason, page};
+
+use super::state::{self, Answers};
+use super::{Report, Score};
+use crate::player::{Player, Source};
+
+/// The learner's progress in the lesson that is shown, as far as the host has heard of it.
+#[derive(Debug, Default)]
+pub struct Reporter {
+    /// The lesson's file.
+    file: Option<Arc<str>>,
+    /// The first answers. They outlive *Take this step again*, which the lesson's own do not.
+    answers: Answers,
+    /// The questions that had an answer at the last look. Those that a link brings are not the learner's.
+    answered: BTreeSet<ItemId>,
+    /// The first answers whose result the learner has yet to see.
+    unreported: Vec<Report>,
+    /// The index of the step that was reported last.
+    step: Option<usize>,
+    /// The length of the lesson's log when the state was last reported at rest.
+    logged: Option<usize>,
+    /// The score that was reported last.
+    score: Option<Score>,
+}
+
+impl Reporter {
+    fn new(play: &Playthrough, answers: Answers) -> Self {
+        Self {
+            file: Some(Arc::clone(&play.lesson().file)),
+            answers,
+            answered: play.verdicts().map(|(question, _)| question).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the reports since the last call. Call it after every command and tick.
+    pub fn follow(&mut self, player: &Player) -> Vec<Report> {
+        let Some(play) = player.playthrough() else { return Vec::new() };
+        let lesson = play.lesson();
+        if self.file.as_ref() != Some(&lesson.file) {
+            // A reporter that has seen no lesson yet may have the answers of a state.
+            let answers = std::mem::take(&mut self.answers);
+            *self = Self::new(play, if self.file.is_none() { answers } else { Answers::new() });
+        }
+        let name = || page::name(&lesson.file).to_owned();
+        let verdicts: BTreeMap<_, _> = play.verdicts().collect();
+        for (&question, &correct) in &verdicts {
+            if !self.answered.contains(&question) && !self.answers.contains_key(&question) {
+                self.answers.insert(question, correct);
+                let step = question.step + 1;
+                self.unreported.push(Report::Answered { lesson: name(), step, correct });
+            }
+        }
+        self.answered = verdicts.into_keys().collect();
+
+        let step = play.chosen_step();
+        let rests = !player.is_showing();
+        let has_moved = self.step.replace(step) != Some(step);
+        if !has_moved && !rests {
+            return Vec::new();
+        }
+        let mut reports = std::mem::take(&mut self.unreported);
+        if has_moved && let Some(shown) = lesson.steps.get(step) {
+            let of = lesson.steps.len();
+            let title = shown.title.clone();
+            reports.push(Report::Step { lesson: name(), step: step + 1, of, title });
+        }
+        let logged = rests.then(|| play.log().len());
+        if std::mem::replace(&mut self.logged, logged) != logged || !reports.is_empty() {
+            reports.push(Report::State { state: state::of_lesson(player, play, &self.answers) });
+        }
+        if rests && play.pending_wait() == Some(WaitReason::End) {
+            let correct = self.answers.values().filter(|correct| **correct).count();
+            let score = Score { correct, of: lesson.predictions().count() };
+            if self.score.replace(score) != Some(score) {
+                reports.push(Report::Completed { lesson: name(), score });
+            }
+        }
+        reports
+    }
+
+    /// Returns the state of a player that began in this scene, or an error if that is too large.
+    pub fn state(&self, scene: &SceneRef, player: &Player) -> Report {
+        let state = match player.playthrough() {
+            Some(play) => Ok(state::of_lesson(player, play, &self.answers)),
+            None => state::of_scene(scene, player),
+        };
+        match state {
+            Ok(state) => Report::State { state },
+            Err(why) => {
+                Report::Error { message: format!("This run does not fit into a state: {why}.") }
+            }
+        }
+    }
+
+    /// Returns what to open for a state of the lesson or scene that `shown` plays, and its reporter.
+    ///
+    /// # Errors
+    /// The state is damaged, or belongs to something else.
+    pub fn restore(scene: &SceneRef, shown: &Player, text: &str) -> Result<(Source, Self), String> {
+        let (source, answers) = state::restore(scene, shown, text)?;
+        Ok((source, Self { answers, ..Self::default() }))
+    }
+}

@@ -1,0 +1,107 @@
+//! The state of an embed as a short text that its host can store: packed JSON, as in a link.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use windtunnel_lesson::limits::{Limits, PackError};
+use windtunnel_lesson::link::{Link, LinkError, SceneRef};
+use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
+
+use crate::player::{LessonStart, Player, SavedLesson, Source};
+
+const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
+
+/// Whether the first answer was right, by the step and item of its question.
+pub(super) type Answers = BTreeMap<ItemId, bool>;
+
+/// A state. Hosts keep these for a long time, so later versions must still read this form.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum State {
+    Lesson {
+        file: String,
+        /// The index of the step that is shown.
+        step: usize,
+        /// The first answer to each question, if it has one.
+        answers: Vec<Option<bool>>,
+        /// The learner's actions in the lesson's world, if there is room for them.
+        saved: Option<SavedLesson>,
+    },
+    /// The text of a link.
+    Scene(String),
+}
+
+impl State {
+    fn decode(text: &str) -> Result<Self, String> {
+        let json = Limits::HOST_STATE.unpack(text).map_err(|why| match why {
+            PackError::Damaged => DAMAGED.to_owned(),
+            why => format!("The state cannot be restored: {why}."),
+        })?;
+        serde_json::from_slice(&json).map_err(|_| DAMAGED.to_owned())
+    }
+
+    /// Returns its text, or the limit that it exceeds.
+    fn encode(&self) -> Result<String, PackError> {
+        Limits::HOST_STATE.pack(&serde_json::to_vec(self).map_err(|_| PackError::Damaged)?)
+    }
+}
+
+/// Returns the state of a lesson: all of it, or else the step and the answers.
+pub(super) fn of_lesson(player: &Player, play: &Playthrough, answers: &Answers) -> String {
+    let lesson = play.lesson();
+    let with = |saved| {
+        let answers = lesson.predictions().map(|(at, _)| answers.get(&at).copied()).collect();
+        State::Lesson { file: lesson.file.to_string(), step: play.chosen_step(), answers, saved }
+            .encode()
+    };
+    with(player.save_lesson()).or_else(|_| with(None)).unwrap_or_default()
+}
+
+/// Returns the state of a scene at this moment, or the limit that it exceeds.
+pub(super) fn of_scene(scene: &SceneRef, player: &Player) -> Result<String, LinkError> {
+    let link = player.link(scene.clone()).encode_within(Limits::LINK)?;
+    Ok(State::Scene(link).encode()?)
+}
+
+/// Returns the source of a state of the lesson or scene that `shown` plays, and the first answers.
+pub(super) fn restore(
+    scene: &SceneRef,
+    shown: &Player,
+    text: &str,
+) -> Result<(Source, Answers), String> {
+    let state = (!text.is_empty()).then(|| State::decode(text)).transpose()?;
+    let other = |what: &str| format!("The state belongs to {what}. Open that first.");
+    match (state, shown.playthrough().map(Playthrough::lesson)) {
+        (None, Some(lesson)) => Ok((at_step(lesson, 0, None), Answers::new())),
+        (None, None) => Ok((Source::Scene(scene.clone()), Answers::new())),
+        (Some(State::Lesson { file, step, answers, saved }), Some(lesson))
+            if file == *lesson.file =>
+        {
+            let questions: Vec<_> = lesson.predictions().map(|(at, _)| at).collect();
+            if step >= lesson.steps.len() || answers.len() != questions.len() {
+                return Err("The lesson has changed since this state was saved.".to_owned());
+            }
+            let answers = questions.into_iter().zip(answers);
+            let answers = answers.filter_map(|(at, answer)| Some((at, answer?))).collect();
+            Ok((at_step(lesson, step, saved), answers))
+        }
+        (Some(State::Lesson { file, .. }), _) => {
+            Err(other(&format!("the lesson {:?}", page::name(&file))))
+        }
+        (Some(State::Scene(link)), lesson) => {
+            let link = Link::decode(&link).map_err(|_| DAMAGED)?;
+            match &link.scene {
+                own if own == scene && lesson.is_none() => Ok((Source::Link(link), Answers::new())),
+                SceneRef::Named(name) => Err(other(&format!("the scene {name:?}"))),
+                SceneRef::Own(_) => Err(other("a link with custom clusters")),
+            }
+        }
+    }
+}
+
+/// Returns a step: in the learner's world if that was saved, else in the lesson's own.
+fn at_step(lesson: &Arc<Lesson>, step: usize, saved: Option<SavedLesson>) -> Source {
+    let start = saved.map_or(LessonStart::Step(step), |saved| LessonStart::SavedStep(saved, step));
+    Source::Lesson(Arc::clone(lesson), start)
+}

@@ -1,0 +1,286 @@
+//! What a host hears of a learner, and what its own messages do.
+
+use std::sync::Arc;
+
+use proptest::prelude::*;
+use serde_json::json;
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::limits::Limits;
+
+use super::*;
+use crate::sample_lesson::small_lesson;
+use LessonCommand::{Again, Back, Choose, DoIt, GoTo, Next};
+
+/// A player with its host.
+struct Embed {
+    scene: SceneRef,
+    player: Player,
+    reporter: Reporter,
+    /// The last state that the host has heard.
+    state: String,
+}
+
+impl Embed {
+    fn new(scene: SceneRef, player: Player) -> Self {
+        Self { scene, player, reporter: Reporter::default(), state: String::new() }
+    }
+
+    fn of(lesson: &Arc<Lesson>) -> Self {
+        Self::new(SceneRef::default(), Player::for_lesson(Arc::clone(lesson)).unwrap())
+    }
+
+    fn of_scene(name: &str) -> Self {
+        match Content::Scene(name.to_owned()).prepare() {
+            Ok(Wanted::World(source)) => {
+                Self::new(SceneRef::Named(name.to_owned()), Player::open(*source).unwrap())
+            }
+            other => panic!("{other:?}"),
+        }
+    }
+
+    /// Returns the new reports, apart from states.
+    fn hear(&mut self) -> Vec<Report> {
+        let mut reports = self.reporter.follow(&self.player);
+        reports.retain(|report| {
+            let Report::State { state } = report else { return true };
+            self.state.clone_from(state);
+            false
+        });
+        reports
+    }
+
+    fn rest(&mut self) -> Vec<Report> {
+        let mut reports = self.hear();
+        while self.player.is_active() {
+            self.player.tick(100.0);
+            reports.extend(self.hear());
+        }
+        reports
+    }
+
+    fn act(&mut self, command: LessonCommand) -> Vec<Report> {
+        let mut reports = self.hear();
+        self.player.dispatch(PlayerCommand::Lesson(command));
+        reports.extend(self.rest());
+        reports
+    }
+
+    fn get_state(&self) -> String {
+        match self.reporter.state(&self.scene, &self.player) {
+            Report::State { state } => state,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    fn set_state(&mut self, state: &str) -> Result<Vec<Report>, String> {
+        let (source, reporter) = Reporter::restore(&self.scene, &self.player, state)?;
+        (self.player, self.reporter) = (Player::open(source).unwrap(), reporter);
+        Ok(self.rest())
+    }
+}
+
+fn step(step: usize) -> Report {
+    let title = ["First", "Second"][step - 1].to_owned();
+    Report::Step { lesson: "test".to_owned(), step, of: 2, title }
+}
+
+fn answered(correct: bool) -> Report {
+    Report::Answered { lesson: "test".to_owned(), step: 1, correct }
+}
+
+fn completed(correct: usize) -> Report {
+    Report::Completed { lesson: "test".to_owned(), score: Score { correct, of: 1 } }
+}
+
+#[test]
+fn the_host_hears_each_step_each_answer_and_the_end_once() {
+    let mut embed = Embed::of(&small_lesson());
+    assert_eq!(embed.rest(), [step(1)]);
+    assert_eq!(embed.act(Choose(1, Some(0))), [answered(true)]);
+    assert_eq!(embed.act(Next), [step(2)]);
+    assert_eq!(embed.act(DoIt), [completed(1)]);
+    assert_eq!(embed.act(Back), [step(1)]);
+    assert_eq!(embed.act(Next), [step(2)]);
+    assert_eq!(embed.reporter.follow(&embed.player), []);
+}
+
+#[test]
+fn only_the_first_answer_counts_even_across_a_state() {
+    for first in [Some(1), None] {
+        let mut embed = Embed::of(&small_lesson());
+        assert_eq!(embed.act(Choose(1, first)), [step(1), answered(false)]);
+        embed.act(Again);
+        let mut later = Embed::of(&small_lesson());
+        later.set_state(&embed.state).unwrap();
+        for mut embed in [embed, later] {
+            assert_eq!(embed.act(Choose(1, Some(0))), []);
+            embed.act(Next);
+            assert_eq!(embed.act(DoIt), [completed(0)]);
+        }
+    }
+}
+
+#[test]
+fn a_skipped_question_earns_nothing_until_it_is_answered() {
+    let mut embed = Embed::of(&small_lesson());
+    assert_eq!(embed.act(GoTo(1)), [step(1), step(2)]);
+    assert_eq!(embed.act(DoIt), [completed(0)]);
+    for command in [Back, Again, Choose(1, Some(0)), Next] {
+        embed.act(command);
+    }
+    assert_eq!(embed.act(DoIt), [completed(1)]);
+}
+
+#[test]
+fn a_state_restores_step_world_and_score() {
+    let mut embed = Embed::of(&small_lesson());
+    embed.act(Choose(1, Some(0)));
+    embed.act(Next);
+    let mut later = Embed::of(&small_lesson());
+    assert_eq!(later.set_state(&embed.state).unwrap(), [step(2)]);
+    embed.player.enter("nats pub -J orders.new mine");
+    assert_eq!(embed.rest(), [completed(1)]);
+    assert_eq!(later.set_state(&embed.state).unwrap(), [step(2), completed(1)]);
+    assert_eq!(later.player.world().digest(), embed.player.world().digest());
+    assert_eq!(later.set_state("").unwrap(), [step(1)]);
+    assert_eq!(later.act(Choose(1, Some(1))), [answered(false)]);
+}
+
+#[test]
+fn the_state_that_comes_with_a_step_leads_to_that_step() {
+    let text = include_str!("../../../../lessons/a-worker-dies.md");
+    let lesson = Arc::new(Lesson::parse("a-worker-dies.md", text).unwrap());
+    let mut embed = Embed::of(&lesson);
+    embed.act(GoTo(1));
+    let reports = embed.act(Choose(0, Some(0)));
+    assert!(matches!(reports[..], [Report::Answered { step: 2, .. }]), "{reports:?}");
+    embed.player.dispatch(PlayerCommand::Lesson(Next));
+    let reports = embed.hear();
+    assert!(matches!(reports[..], [Report::Step { step: 3, .. }]), "{reports:?}");
+    assert!(embed.player.is_showing());
+    let first = embed.state.clone();
+    embed.player.tick(100.0);
+    let halfway = embed.get_state();
+    assert_eq!(embed.rest(), []);
+    for state in [first, halfway, embed.state] {
+        let reports = Embed::of(&lesson).set_state(&state).unwrap();
+        assert!(matches!(reports[..], [Report::Step { step: 3, .. }]), "{reports:?}");
+    }
+}
+
+/// Returns a text that cannot be packed into a state.
+fn noise() -> String {
+    (1..=700_u64).map(|n| format!("{:x}", n.pow(3).wrapping_mul(0x9e37_79b9_7f4a_7c15))).collect()
+}
+
+#[test]
+fn a_state_that_would_be_too_long_keeps_step_and_score() {
+    let mut embed = Embed::of(&small_lesson());
+    embed.act(Choose(1, Some(0)));
+    embed.act(Next);
+    embed.player.enter(&format!("nats pub other {}", noise()));
+    embed.rest();
+    assert!(embed.player.link(SceneRef::default()).encode().len() > Limits::HOST_STATE.chars);
+    let state = embed.get_state();
+    assert!(state.len() <= Limits::HOST_STATE.chars);
+    let mut later = Embed::of(&small_lesson());
+    assert_eq!(later.set_state(&state).unwrap(), [step(2)]);
+    assert_eq!(later.act(DoIt), [completed(1)]);
+}
+
+#[test]
+fn the_state_of_a_scene_is_its_moment() {
+    let mut embed = Embed::of_scene("one-order");
+    let mut later = Embed::of_scene("one-order");
+    let start = later.player.world().digest();
+    embed.player.enter("nats pub -J orders.new a");
+    assert_eq!(embed.rest(), []);
+    later.set_state(&embed.get_state()).unwrap();
+    assert_eq!(later.player.world().digest(), embed.player.world().digest());
+    later.set_state("").unwrap();
+    assert_eq!(later.player.world().digest(), start);
+}
+
+#[test]
+fn a_state_of_something_else_is_refused() {
+    let mut lesson = Embed::of(&small_lesson());
+    let mut scene = Embed::of_scene("one-order");
+    let of_lesson = lesson.get_state();
+    let of_scene = scene.get_state();
+    assert!(lesson.set_state(&of_scene).unwrap_err().contains("the scene \"one-order\""));
+    assert!(scene.set_state(&of_lesson).unwrap_err().contains("the lesson \"test\""));
+    assert!(Embed::of_scene("two-regions").set_state(&of_scene).is_err());
+    assert!(lesson.set_state(&of_lesson[..40]).unwrap_err().contains("damaged"));
+    let mut shorter = Lesson::clone(&small_lesson());
+    shorter.steps.remove(0);
+    assert!(Embed::of(&Arc::new(shorter)).set_state(&of_lesson).unwrap_err().contains("changed"));
+}
+
+#[test]
+fn a_step_must_exist() {
+    let lesson = Embed::of(&small_lesson()).player;
+    let scene = Embed::of_scene("one-order").player;
+    assert_eq!(step_command(&lesson, 2), Ok(PlayerCommand::Lesson(GoTo(1))));
+    for wrong in [0, 3] {
+        assert!(step_command(&lesson, wrong).unwrap_err().contains("steps 1 to 2"));
+    }
+    assert!(step_command(&scene, 1).unwrap_err().contains("Only a lesson"));
+}
+
+#[test]
+fn each_kind_of_content_opens_or_says_why_not() {
+    let open = |field: &str, value: &str| match Request::parse(
+        &json!({ "type": "open", field: value }).to_string(),
+    )? {
+        Request::Open { content, .. } => content.prepare(),
+        other => panic!("{other:?}"),
+    };
+    assert!(matches!(open("lesson", "3-a"), Ok(Wanted::File(file)) if file == "3-a.md"));
+    assert!(matches!(open("demo", "b.md"), Ok(Wanted::File(file)) if file == "demos/b.md"));
+    assert!(matches!(open("markdown", "c"), Ok(Wanted::Markdown(_, 0))));
+    let Embed { scene, player, .. } = Embed::of_scene("one-order");
+    let link = player.link(scene).encode();
+    for before in ["", "https://example.org/?panels=none#s=", "./?s="] {
+        assert!(matches!(open("link", &format!("{before}{link}")), Ok(Wanted::World(..))));
+    }
+    let own = format!("./{}", third_party::link::encode("d", 2));
+    assert!(matches!(open("link", &own), Ok(Wanted::Markdown(text, 2)) if text == "d"));
+    assert!(open("link", "5.AAAA").unwrap_err().contains("damaged"));
+    assert!(open("scene", "nowhere").unwrap_err().contains("one-order"));
+    // host.js names the right fields, before such a message gets here.
+    assert!(open("film", "x").unwrap_err().contains("cannot be read"));
+}
+
+#[test]
+fn reports_have_the_published_form() {
+    let form = |report| serde_json::to_value(report).unwrap();
+    let score = json!({ "correct": 1, "of": 1 });
+    assert_eq!(
+        [form(step(2)), form(answered(true)), form(completed(1))],
+        [
+            json!({ "type": "step", "lesson": "test", "step": 2, "of": 2, "title": "Second" }),
+            json!({ "type": "answered", "lesson": "test", "step": 1, "correct": true }),
+            json!({ "type": "completed", "lesson": "test", "score": score }),
+        ]
+    );
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(16))]
+    #[test]
+    fn no_text_is_taken_for_a_state(text in "[A-Za-z0-9_-]{1,300}") {
+        prop_assert!(Embed::of_scene("one-order").set_state(&text).is_err());
+    }
+}
+
+#[test]
+fn what_is_too_large_for_a_host_gets_an_error_that_names_the_limit() {
+    let message = json!({ "type": "open", "markdown": "x".repeat(200_000) }).to_string();
+    assert!(Request::parse(&message).unwrap_err().contains("the limit is 200000"));
+
+    let mut embed = Embed::of_scene("one-order");
+    embed.player.enter("nats pub orders.new '{{Random 9000 9000}}'");
+    embed.rest();
+    let report = embed.reporter.state(&embed.scene, &embed.player);
+    assert!(matches!(&report, Report::Error { message } if message.contains("4096")), "{report:?}");
+}

@@ -1,0 +1,30 @@
+//! The application without its DOM: playback, what-ifs, lessons made from runs, embeds and saved work.
+//!
+//! A [`Player`] owns the history of a world and decides which moment is shown. It takes [`PlayerCommand`]s,
+//! and returns that moment as a [`ViewModel`](windtunnel_view::ViewModel).
+//!
+//! This crate must not know Leptos, the DOM or the wall clock: the page passes in sizes and elapsed time, so
+//! all of it is tested natively.
+//!
+//! The modules, lowest first; each uses only those before it: `player`, `pacing`, `what_if`, `embed`,
+//! `export`, `write`, `host`, `drawer`, `saved`.
+
+pub mod drawer;
+pub mod embed;
+pub mod export;
+pub mod host;
+mod pacing;
+mod player;
+#[cfg(test)]
+mod sample_lesson;
+pub mod saved;
+#[cfg(test)]
+mod view_tests;
+pub mod what_if;
+pub mod write;
+
+pub use pacing::{LONGEST_WAIT_MS, Pacing, Wait, pacing};
+pub use player::command::{LessonCommand, PlayerCommand, ProgramCommand};
+pub use player::{
+    LessonStart, OpenError, Opened, Opening, Player, Revision, SavedLesson, Source, is_talk,
+};

@@ -1,0 +1,209 @@
+//! The commands of the page to the player.
+//!
+//! Every button, key, click and message from a host page becomes one of these. Only the console's lines
+//! have a method of their own, because they have results.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::object::File;
+use windtunnel_engine::client::user_program::Language;
+use windtunnel_engine::kernel::{BranchId, EventId, ProcId, Time};
+use windtunnel_engine::world::Input;
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::base::traffic_class::Class;
+use windtunnel_view::model::{LayoutHints, Pace};
+
+/// A command to the player.
+#[derive(Debug, Clone, PartialEq)]
+pub enum PlayerCommand {
+    /// Plays on from here.
+    Play,
+    /// Lets virtual time stand still.
+    Pause,
+    /// Plays if paused, pauses if playing.
+    Toggle,
+    /// Skips to the end of what is being shown.
+    Skip,
+    /// Goes to the next moment that has a caption.
+    StepForward,
+    /// Goes to the moment with a caption before the current one.
+    StepBack,
+    /// Goes to the next visible event. Until another kind of step, the user's clicks are not played.
+    HopForward,
+    /// Goes to the previous visible event.
+    HopBack,
+    /// Shows the next part of a talk or a lesson.
+    NextPart,
+    /// Goes back to the end of the part before.
+    PreviousPart,
+    /// Runs to the end of the client operation under way.
+    StepOver,
+    /// Runs until no client operation is open.
+    RunToIdle,
+    /// Applies an input that starts an operation of this client, and runs to its end.
+    RunOperation(ProcId, Input),
+    /// Goes to a position of this branch.
+    SeekPosition(u64),
+    /// Goes to a virtual time of this branch.
+    SeekTime(Time),
+    /// Goes to a place on the timeline, 0 to 1.
+    SeekFraction(f64),
+    /// Goes to the moment just after an event of this branch.
+    SeekEvent(EventId),
+    /// Goes to the beginning.
+    First,
+    /// Goes to the furthest moment reached on this branch.
+    Last,
+    /// Follows the message that is lit: steps, *Play* and the timeline then have only its moments.
+    Follow,
+    /// Ends that, and returns to the moment at which it began.
+    StopFollowing,
+    /// Changes the pace.
+    SetPace(Pace),
+    /// Presses the button of an application (see [`windtunnel_view::model::AppButton`]).
+    Press(ProcId),
+    /// Adds an application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]) near the selected thing,
+    /// and selects it.
+    AddApp(&'static str),
+    /// Applies an input to the world. In the past, that begins a new branch.
+    ApplyInput(Input),
+    /// Gives the console and programs a file that they can name.
+    AddFile(Arc<File>),
+    /// Stops long work, and interrupts the console's latest line.
+    Interrupt,
+    /// Runs or stops a user's program.
+    Program(ProgramCommand),
+    /// Gives the current lesson a command.
+    Lesson(LessonCommand),
+    /// Shows or hides a class of traffic, on the stage, in the diagram and as steps.
+    ShowClass(Class, bool),
+    /// Shows all of `Class::INNER`, or only the usual part of it if all is shown.
+    ToggleInner,
+    /// Folds the lanes of a cluster in the diagram into one, or unfolds them.
+    FoldLanes(usize, bool),
+    /// Switches to another branch.
+    SwitchBranch(BranchId),
+    /// Returns to the branch and moment before the last input, fork or switch.
+    Undo,
+    /// Shows more rows of a list that the inspector shortens at first.
+    MoreRows,
+    /// Switches between the views of a bucket or an object store: as such, or as a plain stream.
+    SwitchView(Entity),
+    /// Folds the servers of a cluster (by its index in the topology) into a row, or unfolds them.
+    Fold(usize),
+    /// Selects something, or nothing.
+    Select(Option<Entity>),
+    /// Highlights the thing under the pointer or with the keyboard focus, or nothing.
+    Hover(Option<Entity>),
+    /// Stops long work where the user sees it, and drops the commands that wait for it.
+    Cancel,
+    /// Sets the size of the drawing area.
+    SetHints(LayoutHints),
+    /// Sets whether the person prefers reduced motion (`prefers-reduced-motion`).
+    SetReducedMotion(bool),
+    /// Shows a notice until it is dismissed.
+    ShowNotice(String),
+    /// Closes the panel of an error or a notice.
+    DismissNotice,
+    /// Sets whether the exact sentence for the latest hop is shown below the caption.
+    ShowDetails(bool),
+}
+
+impl PlayerCommand {
+    /// Returns whether it leaves the world and the cursor alone: then it is possible while the player works.
+    pub(crate) const fn is_view_only(&self) -> bool {
+        matches!(
+            self,
+            Self::SwitchView(_)
+                | Self::Fold(_)
+                | Self::MoreRows
+                | Self::FoldLanes(..)
+                | Self::Select(_)
+                | Self::Hover(_)
+                | Self::SetHints(_)
+                | Self::SetReducedMotion(_)
+                | Self::SetPace(_)
+                | Self::AddFile(_)
+                | Self::ShowNotice(_)
+                | Self::DismissNotice
+                | Self::ShowDetails(_)
+        )
+    }
+
+    /// Returns whether it ends going from hop to hop.
+    pub(crate) const fn ends_stepping(&self) -> bool {
+        self.is_step()
+            || matches!(
+                self,
+                Self::Play
+                    | Self::Toggle
+                    | Self::Follow
+                    | Self::StopFollowing
+                    | Self::Lesson(_)
+                    | Self::Program(_)
+            )
+    }
+
+    /// Returns whether it goes to the next step or part, or to the previous one.
+    pub(crate) const fn is_step(&self) -> bool {
+        matches!(self, Self::StepForward | Self::StepBack | Self::NextPart | Self::PreviousPart)
+    }
+}
+
+/// A command about a user's program. Code runs only because of one of these, so each must come from a press
+/// of a button.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ProgramCommand {
+    /// Runs code in a new program.
+    New {
+        /// The language.
+        language: Language,
+        /// The name of the cluster in whose region it runs.
+        region: String,
+        /// The whole source text.
+        code: String,
+    },
+    /// Runs code as the next fragment of a program. One that is not alive starts afresh with it.
+    Run {
+        /// The program's name.
+        program: String,
+        /// The whole source text.
+        code: String,
+    },
+    /// Runs code in the test of the lesson's exercise.
+    Test {
+        /// The language.
+        language: Language,
+        /// The code.
+        code: String,
+    },
+    /// Interrupts a program, like Ctrl+C. Ends it if that was done before, or cannot help.
+    Stop {
+        /// The program's name.
+        program: String,
+    },
+    /// Lets a dormant program go on, and plays.
+    Continue {
+        /// The program's name.
+        program: String,
+    },
+}
+
+/// A command to a lesson.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LessonCommand {
+    /// Goes to the next step.
+    Next,
+    /// Goes back to the previous step.
+    Back,
+    /// Goes to a step, whether it was entered before or not.
+    GoTo(usize),
+    /// Sets a prediction: item and choice, or none.
+    Choose(usize, Option<usize>),
+    /// Reaches the goal for the learner.
+    DoIt,
+    /// Restarts the step from its beginning, with its questions and tasks open.
+    Again,
+    /// Returns to where the lesson was left.
+    Return,
+}

@@ -1,0 +1,134 @@
+//! Feedback on what has just happened: pulses and announcements.
+
+use windtunnel_engine::kernel::EventId;
+use windtunnel_engine::world::World;
+use windtunnel_view::base::names::Names;
+use windtunnel_view::caption;
+use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::model::{Announcement, Pulse, Stage};
+use windtunnel_view::stage::motion;
+
+use super::moments::Moment;
+use super::timeline::Timeline;
+
+/// The duration of a pulse, in screen milliseconds.
+const PULSE_MS: f64 = 650.0;
+/// The age at which a pulse is drawn with reduced motion.
+const STILL_AGE: f64 = 0.35;
+/// The least time between two announcements, in screen milliseconds.
+pub(crate) const ANNOUNCE_MS: f64 = 500.0;
+
+/// Feedback that ends by itself as screen time passes.
+#[derive(Debug, Default)]
+pub(crate) struct Feedback {
+    /// Screen time, counted while ticking.
+    screen_ms: f64,
+    /// The pulsing events, and the screen time at which each pulse began.
+    pulses: Vec<(EventId, f64)>,
+    announcement: Announcement,
+    to_announce: Option<String>,
+    announced_ms: f64,
+    /// The position of the latest caption …
+    caption_at: Option<u64>,
+    /// … and the screen time since it appeared, in milliseconds.
+    caption_ms: f64,
+}
+
+impl Feedback {
+    pub(super) fn new() -> Self {
+        Self { announced_ms: -ANNOUNCE_MS, ..Self::default() }
+    }
+
+    /// Starts the pulses for the events of a hop.
+    pub(super) fn pulse(&mut self, timeline: &Timeline, hop: Hop) {
+        // The pulses of earlier hops end.
+        self.pulses.retain(|(event, _)| *event < hop.first);
+        let items = timeline.index().items();
+        let from = items.partition_point(|item| item.event < hop.first);
+        let events: Vec<_> = items
+            .iter()
+            .skip(from)
+            .take_while(|item| item.event < hop.end)
+            .filter(|item| item.appearance.is_step(timeline.filter()))
+            .map(|item| (item.event, self.screen_ms))
+            .collect();
+        self.pulses.extend(events);
+    }
+
+    /// Returns the newest pulse of each place. With reduced motion they stand still.
+    pub(crate) fn pulses(&self, world: &World, stage: &Stage, still: bool) -> Vec<Pulse> {
+        let age = |born: f64| match still {
+            true => STILL_AGE,
+            false => ((self.screen_ms - born) / PULSE_MS).clamp(0.0, 1.0),
+        };
+        let mut shown: Vec<Pulse> = Vec::new();
+        for (event, born) in self.pulses.iter().rev() {
+            let pulse = motion::pulse(world, stage, *event, age(*born));
+            // Under load, the older rings around the same server would only hide its neighbours.
+            shown.extend(pulse.filter(|pulse| shown.iter().all(|newer| newer.at != pulse.at)));
+        }
+        shown
+    }
+
+    /// Returns the text of the live region.
+    pub(crate) const fn announcement(&self) -> &Announcement {
+        &self.announcement
+    }
+
+    /// Returns whether something changes as screen time passes. With reduced motion, pulses stand `still`.
+    pub(crate) fn is_active(&self, still: bool) -> bool {
+        (!still && !self.pulses.is_empty()) || self.to_announce.is_some()
+    }
+
+    pub(super) fn clear_pulses(&mut self) {
+        self.pulses.clear();
+    }
+
+    /// Lets screen time pass.
+    pub(super) fn pass(&mut self, ms: f64) {
+        self.screen_ms += ms;
+        self.caption_ms += ms;
+    }
+
+    /// Returns the screen time since the caption appeared, in milliseconds.
+    pub(super) const fn caption_ms(&self) -> f64 {
+        self.caption_ms
+    }
+
+    /// Announces the caption in the live region, if it has changed: the exact sentence for a hop, else the
+    /// story of a moment, else `otherwise`.
+    pub(super) fn announce(
+        &mut self,
+        world: &World,
+        hop: Option<Hop>,
+        moment: Option<&Moment>,
+        otherwise: Option<&str>,
+    ) {
+        let position = hop.map(|hop| hop.position).or(moment.map(|moment| moment.cursor.position));
+        if position == self.caption_at {
+            return;
+        }
+        (self.caption_at, self.caption_ms) = (position, 0.0);
+        let text = match (hop, moment.and_then(|moment| moment.story.as_ref())) {
+            (Some(hop), _) => caption::hop(Names::new(world), &hop).text(),
+            (None, Some(story)) => story.caption.text(),
+            (None, None) => otherwise.unwrap_or_default().to_owned(),
+        };
+        if !text.is_empty() {
+            self.to_announce = Some(text);
+        }
+    }
+
+    /// Ends the feedback whose time is over, and makes the next announcement if it is due.
+    pub(super) fn fade(&mut self) {
+        let now = self.screen_ms;
+        self.pulses.retain(|(_, born)| now - born < PULSE_MS);
+        if now - self.announced_ms < ANNOUNCE_MS {
+            return;
+        }
+        if let Some(text) = self.to_announce.take() {
+            self.announced_ms = now;
+            self.announcement = Announcement { serial: self.announcement.serial + 1, text };
+        }
+    }
+}

@@ -1,0 +1,218 @@
+//! Inputs of the user: clicks, and lines of the console. Playback follows the last one: its effects are run
+//! until they are complete, and shown as highlights.
+
+use windtunnel_console::Session;
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::{Input, World};
+use windtunnel_view::Pace;
+use windtunnel_view::actions::add_app::new_app;
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::events::routine::busy_apps;
+
+use super::Player;
+use super::modes::{Goal, Mode, Run, Showing, Until};
+use super::runner::Style;
+
+/// Returns the input that cancels the call of a burst, if one is under way.
+fn cancel_burst(world: &World) -> Option<Input> {
+    let burst = world.burst()?;
+    let op = burst.call?.op;
+    Some(Input::Call { client: world.name(burst.process).to_owned(), call: Call::Cancel { op } })
+}
+
+impl Player {
+    /// Applies an input to the world, now. In the past that starts a new branch.
+    pub(super) fn apply_input(&mut self, input: Input) {
+        self.catch_up_with_waiting_programs();
+        self.then(|player| {
+            if player.accepts(&input) {
+                player.act(false, |player| player.echo_and_apply(input));
+            }
+        });
+    }
+
+    /// Returns whether an input is possible now. If not, a notice says why.
+    pub(super) fn accepts(&mut self, input: &Input) -> bool {
+        self.notice = self.world().check(input).err().map(|error| error.to_string());
+        self.notice.is_none()
+    }
+
+    /// Writes the equivalent command line of a click into the console, and applies its input.
+    fn echo_and_apply(&mut self, input: Input) {
+        let (console, world) = self.playback.timeline.console_mut();
+        if let Some(line) = console.echo(&input, world) {
+            self.lines.push(&line);
+        }
+        self.playback.apply_input(input);
+    }
+
+    /// Starts an operation of a client and runs to its end. It does not look ahead, so that the user sees
+    /// the progress of a large transfer.
+    pub(super) fn run_operation(&mut self, client: ProcId, input: Input) {
+        let op = self.next_op(client);
+        if self.playback.is_in_lesson() || self.playback.timeline.is_full() {
+            self.apply_input(input);
+        } else if self.accepts(&input) {
+            self.pause();
+            self.playback.prepare_for_input();
+            self.echo_and_apply(input);
+        }
+        if let Some(op) = op {
+            self.then(move |player| player.run_to(Goal::Op(client, op)));
+        }
+    }
+
+    /// Performs an action at the moment that the user sees, and plays its effects. A `typed` line is
+    /// answered at any pace.
+    pub(super) fn act(&mut self, typed: bool, action: impl FnOnce(&mut Self)) {
+        if self.playback.timeline.is_full() {
+            return self.stop_for_memory();
+        }
+        let was_playing = self.runner.style == Style::Continuous;
+        let apps: Vec<ProcId> = busy_apps(self.world()).collect();
+        self.pause();
+        self.playback.prepare_for_input();
+        let is_free = !self.playback.is_in_lesson();
+        let action = |player: &mut Self| {
+            action(player);
+            let world = player.playback.timeline.world();
+            // The routine of an application is the effect of starting it.
+            // A program starts anew with each piece of code, even if its timers have kept it busy.
+            let has_new_code = |app| world.program(app).is_some_and(|it| it.is_fresh(world.now()));
+            let started = busy_apps(world).find(|app| !apps.contains(app) || has_new_code(*app));
+            player.playback.recorder.hides_routine = started.is_none();
+            // With reduced motion, nothing begins to move for ever. A program runs to its end, though.
+            let is_watched = |app| !player.view.reduced_motion() || world.program(app).is_some();
+            player.runner.keep_playing(is_free && (was_playing || started.is_some_and(is_watched)));
+        };
+        let by_clock = is_free && matches!(self.runner.pace, Pace::Clock { .. });
+        if !by_clock || self.runner.style == Style::ByHop {
+            return self.look_ahead(Until::Effects, Showing::default(), action);
+        }
+        if typed {
+            self.look_ahead(Until::Effects, Showing::default(), action);
+            self.then(Self::await_answer);
+        } else {
+            action(self);
+        }
+        self.then(Self::play_by_clock);
+    }
+
+    /// Goes on to the answer of the console's running commands, as far as that is known.
+    fn await_answer(&mut self) {
+        let timeline = &self.playback.timeline;
+        if timeline.console().is_running(timeline.world()) {
+            self.set_mode(Mode::Run(Box::new(Run::new(Goal::Answer, timeline))));
+            self.then(|player| _ = player.play_known(player.timing()));
+        }
+    }
+
+    /// Adds an application and selects it.
+    pub(super) fn add_app(&mut self, kind: &str) {
+        let Some(spec) = new_app(self.world(), kind, self.view.selection()) else { return };
+        let name = spec.name.clone();
+        self.apply_input(Input::AddClient(spec));
+        self.then(move |player| {
+            if let Some(process) = player.world().process(&name) {
+                player.view.select(Some(Entity::App(process)));
+            }
+        });
+    }
+
+    /// Enters a complete line in the console, as a form or a button does. It asks no questions; see
+    /// [`Self::type_text`].
+    pub fn enter(&mut self, line: &str) {
+        self.submit_line(line, |player, line| {
+            player.lines.push(line);
+            let mut console = player.playback.timeline.console().clone();
+            let inputs = console.enter(line, player.world());
+            player.run_command(console, inputs);
+        });
+    }
+
+    /// Goes to the moment at which a line can run, and runs it.
+    pub(super) fn submit_line(&mut self, line: &str, run: fn(&mut Self, &str)) {
+        // As in a shell, a command waits for the one before. A fault does not.
+        let waits = !line.trim_start().starts_with("fault");
+        let line = line.to_owned();
+        self.begin_slice();
+        self.make_way(waits);
+        self.submit(move |player| {
+            player.catch_up_with_waiting_programs();
+            if waits && player.shows_highlights() {
+                player.await_answer();
+            }
+            player.then(move |player| run(player, &line));
+        });
+    }
+
+    /// Takes a copy of the console in which a command has started, and plays that command.
+    pub(super) fn run_command(&mut self, mut console: Session, inputs: Vec<Input>) {
+        let mut awaited = console.take_wait_condition();
+        // Only a line that does something may start a new branch.
+        if inputs.is_empty() {
+            *self.playback.timeline.console_mut().0 = console;
+        } else {
+            self.runner.end_hops();
+            self.act(true, |player| {
+                player.apply_console_inputs(console, inputs);
+                player.start_beside();
+                awaited = player.playback.timeline.console_mut().0.take_wait_condition();
+                player.playback.poll_console();
+            });
+        }
+        if let Some(condition) = awaited {
+            self.then(move |player| player.run_until(&condition));
+        }
+    }
+
+    /// Returns the console line before (`older`) or after the one shown.
+    pub fn recall(&mut self, current: &str, older: bool) -> Option<String> {
+        let found = if older { self.lines.up(current) } else { self.lines.down() };
+        found.map(str::to_owned)
+    }
+
+    /// Interrupts the console's latest line, and drops the commands that wait for it.
+    pub(super) fn interrupt(&mut self) {
+        let (console, world) = self.playback.timeline.console_mut();
+        if self.terminal.cancel(console, world) {
+            return;
+        }
+        let mut console = console.clone();
+        let inputs = console.interrupt(world);
+        if inputs.is_empty() {
+            *self.playback.timeline.console_mut().0 = console;
+            // After a reload, no line stands for it any more.
+            self.end_burst();
+        } else {
+            self.act(true, |player| player.apply_console_inputs(console, inputs));
+        }
+    }
+
+    /// Cancels the publishes of a burst that is under way. Else they would go on with the next command.
+    pub(super) fn end_burst(&mut self) {
+        let timeline = &self.playback.timeline;
+        if !timeline.at_head() || timeline.is_full() || self.playback.is_in_lesson() {
+            return;
+        }
+        if let Some(input) = cancel_burst(self.world()) {
+            self.playback.prepare_for_input();
+            self.playback.apply_input(input);
+            self.playback.poll_console();
+            self.playback.flush_moments();
+        }
+    }
+
+    /// Takes the console's new state and applies its inputs; shows a notice for one that is no longer
+    /// possible.
+    pub(super) fn apply_console_inputs(&mut self, console: Session, inputs: Vec<Input>) {
+        *self.playback.timeline.console_mut().0 = console;
+        for input in inputs {
+            match self.world().check(&input) {
+                Ok(()) => self.playback.apply_input(input),
+                Err(why) => self.notice = Some(why.to_string()),
+            }
+        }
+    }
+}

@@ -1,0 +1,382 @@
+//! The player: the current moment of a world, and all ways to get to another one.
+//!
+//! The page gives it [`PlayerCommand`]s, lets it [`Player::tick`] while it [`Player::is_active`], and draws
+//! its [`ViewModel`]; there is no other way to the engine. No call does much more than a slice of work.
+//!
+//! The player only decides what a command means. The state belongs to its parts, lowest first:
+//!
+//! - `Timeline`: all branches of history, and the cursor.
+//! - `LessonRunner`: the lesson that is played on one of these branches.
+//! - `Playback`: takes one step, and lets the lesson, the console and the `Recorder` of moments follow.
+//! - `Mode`: a way to take many steps: by the clock, as highlights, to a goal, ahead, or to a known moment.
+//! - `Runner`: works on the mode in slices, and keeps the commands that wait for it.
+//! - `ViewState`: selection, folds and size; builds the view model.
+//!
+//! An [`Opening`] makes a player of a scene, a link, saved work or a lesson, in slices too.
+
+pub(crate) mod command;
+mod feedback;
+mod follow;
+mod input;
+mod lesson_commands;
+mod lesson_runner;
+mod modes;
+mod moments;
+mod navigate;
+mod opening;
+mod pick_moments;
+mod playback;
+mod programs;
+mod queries;
+mod recorder;
+mod replay;
+mod runner;
+mod seek;
+mod session;
+mod terminal;
+mod timeline;
+mod timeline_scale;
+mod undo;
+mod view_state;
+
+use windtunnel_console::{LineHistory, Terminal};
+use windtunnel_engine::client::object::Content;
+use windtunnel_engine::client::{Activity, Client};
+use windtunnel_engine::world::World;
+use windtunnel_view::actions::buttons;
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::model::ViewModel;
+use windtunnel_view::query::promotion::successor;
+
+use command::{PlayerCommand, ProgramCommand};
+use lesson_runner::LessonRunner;
+use modes::{Goal, Mode};
+use playback::Playback;
+use runner::{Runner, Style};
+use timeline::{Destination, Timeline};
+use timeline_scale::Scale;
+use view_state::ViewState;
+
+pub(crate) use opening::open;
+pub use opening::{LessonStart, OpenError, Opened, Opening, Source};
+pub(crate) use queries::ToldStory;
+pub(crate) use replay::Status;
+pub use replay::is_talk;
+pub use session::{Revision, SavedLesson};
+
+/// The longest time a tick can advance. A longer gap does not mean a slow machine: the page was hidden.
+const LONGEST_TICK_MS: f64 = 100.0;
+/// The notice while the speaker tries something out beside a talk.
+const OFF_TALK: &str = "You are trying something out. Page down leads back to the talk.";
+
+/// Plays a world.
+#[derive(Debug)]
+pub struct Player {
+    playback: Playback,
+    runner: Runner,
+    view: ViewState,
+    /// The lines typed before, on any branch.
+    lines: LineHistory,
+    /// The typed commands that ask or wait, on any branch.
+    terminal: Terminal,
+    /// True if the last of these has changed the world.
+    awaits_effects: bool,
+    notice: Option<String>,
+    /// The files that programs can open.
+    files: Vec<Content>,
+    /// The screen time for which it has waited for the reply of a worker, in milliseconds.
+    silent_ms: f64,
+}
+
+impl Player {
+    /// Creates a paused player for a world at its beginning.
+    pub fn new(world: World) -> Self {
+        Self::with_playback(Playback::new(Timeline::new(world), LessonRunner::default()))
+    }
+
+    fn with_playback(playback: Playback) -> Self {
+        Self {
+            view: ViewState::new(
+                playback.timeline.world().topology(),
+                playback.lesson.playthrough().map(|play| &**play.lesson()),
+            ),
+            playback,
+            runner: Runner::default(),
+            lines: LineHistory::default(),
+            terminal: Terminal::default(),
+            awaits_effects: false,
+            notice: None,
+            files: Vec::new(),
+            silent_ms: 0.0,
+        }
+    }
+
+    /// Executes a command: at once if it is only about the view, else when the work before it is done.
+    pub fn dispatch(&mut self, command: PlayerCommand) {
+        self.begin_slice();
+        let command = match command {
+            PlayerCommand::Toggle if self.is_showing() => PlayerCommand::Pause,
+            // Nothing could go on without that program's reply.
+            PlayerCommand::Cancel if let Some(program) = self.silent_program() => {
+                PlayerCommand::Program(ProgramCommand::Stop { program: program.to_owned() })
+            }
+            command => command,
+        };
+        if command.is_view_only() {
+            self.execute(command);
+            if !self.runner.is_working() {
+                self.react();
+                self.run_slice();
+            }
+            return;
+        }
+        match command {
+            PlayerCommand::Cancel | PlayerCommand::Interrupt if self.is_busy() => self.stop_work(),
+            _ => self.make_way(false),
+        }
+        self.submit(|player| {
+            let was_off_talk = player.playback.timeline.is_off_talk();
+            if command.is_step() && !was_off_talk {
+                // It was about the moment before.
+                player.notice = None;
+            }
+            player.execute(command);
+            player.then(move |player| {
+                if player.playback.timeline.is_off_talk() != was_off_talk {
+                    player.notice = (!was_off_talk).then(|| OFF_TALK.to_owned());
+                }
+            });
+        });
+    }
+
+    fn execute(&mut self, command: PlayerCommand) {
+        if command.ends_stepping() {
+            self.runner.end_hops();
+        }
+        let Some(command) = self.execute_following(command) else { return };
+        let Self { playback: Playback { timeline, .. }, view, .. } = self;
+        let branch = timeline.branch();
+        match command {
+            PlayerCommand::Play | PlayerCommand::Toggle => self.play(),
+            PlayerCommand::Pause => self.pause(),
+            PlayerCommand::Cancel => self.cancel(),
+            PlayerCommand::Skip => self.skip(),
+            PlayerCommand::StepForward => self.step_forward(),
+            PlayerCommand::StepBack => self.step_back(),
+            PlayerCommand::NextPart => self.next_part(),
+            PlayerCommand::PreviousPart => self.previous_part(),
+            PlayerCommand::HopForward => self.hop_forward(),
+            PlayerCommand::HopBack => self.hop_back(),
+            PlayerCommand::StepOver => self.step_over(),
+            PlayerCommand::RunToIdle => self.run_to(Goal::Idle),
+            PlayerCommand::RunOperation(client, input) => self.run_operation(client, input),
+            PlayerCommand::SeekPosition(position) => self.seek(position),
+            PlayerCommand::SeekTime(at) => self.seek_time(at),
+            PlayerCommand::SeekFraction(fraction) => {
+                let fraction = if fraction.is_finite() { fraction.clamp(0.0, 1.0) } else { 0.0 };
+                let position = Scale::of(timeline).position(fraction);
+                self.seek(position);
+            }
+            PlayerCommand::SeekEvent(event) => self.seek_on(branch, Destination::Event(event)),
+            PlayerCommand::First => self.seek(0),
+            PlayerCommand::Last => self.seek(u64::MAX),
+            PlayerCommand::Follow => self.follow(),
+            PlayerCommand::StopFollowing => self.stop_following(),
+            PlayerCommand::SetPace(pace) => self.set_pace(pace),
+            PlayerCommand::Press(process) => {
+                if let Some(input) = buttons::publish(self.world(), process) {
+                    self.apply_input(input);
+                }
+            }
+            PlayerCommand::AddApp(kind) => self.add_app(kind),
+            PlayerCommand::ApplyInput(input) => self.apply_input(input),
+            PlayerCommand::AddFile(file) => {
+                timeline.add_file(&file);
+                self.files
+                    .retain(|old| !matches!(old, Content::File(old) if old.name == file.name));
+                self.files.push(Content::File(file));
+            }
+            PlayerCommand::Program(command) => self.dispatch_program(command),
+            PlayerCommand::Interrupt => self.interrupt(),
+            PlayerCommand::Lesson(command) => self.dispatch_lesson(command),
+            PlayerCommand::ShowClass(class, shown) => _ = timeline.show_classes(&[class], shown),
+            PlayerCommand::ToggleInner => timeline.toggle_inner(),
+            PlayerCommand::FoldLanes(cluster, folded) => view.fold_lanes(cluster, folded),
+            PlayerCommand::SwitchBranch(branch) => self.switch_branch(branch),
+            PlayerCommand::Undo => self.undo(),
+            PlayerCommand::MoreRows => view.show_more_rows(),
+            PlayerCommand::Select(entity) => self.select(entity),
+            PlayerCommand::SwitchView(stream) => view.switch_view(stream),
+            PlayerCommand::Fold(cluster) => view.fold(cluster),
+            PlayerCommand::Hover(entity) => view.set_hover(entity),
+            PlayerCommand::SetHints(hints) => view.set_hints(hints),
+            PlayerCommand::SetReducedMotion(reduced) => view.set_reduced_motion(reduced),
+            PlayerCommand::ShowNotice(notice) => self.notice = Some(notice),
+            PlayerCommand::DismissNotice => self.notice = None,
+            PlayerCommand::ShowDetails(shown) => view.show_details(shown),
+        }
+    }
+
+    /// Lets screen time pass, and works for a slice. Returns true if there is more to come: then call it
+    /// again with the next animation frame, and draw each time.
+    pub fn tick(&mut self, screen_ms: f64) -> bool {
+        let ms = if screen_ms.is_finite() { screen_ms.clamp(0.0, LONGEST_TICK_MS) } else { 0.0 };
+        self.begin_slice();
+        self.playback.feedback.pass(ms);
+        self.runner.pass_screen_time(ms);
+        self.pass_silence(ms);
+        if !self.runner.is_working() {
+            self.play_for(ms);
+            self.then(|player| player.playback.wake_console());
+            self.then(Self::react);
+            self.then(|player| {
+                if player.is_command_due() {
+                    player.start_next_command();
+                    player.then(Self::react);
+                } else if player.is_resting() && !player.is_fading() {
+                    player.prepare_lesson();
+                }
+            });
+        }
+        self.run_slice();
+        self.playback.feedback.fade();
+        self.is_active()
+    }
+
+    /// Returns whether it needs ticks: it plays or works, or something on the screen still fades. If not, no
+    /// animation frames are needed.
+    pub fn is_active(&self) -> bool {
+        let prepares = self.is_resting() && self.playback.lesson.is_unprepared();
+        self.is_showing() || self.is_fading() || self.is_command_due() || prepares
+    }
+
+    /// Returns whether it shows or computes the next events, so that the user has to wait.
+    pub fn is_showing(&self) -> bool {
+        !self.runner.mode.is_paused() || self.runner.is_playing() || self.runner.has_commands()
+    }
+
+    /// Returns whether a command has yet to be finished. Ticks go on with it, even if no time passes in them.
+    pub fn is_working(&self) -> bool {
+        self.runner.is_working()
+    }
+
+    /// Returns the picture of this moment.
+    pub fn view_model(&mut self) -> ViewModel {
+        let (frozen, is_live) = match &self.runner.mode {
+            Mode::Lookahead(lookahead) => (lookahead.picture.clone(), lookahead.is_live()),
+            _ => (None, true),
+        };
+        let mut model = match frozen {
+            Some(frozen) if is_live => {
+                ViewModel { lesson: frozen.lesson, caption: frozen.caption, ..self.picture(true) }
+            }
+            Some(frozen) => frozen,
+            None => self.picture(self.runner.is_playing()),
+        };
+        model.notice.clone_from(&self.notice);
+        model.playback.busy = self.progress();
+        self.show_worker(&mut model);
+        model
+    }
+
+    /// Folds its regions as another player does, whose run it is compared with.
+    pub(crate) fn fold_like(&mut self, other: &Self) {
+        self.view.fold_like(&other.view);
+    }
+
+    /// Says whether the next pictures need their wire view. At first they do.
+    pub const fn show_wire(&mut self, shown: bool) {
+        self.view.show_wire(shown);
+    }
+
+    /// Returns the world at the current moment.
+    pub fn world(&self) -> &World {
+        self.playback.timeline.world()
+    }
+
+    /// Returns the picture of the world at the cursor.
+    fn picture(&mut self, is_playing: bool) -> ViewModel {
+        let mut model = self.view.view_model(&mut self.playback, &self.runner, is_playing);
+        if let Some(caption) = self.question_caption() {
+            model.caption = caption;
+        }
+        model
+    }
+
+    fn begin_slice(&self) {
+        self.world().meter().begin_slice();
+    }
+
+    /// Returns whether time stands still, and may go on by itself if a lesson needs that.
+    fn is_resting(&self) -> bool {
+        matches!(self.runner.mode, Mode::Paused) && !self.runner.is_playing()
+    }
+
+    /// Returns whether it computes as fast as it can.
+    fn is_busy(&self) -> bool {
+        self.runner.is_working() || matches!(self.runner.mode, Mode::Run(_))
+    }
+
+    fn is_fading(&self) -> bool {
+        self.playback.feedback.is_active(self.view.reduced_motion())
+    }
+
+    /// Stays where the work was stopped, until the user's next command.
+    fn cancel(&mut self) {
+        self.pause();
+        self.end_burst();
+        self.runner.mode = Mode::Stopped;
+        self.playback.lesson.abandon_test();
+        if self.terminal.waiting() > 0 {
+            let (console, world) = self.playback.timeline.console_mut();
+            self.terminal.cancel(console, world);
+        }
+    }
+
+    fn select(&mut self, entity: Option<Entity>) {
+        let Playback { timeline, lesson, .. } = &mut self.playback;
+        if let Some(entity) = &entity {
+            lesson.record_selection(timeline, entity);
+        }
+        if let Some(Entity::App(app)) = entity {
+            timeline.set_console_client(timeline.world().name(app).to_owned());
+            // The user may want to do something to a worker before it is done.
+            let activity = self.world().client(app).and_then(Client::activity);
+            let works = matches!(activity, Some(Activity::Working { .. }));
+            if works && self.shows_highlights() && !self.playback.is_in_lesson() {
+                self.pause();
+            }
+        }
+        self.view.select(entity);
+    }
+
+    /// Lets the lesson and the console react to a command or a tick, and notes what the user sees now.
+    fn react(&mut self) {
+        if self.is_resting() {
+            self.leave_failed_world();
+        }
+        self.then(Self::follow_lesson);
+        self.then(|player| {
+            let Playback { timeline, lesson, recorder, .. } = &mut player.playback;
+            lesson.reveal(timeline);
+            recorder.mark_seen(timeline);
+            let (console, world) = timeline.console_mut();
+            player.terminal.poll(console, world);
+            player.select_successor();
+            player.playback.announce_caption(player.runner.style == Style::ByHop);
+        });
+    }
+
+    /// Moves the selection from a deleted origin to its promoted mirror, which has the next step.
+    fn select_successor(&mut self) {
+        if let Some(Entity::Stream { cluster, name }) = self.view.selection()
+            && let Some(next) = successor(self.world(), *cluster, name)
+        {
+            let next = Entity::Stream { cluster: next.cluster, name: next.name.clone() };
+            self.view.select(Some(next));
+        }
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

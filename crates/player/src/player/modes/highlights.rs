@@ -1,0 +1,304 @@
+//! Highlights: the events between two moments, shown by the few steps that matter. The time between them
+//! passes quickly, and its length is shown.
+
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_view::base::names::Names;
+use windtunnel_view::base::traffic_class::Class;
+use windtunnel_view::caption::Story;
+use windtunnel_view::events::step_index::Hop;
+
+use crate::player::moments::{Moment, leaves};
+use crate::player::playback::Playback;
+use crate::player::timeline::{Cursor, Destination, Timeline};
+
+/// The shortest and the longest duration of the flight that leads to a moment, in screen milliseconds.
+const FLIGHT_MS: (f64, f64) = (400.0, 700.0);
+/// The duration of a stretch that passes quickly, in screen milliseconds.
+const FAST_MS: f64 = 300.0;
+/// The shortest and the longest time to see and read a moment, in screen milliseconds …
+const READ_MS: (f64, f64) = (1_000.0, 3_000.0);
+/// … and the time to read a letter: 200 words a minute.
+const LETTER_MS: f64 = 55.0;
+/// The duration of a worker's work, in screen milliseconds: long enough to kill the worker meanwhile.
+const WORK_MS: f64 = 5_000.0;
+/// The shortest stretch whose length is shown.
+const WORTH_A_CAPTION: Span = Span::secs(1);
+/// The most steps that are taken one by one to the next moment. Longer stretches are jumped over.
+const MOST_STEPS: u64 = 1_000;
+/// The most messages of Raft that are shown in one part.
+const MOST_INNER: usize = 40;
+
+/// The place at which the cursor must be at a point of screen time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Target {
+    /// The position that must be reached.
+    floor: u64,
+    /// The position that must not be passed yet.
+    ceiling: u64,
+    /// The virtual time.
+    at: Time,
+    /// The length of the stretch that is passing quickly now.
+    passing: Option<Span>,
+}
+
+/// The screen time that highlights may take.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct Timing {
+    /// The reading time that the caption from before them still needs, in milliseconds.
+    first_ms: f64,
+    /// The longest reading time for all moments together, in milliseconds. Each gets a second in any case.
+    most_ms: f64,
+    /// True if a worker's work is shown slowly, and what went wrong gets all its reading time.
+    is_unhurried: bool,
+    /// True if the last moment needs its reading time too, because something else follows at once.
+    lingers: bool,
+}
+
+impl Timing {
+    /// The timing while a lesson's reader waits for the text that follows.
+    pub(crate) const LESSON: Self =
+        Self { first_ms: 0.0, most_ms: 4_300.0, is_unhurried: false, lingers: false };
+    /// The timing while the user can act at any moment.
+    pub(crate) const FREE: Self = Self { most_ms: 7_000.0, is_unhurried: true, ..Self::LESSON };
+
+    /// Returns the same after a caption that still needs this many milliseconds.
+    pub(crate) const fn after(self, first_ms: f64) -> Self {
+        Self { first_ms, ..self }
+    }
+
+    /// Returns the same with or without reading time for the last moment.
+    pub(crate) const fn lingering(self, lingers: bool) -> Self {
+        Self { lingers, ..self }
+    }
+
+    /// Returns the part of the reading time beyond a second that each of these moments gets, 0 to 1.
+    fn share(self, moments: &[Moment]) -> f64 {
+        // The last one stays on the screen anyway.
+        let others = moments.iter().filter_map(|moment| moment.story.as_ref()).rev().skip(1);
+        let least = others.clone().count() as f64 * READ_MS.0;
+        let more = others.map(reading_ms).sum::<f64>() - least;
+        ((self.most_ms - least) / more.max(1.0)).clamp(0.0, 1.0)
+    }
+}
+
+/// Returns the time to read a story, in screen milliseconds.
+pub(crate) fn reading_ms(story: &Story) -> f64 {
+    (story.caption.text().len() as f64 * LETTER_MS).clamp(READ_MS.0, READ_MS.1)
+}
+
+/// A corner of the line that leads from screen time to virtual time.
+#[derive(Debug, Clone, Copy, PartialEq)]
+struct Keyframe {
+    ms: f64,
+    at: Time,
+    /// True if the stretch up to it passes quickly.
+    is_fast: bool,
+}
+
+/// The events between two moments, with the screen time of the few that are shown.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Highlights {
+    from: Cursor,
+    to: Cursor,
+    keyframes: Vec<Keyframe>,
+    /// The screen time and the position of each moment.
+    landings: Vec<(f64, u64)>,
+    /// The moment at which a worker first begins to work.
+    first_work: Option<Cursor>,
+    /// The part already shown, in screen milliseconds.
+    clock_ms: f64,
+}
+
+impl Highlights {
+    /// Creates highlights of these moments after the cursor, with Raft's messages if they were asked for.
+    pub(crate) fn ahead(
+        timeline: &Timeline,
+        to: Cursor,
+        mut moments: Vec<Moment>,
+        timing: Timing,
+    ) -> Self {
+        if timeline.filter().shows_inner() {
+            let hops = timeline.later_hops().iter().take_while(|hop| hop.position <= to.position);
+            let inner = hops.filter(|hop| hop.class.is_some_and(|of| Class::INNER.contains(&of)));
+            moments.extend(inner.take(MOST_INNER).map(|hop| silent_moment(timeline, *hop)));
+            moments.sort_by_key(|moment| moment.cursor.position);
+        }
+        Self::new(timeline.cursor(), to, &moments, timing)
+    }
+
+    /// Creates the way from the cursor to a known hop.
+    pub(crate) fn to_hop(timeline: &Timeline, hop: Hop) -> Self {
+        let moment = silent_moment(timeline, hop);
+        Self::new(timeline.cursor(), moment.cursor, &[moment], Timing::FREE)
+    }
+
+    fn new(from: Cursor, to: Cursor, moments: &[Moment], timing: Timing) -> Self {
+        let keyframes = vec![Keyframe { ms: 0.0, at: from.at, is_fast: false }];
+        let mut new =
+            Self { from, to, keyframes, landings: Vec::new(), first_work: None, clock_ms: 0.0 };
+        let share = timing.share(moments);
+        let mut read_ms = timing.first_ms;
+        for (n, moment) in moments.iter().enumerate() {
+            new.lead_to(moment, if moment.story.is_some() { read_ms } else { 0.0 });
+            if let Some(story) = &moment.story {
+                let share = if timing.is_unhurried && story.caption.fault { 1.0 } else { share };
+                read_ms = new.last().ms + READ_MS.0 + (reading_ms(story) - READ_MS.0) * share;
+            }
+            if let Some(until) = moment.works_until.filter(|_| timing.is_unhurried) {
+                let next = moments.get(n + 1).map_or(to.at, |next| next.leaves);
+                new.first_work = new.first_work.or(Some(moment.cursor));
+                new.add(WORK_MS, Time(until.0.saturating_sub(1)).min(next), false);
+            }
+        }
+        if to.at > new.last().at {
+            new.add(FAST_MS, to.at, true);
+        }
+        if timing.lingers {
+            new.add(read_ms - new.last().ms, to.at, false);
+        }
+        new
+    }
+
+    /// Adds the way to a moment, which lands at `earliest_ms` or later.
+    fn lead_to(&mut self, moment: &Moment, earliest_ms: f64) {
+        let last = self.last();
+        let at = moment.cursor.at;
+        let leaves = moment.leaves.max(last.at).min(at);
+        let fast_ms = if leaves > last.at { FAST_MS } else { 0.0 };
+        let spare_ms = earliest_ms - last.ms - fast_ms;
+        let flight_ms = if leaves < at { spare_ms.clamp(FLIGHT_MS.0, FLIGHT_MS.1) } else { 0.0 };
+        self.add(spare_ms - flight_ms, last.at, false);
+        self.add(fast_ms, leaves, true);
+        self.add(flight_ms, at, false);
+        self.landings.push((self.last().ms, moment.cursor.position));
+    }
+
+    /// Adds a stretch of this duration that leads to a time.
+    fn add(&mut self, ms: f64, at: Time, is_fast: bool) {
+        let last = self.last();
+        self.keyframes.push(Keyframe { ms: last.ms + ms.max(0.0), at: at.max(last.at), is_fast });
+    }
+
+    fn last(&self) -> Keyframe {
+        self.keyframes[self.keyframes.len() - 1]
+    }
+
+    /// Returns the moment at which they end.
+    pub(crate) const fn end(&self) -> Cursor {
+        self.to
+    }
+
+    /// Returns whether they were shown to their end.
+    pub(crate) fn is_over(&self) -> bool {
+        self.clock_ms >= self.last().ms
+    }
+
+    /// Returns the moment at which a worker first begins to work, if one does.
+    pub(crate) const fn first_work(&self) -> Option<Cursor> {
+        self.first_work
+    }
+
+    /// Returns the length of the stretch that is passing quickly now.
+    pub(crate) fn passing(&self) -> Option<Span> {
+        self.target().passing
+    }
+
+    /// Lets screen time pass.
+    pub(crate) fn pass(&mut self, ms: f64) {
+        self.clock_ms = (self.clock_ms + ms).min(self.last().ms);
+    }
+
+    /// Moves the cursor to where it must be now. Returns whether their screen time is over.
+    pub(crate) fn run(&self, playback: &mut Playback) -> bool {
+        let target = self.target();
+        let timeline = &mut playback.timeline;
+        let before = Destination::Position(target.floor.saturating_sub(1));
+        if target.floor > timeline.world().position() + MOST_STEPS && timeline.remembers(before) {
+            timeline.go_to(timeline.branch(), before);
+        }
+        let mut landed = None;
+        while playback.admits_more() {
+            let here = playback.timeline.world().position();
+            let is_due = playback.timeline.next_at().is_some_and(|next| next <= target.at);
+            if here >= target.floor && (here >= target.ceiling || !is_due) {
+                break;
+            }
+            let Some(hop) = playback.advance() else { break };
+            landed = hop.or(landed);
+        }
+        playback.timeline.idle_until(target.at);
+        if let Some(hop) = landed.filter(|_| target.passing.is_none()) {
+            playback.feedback.pulse(&playback.timeline, hop);
+        }
+        self.is_over()
+    }
+
+    /// Returns the place at which the cursor must be now.
+    fn target(&self) -> Target {
+        let next = self.keyframes.partition_point(|keyframe| keyframe.ms <= self.clock_ms);
+        let Some([before, after]) = self.keyframes.get(next.saturating_sub(1)..=next) else {
+            let Cursor { position, at } = self.to;
+            return Target { floor: position, ceiling: position, at, passing: None };
+        };
+        let landed = self.landings.partition_point(|(ms, _)| *ms <= self.clock_ms);
+        let floor = self.landings[..landed].last().map_or(self.from.position, |last| last.1);
+        let next = self.landings.get(landed).map(|(_, position)| position.saturating_sub(1));
+        let span = after.at.since(before.at);
+        let part = (self.clock_ms - before.ms) / (after.ms - before.ms);
+        Target {
+            floor,
+            ceiling: next.unwrap_or(self.to.position).max(floor),
+            at: before.at + Span((span.0 as f64 * part) as u64),
+            passing: Some(span).filter(|span| after.is_fast && *span >= WORTH_A_CAPTION),
+        }
+    }
+}
+
+fn silent_moment(timeline: &Timeline, hop: Hop) -> Moment {
+    let names = Names::new(timeline.history().ahead_of(hop.position));
+    Moment::silent(Cursor { position: hop.position, at: hop.at }, leaves(names, hop))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn cursor(position: u64) -> Cursor {
+        Cursor { position, at: Time(0) + Span::secs(position) }
+    }
+
+    /// Returns a moment at a position, which is also its time in seconds.
+    fn moment(position: u64) -> Moment {
+        Moment::silent(cursor(position), cursor(position).at)
+    }
+
+    fn targets(moments: &[Moment], timing: Timing) -> Vec<Target> {
+        let mut highlights = Highlights::new(cursor(0), cursor(30), moments, timing);
+        let mut targets = vec![highlights.target()];
+        while !highlights.is_over() {
+            highlights.pass(10.0);
+            targets.push(highlights.target());
+        }
+        targets
+    }
+
+    #[test]
+    fn the_cursor_stops_at_each_moment_and_never_goes_back() {
+        let targets = targets(&[moment(10), moment(20)], Timing::LESSON);
+        assert!(targets.is_sorted_by_key(|target| target.at));
+        let mut ranges: Vec<_> = targets.iter().map(|one| (one.floor, one.ceiling)).collect();
+        ranges.dedup();
+        assert_eq!(ranges, [(0, 9), (10, 19), (20, 30), (30, 30)]);
+    }
+
+    #[test]
+    fn work_is_slow_and_the_time_after_it_is_not() {
+        let works = Moment { works_until: Some(cursor(11).at), ..moment(10) };
+        let targets = targets(&[works, moment(20)], Timing::FREE);
+        let ms = |from, to| {
+            let span = cursor(from).at..cursor(to).at;
+            targets.iter().filter(|target| span.contains(&target.at)).count() as f64 * 10.0
+        };
+        assert!(ms(10, 11) >= WORK_MS && ms(11, 20) <= FAST_MS);
+    }
+}

@@ -1,0 +1,392 @@
+//! Looking ahead: the effects of an action are run at once, until they are complete or the user has to
+//! decide something, and then shown as highlights. So the user does not wait for heartbeats, and the
+//! moments can be picked by the outcome.
+//!
+//! Events that were run ahead and not shown yet are provisional: an action in the middle of the highlights
+//! replaces them. A burst of messages, or more than history remembers, is not shown afterwards but *live*.
+
+use std::collections::BTreeSet;
+
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::{Input, World};
+use windtunnel_view::base::format::count;
+use windtunnel_view::caption::SLIGHT;
+use windtunnel_view::events::routine::is_busy;
+use windtunnel_view::model::{Busy, ViewModel};
+use windtunnel_view::under_way::{self, Due, SOON, is_obstructed, is_spreading, under_way};
+
+use crate::player::lesson_runner::{Divergence, Need};
+use crate::player::moments::{Moment, Reason};
+use crate::player::pick_moments;
+use crate::player::playback::Playback;
+use crate::player::timeline::{Cursor, Destination};
+
+/// The screen time after which its progress is shown while the user only watches, in milliseconds.
+const FELT_WATCHING_MS: f64 = 1_000.0;
+/// The time that passes when an action has come to rest. It tells the user's next action from the next
+/// request of the same command, which follows its answer at once.
+const REST: Span = Span::micros(1);
+/// The longest time a lesson is run until it waits for the user.
+const LESSON_LIMIT: Span = Span::secs(600);
+/// The longest time an awaited command is run at once.
+const COMMAND_LIMIT: Span = Span::secs(300);
+/// The time within which servers and clients notice a fault: a leader gives up 10 to 20 s after it last
+/// heard from a majority.
+const NOTICED: Span = Span::secs(20);
+/// The time for a message to get through, however far its way is.
+const ONE_MESSAGE: Span = Span::millis(1_500);
+/// The most turns of programs that are run at once.
+const MOST_TURNS: usize = 1_000;
+/// The number of steps between two checks whether the effects are complete.
+const CHECK_EVERY: u64 = 8;
+/// A check looks at the frames in flight, so for each time this many of them, it comes that much later.
+const FRAMES_PER_CHECK: u64 = 200;
+
+/// The reason for looking ahead, which decides where it stops.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Until {
+    /// The lesson waits for the user.
+    LessonWaits,
+    /// The same, or the effects of an action are complete.
+    Effects,
+    /// The same, for the next thing that happens by itself.
+    Next,
+}
+
+/// The way in which its moments are shown.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) enum Showing {
+    /// As highlights, after a caption that still needs this many milliseconds.
+    Highlights { first_ms: f64 },
+    /// The cursor stops at the first.
+    FirstMoment,
+}
+
+impl Default for Showing {
+    fn default() -> Self {
+        Self::Highlights { first_ms: 0.0 }
+    }
+}
+
+/// The result of looking ahead.
+#[derive(Debug)]
+pub(crate) enum Outcome {
+    /// These moments lead from its start to `to`.
+    Moments { moments: Vec<Moment>, to: Cursor },
+    /// Nothing happens; the cursor is at the start again.
+    Nothing,
+    /// The lesson failed in the learner's world, and must go on in that of the reference run.
+    Failed(Divergence),
+}
+
+/// A lookahead under way.
+#[derive(Debug)]
+pub(crate) struct Lookahead {
+    pub(crate) showing: Showing,
+    /// The picture that is shown meanwhile. While it is live, only its lesson and its caption are.
+    pub(crate) picture: Option<ViewModel>,
+    is_live: bool,
+    until: Until,
+    from: Cursor,
+    /// The length of the lesson's log before the action.
+    log_len: usize,
+    steps: u64,
+    /// True if applications run by themselves.
+    busy: bool,
+    /// True if the page has offered to let the time pass: then it passes, even with nothing to tell.
+    is_promised: bool,
+    /// True if the action is a call: then all of its effects follow each other without a break.
+    is_call: bool,
+    /// The time up to which it looks even if nothing is under way …
+    horizon: Time,
+    /// … and at which it gives up.
+    limit: Time,
+    /// The number of recorded moments that were examined.
+    examined_moments: usize,
+    /// The number of inputs that were examined.
+    examined_inputs: usize,
+    /// The labels of the moments that matter.
+    labels: BTreeSet<String>,
+    /// True if there is something to show, if only routine.
+    has_routine: bool,
+    /// The first place after the last of these at which the messages of the action have arrived …
+    calm: Option<Cursor>,
+    /// … and the first at which, besides, nothing more is due soon.
+    settled: Option<Cursor>,
+    /// True if it has stopped by these, and not for a lesson or a command.
+    has_looked_enough: bool,
+    /// The number of inputs at its beginning.
+    inputs: usize,
+    /// True if it takes no more steps.
+    has_ended: bool,
+}
+
+impl Lookahead {
+    /// Creates a lookahead from the cursor of a playback that records moments.
+    pub(crate) fn new(until: Until, playback: &Playback, log_len: usize) -> Self {
+        let timeline = &playback.timeline;
+        let world = timeline.world();
+        let from = timeline.cursor();
+        let last = timeline.last_action();
+        let is_call = until == Until::Effects && matches!(last, Some(Input::Call { .. }));
+        let shows_raft = timeline.filter().shows_inner();
+        let busy = is_busy(world) || until == Until::Next && shows_raft;
+        let (horizon, limit) = match until {
+            Until::Next if busy => (ONE_MESSAGE, SOON),
+            Until::Next => (next_due(world), next_due(world)),
+            // The goal of a task may be reached long after the action.
+            _ if playback.is_in_lesson() => (SOON, SOON),
+            _ => (
+                if last.is_some_and(is_fault) { NOTICED } else { Span::ZERO },
+                if is_obstructed(world) { NOTICED } else { SOON },
+            ),
+        };
+        Self {
+            showing: Showing::default(),
+            picture: None,
+            is_live: false,
+            until,
+            from,
+            log_len,
+            steps: 0,
+            busy,
+            is_promised: until == Until::Next && under_way::goes_on(world),
+            is_call,
+            horizon: from.at + horizon,
+            limit: from.at + limit,
+            examined_moments: 0,
+            examined_inputs: 0,
+            labels: BTreeSet::new(),
+            has_routine: shows_raft,
+            calm: None,
+            settled: None,
+            has_looked_enough: false,
+            inputs: timeline.inputs().len(),
+            has_ended: false,
+        }
+    }
+
+    /// Returns whether it searches for the next thing that happens by itself.
+    pub(crate) fn is_search(&self) -> bool {
+        self.until == Until::Next
+    }
+
+    /// Returns whether the user sees the world while it runs.
+    pub(crate) const fn is_live(&self) -> bool {
+        self.is_live
+    }
+
+    /// Returns the place at which it began.
+    pub(crate) const fn start(&self) -> Cursor {
+        self.from
+    }
+
+    /// Returns how far it has come with this world, unless a wait of this length is not felt.
+    pub(crate) fn progress(&self, world: &World, waited_ms: f64) -> Option<Busy> {
+        if let Some(burst) = world.burst().filter(|_| self.is_live) {
+            let many = burst
+                .call
+                .map_or_else(|| "many messages".to_owned(), |call| count(call.all, "message"));
+            let what = format!("{} publishes {many}", world.name(burst.process));
+            return Some(Busy {
+                what,
+                done: burst.call.map(|call| call.done as f64 / call.all as f64),
+            });
+        }
+        let whole = self.horizon.since(self.from.at).0.max(1) as f64;
+        // Beyond the horizon, the end is unknown.
+        let done =
+            Some(world.now().since(self.from.at).0 as f64 / whole).filter(|done| *done <= 1.0);
+        let is_felt = !self.is_search() || waited_ms >= FELT_WATCHING_MS;
+        is_felt.then(|| Busy { what: "Letting the time pass".to_owned(), done })
+    }
+
+    /// Makes it stop where it is.
+    pub(crate) const fn cut_short(&mut self) {
+        self.has_ended = true;
+    }
+
+    /// Advances until it has come far enough, or a worker has to reply. If the user `is_waiting` with a
+    /// command, it does not wait for that.
+    pub(crate) fn run(&mut self, playback: &mut Playback, is_waiting: bool) -> bool {
+        while !self.has_ended {
+            if !playback.admits_more() {
+                self.is_live |= playback.recorder.has_burst() && !playback.is_in_lesson();
+                break;
+            }
+            if self.is_far_enough(playback) {
+                self.has_ended = true;
+            } else if !playback.timeline.waits_for_worker() {
+                self.has_ended = !playback.advance_or_wake();
+                self.steps = self.steps.saturating_add(1);
+            } else if is_waiting {
+                self.has_ended = true;
+            } else {
+                break;
+            }
+        }
+        self.is_live |= !playback.timeline.remembers(Destination::Cursor(self.from));
+        // What the learner has done is compared with what the author does.
+        let lesson = &mut playback.lesson;
+        self.has_ended
+            && (!lesson.has_learner_progress(&playback.timeline, self.log_len)
+                || lesson.prepare(Need::Step(lesson.step()), playback.timeline.filter()))
+    }
+
+    /// Ends the recording at once, and keeps all that has happened.
+    pub(crate) fn keep(self, playback: &mut Playback) {
+        let moments = playback.recorder.take();
+        let moments = playback.recorder.pick(&playback.timeline, &moments, self.busy);
+        let to = playback.timeline.cursor();
+        playback.timeline.moments_mut().add(self.from, to, &moments);
+    }
+
+    /// Ends the recording, and discards the events that are not worth showing.
+    pub(crate) fn finish(self, playback: &mut Playback) -> Outcome {
+        let mut moments = playback.recorder.take();
+        let is_routine = self.until == Until::Next && self.labels.is_empty();
+        // A worker cannot take its turns back, and a new one takes seconds to start.
+        let can_discard = |after: Cursor| {
+            self.has_looked_enough
+                && playback.timeline.remembers(Destination::Cursor(after))
+                && !playback.timeline.has_turns_since(after.position)
+        };
+        if is_routine && !self.busy && !self.is_promised && can_discard(self.from) {
+            playback.discard_after(self.from);
+            return Outcome::Nothing;
+        }
+        if let Some(end) = self.settled.or(self.calm).filter(|end| !is_routine && can_discard(*end))
+        {
+            if end != playback.timeline.cursor() {
+                playback.discard_after(end);
+            }
+            playback.timeline.idle_until(end.at + REST);
+        }
+        let mut to = playback.timeline.cursor();
+        moments.retain(|moment| moment.cursor.position <= to.position);
+        if let Some(divergence) = playback.lesson.check_progress(&playback.timeline, self.log_len) {
+            if self.until == Until::Effects && divergence.log_len > self.log_len {
+                // The learner has done the task, and sees its effects before the lesson leaves their world.
+                moments.retain(|moment| moment.reason == Reason::Action);
+                to = moments.last().map_or(self.from, |last| last.cursor);
+                playback.lesson.postpone(divergence);
+            } else if playback.lesson.can_switch_world(divergence.log_len) {
+                return Outcome::Failed(divergence);
+            }
+        }
+        let moments = if playback.is_in_lesson() {
+            // After a call, what happens by itself would only replace its caption.
+            moments.retain(|moment| !self.is_call || moment.matters(false));
+            pick_moments::for_lesson(moments)
+        } else {
+            playback.recorder.pick(&playback.timeline, &moments, self.busy)
+        };
+        Outcome::Moments { moments, to }
+    }
+
+    fn is_far_enough(&mut self, playback: &Playback) -> bool {
+        let timeline = &playback.timeline;
+        let lesson = &playback.lesson;
+        let from = self.from.at;
+        let now = timeline.world().now();
+        if !timeline.at_head() {
+            return false;
+        }
+        if timeline.console().is_running(timeline.world()) {
+            return now > from + COMMAND_LIMIT;
+        }
+        if lesson.waits_for_reader(timeline) || lesson.has_failed_since(self.log_len) {
+            return true;
+        }
+        if lesson.waits_for_engine(timeline) {
+            return now > from + LESSON_LIMIT;
+        }
+        let goes_on = lesson.log_len() > self.log_len;
+        if (self.until == Until::LessonWaits || goes_on) && lesson.explains(timeline) {
+            return true;
+        }
+        if timeline.inputs().len().saturating_sub(self.inputs) >= MOST_TURNS {
+            return true;
+        }
+        // The programs that it was watching have come to rest.
+        let has_calmed = self.busy
+            && !timeline.filter().shows_inner()
+            && timeline.inputs().len() > self.inputs
+            && timeline.world().programs().next().is_some()
+            && !is_busy(timeline.world());
+        self.examine(playback);
+        let awaits_effects = self.until != Until::Next || !self.labels.is_empty();
+        let interval = CHECK_EVERY * (1 + timeline.world().frames_in_flight() / FRAMES_PER_CHECK);
+        if awaits_effects && self.settled.is_none() && self.steps.is_multiple_of(interval) {
+            self.check(playback);
+        }
+        self.has_looked_enough = now > self.limit
+            || match awaits_effects {
+                true => {
+                    self.settled.is_some() && (self.until == Until::Next || now >= self.horizon)
+                }
+                false => has_calmed || self.busy && self.has_routine && now >= self.horizon,
+            };
+        self.has_looked_enough
+    }
+
+    /// Examines the new moments and inputs: after one that matters, the effects are not complete yet.
+    fn examine(&mut self, playback: &Playback) {
+        let moments = playback.recorder.recorded();
+        let inputs = playback.timeline.inputs();
+        let mut goes_on =
+            inputs.iter().skip(self.examined_inputs).any(|logged| !logged.input.is_reply());
+        for moment in moments.iter().skip(self.examined_moments) {
+            if self.until == Until::Next && !self.has_routine && moment.weight() >= SLIGHT {
+                self.has_routine = true;
+                self.horizon = moment.cursor.at + ONE_MESSAGE;
+            }
+            // A message expires only when the user lets the time pass.
+            let waits = moment.reason == Reason::Expiry && self.until != Until::Next;
+            if moment.matters(self.busy) && !waits && !(self.is_call && self.settled.is_some()) {
+                goes_on |= self.labels.insert(moment.label().to_owned());
+            }
+        }
+        self.examined_moments = moments.len();
+        self.examined_inputs = inputs.len();
+        if goes_on {
+            (self.calm, self.settled) = (None, None);
+        }
+    }
+
+    /// Checks whether the effects are complete at the cursor.
+    fn check(&mut self, playback: &Playback) {
+        let flies = !self.busy && playback.timeline.has_flights();
+        let world = playback.timeline.world();
+        let cursor = playback.timeline.cursor();
+        if flies || is_spreading(world, self.from.at) {
+            return;
+        }
+        self.calm = self.calm.or(Some(cursor));
+        if under_way(world).first().is_none_or(|first| first.due != Due::Soon) {
+            self.settled = Some(cursor);
+        }
+    }
+}
+
+/// Returns whether an input is a fault or the end of one, whose effects may come after a quiet time.
+const fn is_fault(input: &Input) -> bool {
+    !matches!(
+        input,
+        Input::Call { .. }
+            | Input::AddClient(_)
+            | Input::MoveClient { .. }
+            | Input::SetBehaviour { .. }
+            | Input::SetKnob { .. }
+            | Input::Program { .. }
+    )
+}
+
+/// Returns the time within which the next thing that is under way ends, with its effects.
+fn next_due(world: &World) -> Span {
+    let at = under_way(world).into_iter().find_map(|one| match one.due {
+        Due::At(at) => Some(at),
+        Due::Soon | Due::Blocked => None,
+    });
+    (at.unwrap_or(world.now()) + SOON).since(world.now())
+}

@@ -1,0 +1,186 @@
+//! Running to a goal as fast as possible: the next hop, the end of an operation, a time, or a condition such
+//! as `stream us-east/ORDERS leader != none`.
+
+use windtunnel_engine::client::OpId;
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Span, Time};
+use windtunnel_engine::world::World;
+use windtunnel_lesson::condition::{Condition, Context, Query};
+use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::model::Busy;
+use windtunnel_view::query::files;
+use windtunnel_view::under_way::{are_programs_at_work, are_sourcings_settled};
+
+use crate::player::playback::Playback;
+use crate::player::timeline::{Cursor, Timeline};
+
+/// The longest virtual time of a run until a condition holds, until idle, or to the end of a given operation.
+pub(crate) const CONDITION_LIMIT: Span = Span::secs(300);
+/// The longest virtual time a hop looks ahead.
+const HOP_LIMIT: Span = Span::secs(90);
+/// The longest virtual time a step over an operation runs.
+const STEP_OVER_LIMIT: Span = Span::secs(30);
+/// The number of steps between two checks of a condition while nothing is noted.
+const CHECK_EVERY: u32 = 64;
+
+/// The end condition of a run.
+#[derive(Debug)]
+pub(crate) enum Goal {
+    /// The next hop.
+    Hop,
+    /// The end of an operation.
+    OpEnd,
+    /// The end of this operation of a client.
+    Op(ProcId, OpId),
+    /// The answer to the console's running commands, as far as that is known.
+    Answer,
+    /// No open operation, nothing in flight.
+    Idle,
+    Time(Time),
+    /// A time by which a message has had the chance to arrive everywhere.
+    Arrivals(Time),
+    /// A condition, and the moment to which it refers.
+    Condition(Box<Condition>, Box<Context>),
+}
+
+/// A run under way.
+#[derive(Debug)]
+pub(crate) struct Run {
+    pub(crate) goal: Goal,
+    /// The moment at which it began.
+    pub(crate) from: Cursor,
+    /// True if nothing was known after that moment.
+    pub(crate) was_at_head: bool,
+    /// True once it has come to its goal.
+    pub(crate) has_arrived: bool,
+    /// The time at which it gives up.
+    limit: Time,
+    /// The first event that was not checked for the condition.
+    unchecked: EventId,
+    checks: u32,
+}
+
+impl Run {
+    /// Begins a run at the cursor.
+    pub(crate) fn new(goal: Goal, timeline: &Timeline) -> Self {
+        let from = timeline.cursor();
+        let limit = match goal {
+            Goal::Hop => from.at + HOP_LIMIT,
+            Goal::OpEnd => from.at + STEP_OVER_LIMIT,
+            Goal::Op(..) | Goal::Idle | Goal::Condition(..) => from.at + CONDITION_LIMIT,
+            Goal::Answer => Time::END,
+            Goal::Time(at) | Goal::Arrivals(at) => at,
+        };
+        let unchecked = EventId(timeline.world().sim().trace().len());
+        let was_at_head = timeline.at_head();
+        Self { goal, from, was_at_head, has_arrived: false, limit, unchecked, checks: 0 }
+    }
+
+    /// Returns whether the rest of a command waits for its end.
+    pub(crate) const fn is_awaited(&self) -> bool {
+        matches!(self.goal, Goal::Answer | Goal::Arrivals(_))
+    }
+
+    pub(crate) const fn awaits_condition(&self) -> bool {
+        matches!(self.goal, Goal::Condition(..))
+    }
+
+    /// Advances until it arrives or gives up, or until a worker has to reply.
+    pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
+        while playback.admits_more() {
+            self.has_arrived = self.is_at_goal(&playback.timeline);
+            if self.has_arrived || playback.timeline.next_at().is_none_or(|next| next > self.limit)
+            {
+                if let Goal::Time(at) = self.goal {
+                    playback.timeline.idle_until(at);
+                }
+                return true;
+            }
+            if playback.timeline.waits_for_worker() {
+                return false;
+            }
+            let Some(hop) = playback.advance() else { return true };
+            if hop.is_some_and(|hop| self.ends_with(hop, &playback.timeline)) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns how far it has come with this world.
+    pub(crate) fn progress(&self, world: &World) -> Busy {
+        if let Goal::Op(client, op) = self.goal
+            && let Some(transfer) = files::transfer(world, client, op)
+        {
+            let done = transfer.done as f64 / transfer.all.max(1) as f64;
+            return Busy { what: transfer.what, done: Some(done.clamp(0.0, 1.0)) };
+        }
+        let what = match self.goal {
+            Goal::Hop => "Looking for the next step",
+            Goal::OpEnd | Goal::Op(..) | Goal::Answer => "Running to the end of the operation",
+            Goal::Idle => "Running until idle",
+            Goal::Time(_) | Goal::Arrivals(_) => "Running",
+            Goal::Condition(..) => "Running until the condition holds",
+        };
+        let whole = self.limit.since(self.from.at).0.max(1) as f64;
+        let part = world.now().since(self.from.at).0 as f64 / whole;
+        let done = matches!(self.goal, Goal::Time(_)).then_some(part.clamp(0.0, 1.0));
+        Busy { what: what.to_owned(), done }
+    }
+
+    fn ends_with(&self, hop: Hop, timeline: &Timeline) -> bool {
+        match self.goal {
+            Goal::Hop => true,
+            Goal::OpEnd => timeline.ends_an_operation(hop),
+            _ => false,
+        }
+    }
+
+    fn is_at_goal(&mut self, timeline: &Timeline) -> bool {
+        let world = timeline.world();
+        match &self.goal {
+            Goal::Hop | Goal::OpEnd | Goal::Time(_) | Goal::Arrivals(_) => false,
+            Goal::Answer => timeline.at_head() || !timeline.console().is_running(world),
+            Goal::Op(client, op) => {
+                let record = world.client(*client).and_then(|client| client.op(*op));
+                record.is_none_or(|record| record.outcome.is_some())
+            }
+            // Before the end of the branch, recorded inputs are still to come.
+            Goal::Idle => {
+                timeline.at_head()
+                    && world.open_ops() == 0
+                    && !timeline.has_flights()
+                    && !are_programs_at_work(world)
+                    && !timeline.console().is_running(world)
+                    && are_sourcings_settled(world)
+            }
+            Goal::Condition(condition, context) => {
+                let trace = world.sim().trace();
+                let first = std::mem::replace(&mut self.unchecked, EventId(trace.len()));
+                self.checks += 1;
+                holds(condition, context, world, first, self.checks % CHECK_EVERY == 1)
+            }
+        }
+    }
+}
+
+/// Returns whether a condition holds, after the events since `first`. Traffic alone seldom changes that, so
+/// then it is only checked if that `is_due`.
+fn holds(
+    condition: &Condition,
+    context: &Context,
+    world: &World,
+    first: EventId,
+    is_due: bool,
+) -> bool {
+    let mut new = world.sim().trace().since(first);
+    // The search for an event need not begin anew each time.
+    if let [test] = condition.tests.as_slice()
+        && let (Query::Event { .. }, None, false) = (&test.left, &test.right, condition.negated)
+    {
+        return new.any(|event| test.left.matches(world, event));
+    }
+    let is_traffic = |kind: &_| {
+        matches!(kind, EventKind::Sent { .. } | EventKind::Arrived { .. } | EventKind::Timer(_))
+    };
+    (is_due || !new.all(|event| is_traffic(&event.kind))) && condition.holds(world, context)
+}

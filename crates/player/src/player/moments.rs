@@ -1,0 +1,168 @@
+//! Moments: the steps of a branch that have a caption. They are kept in parts, each of which tells of one
+//! action, or of a stretch in which the user only watches.
+
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_view::base::names::Names;
+use windtunnel_view::caption::{MATTERS, Story};
+use windtunnel_view::events::step_index::Hop;
+
+/// A place on a branch: a position, and a time at or after it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Cursor {
+    pub(super) position: u64,
+    pub(super) at: Time,
+}
+
+/// The reason to tell a moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Reason {
+    /// It follows from an action.
+    Action,
+    /// It is unusual: a timeout, a redelivery, a new leader.
+    News,
+    /// A message has become too old.
+    Expiry,
+    /// None: applications do that all the time.
+    Routine,
+}
+
+/// A step that can be shown.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Moment {
+    /// The place just after it.
+    pub(super) cursor: Cursor,
+    /// The time at which the frame that arrives in this step was sent; the step's own time if none does.
+    pub(super) leaves: Time,
+    /// Its story; none if it is shown without words.
+    pub(super) story: Option<Story>,
+    pub(super) reason: Reason,
+    /// The first of its causes: the same for all moments of one message.
+    pub(super) root: EventId,
+    /// The end of the work that a worker begins in it.
+    pub(super) works_until: Option<Time>,
+    /// True if it must be told: a lesson's step is about it, or the user has waited for it.
+    pub(super) wanted: bool,
+}
+
+impl Moment {
+    /// Creates a moment without words.
+    pub(super) const fn silent(cursor: Cursor, leaves: Time) -> Self {
+        let reason = Reason::Routine;
+        let root = EventId(0);
+        Self { cursor, leaves, story: None, reason, root, works_until: None, wanted: false }
+    }
+
+    /// Returns the weight of its story.
+    pub(super) fn weight(&self) -> u8 {
+        self.story.as_ref().map_or(0, |story| story.weight)
+    }
+
+    /// Returns whether its story tells of something that went wrong.
+    pub(super) fn is_fault(&self) -> bool {
+        self.story.as_ref().is_some_and(|story| story.caption.fault)
+    }
+
+    /// Returns the label of its story.
+    pub(super) fn label(&self) -> &str {
+        self.story.as_ref().map_or("", |story| &story.label)
+    }
+
+    /// Returns whether it may replace the result of an action in the caption. `busy`: applications run by
+    /// themselves.
+    pub(super) fn matters(&self, busy: bool) -> bool {
+        self.wanted || self.reason != Reason::Routine || !busy && self.weight() >= MATTERS
+    }
+}
+
+/// Returns the time at which the frame that arrives in a step was sent; the step's own time if none does.
+pub(super) fn leaves(names: Names<'_>, step: Hop) -> Time {
+    let sent = step.events(names.world()).filter_map(|event| match event.kind {
+        EventKind::Arrived { sent, .. } => names.event(sent),
+        _ => None,
+    });
+    sent.map(|event| event.at).min().unwrap_or(step.at)
+}
+
+/// A stretch of a branch with at least one moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Part {
+    pub(super) from: Cursor,
+    pub(super) to: Cursor,
+    /// The index of its first moment.
+    first: usize,
+}
+
+/// The moments of a branch, in order.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Moments {
+    all: Vec<Moment>,
+    parts: Vec<Part>,
+    /// A counter of changes.
+    version: u64,
+}
+
+impl Moments {
+    pub(super) fn all(&self) -> &[Moment] {
+        &self.all
+    }
+
+    pub(super) fn parts(&self) -> &[Part] {
+        &self.parts
+    }
+
+    pub(super) const fn version(&self) -> u64 {
+        self.version
+    }
+
+    /// Returns the moments at or before a position.
+    pub(super) fn until(&self, position: u64) -> &[Moment] {
+        &self.all[..self.all.partition_point(|moment| moment.cursor.position <= position)]
+    }
+
+    pub(super) fn after(&self, position: u64) -> &[Moment] {
+        &self.all[self.until(position).len()..]
+    }
+
+    pub(super) fn of(&self, part: Part) -> &[Moment] {
+        let end = self.until(part.to.position).len();
+        self.all.get(part.first..end).unwrap_or_default()
+    }
+
+    /// Returns the first part that ends after a position.
+    pub(super) fn part_after(&self, position: u64) -> Option<Part> {
+        self.parts.get(self.parts.partition_point(|part| part.to.position <= position)).copied()
+    }
+
+    /// Returns the part of the last moment at or before a position.
+    pub(super) fn part_at(&self, position: u64) -> Option<Part> {
+        let count = self.until(position).len();
+        self.parts[..self.parts.partition_point(|part| part.first < count)].last().copied()
+    }
+
+    /// Returns whether no moment of the current part follows a position.
+    pub(super) fn ends_part(&self, position: u64) -> bool {
+        let passed = self.until(position).len();
+        self.part_at(position).is_none_or(|part| self.until(part.to.position).len() == passed)
+    }
+
+    /// Adds those of these moments that have words, as a part. It replaces what was known after `from`.
+    pub(super) fn add(&mut self, from: Cursor, to: Cursor, moments: &[Moment]) {
+        self.truncate(from);
+        let first = self.all.len();
+        self.all.extend(moments.iter().filter(|moment| moment.story.is_some()).cloned());
+        if self.all.len() > first {
+            self.parts.push(Part { from, to, first });
+        }
+    }
+
+    /// Removes everything after a place.
+    pub(super) fn truncate(&mut self, end: Cursor) {
+        let count = self.until(end.position).len();
+        self.all.truncate(count);
+        self.parts.truncate(self.parts.partition_point(|part| part.first < count));
+        if let Some(last) = self.parts.last_mut().filter(|last| last.to.position > end.position) {
+            last.to = end;
+        }
+        self.version += 1;
+    }
+}

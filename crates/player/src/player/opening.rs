@@ -1,0 +1,422 @@
+//! Makes a player of a scene, a link, saved work or a lesson. All of them take the same way: the world is
+//! built, the recorded inputs are replayed, and the cursor goes to the moment to show.
+//!
+//! That happens in slices and beside whatever is on the stage. So it can be stopped, and an error changes
+//! nothing.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use windtunnel_engine::client::Outcome;
+use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
+use windtunnel_engine::world::{TopologyError, World};
+use windtunnel_lesson::index::DEMOS;
+use windtunnel_lesson::link::{LessonPosition, Link, LinkError, SceneRef};
+use windtunnel_lesson::{Lesson, LessonEvent, Playthrough, prose};
+use windtunnel_view::model::Busy;
+use windtunnel_view::query::files;
+
+use super::command::LessonCommand;
+use super::lesson_runner::{LessonRunner, Need};
+use super::modes::{Mode, Showing, Until};
+use super::playback::Playback;
+use super::replay::{Replay, Status, is_talk};
+use super::timeline::Timeline;
+use super::undo::UndoStack;
+use super::{Player, SavedLesson};
+
+/// The notice if a recorded session does not lead to exactly the same world.
+const OTHER_VERSION: &str = "This session was recorded with another version of the simulator. What you see \
+     may differ from what was shown then.";
+/// The notice if a recorded session has only the code of its programs.
+const ONLY_CODE: &str = "The program's run was too long to keep, so only its code is here.";
+/// The notice if a link was made in a lesson that began in another world.
+const OTHER_LESSON: &str =
+    "The lesson has changed since this link was made. You see what was shared, without the lesson.";
+/// The notice if the user has not waited for the end.
+const STOPPED: &str =
+    "You stopped restoring, so this is the run up to that point. Reload to get all of it.";
+
+/// Something that can be opened.
+#[derive(Debug, Clone)]
+pub enum Source {
+    /// The beginning of a scene.
+    Scene(SceneRef),
+    /// The moment of a share link, without its lesson.
+    Link(Link),
+    /// All of a session.
+    Saved {
+        /// A link to its end.
+        link: Link,
+        /// The position to show.
+        shown: u64,
+        /// True if it is a talk: see [`is_talk`].
+        is_talk: bool,
+    },
+    /// A place in a lesson.
+    Lesson(Arc<Lesson>, LessonStart),
+}
+
+/// The place at which a lesson opens.
+#[derive(Debug, Clone)]
+pub enum LessonStart {
+    /// The beginning of the step with this index, in the lesson's own world.
+    Step(usize),
+    /// The place of a share link. If the lesson has changed since, the session is put beside it.
+    Link(Link),
+    /// The place where it was left. A learner's world that cannot be reproduced is replaced by the lesson's
+    /// own. If the state belongs to another lesson, it opens at the step with this index.
+    Saved(SavedLesson, usize),
+    /// The step with this index: in the learner's world if the state leads there, else in the lesson's own.
+    SavedStep(SavedLesson, usize),
+}
+
+/// The reason why something cannot be opened.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum OpenError {
+    /// The link names an unknown scene, or its world cannot be built.
+    #[error(transparent)]
+    Link(#[from] LinkError),
+    /// The world of the scene or lesson cannot be built.
+    #[error(transparent)]
+    World(#[from] TopologyError),
+    /// A call of its setup is invalid, for this reason.
+    #[error("a call of its setup is refused: {0}")]
+    Setup(Arc<str>),
+    /// The messages of the session do not fit into memory.
+    #[error("its messages need more than the {} MB of memory that a run may have", World::MAX_MEMORY / 1_000_000)]
+    TooLarge,
+    /// The user stopped it before there was a world.
+    #[error("you stopped it")]
+    Stopped,
+}
+
+/// A player at its first moment.
+#[derive(Debug)]
+pub struct Opened {
+    /// The player. Its notice says what is missing, if anything.
+    pub player: Player,
+    /// The scene in which its session began.
+    pub scene: SceneRef,
+    /// False if it has less than the user has saved: then that must not be replaced without need.
+    pub is_whole: bool,
+}
+
+/// The work of opening something.
+#[derive(Debug)]
+pub struct Opening {
+    job: Job<Result<Opened, OpenError>>,
+    status: Rc<Status>,
+    what: &'static str,
+}
+
+impl Opening {
+    /// Creates the work. Nothing is done yet.
+    pub fn new(source: Source) -> Self {
+        let what = match source {
+            Source::Scene(_) => "Building the world",
+            Source::Link(_) => "Opening the link",
+            Source::Saved { .. } => "Restoring your session",
+            Source::Lesson(..) => "Opening the lesson",
+        };
+        let status = Rc::new(Status::default());
+        let own = Rc::clone(&status);
+        let job = Job::new(Meter::default(), async move |meter| open(source, meter, &own).await);
+        Self { job, status, what }
+    }
+
+    /// Lets long slices end early, in this work and in the player that it makes: see [`Meter::set_clock`].
+    #[must_use]
+    pub fn with_clock(self, now_ms: fn() -> u64) -> Self {
+        self.job.meter().set_clock(now_ms);
+        self
+    }
+
+    /// Works for one slice. Returns the result at the end; after that it must not be called again.
+    pub fn run_slice(&mut self) -> Option<Result<Opened, OpenError>> {
+        if self.status.is_stopped.get() && self.status.done.get().is_none() {
+            return Some(Err(OpenError::Stopped));
+        }
+        self.job.run_slice()
+    }
+
+    /// Makes it end soon, with the run so far.
+    pub fn stop(&self) {
+        self.status.is_stopped.set(true);
+    }
+
+    /// Returns how far it has come.
+    pub fn progress(&self) -> Busy {
+        Busy { what: self.what.to_owned(), done: self.status.done.get() }
+    }
+
+    /// Returns the work that it has done so far.
+    pub fn work(&self) -> Work {
+        self.job.meter().total()
+    }
+}
+
+/// Opening at once: for tests and native programs, never for the page.
+impl Player {
+    /// Does all the work of an [`Opening`].
+    ///
+    /// # Errors
+    /// Why it cannot be opened.
+    pub fn open(source: Source) -> Result<Self, OpenError> {
+        block_on(async |meter| Ok(open(source, meter, &Status::default()).await?.player))
+    }
+
+    /// Opens a lesson at its beginning.
+    ///
+    /// # Errors
+    /// If the lesson's world is invalid.
+    pub fn for_lesson(lesson: Arc<Lesson>) -> Result<Self, OpenError> {
+        Self::open(Source::Lesson(lesson, LessonStart::Step(0)))
+    }
+}
+
+/// Opens something. Its worlds are counted by this meter.
+pub(crate) async fn open(
+    source: Source,
+    meter: &Meter,
+    status: &Status,
+) -> Result<Opened, OpenError> {
+    let opener = Opener { meter, status };
+    let is_users_own =
+        matches!(source, Source::Saved { .. } | Source::Lesson(_, LessonStart::Saved(..)));
+    let mut opened = match source {
+        Source::Scene(scene) => {
+            let world = World::build(scene.topology()?, meter, World::MAX_SETUP).await?;
+            Opened { player: Player::new(world), scene, is_whole: true }
+        }
+        Source::Link(link) => opener.shared(link).await?,
+        Source::Saved { link, shown, is_talk } => opener.session(link, shown, is_talk).await?,
+        Source::Lesson(lesson, start) => opener.lesson(lesson, start).await?,
+    };
+    opened.is_whole = !status.is_stopped.get();
+    if status.is_too_large.get() {
+        let why = OpenError::TooLarge;
+        opened.player.notice = Some(format!("This is only the first part of your run: {why}."));
+        return if is_users_own { Ok(opened) } else { Err(why) };
+    }
+    if status.is_stopped.get() {
+        opened.player.notice = Some(STOPPED.to_owned());
+    }
+    Ok(opened)
+}
+
+/// Checks that no call of a world's setup was refused, as one that is too large is.
+fn check_setup(world: &World) -> Result<(), OpenError> {
+    let mut ops = world.clients().flat_map(|(.., client)| client.ops());
+    let refusal = ops.find_map(|(_, op)| match op.outcome.as_deref()? {
+        Outcome::Invalid(why) => Some(OpenError::Setup(Arc::clone(why))),
+        _ => None,
+    });
+    refusal.map_or(Ok(()), Err)
+}
+
+/// The steps that all sources share.
+#[derive(Clone, Copy)]
+struct Opener<'a> {
+    meter: &'a Meter,
+    status: &'a Status,
+}
+
+impl Opener<'_> {
+    async fn shared(self, link: Link) -> Result<Opened, OpenError> {
+        let shown = link.position;
+        let is_talk = is_talk(&link.inputs(), shown);
+        self.session(link, shown, is_talk).await
+    }
+
+    async fn session(self, link: Link, shown: u64, is_talk: bool) -> Result<Opened, OpenError> {
+        let world = World::build(link.scene.topology()?, self.meter, World::MAX_SETUP).await;
+        let world = world.map_err(LinkError::from)?;
+        check_setup(&world)?;
+        let mut player = Player::new(world);
+        player.playback.timeline.set_talk(is_talk);
+        self.replay(&link, async |replay| replay.run(&mut player.playback).await).await;
+        // The digest of a link is that of the world at its position.
+        self.show(&mut player, link.position).await;
+        player.notice = differences(&link, player.world());
+        self.show(&mut player, shown).await;
+        if let Some(followed) = &link.followed {
+            player.follow_linked(followed);
+            self.finish_work(&mut player).await;
+        }
+        if self.status.is_stopped.get() {
+            player.playback.timeline.set_talk(false);
+        }
+        Ok(Opened { player, scene: link.scene, is_whole: true })
+    }
+
+    async fn lesson(self, lesson: Arc<Lesson>, start: LessonStart) -> Result<Opened, OpenError> {
+        let world = lesson.build_world(self.meter).await?;
+        let scene = SceneRef::Own(Box::new(world.topology().clone()));
+        let begin = || {
+            let play = Playthrough::new(Arc::clone(&lesson), &world);
+            let timeline = Timeline::new(world.clone());
+            let runner = LessonRunner::new(play, &timeline);
+            Player::with_playback(Playback::new(timeline, runner))
+        };
+        self.status.done.set(Some(0.0));
+        let mut player = match start {
+            LessonStart::Step(step) => self.at_step(begin(), step).await,
+            LessonStart::Link(link) => match &link.lesson {
+                Some(place) if link.scene == scene => self.linked(begin, &link, place).await,
+                _ => {
+                    let mut opened = self.shared(link).await?;
+                    opened.player.notice = Some(OTHER_LESSON.to_owned());
+                    return Ok(opened);
+                }
+            },
+            LessonStart::Saved(saved, step) => match self.saved(begin, &lesson, &saved).await {
+                Some(player) => player,
+                None => self.at_step(begin(), step).await,
+            },
+            LessonStart::SavedStep(saved, step) => {
+                let step_of = |player: &Player| player.playthrough().map(Playthrough::chosen_step);
+                let mut player = self.saved(begin, &lesson, &saved).await;
+                // A step that was still being shown is saved as the end of the one before.
+                if let Some(player) = player.as_mut().filter(|it| step_of(it) < Some(step)) {
+                    player.dispatch_lesson(LessonCommand::Next);
+                    self.settle(player).await;
+                }
+                match player.filter(|player| step_of(player) == Some(step)) {
+                    Some(player) => player,
+                    None => self.at_step(begin(), step).await,
+                }
+            }
+        };
+        if lesson.file.starts_with(DEMOS) {
+            // A what-if repeats all of a demonstration, and its menu opens at once.
+            let Playback { lesson, timeline, .. } = &mut player.playback;
+            while !lesson.prepare(Need::All, timeline.filter()) {
+                self.meter.pause().await;
+            }
+        }
+        Ok(Opened { player, scene, is_whole: true })
+    }
+
+    async fn at_step(self, player: Player, step: usize) -> Player {
+        self.after_event(player, step, LessonEvent::Entered(step)).await
+    }
+
+    /// Goes to the moment after an event of a step, in the world of the reference run.
+    async fn after_event(self, mut player: Player, step: usize, event: LessonEvent) -> Player {
+        if event != LessonEvent::Entered(0) {
+            player.skip_to(step, event, |_| {});
+        }
+        self.settle(&mut player).await;
+        player
+    }
+
+    async fn linked(self, begin: impl Fn() -> Player, link: &Link, at: &LessonPosition) -> Player {
+        let mut player = begin();
+        if !self
+            .replay(link, async |it| it.run_in_lesson(&mut player.playback, at, &[]).await)
+            .await
+        {
+            player = begin();
+            player.playback.leave_lesson();
+            self.replay(link, async |replay| replay.run(&mut player.playback).await).await;
+        }
+        self.resume(&mut player, link).await;
+        player
+    }
+
+    async fn saved(
+        self,
+        begin: impl Fn() -> Player,
+        lesson: &Lesson,
+        saved: &SavedLesson,
+    ) -> Option<Player> {
+        let link = saved.link_in(lesson)?;
+        let place = link.lesson.as_ref()?;
+        let answers = lesson.predictions().zip(&saved.choices).map(|((_, ask), text)| {
+            ask.choices.iter().position(|choice| prose::plain(&choice.label) == *text)
+        });
+        let answers: Vec<Option<usize>> = answers.collect();
+        let mut player = begin();
+        let playback = &mut player.playback;
+        if self.replay(&link, async |it| it.run_in_lesson(playback, place, &answers).await).await {
+            self.resume(&mut player, &link).await;
+        } else {
+            let last = saved.finished.checked_sub(1);
+            let event = last.map_or(LessonEvent::Entered(saved.furthest), LessonEvent::Passed);
+            player = self.after_event(begin(), saved.furthest, event).await;
+        }
+        if saved.has_passed {
+            player.return_to_lesson();
+            player.then(|player| player.playback.pass_exercise());
+            self.settle(&mut player).await;
+        }
+        if player.playback.is_in_lesson() && saved.step < saved.furthest {
+            player.dispatch_lesson(LessonCommand::GoTo(saved.step));
+            self.settle(&mut player).await;
+        }
+        player.notice = link.has_only_code.then(|| ONLY_CODE.to_owned());
+        Some(player)
+    }
+
+    /// Shows the position of a link in a lesson that was replayed.
+    async fn resume(self, player: &mut Player, link: &Link) {
+        player.playback.undo = UndoStack::default();
+        // The lesson may have done more at that moment: then that is shown from there.
+        let has_done_more = player.world().position() > link.position;
+        player.pause();
+        if has_done_more {
+            self.show(player, link.position).await;
+        }
+        player.notice = differences(link, player.world());
+        if has_done_more {
+            player.look_ahead(Until::LessonWaits, Showing::default(), |_| {});
+        }
+        self.settle(player).await;
+    }
+
+    async fn replay<T>(self, link: &Link, run: impl AsyncFnOnce(Replay<'_>) -> T) -> T {
+        let Self { meter, status } = self;
+        run(Replay { inputs: &link.inputs(), end: link.position, meter, status }).await
+    }
+
+    /// Goes to a position, unless it was stopped.
+    async fn show(self, player: &mut Player, position: u64) {
+        player.pause();
+        if position != player.world().position() && !self.status.is_stopped.get() {
+            player.seek(position);
+            self.finish_work(player).await;
+            player.playback.feedback.clear_pulses();
+        }
+    }
+
+    /// Lets a player finish its work, and its lesson go on to the first picture.
+    async fn settle(self, player: &mut Player) {
+        player.then(Player::react);
+        self.finish_work(player).await;
+    }
+
+    async fn finish_work(self, player: &mut Player) {
+        player.run_slice();
+        while player.runner.is_working() {
+            self.meter.pause().await;
+            if self.status.is_stopped.get() {
+                player.stop_work();
+                player.runner.mode = Mode::Stopped;
+            }
+            player.run_slice();
+        }
+    }
+}
+
+/// Returns a notice about what a link does not contain, a long run of programs and the user's own files, or
+/// else that this world at its position is not the one that was shared.
+fn differences(link: &Link, world: &World) -> Option<String> {
+    let run = link.has_only_code.then(|| ONLY_CODE.to_owned());
+    let files = files::missing(link.inputs().iter().map(|logged| &logged.input));
+    let sentences: Vec<String> = run.into_iter().chain(files).collect();
+    if sentences.is_empty() {
+        return (!link.is_reproduced_by(world)).then(|| OTHER_VERSION.to_owned());
+    }
+    Some(sentences.join(" "))
+}

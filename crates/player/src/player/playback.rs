@@ -1,0 +1,306 @@
+//! The playback: takes one step or applies one input, and does what follows from that. Its moment is
+//! recorded, and the lesson and the console may apply new inputs.
+//!
+//! It has no loop and knows nothing of modes: these decide how many steps are taken, and when.
+
+use windtunnel_console::TRACES;
+use windtunnel_engine::client::Note as ClientNote;
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_engine::world::{Input, Note, World};
+use windtunnel_lesson::Playthrough;
+use windtunnel_view::base::traffic_class::Class;
+use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::under_way::goes_on;
+
+use super::feedback::Feedback;
+use super::lesson_runner::LessonRunner;
+use super::moments::Moment;
+use super::recorder::{Purpose, Recorder};
+use super::timeline::{Cursor, Destination, Timeline};
+use super::undo::{UndoEntry, UndoStack};
+
+/// The most operations of a console command that can begin at the same moment.
+const AT_ONCE: u32 = 8;
+
+/// A session, with all that follows its cursor.
+#[derive(Debug)]
+pub(crate) struct Playback {
+    pub(super) timeline: Timeline,
+    pub(super) lesson: LessonRunner,
+    pub(super) recorder: Recorder,
+    pub(super) feedback: Feedback,
+    pub(super) undo: UndoStack,
+    /// The next time at which the console must be polled, even if nothing happens until then.
+    wake_at: Option<Time>,
+}
+
+/// Reading.
+impl Playback {
+    pub(super) fn new(timeline: Timeline, lesson: LessonRunner) -> Self {
+        Self {
+            timeline,
+            lesson,
+            recorder: Recorder::default(),
+            feedback: Feedback::new(),
+            undo: UndoStack::default(),
+            wake_at: None,
+        }
+    }
+
+    /// Returns whether the slice and the memory have room for another step.
+    pub(super) fn admits_more(&self) -> bool {
+        self.timeline.world().meter().admits_more() && !self.is_out_of_memory()
+    }
+
+    /// Returns whether the next step would be a new one, for which there is no memory.
+    pub(super) fn is_out_of_memory(&self) -> bool {
+        self.timeline.at_head() && self.timeline.is_full()
+    }
+
+    /// Returns whether the current branch is that of a lesson.
+    pub(super) fn is_in_lesson(&self) -> bool {
+        self.lesson.is_on_branch(&self.timeline)
+    }
+
+    /// Returns the moment that the caption tells of.
+    pub(super) fn current_moment(&self) -> Option<&Moment> {
+        self.lesson.current_moment(&self.timeline)
+    }
+
+    /// Returns whether nothing more happens by itself after this moment, or a lesson keeps time still.
+    pub(super) fn is_at_rest(&self) -> bool {
+        if self.timeline.is_following() {
+            return self
+                .timeline
+                .shown_moments()
+                .after(self.timeline.world().position())
+                .is_empty();
+        }
+        self.timeline.at_head() && (self.lesson.waits_for_reader(&self.timeline) || !self.goes_on())
+    }
+
+    /// Returns whether no hop follows this moment, unless the user acts.
+    pub(super) fn has_no_more_hops(&self) -> bool {
+        self.timeline.later_hops().is_empty() && !self.timeline.has_flights() && !self.goes_on()
+    }
+
+    /// Returns whether something that is shown happens if time passes.
+    fn goes_on(&self) -> bool {
+        let world = self.timeline.world();
+        self.wake_at.is_some_and(|at| at > world.now())
+            || self.lesson.waits_for_engine(&self.timeline)
+            || self.timeline.filter().shows(Class::Heartbeat)
+            || goes_on(world)
+    }
+}
+
+/// Steps and inputs.
+impl Playback {
+    /// Advances by one position. Returns the hop there, if it is one; the outer option is none if nothing
+    /// is left to do.
+    pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
+        let first = EventId(self.timeline.world().sim().trace().len());
+        let before = self.timeline.cursor();
+        let is_new = self.timeline.at_head();
+        self.timeline.advance()?;
+        let hop = self.timeline.exact_hop();
+        if is_new || self.recorder.purpose == Purpose::Lookahead {
+            // Events that are not shown may have a story too: a message has reached a majority, or a
+            // mirror is up to date.
+            let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
+            self.recorder.record(&mut self.timeline, &self.lesson, before, step);
+        }
+        self.poll_lesson();
+        if concerns_console(self.timeline.world(), first) {
+            self.poll_console();
+        }
+        Some(hop)
+    }
+
+    /// Advances to the next event, or to the next time at which the lesson or the console must be polled.
+    /// Returns false if there is neither.
+    pub(super) fn advance_or_wake(&mut self) -> bool {
+        let world = self.timeline.world();
+        let times = [self.lesson.wakes_at(&self.timeline), self.timeline.console().wakes_at(world)];
+        let wake = times.into_iter().flatten().filter(|at| *at > world.now()).min();
+        if self.timeline.next_at().is_some_and(|next| wake.is_none_or(|wake| next <= wake)) {
+            return self.advance().is_some();
+        }
+        let Some(wake) = wake else { return false };
+        self.timeline.idle_until(wake);
+        self.poll_lesson();
+        self.poll_console();
+        true
+    }
+
+    /// Applies an input to the world, and records it.
+    pub(super) fn apply_input(&mut self, input: Input) {
+        let first = EventId(self.timeline.world().sim().trace().len());
+        let hop = self.timeline.apply_input(input);
+        let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
+        // A part begins after its action.
+        let after = self.timeline.cursor();
+        self.recorder.record(&mut self.timeline, &self.lesson, after, step);
+    }
+
+    /// Lets the lesson see this moment, and applies its next inputs.
+    pub(super) fn poll_lesson(&mut self) {
+        while let Some(inputs) = self.lesson.poll(&mut self.timeline) {
+            inputs.into_iter().for_each(|input| self.apply_input(input));
+        }
+    }
+
+    /// Ticks off the exercise for which the lesson waits, if the reader is there.
+    pub(super) fn pass_exercise(&mut self) {
+        if self.lesson.playthrough().is_some_and(Playthrough::waits_for_exercise) {
+            self.lesson.do_task();
+            self.poll_lesson();
+        }
+    }
+
+    /// Applies the next inputs of the console's running commands.
+    pub(super) fn poll_console(&mut self) {
+        if !self.timeline.at_head() {
+            return;
+        }
+        // An operation may end at once, or go on while the next one begins.
+        for _ in 0..AT_ONCE {
+            let (console, world) = self.timeline.console_mut();
+            let inputs = console.poll(world);
+            self.wake_at = console.wakes_at(world);
+            if inputs.is_empty() {
+                return;
+            }
+            inputs.into_iter().for_each(|input| self.apply_input(input));
+        }
+    }
+
+    /// Polls the console if the time that it waits for has come.
+    pub(super) fn wake_console(&mut self) {
+        if self.wake_at.is_some_and(|at| at <= self.timeline.world().now()) {
+            self.poll_console();
+        }
+    }
+
+    /// Makes a part of what was recorded outside a lookahead. It must be called before the cursor leaves the
+    /// end of its branch.
+    pub(super) fn flush_moments(&mut self) {
+        self.recorder.flush(&mut self.timeline);
+    }
+
+    /// Announces the caption if it has changed; while the user goes `by_hop`, the exact sentence.
+    pub(super) fn announce_caption(&mut self, by_hop: bool) {
+        let hop = self.timeline.hop().filter(|_| by_hop);
+        let moment = self.lesson.current_moment(&self.timeline);
+        let otherwise = (!self.lesson.is_active()).then_some("The beginning.");
+        self.feedback.announce(self.timeline.world(), hop, moment, otherwise);
+    }
+
+    /// Shows what has happened at the moment to which the cursor has jumped.
+    pub(super) fn show_arrival(&mut self) {
+        self.feedback.clear_pulses();
+        if let Some(hop) = self.timeline.exact_hop() {
+            self.feedback.pulse(&self.timeline, hop);
+        }
+    }
+}
+
+/// Branches.
+impl Playback {
+    /// Prepares for an input of the user at this moment. It replaces events that were run ahead and not
+    /// shown yet; events that were shown are kept as another branch.
+    pub(super) fn prepare_for_input(&mut self) {
+        self.timeline.stop_following();
+        // A talk is kept, whatever is tried out beside it.
+        let unseen = self.recorder.is_rest_unseen(&self.timeline) && !self.timeline.is_on_talk();
+        self.flush_moments();
+        if !self.lesson.accept_input(&self.timeline, unseen) {
+            self.leave_lesson();
+        }
+        self.undo.push(UndoEntry::here(&self.timeline));
+        if self.timeline.at_head() && !self.timeline.is_on_talk() {
+            return;
+        }
+        let before = self.timeline.branch();
+        match unseen {
+            true => self.timeline.cut(),
+            false => self.timeline.fork(),
+        }
+        self.lesson.forget_later(&self.timeline, before);
+    }
+
+    /// Goes back to a moment that is remembered, and discards the events after it.
+    pub(super) fn discard_after(&mut self, cursor: Cursor) {
+        self.timeline.go_to(self.timeline.branch(), Destination::Cursor(cursor));
+        self.timeline.cut();
+        self.lesson.forget_later(&self.timeline, self.timeline.branch());
+    }
+
+    /// Starts a branch beside the lesson's.
+    pub(super) fn leave_lesson(&mut self) {
+        self.undo.push(UndoEntry::here(&self.timeline));
+        self.flush_moments();
+        self.lesson.leave(&mut self.timeline);
+    }
+
+    /// Leaves the lesson's branch before time passes: its own time stands still while it waits for the
+    /// reader.
+    pub(super) fn leave_waiting_lesson(&mut self) {
+        if self.lesson.waits_for_reader(&self.timeline) && self.timeline.at_head() {
+            self.leave_lesson();
+        }
+    }
+}
+
+/// Returns whether something that a console command may wait for is among the events since this one.
+fn concerns_console(world: &World, first: EventId) -> bool {
+    world.sim().trace().since(first).any(|event| match &event.kind {
+        EventKind::Note(Note::Client(ClientNote::OpEnded { .. })) => true,
+        EventKind::Note(Note::Client(ClientNote::Received { subject, .. })) => {
+            subject.starts_with(TRACES)
+        }
+        _ => false,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_engine::kernel::{BranchId, Span};
+    use windtunnel_engine::world::faults::CRASH;
+    use windtunnel_engine::world::scenes::one_order;
+
+    fn playback() -> Playback {
+        Playback::new(Timeline::new(World::new(one_order()).unwrap()), LessonRunner::default())
+    }
+
+    #[test]
+    fn an_input_in_the_past_keeps_what_was_seen_as_another_branch() {
+        let mut playback = playback();
+        let start = playback.timeline.cursor();
+        playback.apply_input(CRASH.at("us-east/n1"));
+        playback.flush_moments();
+        playback.timeline.go_to(BranchId(0), Destination::Cursor(start));
+        playback.prepare_for_input();
+        assert_eq!(playback.timeline.branch(), BranchId(1));
+        assert_eq!(playback.undo.left_at(BranchId(0)), Some(start));
+    }
+
+    #[test]
+    fn a_lookahead_records_moments_and_shows_nothing() {
+        let mut playback = playback();
+        playback.recorder.purpose = Purpose::Lookahead;
+        playback.apply_input(CRASH.at("us-east/n3"));
+        playback.flush_moments();
+        assert!(!playback.feedback.is_active(false) && playback.current_moment().is_none());
+        assert!(playback.recorder.take().iter().any(|moment| moment.label() == "n3 crashes"));
+    }
+
+    #[test]
+    fn it_is_not_at_rest_before_the_console_wakes() {
+        let mut playback = playback();
+        assert!(playback.is_at_rest());
+        playback.wake_at = Some(playback.timeline.world().now() + Span::secs(2));
+        assert!(!playback.is_at_rest());
+    }
+}

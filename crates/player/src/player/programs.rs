@@ -1,0 +1,291 @@
+//! The user's programs: running and stopping them, and the exchange with their workers.
+//!
+//! While a program's turn is due, the end of the branch does not move (see [`Workers`]). Whatever wanted to
+//! move it waits, and goes on when the reply comes.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::object::Content;
+use windtunnel_engine::client::user_program::{Language, ProgramInput, UserProgram};
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{
+    Awaited, ClientSpec, Input, Role, WorkerCommand, WorkerId, Workers,
+};
+use windtunnel_view::model::{Busy, ProgramState, ViewModel};
+
+use super::Player;
+use super::command::ProgramCommand;
+use super::modes::{Mode, Showing, Until};
+use super::timeline::Destination;
+
+/// The screen time after which a worker that has not replied is called busy, in milliseconds.
+const SILENT_MS: f64 = 1_000.0;
+
+/// The exchange with the page.
+impl Player {
+    /// Takes the commands for the workers. There may be new ones after any other call that changes it.
+    pub fn take_worker_commands(&mut self) -> Vec<WorkerCommand> {
+        self.playback.timeline.take_worker_commands()
+    }
+
+    /// Notes that a worker has loaded its language, and begins its first turn.
+    pub fn worker_ready(&mut self, worker: WorkerId) {
+        self.workers_mut().ready(worker);
+        self.silent_ms = 0.0;
+    }
+
+    /// Takes the reply of a worker, and at once goes on with what has waited for it.
+    pub fn worker_replied(&mut self, worker: WorkerId, json: &str) {
+        self.workers_mut().replied(worker, json);
+        self.continue_after_reply();
+    }
+
+    /// Gives up a worker that cannot start or has broken down. Its program ends, and shows this sentence.
+    pub fn worker_failed(&mut self, worker: WorkerId, why: &str) {
+        self.workers_mut().failed(worker, why);
+        self.continue_after_reply();
+    }
+
+    /// Returns the name that the next new program in a language gets.
+    pub fn new_program_name(&self, language: Language) -> String {
+        let stem = if language == Language::JavaScript { "js" } else { language.name() };
+        let mut names = (1..=u32::MAX).map(|number| format!("{stem}-{number}"));
+        let head = self.playback.timeline.history().head();
+        names
+            .find(|name| self.world().process(name).or(head.process(name)).is_none())
+            .unwrap_or_default()
+    }
+
+    /// Returns its workers, which a what-if uses too.
+    pub(crate) const fn workers_mut(&mut self) -> &mut Workers {
+        self.playback.timeline.workers_mut()
+    }
+
+    /// Takes the workers and files of a player whose place it takes: the page knows only one set of them.
+    pub(crate) fn take_workers_of(&mut self, other: &mut Self) {
+        std::mem::swap(self.workers_mut(), other.workers_mut());
+        std::mem::swap(&mut self.files, &mut other.files);
+    }
+
+    /// Returns the name of the program whose worker has long kept the player waiting, or has yet to start.
+    pub(super) fn silent_program(&self) -> Option<&str> {
+        let (process, what) = self.playback.timeline.awaited()?;
+        let is_silent =
+            matches!(what, Awaited::Start | Awaited::Restart) || self.silent_ms >= SILENT_MS;
+        is_silent.then(|| self.world().name(process))
+    }
+
+    fn continue_after_reply(&mut self) {
+        self.silent_ms = 0.0;
+        self.begin_slice();
+        let waits = matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_));
+        if waits && self.continue_mode() {
+            self.then(Self::react);
+        }
+        self.run_slice();
+    }
+
+    /// Counts screen time in which a worker has not replied.
+    pub(super) fn pass_silence(&mut self, ms: f64) {
+        let waits = self.playback.timeline.awaited().is_some();
+        self.silent_ms = if waits { self.silent_ms + ms } else { 0.0 };
+    }
+
+    /// Adds the work of the worker that the player waits for to a picture, if that is felt.
+    pub(super) fn show_worker(&self, model: &mut ViewModel) {
+        let awaited = self.playback.timeline.awaited().filter(|_| self.is_showing());
+        let rerun =
+            awaited.filter(|(_, what)| matches!(what, Awaited::Restart | Awaited::Rerun(..)));
+        let rerun = rerun.map(|(process, _)| {
+            let name = self.world().name(process);
+            format!("To go on from this moment, {name} first runs again up to here.")
+        });
+        if model.programs.rerun != rerun {
+            Arc::make_mut(&mut model.programs).rerun = rerun;
+        }
+        if let Some(busy) = awaited.and_then(|(process, what)| self.worker_progress(process, what))
+        {
+            model.playback.busy = Some(busy);
+        }
+    }
+
+    fn worker_progress(&self, process: ProcId, awaited: Awaited) -> Option<Busy> {
+        let name = self.world().name(process);
+        let program = self.world().program(process)?;
+        let (what, done) = match awaited {
+            Awaited::Start => (format!("Starting {}", program.language().label()), None),
+            Awaited::Restart => (format!("Starting {name} again, to run it up to here"), None),
+            Awaited::Rerun(done, all) => {
+                (format!("Running {name} again up to here"), Some(done as f64 / all as f64))
+            }
+            Awaited::Turn if self.silent_ms >= SILENT_MS => (format!("{name} is computing"), None),
+            Awaited::Turn => return None,
+        };
+        Some(Busy { what, done })
+    }
+}
+
+/// The user's commands.
+impl Player {
+    pub(super) fn dispatch_program(&mut self, command: ProgramCommand) {
+        self.catch_up_with_programs();
+        self.then(|player| player.execute_program_command(command));
+    }
+
+    /// Goes to the end of what was run ahead, if programs have taken turns there. An input before these
+    /// would need new workers, which take seconds to start.
+    fn catch_up_with_programs(&mut self) {
+        let timeline = &self.playback.timeline;
+        if self.playback.recorder.is_rest_unseen(timeline)
+            && timeline.has_turns_since(self.world().position())
+        {
+            self.go_to(timeline.branch(), Destination::Cursor(timeline.end()));
+            self.then(|player| player.playback.poll_lesson());
+        }
+    }
+
+    /// Does the same only if the user misses nothing: no moment follows, and the programs only wait.
+    pub(super) fn catch_up_with_waiting_programs(&mut self) {
+        let timeline = &self.playback.timeline;
+        let here = self.world().position();
+        let mut later = timeline.inputs().iter().rev().take_while(|logged| logged.position >= here);
+        let only_waits = later.all(|logged| match &logged.input {
+            Input::Program { does: ProgramInput::Reply(reply), .. } => {
+                reply.effects.iter().all(|effect| effect.kind.is_waiting())
+            }
+            _ => false,
+        });
+        let is_free = !self.playback.is_in_lesson() && !timeline.is_on_talk();
+        if only_waits && is_free && timeline.moments().after(here).is_empty() {
+            self.catch_up_with_programs();
+        }
+    }
+
+    fn execute_program_command(&mut self, command: ProgramCommand) {
+        let inputs = match command {
+            ProgramCommand::New { language, region, code } => {
+                self.start_inputs(&self.new_program_name(language), &region, language, code)
+            }
+            ProgramCommand::Run { program, code } => self.run_inputs(&program, code),
+            ProgramCommand::Test { language, code } => return self.run_test(language, code),
+            ProgramCommand::Stop { program } => self.stop_inputs(&program),
+            ProgramCommand::Continue { program } => {
+                self.notice = None;
+                self.approve(&program);
+                return self.play();
+            }
+        };
+        // The first is possible if the others are, and they may need it.
+        self.notice = None;
+        if inputs.first().is_some_and(|input| self.accepts(input)) {
+            self.act(false, |player| {
+                inputs.into_iter().for_each(|input| player.playback.apply_input(input));
+            });
+        }
+    }
+
+    /// Runs code in the test of the lesson's exercise, on a new branch from the end of its step.
+    fn run_test(&mut self, language: Language, code: String) {
+        let Some(play) = self.playback.lesson.playthrough() else { return };
+        let Some(exercise) = play.exercise() else { return };
+        let step = play.step();
+        let app = exercise.client(self.world());
+        self.return_to_lesson();
+        self.then(move |player| player.go_to_step(step));
+        self.then(move |player| {
+            player.pause();
+            player.playback.leave_lesson();
+            let inputs = player.start_inputs(&app.name, &app.cluster, language, code);
+            if player.accepts(&Input::AddClient(app)) {
+                player.playback.lesson.begin_test(&player.playback.timeline);
+                player.look_ahead(Until::LessonWaits, Showing::default(), |player| {
+                    inputs.into_iter().for_each(|input| player.playback.apply_input(input));
+                    player.playback.poll_lesson();
+                });
+            }
+        });
+    }
+
+    /// Returns a program of the current moment, with its state.
+    fn program(&self, name: &str) -> Option<(&UserProgram, ProgramState)> {
+        let world = self.world();
+        let process = self.world().process(name)?;
+        let program = world.program(process)?;
+        Some((program, ProgramState::of(program, world.sim().state(process)?)))
+    }
+
+    /// Allows the code that a program has at this moment to run.
+    fn approve(&mut self, name: &str) {
+        let fragments = self.program(name).map(|(program, _)| program.fragments().to_vec());
+        for fragment in fragments.into_iter().flatten() {
+            self.workers_mut().approve(&fragment.code);
+        }
+    }
+
+    /// Returns the inputs that add a program and run its first fragment.
+    fn start_inputs(
+        &mut self,
+        name: &str,
+        region: &str,
+        language: Language,
+        code: String,
+    ) -> Vec<Input> {
+        let add = Input::AddClient(ClientSpec::new(name, region, Role::Program));
+        vec![add, self.fragment(name, language, code, self.files.clone())]
+    }
+
+    /// Returns the inputs that run code in a program; in a new one of the same name, if it is not alive.
+    fn run_inputs(&mut self, name: &str, code: String) -> Vec<Input> {
+        let Some((program, state)) = self.program(name) else { return Vec::new() };
+        let language = program.language();
+        if !state.is_alive() {
+            let region = self.world().process(name).map(|id| self.world().cluster_name(id));
+            let mut inputs = vec![Input::RemoveClient { client: name.to_owned() }];
+            inputs.extend(self.start_inputs(name, &region.unwrap_or_default(), language, code));
+            return inputs;
+        }
+        let is_new = |file: &&Content| {
+            let mut known = program.fragments().iter().flat_map(|fragment| &*fragment.files);
+            !known.any(|known| known == *file && known.missing().is_none())
+        };
+        let files = self.files.iter().filter(is_new).cloned().collect();
+        self.approve(name);
+        vec![self.fragment(name, language, code, files)]
+    }
+
+    /// Allows code to run, and returns the input that runs it.
+    fn fragment(
+        &mut self,
+        name: &str,
+        language: Language,
+        code: String,
+        files: Vec<Content>,
+    ) -> Input {
+        let code: Arc<str> = code.into();
+        self.workers_mut().approve(&code);
+        let does = ProgramInput::Run { language, code, files, queued: false };
+        Input::Program { client: name.to_owned(), does }
+    }
+
+    /// Returns the input that interrupts a program, or ends it if an interrupt would not.
+    fn stop_inputs(&self, name: &str) -> Vec<Input> {
+        let Some((program, state)) = self.program(name) else { return Vec::new() };
+        let timeline = &self.playback.timeline;
+        let process = self.world().process(name);
+        // A program that floods would get its interrupt only after all that it has written.
+        let is_deaf = program.is_held_back()
+            || !timeline.workers().may_run(program)
+            || self.silent_program() == Some(name);
+        let does = match state {
+            _ if !state.is_alive() => return Vec::new(),
+            // A frozen process gets no input.
+            _ if process.and_then(|id| self.world().sim().state(id)) == Some(ProcState::Paused) => {
+                return vec![CRASH.at(name)];
+            }
+            ProgramState::Running if !is_deaf => ProgramInput::Interrupt,
+            _ => ProgramInput::End { why: "The program was stopped.".into() },
+        };
+        vec![Input::Program { client: name.to_owned(), does }]
+    }
+}

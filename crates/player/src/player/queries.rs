@@ -1,0 +1,217 @@
+//! Answers that the page needs only now and then, such as menus and completions. They are not worth computing
+//! for every view model.
+
+use std::sync::Arc;
+
+use windtunnel_console::{Completion, ConsoleEntry, Form, Output, TypedCommand, abridged};
+use windtunnel_diagnosis::Diagnosis;
+use windtunnel_engine::client::object::Download;
+use windtunnel_engine::client::{Client, OpId};
+use windtunnel_engine::kernel::{EventId, LoggedInput, ProcId, Time};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::what_if::Run;
+use windtunnel_lesson::Playthrough;
+use windtunnel_view::actions::run_until::{Suggestion, suggestions};
+use windtunnel_view::actions::table::{self, MenuAction};
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::caption::Story;
+use windtunnel_view::model::LayoutHints;
+use windtunnel_view::query::calls::{Calls, calls};
+use windtunnel_view::query::files::{self, FilePanel};
+
+use super::Player;
+use super::playback::Playback;
+
+/// A story with its place in a run.
+#[derive(Debug, Clone)]
+pub(crate) struct ToldStory {
+    /// The position after it.
+    pub(crate) position: u64,
+    /// The first of its causes.
+    pub(crate) root: EventId,
+    pub(crate) story: Story,
+}
+
+impl Player {
+    /// Returns the space that it draws in.
+    pub fn hints(&self) -> LayoutHints {
+        self.view.hints()
+    }
+
+    /// Returns the inputs of the current branch.
+    pub fn inputs(&self) -> &[LoggedInput<Input>] {
+        self.playback.timeline.inputs()
+    }
+
+    /// Returns the first and the last position of the current branch.
+    pub(crate) fn positions(&self) -> (u64, u64) {
+        let history = self.playback.timeline.history();
+        (history.start_position(), history.end_position())
+    }
+
+    /// Returns the lesson that is played.
+    pub fn playthrough(&self) -> Option<&Playthrough> {
+        self.playback.lesson.playthrough()
+    }
+
+    /// Returns whether the current branch is beside that of a lesson.
+    pub(crate) fn has_left_lesson(&self) -> bool {
+        self.playback.lesson.is_active() && !self.playback.is_in_lesson()
+    }
+
+    /// Returns all of the lesson's run as its author plays it. That of a demonstration is always known.
+    pub(crate) fn whole_lesson_run(&self) -> Option<Run> {
+        self.playback.lesson.whole_run()
+    }
+
+    /// Returns the story of the current moment.
+    pub(crate) fn story(&self) -> Option<&Story> {
+        self.playback.current_moment()?.story.as_ref()
+    }
+
+    /// Returns all of the current branch as a run.
+    pub(crate) fn run(&self) -> Run {
+        let history = self.playback.timeline.history();
+        Run {
+            topology: history.start().topology().clone(),
+            inputs: self.inputs().to_vec(),
+            end: history.end_position(),
+        }
+    }
+
+    /// Returns the stories of the current branch that are no routine.
+    pub(crate) fn stories(&self) -> impl Iterator<Item = ToldStory> {
+        let moments = self.playback.timeline.moments().all().iter().filter(|it| it.matters(true));
+        moments.filter_map(|it| {
+            Some(ToldStory {
+                position: it.cursor.position,
+                root: it.root,
+                story: it.story.clone()?,
+            })
+        })
+    }
+
+    /// Returns the commands that the user and the lesson have typed on the current branch.
+    pub(crate) fn typed_commands(&self) -> Vec<TypedCommand> {
+        let Playback { timeline, lesson, .. } = &self.playback;
+        let until = lesson.left_at(timeline).unwrap_or(u64::MAX);
+        let of_lesson = self.playthrough().into_iter().flat_map(|it| it.session().typed_commands());
+        of_lesson
+            .filter(|it| it.calls.iter().all(|at| *at < until))
+            .chain(timeline.console().typed_commands())
+            .collect()
+    }
+
+    /// Returns the latest time that this branch has reached.
+    pub fn reached(&self) -> Time {
+        self.playback.timeline.history().head().now()
+    }
+
+    /// Returns the newest stream of this name.
+    pub fn newest_stream(&self, name: &str) -> Option<Entity> {
+        let streams = self.world().streams();
+        let named = streams.iter().filter(|stream| **stream.name == *name);
+        let newest = named.max_by_key(|stream| stream.best().map(|copy| copy.stream.created()))?;
+        Some(Entity::Stream { cluster: newest.cluster, name: Arc::clone(newest.name) })
+    }
+
+    /// Returns the conditions to run to that make sense for the selected thing.
+    pub fn suggested_conditions(&self) -> Vec<Suggestion> {
+        suggestions(self.world(), self.view.selection())
+    }
+
+    /// Returns the calls to show as code for the selected thing.
+    pub fn calls(&self) -> Calls {
+        calls(self.world(), self.view.selection())
+    }
+
+    /// Returns the actions that a thing offers, with their labels.
+    pub fn menu_actions(&self, entity: &Entity) -> Vec<(String, MenuAction)> {
+        table::menu_actions(self.world(), entity, self.console_client())
+    }
+
+    /// Returns the form of an action.
+    pub fn form(&self, action: MenuAction, entity: &Entity) -> Option<Form> {
+        table::form(self.world(), action, entity, None, self.console_client())
+    }
+
+    /// Returns the form that copies a stream to another place.
+    pub fn copy_form(&self, from: &Entity, to: &Entity) -> Option<Form> {
+        table::copy(self.world(), from, to, self.console_client())
+    }
+
+    /// Returns the file panel of a store or, without one, of the selected thing.
+    pub fn file_panel(&self, store: Option<&Entity>) -> Option<FilePanel> {
+        files::panel(self.world(), store.or_else(|| self.view.selection()))
+    }
+
+    /// Returns the number that the next operation of a client will have.
+    pub fn next_op(&self, client: ProcId) -> Option<OpId> {
+        self.world().client(client).map(Client::next_op)
+    }
+
+    /// Returns the result of a client's download, once it has ended.
+    pub fn download(&self, client: ProcId, op: OpId) -> Option<files::Download> {
+        files::download(self.world(), client, op)
+    }
+
+    /// Returns the object that the console line typed at this position downloaded.
+    pub fn console_download(&self, position: u64) -> Option<&Download> {
+        // A line with an error may have the same position.
+        let console = self.playback.timeline.console();
+        let mut here = console.entries().iter().filter(|entry| entry.position == position);
+        here.find_map(|entry| console.download_of(entry, self.world()))
+    }
+
+    /// Returns the name of the client whose connection the console uses by default.
+    pub fn console_client(&self) -> &str {
+        self.playback.timeline.console().client()
+    }
+
+    /// Returns whether a thing is that client.
+    pub fn is_console_client(&self, entity: &Entity) -> bool {
+        matches!(entity, Entity::App(process) if self.world().name(*process) == self.console_client())
+    }
+
+    /// Returns the possible completions of a console line.
+    pub fn complete(&self, line: &str) -> Completion {
+        self.playback.timeline.console().complete(line, self.world())
+    }
+
+    /// Returns the diagnosis of one of the user's latest lines, with the position at which that was typed. A
+    /// lesson explains its own lines.
+    pub fn console_diagnosis(&self) -> Option<(u64, Diagnosis)> {
+        let timeline = &self.playback.timeline;
+        let (entry, found) =
+            windtunnel_diagnosis::of_session(timeline.console(), timeline.world())?;
+        Some((entry.position, found))
+    }
+
+    /// Returns the console's lines and their output at this moment: those of the lesson and of the
+    /// learner, in the order of typing.
+    pub fn console_output(&self) -> Vec<(ConsoleEntry, Output)> {
+        let timeline = &self.playback.timeline;
+        let lesson = &self.playback.lesson;
+        let world = timeline.world();
+        // A branch beside the lesson has only the lesson's lines from before it left.
+        let until = lesson.left_at(timeline).unwrap_or(u64::MAX);
+        let lesson = lesson.playthrough().map(Playthrough::session).into_iter();
+        let lesson = lesson.flat_map(|own| own.entries().iter().map(move |entry| (own, entry)));
+        let lesson = lesson.filter(|(_, entry)| entry.position < until);
+        let own = timeline.console();
+        // A talk rests just before its next action, which the audience should not read yet.
+        let is_next =
+            |entry: &ConsoleEntry| timeline.is_on_talk() && entry.position >= world.position();
+        let typed = own.entries().iter().filter(|entry| !is_next(entry)).map(|entry| (own, entry));
+        let mut output: Vec<(ConsoleEntry, Output)> = lesson
+            .chain(typed)
+            .filter(|(_, entry)| entry.is_visible_at(world.position()))
+            .map(|(session, entry)| {
+                let output = session.render(entry, world);
+                (entry.clone(), Output { lines: abridged(output.lines), ..output })
+            })
+            .collect();
+        output.sort_by_key(|(entry, _)| entry.position);
+        output
+    }
+}

@@ -1,0 +1,261 @@
+//! Records the moments of new events, wherever they come from: a lookahead, a run, the clock, or a session
+//! that is replayed. So every stretch of a branch has its captions.
+
+use windtunnel_engine::client;
+use windtunnel_engine::client::user_program::ProgramInput;
+use windtunnel_engine::kernel::{BranchId, EventKind, Span};
+use windtunnel_engine::server::{self, ConsumerNote, Removal};
+use windtunnel_engine::world::{Event, Input, Note};
+use windtunnel_view::base::names::Names;
+use windtunnel_view::caption::{self, NEWS, Story};
+use windtunnel_view::events::routine::{is_busy, is_retry, is_routine};
+use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::query::causes::causes;
+
+use super::lesson_runner::LessonRunner;
+use super::moments::{Moment, Reason, leaves};
+use super::pick_moments;
+use super::timeline::{Cursor, Timeline};
+
+/// The most routine moments in a recording. Words for all would cost more than the simulation.
+const MOST_ROUTINE: usize = 100;
+/// The number of the latest moments among which news is no news any more.
+const RECENT: usize = 8;
+/// The most causes that are followed.
+const CAUSES: usize = 200;
+/// The longest part that is recorded in one go, and the time for which a fault explains the news.
+const LONGEST: Span = Span::secs(60);
+
+/// The reason why moments are recorded.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(crate) enum Purpose {
+    /// The user watches them happen.
+    #[default]
+    Watching,
+    /// A run, which stops because of the last one.
+    Run,
+    /// A run until a condition holds, which may be about any of them.
+    Condition,
+    /// A lookahead, which takes them all at its end.
+    Lookahead,
+}
+
+/// The moments since the last part.
+#[derive(Debug)]
+struct Recording {
+    from: Cursor,
+    moments: Vec<Moment>,
+    /// True if applications run by themselves.
+    busy: bool,
+    /// True once a burst has begun. What its messages do is then not told.
+    has_burst: bool,
+}
+
+/// Records moments, and makes parts of them.
+#[derive(Debug, Default)]
+pub(super) struct Recorder {
+    pub(super) purpose: Purpose,
+    /// True if the routine of applications has no captions, because the user does not watch them.
+    pub(super) hides_routine: bool,
+    recording: Option<Recording>,
+    /// The branch whose end was run ahead last, and the furthest position of it that the user has seen.
+    unseen: Option<(BranchId, u64)>,
+}
+
+/// Recording.
+impl Recorder {
+    /// Returns the moments that were recorded so far.
+    pub(super) fn recorded(&self) -> &[Moment] {
+        self.recording.as_ref().map_or(&[], |recording| &recording.moments)
+    }
+
+    /// Returns whether a burst has begun among them.
+    pub(super) fn has_burst(&self) -> bool {
+        self.recording.as_ref().is_some_and(|recording| recording.has_burst)
+    }
+
+    /// Returns the place at which they begin.
+    pub(super) fn start(&self) -> Option<Cursor> {
+        self.recording.as_ref().map(|recording| recording.from)
+    }
+
+    /// Ends a lookahead, and returns its moments.
+    pub(super) fn take(&mut self) -> Vec<Moment> {
+        self.purpose = Purpose::Watching;
+        self.recording.take().map(|recording| recording.moments).unwrap_or_default()
+    }
+
+    /// Returns whether one of the recorded moments is worth a caption at once.
+    pub(super) fn has_news(&self) -> bool {
+        let recording = self.recording.as_ref();
+        recording.is_some_and(|all| all.moments.iter().any(|moment| moment.matters(all.busy)))
+    }
+
+    /// Returns those of these moments that are shown. `busy`: applications run by themselves.
+    pub(super) fn pick(&self, timeline: &Timeline, moments: &[Moment], busy: bool) -> Vec<Moment> {
+        let action = timeline.last_action();
+        let is_run = matches!(action, Some(Input::Program { does: ProgramInput::Run { .. }, .. }));
+        let effects = pick_moments::effects(moments, busy, is_run);
+        if !effects.is_empty() || !busy {
+            return effects;
+        }
+        let mut routine = pick_moments::routine(moments, timeline.moments().parts().len());
+        if self.hides_routine {
+            routine.iter_mut().for_each(|moment| moment.story = None);
+        }
+        routine
+    }
+
+    /// Makes a part of what was recorded outside a lookahead.
+    pub(super) fn flush(&mut self, timeline: &mut Timeline) {
+        let purpose = self.purpose;
+        let Some(mut recording) = self.recording.take_if(|_| purpose != Purpose::Lookahead) else {
+            return;
+        };
+        let to = timeline.cursor();
+        if let Some(last) = recording.moments.last_mut() {
+            last.wanted |= purpose != Purpose::Watching && last.cursor.position == to.position;
+        }
+        let mut moments = self.pick(timeline, &recording.moments, recording.busy);
+        if moments.iter().all(|moment| !moment.matters(recording.busy)) {
+            // No one has followed the message, so its end is enough.
+            moments.drain(..moments.len().saturating_sub(1));
+        }
+        timeline.moments_mut().add(recording.from, to, &moments);
+    }
+
+    /// Records the step that has led from `before` to the cursor.
+    pub(super) fn record(
+        &mut self,
+        timeline: &mut Timeline,
+        lesson: &LessonRunner,
+        before: Cursor,
+        step: Hop,
+    ) {
+        let world = timeline.world();
+        let recording = self.recording.get_or_insert_with(|| Recording {
+            from: before,
+            moments: Vec::new(),
+            busy: is_busy(world),
+            has_burst: false,
+        });
+        recording.has_burst = recording.has_burst || world.burst().is_some();
+        if step.input || step.fault {
+            recording.busy = is_busy(world);
+        }
+        let is_explained = lesson.explains(timeline);
+        let most = if recording.has_burst { 1 } else { MOST_ROUTINE };
+        let is_full = (recording.busy || recording.has_burst) && recording.moments.len() >= most;
+        // A lesson or a condition may be about any of them.
+        let skips = is_full && !is_explained && self.purpose != Purpose::Condition;
+        if skips && step.events(world).all(|event| is_routine(world, event)) {
+            return;
+        }
+        let Some(story) = caption::story(Names::new(world), &step) else { return };
+        let wanted = is_explained && lesson.is_about(timeline, step);
+        recording.moments.push(Moment { wanted, ..moment(timeline, step, story, recording.busy) });
+        if world.now() > recording.from.at + LONGEST {
+            self.flush(timeline);
+        }
+    }
+}
+
+/// Tracking of events that were not shown yet.
+impl Recorder {
+    /// Notes that the events after a position of a branch were run ahead, and not shown yet.
+    pub(super) const fn hide_after(&mut self, branch: BranchId, position: u64) {
+        self.unseen = Some((branch, position));
+    }
+
+    /// Returns the position of the current branch after which nothing was shown yet.
+    pub(super) fn seen_until(&self, timeline: &Timeline) -> u64 {
+        let unseen = self.unseen.filter(|(branch, _)| *branch == timeline.branch());
+        unseen.map_or(u64::MAX, |(_, seen)| seen)
+    }
+
+    /// Returns whether the events after the cursor were run ahead, and never shown.
+    pub(super) fn is_rest_unseen(&self, timeline: &Timeline) -> bool {
+        timeline.world().position() >= self.seen_until(timeline)
+    }
+
+    /// Notes that the user sees the current moment.
+    pub(super) fn mark_seen(&mut self, timeline: &Timeline) {
+        if self.is_rest_unseen(timeline) {
+            self.hide_after(timeline.branch(), timeline.world().position());
+        }
+    }
+}
+
+/// Returns the moment of the latest step, which has this story.
+fn moment(timeline: &Timeline, step: Hop, story: Story, busy: bool) -> Moment {
+    let names = Names::new(timeline.world());
+    let event = story.caption.event.unwrap_or(step.first);
+    let chain: Vec<&Event> = causes(names, event).take(CAUSES).collect();
+    let reason = match reason(names, &chain, &story) {
+        Reason::News | Reason::Expiry if busy && is_usual(timeline, &story) => Reason::Routine,
+        reason => reason,
+    };
+    let works_until = chain.first().and_then(|event| match &event.kind {
+        EventKind::Note(Note::Client(client::Note::WorkStarted { takes, .. })) => {
+            Some(event.at + *takes).filter(|until| *until > event.at)
+        }
+        _ => None,
+    });
+    Moment {
+        cursor: timeline.cursor(),
+        leaves: leaves(names, step),
+        story: Some(story),
+        reason,
+        root: chain.last().map_or(event, |root| root.id),
+        works_until,
+        wanted: false,
+    }
+}
+
+/// Returns whether the same was told a short while ago, and no fault has been injected since.
+fn is_usual(timeline: &Timeline, story: &Story) -> bool {
+    let now = timeline.world().now();
+    let mut recent = timeline.inputs().iter().rev().take_while(|logged| now < logged.at + LONGEST);
+    let mut told = timeline.moments().all().iter().rev().take(RECENT);
+    told.any(|moment| moment.label() == story.label)
+        && recent
+            .all(|logged| matches!(logged.input, Input::Call { .. }) || logged.input.is_reply())
+}
+
+/// Returns the reason to tell the story of an event, which is the first of these causes.
+fn reason(names: Names<'_>, chain: &[&Event], story: &Story) -> Reason {
+    let (Some(event), Some(root)) = (chain.first(), chain.last()) else { return Reason::Routine };
+    let is_followed = |event: &Event| is_followed(names, event);
+    let follows = match &event.kind {
+        EventKind::Note(Note::Server(server::Note::Removed { reason: Removal::Age, .. })) => {
+            return Reason::Expiry;
+        }
+        // The end of the work has the same reason as its beginning.
+        EventKind::Note(Note::Client(client::Note::WorkEnded { .. })) => {
+            root.cause.is_some_and(|began| causes(names, began).take(CAUSES).any(is_followed))
+        }
+        _ => chain.iter().copied().any(is_followed),
+    };
+    if follows {
+        Reason::Action
+    } else if story.caption.fault || story.weight >= NEWS || !is_routine(names.world(), event) {
+        Reason::News
+    } else {
+        Reason::Routine
+    }
+}
+
+/// Returns whether the effects of an event are followed: it comes from outside, or is a second try.
+fn is_followed(names: Names<'_>, event: &Event) -> bool {
+    match &event.kind {
+        EventKind::Note(Note::Client(client::Note::OpStarted { op, .. })) => {
+            is_retry(names.world(), event.place, *op)
+        }
+        EventKind::Timer(_) => false,
+        EventKind::Note(
+            Note::Client(client::Note::Retried { .. })
+            | Note::Server(server::Note::Consumer { what: ConsumerNote::Redelivered { .. }, .. }),
+        ) => true,
+        _ => event.cause.is_none(),
+    }
+}

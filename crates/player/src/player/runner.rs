@@ -1,0 +1,259 @@
+//! The runner: the one loop that advances the player's world, a slice at a time.
+//!
+//! Only a [`Mode`] simulates. A command does little by itself: it sets a mode, and names with
+//! [`Player::then`] what follows when that has ended. So any command can take as many slices as it needs,
+//! and can be stopped between two of them.
+
+use std::collections::VecDeque;
+use std::fmt;
+
+use windtunnel_engine::world::World;
+use windtunnel_view::model::{Busy, Pace};
+
+use super::Player;
+use super::modes::Mode;
+
+/// The screen time after which the progress of work is shown, in milliseconds.
+const FELT_MS: f64 = 200.0;
+
+/// A command, or a part of one.
+type Task = Box<dyn FnOnce(&mut Player)>;
+
+/// The way in which playback advances.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(super) enum Style {
+    /// The effects of an action are shown, and then time stands still.
+    #[default]
+    ByAction,
+    /// More highlights follow, as long as there is something to see.
+    Continuous,
+    /// From hop to hop: the user's clicks are not played.
+    ByHop,
+}
+
+/// The current mode, and the queue of tasks that wait for it.
+#[derive(Default)]
+pub(super) struct Runner {
+    pub(super) mode: Mode,
+    pub(super) style: Style,
+    pub(super) pace: Pace,
+    /// The rest of the current command, the next part last.
+    rest: Vec<Task>,
+    /// The parts that were just named, in order. They come before that rest.
+    named: Vec<Task>,
+    /// The user's commands that wait for the current one.
+    commands: VecDeque<Task>,
+    /// The screen time for which the user has waited for work, in milliseconds.
+    waited_ms: f64,
+}
+
+impl Runner {
+    /// Returns whether a command has yet to be finished.
+    pub(super) fn is_working(&self) -> bool {
+        self.mode.is_work() || self.has_tasks()
+    }
+
+    /// Returns whether the picture moves, or is about to.
+    pub(super) fn is_playing(&self) -> bool {
+        self.style == Style::Continuous
+            || matches!(self.mode, Mode::Clock(_) | Mode::Highlights(_) | Mode::Lookahead(_))
+    }
+
+    /// Returns whether commands of the user wait for the current one.
+    pub(super) fn has_commands(&self) -> bool {
+        !self.commands.is_empty()
+    }
+
+    /// Returns their number.
+    pub(super) fn waiting_commands(&self) -> usize {
+        self.commands.len()
+    }
+
+    /// Returns whether anything waits for the end of the mode.
+    pub(super) fn has_tasks(&self) -> bool {
+        self.has_commands() || !self.rest.is_empty() || !self.named.is_empty()
+    }
+
+    /// Forgets all that waits for the end of the mode.
+    pub(super) fn drop_tasks(&mut self) {
+        self.rest.clear();
+        self.named.clear();
+        self.commands.clear();
+    }
+
+    /// Sets whether more highlights follow those that are shown.
+    pub(super) fn keep_playing(&mut self, keeps: bool) {
+        self.style = match (keeps, self.style) {
+            (_, Style::ByHop) => Style::ByHop,
+            (true, _) => Style::Continuous,
+            (false, _) => Style::ByAction,
+        };
+    }
+
+    /// Ends going from hop to hop.
+    pub(super) fn end_hops(&mut self) {
+        if self.style == Style::ByHop {
+            self.style = Style::ByAction;
+        }
+    }
+
+    /// Counts screen time, in milliseconds.
+    pub(super) fn pass_screen_time(&mut self, ms: f64) {
+        self.waited_ms = if self.is_working() { self.waited_ms + ms } else { 0.0 };
+    }
+
+    fn order_tasks(&mut self) {
+        self.rest.extend(self.named.drain(..).rev());
+    }
+}
+
+impl fmt::Debug for Runner {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Runner").field("mode", &self.mode).finish_non_exhaustive()
+    }
+}
+
+impl Player {
+    /// Names the next part of the current command. It runs when the work that was begun before is done.
+    pub(super) fn then(&mut self, task: impl FnOnce(&mut Self) + 'static) {
+        self.runner.named.push(Box::new(task));
+    }
+
+    /// Takes a command of the user, and works for one slice.
+    pub(super) fn submit(&mut self, command: impl FnOnce(&mut Self) + 'static) {
+        self.runner.commands.push_back(Box::new(|player| {
+            if matches!(player.runner.mode, Mode::Stopped) {
+                player.runner.mode = Mode::Paused;
+            }
+            player.playback.flush_moments();
+            player.leave_failed_world();
+            player.then(command);
+            player.then(Self::react);
+        }));
+        self.run_slice();
+    }
+
+    /// Works on the mode and on the commands that wait, until the slice is used up or nothing is left.
+    pub(super) fn run_slice(&mut self) {
+        loop {
+            self.runner.order_tasks();
+            if self.runner.mode.is_work() {
+                if self.continue_mode() {
+                    continue;
+                }
+                return;
+            }
+            let task = self.runner.rest.pop().or_else(|| {
+                let has_room = self.playback.timeline.world().meter().admits_more();
+                self.runner.commands.pop_front_if(|_| has_room)
+            });
+            let Some(task) = task else { return };
+            task(self);
+        }
+    }
+
+    /// Replaces the mode. What the former one has recorded becomes a part.
+    pub(super) fn set_mode(&mut self, mode: Mode) {
+        self.playback.flush_moments();
+        self.playback.recorder.purpose = mode.purpose();
+        self.runner.mode = mode;
+    }
+
+    /// Lets virtual time stand still.
+    pub(super) fn pause(&mut self) {
+        self.set_mode(Mode::Paused);
+        self.runner.keep_playing(false);
+    }
+
+    /// Works on the mode for the rest of the slice. Returns whether it has ended.
+    pub(super) fn continue_mode(&mut self) -> bool {
+        let playback = &mut self.playback;
+        let has_commands = self.runner.has_commands();
+        let has_ended = match &mut self.runner.mode {
+            Mode::Paused | Mode::Stopped => false,
+            Mode::Clock(clock) => clock.run(playback),
+            Mode::Highlights(highlights) => highlights.run(playback),
+            Mode::Run(run) => run.run(playback),
+            Mode::Lookahead(lookahead) => lookahead.run(playback, has_commands),
+            Mode::Seek(seek) => seek.run(&mut playback.timeline),
+            Mode::Prepare(need) => playback.lesson.prepare(*need, playback.timeline.filter()),
+        };
+        let goes_on =
+            matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_) | Mode::Lookahead(_));
+        if !has_ended && goes_on && self.playback.is_out_of_memory() {
+            self.stop_for_memory();
+            return true;
+        }
+        if !has_ended {
+            return false;
+        }
+        match std::mem::take(&mut self.runner.mode) {
+            Mode::Highlights(highlights) => self.end_highlights_at(highlights.end()),
+            Mode::Run(run) => self.end_run(*run),
+            Mode::Lookahead(lookahead) => self.end_lookahead(*lookahead),
+            Mode::Seek(_) => self.playback.show_arrival(),
+            Mode::Paused | Mode::Stopped | Mode::Clock(_) | Mode::Prepare(_) => {}
+        }
+        true
+    }
+
+    /// Ends the work that a new command need not wait for. A typed line waits, as in a shell.
+    pub(super) fn make_way(&mut self, is_typed: bool) {
+        let is_last = !self.runner.has_commands();
+        match &mut self.runner.mode {
+            Mode::Seek(seek) if seek.can_be_given_up() && is_last => self.stop_work(),
+            Mode::Run(run) if run.awaits_condition() => self.pause(),
+            Mode::Lookahead(lookahead) if lookahead.is_live() && !is_typed => lookahead.cut_short(),
+            // The search for the next thing that happens by itself may take long.
+            Mode::Lookahead(lookahead) if lookahead.is_search() => self.give_up_lookahead(),
+            _ => {}
+        }
+    }
+
+    /// Ends all work where the user sees it, and drops the commands that wait.
+    pub(super) fn stop_work(&mut self) {
+        self.give_up_lookahead();
+        self.stop_here();
+    }
+
+    /// Ends all work at the cursor, and says that the memory is used up.
+    pub(super) fn stop_for_memory(&mut self) {
+        self.stop_here();
+        self.runner.mode = Mode::Stopped;
+        let megabytes = World::MAX_MEMORY / 1_000_000;
+        self.notice = Some(match self.world().memory() > World::MAX_MEMORY {
+            true => format!(
+                "Paused: the messages of this run have used up its {megabytes} MB of memory. You can go \
+                 back, and go on differently from there."
+            ),
+            false => format!(
+                "Paused: this run and the others that you tried have used up {} MB of memory. Reload \
+                 the page to keep only this one.",
+                2 * megabytes
+            ),
+        });
+    }
+
+    fn stop_here(&mut self) {
+        self.runner.drop_tasks();
+        if let Mode::Lookahead(lookahead) = std::mem::take(&mut self.runner.mode) {
+            lookahead.keep(&mut self.playback);
+        }
+        self.pause();
+    }
+
+    /// Returns the work that the user waits for, if that is felt.
+    pub(super) fn progress(&self) -> Option<Busy> {
+        let waited_ms = self.runner.waited_ms;
+        match &self.runner.mode {
+            Mode::Run(run) => Some(run.progress(self.world())),
+            Mode::Seek(seek) => seek.progress(),
+            Mode::Lookahead(lookahead) => {
+                (waited_ms >= FELT_MS).then(|| lookahead.progress(self.world(), waited_ms))?
+            }
+            Mode::Prepare(_) => (waited_ms >= FELT_MS)
+                .then(|| Busy { what: "Playing the lesson up to there".to_owned(), done: None }),
+            Mode::Paused | Mode::Stopped | Mode::Clock(_) | Mode::Highlights(_) => None,
+        }
+    }
+}

@@ -1,0 +1,154 @@
+//! Saves a session for a link or a reload of the page. An `Opening` opens it again.
+
+use serde::{Deserialize, Serialize};
+use windtunnel_engine::kernel::{BranchId, LoggedInput};
+use windtunnel_engine::world::Input;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::{Link, LinkError, SceneRef};
+use windtunnel_lesson::{ItemId, Lesson};
+use windtunnel_view::model::Following;
+
+use super::Player;
+
+/// The state of a lesson, for a reload of the page.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedLesson {
+    /// The step that is shown.
+    pub(super) step: usize,
+    /// The last step that was entered …
+    pub(super) furthest: usize,
+    /// … and the number of its finished items.
+    pub(super) finished: usize,
+    /// The text of the learner's choice for each question. An index would mean another choice once the author
+    /// has changed their order.
+    #[serde(default)]
+    pub(super) choices: Vec<String>,
+    /// True if the learner's program has passed the test of the step's exercise.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) has_passed: bool,
+    /// The text of a link with the inputs.
+    link: String,
+}
+
+/// Tells whether there is something new to save.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Revision {
+    branch: BranchId,
+    inputs: usize,
+    /// The position of the last input that is no reply of a program.
+    action: Option<u64>,
+    /// The length of the lesson's log, which has the answers too.
+    lesson_log: usize,
+    has_passed_test: bool,
+}
+
+impl Revision {
+    /// Returns whether the user has acted since an earlier one, and not only their programs.
+    pub fn has_action_since(self, earlier: Self) -> bool {
+        (self.branch, self.action) != (earlier.branch, earlier.action)
+    }
+}
+
+impl SavedLesson {
+    /// Returns its inputs and its place.
+    ///
+    /// # Errors
+    /// Why they cannot be read.
+    pub fn link(&self) -> Result<Link, LinkError> {
+        Link::decode_within(&self.link, Limits::SAVED)
+    }
+
+    /// Returns the same; none if it is damaged, or belongs to another lesson.
+    pub(super) fn link_in(&self, lesson: &Lesson) -> Option<Link> {
+        let link = self.link().ok()?;
+        link.lesson.as_ref().is_some_and(|place| place.file == *lesson.file).then_some(link)
+    }
+}
+
+impl Player {
+    /// Returns a value that changes with every input, and with all progress in a lesson.
+    pub fn revision(&self) -> Revision {
+        Revision {
+            branch: self.playback.timeline.branch(),
+            inputs: self.inputs().len(),
+            action: self.inputs().iter().rfind(|it| !it.input.is_reply()).map(|it| it.position),
+            lesson_log: self.playback.lesson.log_len(),
+            has_passed_test: self.playback.lesson.has_passed_test(),
+        }
+    }
+
+    /// Returns a link to the current moment. `scene` is the one in which the session began.
+    pub fn link(&self, scene: SceneRef) -> Link {
+        let timeline = &self.playback.timeline;
+        if let Some((key, Following::Active)) = timeline.lit_message(None) {
+            let mut link = Link::new(scene, self.inputs(), timeline.history().head());
+            link.followed = Some(key.for_link(self.world().position()));
+            return link.or_only_code(Limits::LINK);
+        }
+        // Another browser could not load a third-party lesson by its name.
+        let is_ours = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
+        let place = self.playback.lesson.place(&self.playback.timeline).filter(|_| is_ours);
+        Link::new(scene, self.inputs(), self.world()).in_lesson(place).or_only_code(Limits::LINK)
+    }
+
+    /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
+    /// has an address of its own.
+    pub fn talk_link(&self, scene: SceneRef) -> Option<Link> {
+        let history = self.playback.timeline.history();
+        let link = || Link::new(scene, self.inputs(), history.head()).or_only_code(Limits::LINK);
+        self.playthrough().is_none().then(|| link().from_start(history.start_position()))
+    }
+
+    /// Returns a link to the end of this branch, and the position that is shown. Returns none in a lesson:
+    /// see [`Self::save_lesson`].
+    pub fn save(&self, scene: SceneRef) -> Option<(Link, u64)> {
+        if self.playthrough().is_some() {
+            return None;
+        }
+        // After a reload, a talk goes on.
+        if let Some((inputs, left)) = self.interrupted_talk() {
+            let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
+            return Some((Link::up_to(scene, inputs, end).or_only_code(Limits::SAVED), left));
+        }
+        let head = self.playback.timeline.history().head();
+        let link = Link::new(scene, self.inputs(), head).or_only_code(Limits::SAVED);
+        Some((link, self.world().position()))
+    }
+
+    /// Returns the inputs of a talk and the position at which the speaker left it, while something is tried
+    /// out beside it.
+    pub(super) fn interrupted_talk(&self) -> Option<(&[LoggedInput<Input>], u64)> {
+        let timeline = &self.playback.timeline;
+        let talk = timeline.talk().filter(|_| timeline.is_off_talk())?;
+        let branch = timeline.history().branches().get(talk.0)?;
+        Some((&branch.inputs, self.playback.undo.left_at(talk)?.position))
+    }
+
+    /// Returns the state of the lesson, for [`super::LessonStart::Saved`].
+    pub fn save_lesson(&self) -> Option<SavedLesson> {
+        let timeline = &self.playback.timeline;
+        let lesson = &self.playback.lesson;
+        let current = lesson.playthrough()?;
+        let mut place = lesson.place(timeline)?;
+        let mut branch = timeline.branch();
+        let mut position = timeline.world().position();
+        // A step that is still being shown begins again.
+        let is_shown = !self.shows_highlights() || place.left.is_some();
+        let before = if is_shown { None } else { current.before_step() };
+        let play = before.as_ref().unwrap_or(current);
+        if place.left.is_none() {
+            // All of the lesson, even if the reader has gone back in it.
+            place.marks = play.log().len();
+            let end = before.as_ref().and_then(|play| Some(play.log().last()?.position));
+            (branch, position) = (lesson.branch()?, end.unwrap_or(lesson.head()?.position));
+        }
+        let inputs = &timeline.history().branches().get(branch.0)?.inputs;
+        // The lesson knows its scene.
+        let link = Link::up_to(SceneRef::default(), inputs, position).in_lesson(Some(place));
+        let link = link.or_only_code(Limits::SAVED).encode();
+        let ItemId { step: furthest, item: finished } = play.place();
+        let choices = play.chosen_texts();
+        let has_passed = lesson.has_passed_test();
+        Some(SavedLesson { step: play.step(), furthest, finished, choices, has_passed, link })
+    }
+}

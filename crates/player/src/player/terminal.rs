@@ -1,0 +1,93 @@
+//! Text that the user types or pastes at the console. Each command of a block is played before the next one
+//! starts, and a question holds the block until it is answered.
+
+use std::sync::Arc;
+
+use windtunnel_console::Terminal;
+use windtunnel_engine::client::object::File;
+use windtunnel_view::model::{Caption, CaptionSpan};
+
+use super::Player;
+use super::command::PlayerCommand;
+use super::modes::Mode;
+use super::runner::Style;
+
+impl Player {
+    /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
+    pub fn type_text(&mut self, text: &str) {
+        self.submit_line(text, |player, text| {
+            let (console, world) = player.playback.timeline.console_mut();
+            player.terminal.poll(console, world);
+            if player.terminal.type_text(text, console, world) {
+                player.lines.push(text);
+            }
+            player.start_next_command();
+        });
+    }
+
+    /// Takes a file that the user has given to the console.
+    pub fn give_file(&mut self, file: &Arc<File>) {
+        let file = Arc::clone(file);
+        self.dispatch(PlayerCommand::AddFile(Arc::clone(&file)));
+        self.submit(move |player| {
+            let is_awaited = player.terminal.question().is_some();
+            let (console, world) = player.playback.timeline.console_mut();
+            player.terminal.give_file(&file, console, world);
+            if is_awaited {
+                player.start_next_command();
+            }
+        });
+    }
+
+    /// Returns the console's open question and waiting commands.
+    pub const fn terminal(&self) -> &Terminal {
+        &self.terminal
+    }
+
+    /// Returns the number of commands that have not started: the rest of a block, and those that came during
+    /// long work.
+    pub fn waiting_commands(&self) -> usize {
+        self.terminal.waiting() + self.runner.waiting_commands()
+    }
+
+    /// Returns the caption while the console asks, unless the user has turned to something else.
+    pub(super) fn question_caption(&self) -> Option<Caption> {
+        let console = self.playback.timeline.console();
+        let question = self.terminal.latest_question(console, self.world())?;
+        let text = format!("The console waits for your answer: {}", question.text);
+        // A question may end with a subject or a key, and a full stop would read as a part of that.
+        let spans = vec![CaptionSpan::Text(text)];
+        (self.runner.style != Style::ByHop).then(|| Caption { spans, ..Caption::default() })
+    }
+
+    /// Returns whether the next command of a block is due: the one before has ended, and the user has seen
+    /// its effects.
+    pub(super) fn is_command_due(&self) -> bool {
+        let is_shown = match self.runner.mode {
+            Mode::Clock(_) => true,
+            Mode::Paused => !self.awaits_effects || self.playback.timeline.at_head(),
+            _ => false,
+        };
+        self.terminal.is_ready() && is_shown
+    }
+
+    /// Starts the terminal's next command, if it has one, and those after it while they end with `&`.
+    pub(super) fn start_next_command(&mut self) {
+        if !self.terminal.is_ready() {
+            return;
+        }
+        let mut console = self.playback.timeline.console().clone();
+        let inputs = self.terminal.start_next(&mut console, self.playback.timeline.world());
+        self.awaits_effects = !inputs.is_empty();
+        self.run_command(console, inputs);
+    }
+
+    /// Starts the commands that follow one in the background, before any time passes.
+    pub(super) fn start_beside(&mut self) {
+        while self.terminal.starts_at_once() {
+            let mut console = self.playback.timeline.console().clone();
+            let inputs = self.terminal.start_next(&mut console, self.playback.timeline.world());
+            self.apply_console_inputs(console, inputs);
+        }
+    }
+}

@@ -1,0 +1,254 @@
+//! Playback follows the user's last action: a newcomer can say from the captions what happened.
+
+use windtunnel_engine::client::Activity;
+use windtunnel_engine::world::scenes::{one_order, work_queue};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::link::SceneRef;
+use windtunnel_view::Pace;
+
+use super::*;
+use crate::LessonCommand;
+
+/// The captions that were shown, each with its screen time in milliseconds.
+pub(super) type Told = Vec<(String, f64)>;
+
+pub(super) fn player() -> Player {
+    Player::new(World::new(one_order()).unwrap())
+}
+
+/// Watches for at most this many seconds, or until it rests.
+pub(super) fn watch_for(player: &mut Player, seconds: u32) -> Told {
+    let mut told = Told::new();
+    for _ in 0..seconds * 20 {
+        let story = player.playback.current_moment().and_then(|moment| moment.story.as_ref());
+        let text = story.filter(|_| !player.runner.is_working()).map(|story| story.caption.text());
+        match (told.last_mut(), text) {
+            (Some((last, ms)), Some(text)) if *last == text => *ms += 50.0,
+            (_, text) => told.extend(text.map(|text| (text, 0.0))),
+        }
+        if !player.is_showing() {
+            break;
+        }
+        player.tick(50.0);
+    }
+    told
+}
+
+pub(super) fn watch(player: &mut Player) -> Told {
+    let told = watch_for(player, 30);
+    assert!(!player.is_showing(), "it never rests: {told:#?}");
+    told
+}
+
+/// Types lines, each when the one before is over. Returns what was told of the last one.
+pub(super) fn run(player: &mut Player, lines: &[&str]) -> Told {
+    let mut told = Told::new();
+    for line in lines {
+        player.enter(line);
+        told = watch(player);
+    }
+    told
+}
+
+/// Checks that captions contain these words in this order, and that the last of them stays.
+#[track_caller]
+pub(super) fn ends_with(told: &Told, words: &[&str]) {
+    let mut rest = told.iter();
+    for words in words {
+        assert!(rest.any(|(text, _)| text.contains(words)), "no {words:?} in time: {told:#?}");
+    }
+    assert_eq!(rest.next(), None, "{told:#?}");
+}
+
+pub(super) fn outlook(player: &mut Player) -> String {
+    player.view_model().playback.outlook.unwrap_or_default()
+}
+
+#[test]
+fn a_value_is_put_watched_and_expires_when_the_user_lets_the_time_pass() {
+    let mut player = player();
+    let told = run(&mut player, &["nats kv add prices --ttl 1h"]);
+    ends_with(&told, &["Each value expires after 1 h"]);
+    let told = run(&mut player, &["nats kv watch prices", "nats kv put prices tea 3"]);
+    assert!(
+        told.iter().any(|(text, _)| text == "The watch of cli reports: tea is 3."),
+        "{told:#?}"
+    );
+    assert!(told.last().unwrap().0.contains("tea is 3"), "{told:#?}");
+    assert!(outlook(&mut player).contains("the key tea expires in 1 h"));
+    player.dispatch(PlayerCommand::Play);
+    ends_with(&watch(&mut player), &["for 1 h, so it expires. The watch is not told"]);
+    assert!(player.view_model().playback.at_rest, "the watch's heartbeats go on unseen");
+}
+
+#[test]
+fn a_key_expires_with_its_newest_revision() {
+    for replicas in [1, 3] {
+        let mut player = player();
+        let add = format!("nats kv add prices --ttl 1m --history 5 --replicas {replicas}");
+        run(&mut player, &[&add, "nats kv put prices tea 3", "nats kv put prices tea 4"]);
+        player.dispatch(PlayerCommand::Play);
+        ends_with(&watch(&mut player), &["No one has written tea for"]);
+        assert!(player.view_model().playback.at_rest, "R{replicas}: {}", outlook(&mut player));
+    }
+}
+
+#[test]
+fn a_lost_update_names_the_one_who_was_first() {
+    let lines = [
+        "nats kv add stock",
+        "nats kv put stock tea 9",
+        "audit> nats kv update stock tea 8 1",
+        "checkout> nats kv update stock tea 7 1",
+    ];
+    let told = run(&mut player(), &lines);
+    ends_with(&told, &["checkout updates tea to 7", "audit changed tea first"]);
+}
+
+#[test]
+fn an_object_is_stored_with_its_metadata() {
+    let put = "nats object put files --name logo.png --size 300KiB --description Logo -H Owner:ann";
+    let told = run(&mut player(), &["nats object add files", put]);
+    ends_with(&told, &["logo.png is stored, with its metadata: a description and Owner."]);
+}
+
+#[test]
+fn a_worker_is_killed_in_the_middle_of_a_task_and_another_one_gets_it_at_once() {
+    for reduced in [false, true] {
+        let mut player = player();
+        player.dispatch(PlayerCommand::SetReducedMotion(reduced));
+        let queue = "nats stream add TASKS --subjects 'tasks.>' --retention work --defaults";
+        run(&mut player, &["nats kv add prices --ttl 1h", "nats kv watch prices", queue]);
+        for _ in 0..2 {
+            let tasks = Entity::Stream { cluster: 0, name: "TASKS".into() };
+            player.dispatch(PlayerCommand::Select(Some(tasks)));
+            player.dispatch(PlayerCommand::AddApp("worker"));
+            watch(&mut player);
+        }
+        player.enter("nats pub -J tasks.new one");
+        let working = |player: &Player| {
+            let mut clients = player.world().clients();
+            let found =
+                clients.find(|(.., one)| matches!(one.activity(), Some(Activity::Working { .. })));
+            found.map(|(id, ..)| player.world().name(id).to_owned())
+        };
+        while working(&player).is_none() {
+            assert!(player.tick(50.0), "no worker gets it");
+        }
+        watch_for(&mut player, 4);
+        let worker = working(&player).expect("there is time to kill it");
+        let told = run(&mut player, &[&format!("fault crash {worker}")]);
+        let again = told.iter().position(|(text, _)| text.contains("second delivery"));
+        assert!(again.is_some_and(|n| n <= 2 && (reduced || told[n].1 >= 4_000.0)), "{told:#?}");
+        assert_eq!(player.view_model().playback.branches.len(), 1, "no one saw the other end");
+    }
+}
+
+#[test]
+fn a_stream_is_scaled_before_the_next_action() {
+    let mut player = player();
+    let replicas = |player: &Player| player.world().stream(0, "ORDERS").unwrap().replicas.len();
+    for (count, words) in [(1, "only one replica"), (3, "three replicas"), (1, "only one replica")]
+    {
+        let edit = format!("nats stream edit ORDERS --replicas {count} -f");
+        let told = run(&mut player, &["nats pub -J orders.new a", &edit]);
+        assert_eq!((replicas(&player), outlook(&mut player)), (count, String::new()));
+        assert!(told.iter().any(|(text, _)| text.contains(words)), "{told:#?}");
+    }
+    let told = run(&mut player, &["fault crash leader us-east/ORDERS"]);
+    assert!(told.iter().any(|(text, _)| text.contains("the only copy of ORDERS")), "{told:#?}");
+    assert_eq!(player.world().stream(0, "ORDERS").unwrap().leader(), None);
+    assert!(outlook(&mut player).contains("ORDERS is offline"));
+}
+
+#[test]
+fn the_only_replica_crashes_after_it_appends() {
+    let mut player = player();
+    let fault = "fault crash-after-append leader us-east/ORDERS";
+    let publish = "checkout> nats pub -J orders.new a";
+    let told = run(&mut player, &["nats stream edit ORDERS --replicas 1 -f", fault, publish]);
+    assert!(told.iter().any(|(text, _)| text.contains("cannot tell whether")), "{told:#?}");
+    let stream = player.world().stream(0, "ORDERS").unwrap();
+    assert_eq!((stream.leader(), stream.best().unwrap().stream.store().last_seq()), (None, 1));
+}
+
+#[test]
+fn a_restarted_replica_catches_up_and_a_purge_has_its_plural() {
+    let mut player = player();
+    let publish = "nats pub -J orders.new a --count 7";
+    run(&mut player, &["fault crash us-east/n3", publish, "fault restart us-east/n3"]);
+    let stream = player.world().stream(0, "ORDERS").unwrap();
+    assert!(stream.replicas.iter().all(|replica| replica.stream.store().last_seq() == 7));
+    let told = run(&mut player, &["nats stream purge ORDERS -f"]);
+    assert!(
+        told.iter().any(|(text, _)| text.starts_with("Seven messages are deleted")),
+        "{told:#?}"
+    );
+}
+
+#[test]
+fn applications_play_on_and_leave_the_result_of_an_action_in_the_caption() {
+    for pace in [Pace::default(), Pace::Clock { factor: 1.0 }] {
+        let mut player = Player::new(World::new(work_queue()).unwrap());
+        player.dispatch(PlayerCommand::SetPace(pace));
+        player.dispatch(PlayerCommand::Play);
+        let told = watch_for(&mut player, 20);
+        assert!(player.is_showing() && told.len() >= 5, "{told:#?}");
+        assert!(told.iter().rev().skip(1).all(|(_, ms)| *ms >= 900.0), "{told:#?}");
+        player.enter("nats stream info TASKS");
+        let told = watch_for(&mut player, 20);
+        ends_with(&told, &["cli looks up the state of TASKS."]);
+        assert!(player.is_showing());
+    }
+}
+
+#[test]
+fn a_recorded_talk_tells_each_action_and_its_end() {
+    let mut player = player();
+    player.dispatch(PlayerCommand::AddApp("publisher"));
+    for line in [
+        "app set publisher-1 retries 1",
+        "fault lose-ack publisher-1",
+        "nats stream info ORDERS",
+        "fault stop us-east/n3",
+    ] {
+        player.dispatch(PlayerCommand::Skip);
+        player.enter(line);
+    }
+    player.dispatch(PlayerCommand::Skip);
+    let link = player.talk_link(SceneRef::Named("one-order".to_owned())).unwrap();
+    let mut talk = Player::open(Source::Link(link)).unwrap();
+    let mut told = Told::new();
+    let mut shows_output = false;
+    for _ in 0..8 {
+        talk.dispatch(PlayerCommand::NextPart);
+        told.extend(watch(&mut talk));
+        let has_output =
+            talk.console_output().last().is_some_and(|(_, output)| output.lines.len() > 1);
+        shows_output |= talk.view_model().playback.shows_output && has_output;
+    }
+    for words in ["is lost on its way", "publishes the order again", "looks up", "n3 has shut down"]
+    {
+        assert!(told.iter().any(|(text, _)| text.contains(words)), "no {words:?}: {told:#?}");
+    }
+    assert!(shows_output && told.iter().all(|(text, _)| !text.contains("crash")), "{told:#?}");
+    assert!(outlook(&mut talk).contains("last part"));
+}
+
+#[test]
+fn a_lesson_stays_in_the_learners_world_while_it_can_and_says_why_it_leaves() {
+    let text = include_str!("../../../../../lessons/everything-is-a-stream.md");
+    let lesson = std::sync::Arc::new(Lesson::parse("1.md", text).unwrap());
+    let mut player = Player::open(Source::Lesson(lesson, LessonStart::Step(3))).unwrap();
+    watch(&mut player);
+    run(&mut player, &["fault crash us-east/n3"]);
+    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    ends_with(&watch(&mut player), &["publishes an order", "Two of three servers", "gets the ack"]);
+    assert_eq!(player.view_model().lesson.unwrap().changed_world, None);
+    assert_eq!(player.world().faults().len(), 1, "it is still the learner's");
+    // The next step kills the leader, and needs a majority after that.
+    player.dispatch(PlayerCommand::Lesson(LessonCommand::Next));
+    assert_eq!(player.playthrough().unwrap().step(), 4);
+    let why = player.view_model().lesson.unwrap().changed_world.clone().unwrap();
+    assert!(why.contains("n3 is down"), "{why}");
+}

@@ -1,0 +1,83 @@
+//! A newcomer loses an update and stores an object with metadata, and sees both.
+
+use windtunnel_view::model::{CardRow, Section};
+
+use super::actions::{player, run, watch_for};
+use super::*;
+
+/// Adds a watched bucket and two counters from the menu, then switches their safe updates off.
+fn racing() -> Player {
+    let mut player = player();
+    run(&mut player, &["nats kv add stock --ttl 10s --history 5", "nats kv watch stock"]);
+    for _ in 0..2 {
+        player.dispatch(PlayerCommand::AddApp("counter"));
+        watch_for(&mut player, 3);
+    }
+    for name in ["counter-1", "counter-2"] {
+        player.enter(&format!("app set {name} safe off"));
+        watch_for(&mut player, 3);
+    }
+    player
+}
+
+fn first_row(player: &mut Player) -> CardRow {
+    let stage = player.view_model().stage;
+    stage.tapes.iter().find_map(|tape| tape.card.as_ref()?.rows.first().cloned()).unwrap()
+}
+
+fn words(row: &CardRow) -> Vec<&str> {
+    row.words.iter().map(|word| word.text.as_str()).collect()
+}
+
+#[test]
+fn two_new_counters_lose_updates_whenever_the_second_one_starts() {
+    for apart in [0, 250, 500, 750].map(Span::millis) {
+        let mut player = player();
+        run(&mut player, &["nats kv add stock"]);
+        let mut world = player.world().clone();
+        for wait in [apart, Span::secs(6)] {
+            let mut spec = windtunnel_console::new_app(&world, "counter", 0, None).unwrap();
+            spec.behaviour.as_mut().unwrap().set("safe", "off").unwrap();
+            world.try_apply_input(&Input::AddClient(spec)).unwrap();
+            world.run_until(world.now() + wait);
+        }
+        let stream = world.stream(0, "KV_stock").unwrap().best().unwrap().stream;
+        let last = stream.store().last_of("$KV.stock.count").unwrap();
+        let value: u64 = String::from_utf8_lossy(&last.payload).parse().unwrap();
+        assert!(value + 3 < last.seq, "{apart} apart: {value} after {} writes", last.seq);
+    }
+}
+
+#[test]
+fn a_lost_update_is_marked_and_a_watch_does_not_replace_its_caption() {
+    let mut player = racing();
+    let told = watch_for(&mut player, 30);
+    let ms = |words: &str| -> f64 {
+        told.iter().filter(|(text, _)| text.contains(words)).map(|(_, ms)| ms).sum()
+    };
+    assert!(ms("That update is lost") > 10_000.0, "{told:#?}");
+    assert!(ms("That update is lost") > 3.0 * ms("The watch of"), "{told:#?}");
+    let moments = player.playback.timeline.moments().all();
+    assert!(moments.iter().any(|moment| moment.label() == "update lost" && moment.is_fault()));
+    let row = first_row(&mut player);
+    assert!(matches!(words(&row)[..], ["count", "rev", .., "value", _]), "{row:?}");
+}
+
+#[test]
+fn a_click_on_an_object_shows_its_metadata_first() {
+    let mut player = player();
+    let put =
+        "nats object put files --name a.bin --size 1KiB --description '' --metadata owner=ana";
+    let told = run(&mut player, &["nats object add files", put]);
+    assert!(told.last().unwrap().0.ends_with("with its metadata: owner."), "{told:#?}");
+    let row = first_row(&mut player);
+    assert_eq!(words(&row), ["a.bin", "1.0 KiB · owner=ana"]);
+    let chunk = Entity::Message { cluster: 0, stream: "OBJ_files".into(), seq: 1 };
+    for clicked in [row.meta.unwrap(), chunk] {
+        player.dispatch(PlayerCommand::Select(Some(clicked)));
+        let inspection = player.view_model().inspection.unwrap();
+        let Section::Facts { title, facts } = &inspection.tabs[0].sections[0] else { panic!() };
+        assert_eq!(title.as_deref(), Some("Object a.bin"));
+        assert_eq!((&*facts[0].name, &*facts[0].value, &*facts[1].name), ("owner", "ana", "size"));
+    }
+}

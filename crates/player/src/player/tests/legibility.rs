@@ -1,0 +1,315 @@
+//! Every step of all lessons and demonstrations, all scenes and grown worlds, on the stages of the usual
+//! windows: the subject is in view, labels are apart and in their boxes, and arrows pass around things.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::Rng;
+use windtunnel_engine::world::scenes;
+use windtunnel_lesson::Lesson;
+use windtunnel_view::LayoutHints;
+use windtunnel_view::camera::Camera;
+use windtunnel_view::model::lesson::{LessonItem, NextStep};
+use windtunnel_view::model::{Label, Pill, Rect, Stage, Way};
+
+use super::growth::{one_order, run};
+use super::*;
+use crate::LessonCommand;
+
+/// The stage beside a lesson: at 1280x720 alone, with the drawer, presented with a question, and that with
+/// *Results*; at 700x520 and at 358x640, each without and with the drawer.
+const IN_LESSON: [(f64, f64); 8] = [
+    (845.0, 522.0),
+    (845.0, 306.0),
+    (1163.0, 330.0),
+    (721.0, 300.0),
+    (428.0, 369.0),
+    (428.0, 249.0),
+    (358.0, 236.0),
+    (358.0, 141.0),
+];
+/// The stage of a scene: at 1280x720 alone, with the inspector, with the drawer, and presented with that; at
+/// 700x520 and at 358x640.
+const IN_SCENE: [(f64, f64); 6] = [
+    (1280.0, 522.0),
+    (924.0, 522.0),
+    (794.0, 522.0),
+    (721.0, 440.0),
+    (700.0, 350.0),
+    (358.0, 440.0),
+];
+
+/// Returns every label of a picture, each with the box that it must stay in.
+pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
+    let stage = &*model.stage;
+    let mut all: Vec<(&Label, Rect)> = Vec::new();
+    let mut pills: Vec<&Pill> = Vec::new();
+    for cluster in &stage.clusters {
+        all.extend(cluster.note.iter().chain([&cluster.name]).map(|it| (it, cluster.rect)));
+        pills.extend(cluster.warning.iter().chain(cluster.more_apps.iter().map(|it| &it.pill)));
+    }
+    for server in &stage.servers {
+        all.push((&server.name, server.rect()));
+        all.extend(server.leads.iter().map(|it| (it, stage.view)));
+        pills.extend(&server.mark);
+    }
+    for app in &stage.apps {
+        all.extend(app.does.iter().chain([&app.name]).map(|it| (it, app.rect)));
+        pills.extend(&app.mark);
+    }
+    for tape in &stage.tapes {
+        let panel = stage.clusters[cluster_of(&tape.entity)].rect;
+        let consumers = tape.consumers.iter().flat_map(|mark| &mark.label);
+        let switch = tape.switch.iter().flat_map(|it| &it.words);
+        all.extend(
+            consumers.chain(switch).chain(&tape.kind).chain([&tape.name]).map(|it| (it, panel)),
+        );
+        let card = tape
+            .card
+            .iter()
+            .flat_map(|card| card.rows.iter().flat_map(|row| &row.words).chain(&card.more));
+        let times = model
+            .motion
+            .expiries
+            .iter()
+            .filter(|it| tape.rect.overlaps(&it.bar))
+            .map(|it| &it.label);
+        let inside = card
+            .chain(times)
+            .chain(&tape.older)
+            .chain(&tape.remark)
+            .chain(tape.line.iter().flatten());
+        all.extend(inside.map(|it| (it, tape.rect)));
+        for cell in &tape.cells {
+            let room =
+                Rect { w: cell.rect.right().min(tape.rect.right()) - cell.rect.x, ..cell.rect };
+            all.extend(
+                cell.content.iter().chain(&cell.note).chain([&cell.label]).map(|it| (it, room)),
+            );
+        }
+        pills.extend(&tape.badge);
+    }
+    pills.extend(stage.links.iter().flat_map(|link| &link.pill));
+    pills.extend(stage.flows.iter().flat_map(|flow| &flow.plate));
+    pills.extend(model.motion.packets.iter().flat_map(|packet| &packet.tag));
+    all.extend(pills.into_iter().map(|pill| (&pill.label, stage.view)));
+    all.retain(|(label, _)| !label.text.is_empty());
+    all
+}
+
+fn cluster_of(entity: &Entity) -> usize {
+    match entity {
+        Entity::Stream { cluster, .. } | Entity::Flow { cluster, .. } => *cluster,
+        other => panic!("{other:?} is no stream"),
+    }
+}
+
+/// Returns the labels that overlap or leave their box.
+pub(super) fn illegible(model: &ViewModel) -> Vec<String> {
+    let all = labels(model);
+    let mut found = Vec::new();
+    for (n, (label, room)) in all.iter().enumerate() {
+        if !room.grow(0.5).contains(&label.rect()) {
+            found.push(format!("{:?} leaves its box", label.text));
+        }
+        let covered = all[n + 1..].iter().filter(|(other, _)| other.rect().overlaps(&label.rect()));
+        found.extend(
+            covered.map(|(other, _)| format!("{:?} overlaps {:?}", label.text, other.text)),
+        );
+    }
+    found
+}
+
+/// Returns the arrows and links that pass through a stream, or through a region that is none of their own.
+fn crossings(stage: &Stage) -> Vec<String> {
+    let mut lines: Vec<(&Way, Vec<usize>, &str)> = Vec::new();
+    for flow in &stage.flows {
+        lines.push((
+            &flow.way,
+            flow.origin.iter().chain([&flow.entity]).map(cluster_of).collect(),
+            &flow.a11y,
+        ));
+    }
+    lines.extend(
+        stage.arrows.iter().map(|it| (&it.way, vec![cluster_of(&it.stream)], "an app's arrow")),
+    );
+    lines.extend(stage.links.iter().map(|link| (&link.way, Vec::new(), link.a11y.as_str())));
+    let mut found = Vec::new();
+    for (way, own, name) in lines {
+        let regions = stage.clusters.iter().enumerate().filter(|(n, _)| !own.contains(n));
+        let solids = regions
+            .map(|(_, it)| (it.rect, &it.name))
+            .chain(stage.tapes.iter().map(|it| (it.rect, &it.name)));
+        let crossed = solids.filter(|(rect, _)| way.crosses(&rect.grow(-1.0)));
+        found.extend(crossed.map(|(_, solid)| format!("{name} crosses {}", solid.text)));
+    }
+    found
+}
+
+/// Returns the main subject if the page's camera does not show it. Of a high card, the top is enough.
+fn out_of_view(model: &ViewModel) -> Option<String> {
+    let stage = &model.stage;
+    let wanted = model.entities_to_show();
+    let places: Vec<Rect> = wanted.iter().filter_map(|it| stage.place_of(it)).collect();
+    let seen = Camera::default().on(stage).showing(&places).unwrap_or_default().on(stage).visible;
+    let Some(main) = places.first() else {
+        // Without a subject, the data counts.
+        let shows_none =
+            !stage.tapes.is_empty() && !stage.tapes.iter().any(|it| seen.overlaps(&it.rect));
+        return shows_none.then(|| "no stream is in view".to_owned());
+    };
+    let top = if main.h > seen.h { Rect { h: seen.h / 2.0, ..*main } } else { *main };
+    (!seen.grow(0.5).contains(&top)).then(|| format!("the first of {wanted:?} is out of view"))
+}
+
+fn resized(player: &mut Player, (width, height): (f64, f64)) -> ViewModel {
+    player.dispatch(PlayerCommand::SetHints(LayoutHints {
+        width,
+        height,
+        diagram_width: 0.0,
+        diagram_height: 0.0,
+    }));
+    player.view_model()
+}
+
+/// Returns all that is wrong with the player's moment at these sizes.
+fn findings(player: &mut Player, sizes: &[(f64, f64)], case: &str) -> Vec<String> {
+    let at = |size: &(f64, f64)| {
+        let model = resized(player, *size);
+        let all =
+            illegible(&model).into_iter().chain(crossings(&model.stage)).chain(out_of_view(&model));
+        all.map(|finding| format!("{case} at {size:?}: {finding}")).collect::<Vec<_>>()
+    };
+    sizes.iter().flat_map(at).collect()
+}
+
+fn assert_none(mut found: Vec<String>) {
+    found.sort();
+    found.dedup();
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+/// Plays a lesson, and calls `check` wherever it rests.
+pub(crate) fn play(file: &str, mut check: impl FnMut(&mut Player)) {
+    let text = std::fs::read_to_string(format!("{}/{file}", env!("CARGO_WORKSPACE_DIR"))).unwrap();
+    let mut player = Player::for_lesson(Arc::new(Lesson::parse(file, &text).unwrap())).unwrap();
+    loop {
+        while player.tick(5_000.0) {}
+        check(&mut player);
+        let panel = player.view_model().lesson.unwrap();
+        let question = panel.items.iter().rev().find_map(|item| match item {
+            LessonItem::Ask(ask) => Some(ask.item),
+            _ => None,
+        });
+        player.dispatch(PlayerCommand::Lesson(match panel.next {
+            NextStep::Choose => LessonCommand::Choose(question.unwrap(), Some(0)),
+            NextStep::Do => LessonCommand::DoIt,
+            NextStep::Next => LessonCommand::Next,
+            NextStep::End => return,
+            NextStep::Engine => panic!("{file} rests without a reason"),
+        }));
+    }
+}
+
+/// Returns the files of all lessons and demonstrations.
+pub(crate) fn lesson_files() -> Vec<String> {
+    let files = ["lessons", "demos"].into_iter().flat_map(|folder| {
+        let entries =
+            std::fs::read_dir(format!("{}/{folder}", env!("CARGO_WORKSPACE_DIR"))).unwrap();
+        entries.map(move |entry| format!("{folder}/{}", entry.unwrap().file_name().display()))
+    });
+    files.filter(|file| file.ends_with(".md")).collect()
+}
+
+#[test]
+fn every_step_of_every_lesson_is_legible() {
+    let mut found = Vec::new();
+    for file in lesson_files() {
+        play(&file, |player| found.extend(findings(player, &IN_LESSON, &file)));
+    }
+    assert_none(found);
+}
+
+#[test]
+fn every_scene_is_legible_whichever_stream_is_selected() {
+    let mut found = Vec::new();
+    for scene in scenes::ALL {
+        let mut world = World::new((scene.topology)()).unwrap();
+        world.run_until(world.now() + Span::secs(12));
+        let mut player = Player::new(world);
+        let stage = resized(&mut player, IN_SCENE[0]).stage;
+        assert_eq!(stage.view, stage.window, "{} fits 1280x720", scene.name);
+        for selection in stage.tapes.iter().map(|tape| Some(tape.entity.clone())).chain([None]) {
+            player.dispatch(PlayerCommand::Select(selection));
+            found.extend(findings(&mut player, &IN_SCENE, scene.name));
+        }
+    }
+    assert_none(found);
+}
+
+#[test]
+fn grown_worlds_are_legible() {
+    let mut found = Vec::new();
+    for seed in 1..=6 {
+        let mut rng = Rng::new(seed);
+        let mut player = one_order();
+        let mut consoles = vec!["cli".to_owned()];
+        for n in 0..14 {
+            let cli = consoles[rng.below(consoles.len() as u64) as usize].clone();
+            let external =
+                if cli == "cli" { "" } else { r#","external":{"api":"$JS.us-east.API"}"# };
+            let transform =
+                r#""subject_transforms":[{"src":"orders.>","dest":"america.orders.>"}]"#;
+            let lines = match rng.below(7) {
+                0 | 1 if consoles.len() < 5 => {
+                    consoles.push(format!("cli-region-{n}"));
+                    vec![
+                        format!(
+                            "region add region-{n} --servers {} --link leaf --to us-east",
+                            1 + 2 * rng.below(2)
+                        ),
+                        "until elapsed >= 15s".to_owned(),
+                    ]
+                }
+                2 => vec![format!(
+                    r#"{cli}> nats stream add MIRROR-{n} --mirror '{{"name":"ORDERS"{external}}}' --defaults"#
+                )],
+                3 => vec![format!(
+                    r#"{cli}> nats stream add ALL-{n} --source '{{"name":"ORDERS",{transform}{external}}}' --defaults"#
+                )],
+                4 => vec![
+                    format!("{cli}> nats kv add bucket{n} --ttl 1h"),
+                    format!("{cli}> nats kv put bucket{n} db.host db-1"),
+                ],
+                5 => vec![format!("cli> nats consumer add ORDERS reader-{n} --pull --defaults")],
+                _ => vec![format!(
+                    "checkout> nats pub -J orders.kind{n}.new tea --count {}",
+                    1 + rng.below(12)
+                )],
+            };
+            for line in lines {
+                run(&mut player, &line);
+                found.extend(findings(&mut player, &IN_SCENE, &format!("seed {seed}")));
+            }
+        }
+    }
+    assert_none(found);
+}
+
+#[test]
+fn the_question_about_order_104_shows_that_order_and_its_rival() {
+    let mut asked = false;
+    play("lessons/fail-over-and-back.md", |player| {
+        let model = resized(player, IN_LESSON[2]);
+        let task = model.lesson.as_ref().and_then(|lesson| lesson.open_task()?.first());
+        if task.is_some_and(|words| words.text.starts_with("Order 104 is copied")) {
+            asked = true;
+            for payload in [r#"{"id":104}"#, r#"{"id":106}"#] {
+                let is_it = |(label, _): &(&Label, Rect)| {
+                    label.text == payload && model.stage.window.contains(&label.rect())
+                };
+                assert!(labels(&model).iter().any(is_it), "{payload}");
+            }
+        }
+    });
+    assert!(asked);
+}

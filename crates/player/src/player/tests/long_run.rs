@@ -1,0 +1,135 @@
+//! A run that is too long to be remembered: old moments are computed again, and look as they did.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{BranchId, EventId};
+use windtunnel_engine::world::KEYFRAME_INTERVAL;
+use windtunnel_engine::world::faults::{BLACK_HOLE, CRASH};
+use windtunnel_engine::world::scenes::{whole_picture, work_queue};
+use windtunnel_view::{LayoutHints, Pace, ViewModel};
+
+use super::*;
+use crate::player::timeline::Timeline;
+
+/// So little effort between keyframes that a short run is a long one.
+const INTERVAL: u64 = 350;
+const STEPS: u64 = 30_000;
+
+/// Returns a player after a run with a crash early in it.
+fn player(interval: u64) -> Player {
+    let timeline = Timeline::with_interval(World::new(work_queue()).unwrap(), interval);
+    let mut player = Player::with_playback(Playback::new(timeline, LessonRunner::default()));
+    let hints = LayoutHints { diagram_width: 900.0, diagram_height: 300.0, ..player.hints() };
+    player.dispatch(PlayerCommand::SetHints(hints));
+    advance(&mut player, 5_000);
+    player.playback.apply_input(CRASH.at("us-east/n3"));
+    advance(&mut player, STEPS - 5_000);
+    player
+}
+
+fn advance(player: &mut Player, steps: u64) {
+    for _ in 0..steps {
+        player.playback.advance().unwrap();
+    }
+}
+
+/// Jumps, and returns the picture there.
+fn jump(player: &mut Player, command: PlayerCommand) -> ViewModel {
+    player.dispatch(command);
+    while player.runner.is_working() {
+        assert!(player.view_model().playback.busy.is_some_and(|busy| busy.done.is_some()));
+        player.tick(0.0);
+    }
+    player.view_model()
+}
+
+#[test]
+fn a_forgotten_moment_looks_as_in_a_player_that_forgets_nothing() {
+    let mut forgets = player(INTERVAL);
+    let mut remembers = player(KEYFRAME_INTERVAL);
+    assert!(forgets.world().sim().trace().first() > EventId(0));
+    let early = remembers.inputs()[0].clone();
+    for command in [
+        PlayerCommand::SeekPosition(early.position + 1),
+        PlayerCommand::Last,
+        PlayerCommand::SeekTime(early.at + Span::secs(20)),
+        PlayerCommand::ToggleInner,
+        PlayerCommand::First,
+        PlayerCommand::SeekEvent(EventId(25_000)),
+        PlayerCommand::StepBack,
+        PlayerCommand::HopBack,
+        PlayerCommand::Last,
+    ] {
+        let again = jump(&mut forgets, command.clone());
+        let kept = jump(&mut remembers, command.clone());
+        assert_eq!(again.status, kept.status, "{command:?}");
+        assert_eq!(again.caption, kept.caption, "{command:?}");
+        assert_eq!(again.stage, kept.stage, "{command:?}");
+        assert_eq!(again.wire, kept.wire, "{command:?}");
+        assert_eq!(again.diagram.arrows, kept.diagram.arrows, "{command:?}");
+        assert_eq!(again.diagram.marks, kept.diagram.marks, "{command:?}");
+        assert!(!again.diagram.arrows.is_empty() || command == PlayerCommand::First);
+    }
+}
+
+#[test]
+fn of_the_forgotten_stretch_the_index_keeps_only_what_matters() {
+    let forgets = player(INTERVAL);
+    let remembers = player(KEYFRAME_INTERVAL);
+    let [few, all] = [&forgets, &remembers].map(|player| player.playback.timeline.index());
+    assert!(few.items().len() < all.items().len() * 2 / 3 && all.items().ends_with(few.items()));
+    let [few, all] =
+        [few, all].map(|index| Vec::from_iter(index.hops().iter().filter(|h| h.fault)));
+    assert!(!few.is_empty() && few == all);
+}
+
+#[test]
+fn a_jump_can_be_given_up() {
+    let mut player = player(INTERVAL);
+    let before = player.view_model().status;
+    player.dispatch(PlayerCommand::SeekPosition(STEPS / 2));
+    assert!(matches!(player.runner.mode, Mode::Seek(_)));
+    player.dispatch(PlayerCommand::Cancel);
+    player.tick(16.0);
+    let model = player.view_model();
+    assert_eq!((model.status, model.playback.busy), (before, None));
+}
+
+#[test]
+fn undo_leads_back_to_a_forgotten_moment_of_another_branch() {
+    let mut player = player(INTERVAL);
+    let before = jump(&mut player, PlayerCommand::SeekEvent(EventId(20_000))).status;
+    player.playback.prepare_for_input();
+    player.playback.apply_input(CRASH.at("us-east/n1"));
+    let end = jump(&mut player, PlayerCommand::SwitchBranch(BranchId(0))).playback.end;
+    assert_eq!(jump(&mut player, PlayerCommand::Last).playback.position, end);
+    jump(&mut player, PlayerCommand::Undo);
+    assert_eq!(player.playback.timeline.branch(), BranchId(1));
+    assert_eq!(jump(&mut player, PlayerCommand::Undo).status, before);
+}
+
+#[test]
+fn a_fast_clock_draws_the_stage_ten_times_a_second_and_exactly_when_it_stops() {
+    let mut player = Player::new(World::new(whole_picture()).unwrap());
+    player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
+    player.dispatch(PlayerCommand::Play);
+    let mut stages = Vec::from_iter((0..100).map(|_| {
+        player.tick(10.0);
+        player.view_model().stage
+    }));
+    stages.dedup_by(|a, b| Arc::ptr_eq(a, b));
+    assert!((10..=11).contains(&stages.len()), "{}", stages.len());
+    player.dispatch(PlayerCommand::Pause);
+    assert!(!Arc::ptr_eq(&player.view_model().stage, stages.last().unwrap()));
+}
+
+#[test]
+fn a_frame_that_is_held_up_is_not_forgotten() {
+    let timeline = Timeline::with_interval(World::new(work_queue()).unwrap(), 2);
+    let mut player = Player::with_playback(Playback::new(timeline, LessonRunner::default()));
+    player.playback.apply_input(BLACK_HOLE.between("us-east/n1", "us-east/n2"));
+    advance(&mut player, 1_000);
+    let sim = player.world().sim();
+    assert!(sim.in_flight().iter().any(|(sent, _)| sent.0 + 1_000 < sim.trace().len()));
+    assert!(sim.in_flight().iter().all(|(sent, _)| sim.trace().get(*sent).is_some()));
+}

@@ -1,0 +1,39 @@
+//! The player from end to end: commands in, view models out. The tests of its parts are beside those.
+
+mod actions;
+mod apps;
+mod buckets;
+mod diagnoses;
+mod failover;
+mod follow;
+mod gateways;
+mod grown;
+mod growth;
+mod labels;
+pub(crate) mod legibility;
+mod lessons;
+mod long_run;
+mod numbers;
+mod outages;
+mod outcomes;
+mod overload;
+pub(crate) mod programs;
+mod regions;
+mod reload;
+mod restore;
+mod sandbox;
+mod steps;
+mod terminal;
+mod tracing;
+
+use windtunnel_engine::kernel::{LoggedInput, Span};
+use windtunnel_engine::world::Input;
+
+use super::*;
+
+/// Lets a player finish the work for its commands, without any screen time.
+fn finish_work(player: &mut Player) {
+    while player.runner.is_working() {
+        player.tick(0.0);
+    }
+}

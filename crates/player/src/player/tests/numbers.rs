@@ -1,0 +1,151 @@
+//! A number that the page shows in two places is the same in both, because both read the world's record.
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::results::{Count, Downtime};
+use windtunnel_engine::world::{World, scenes};
+use windtunnel_view::actions::advice::advice;
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::results::Runs;
+
+use super::actions::{player, run};
+use super::failover::{pass, typed};
+use crate::{Player, PlayerCommand};
+
+const PUBLISHES: [Count; 4] =
+    [Count::Published, Count::Acknowledged, Count::Rejected, Count::Unanswered];
+
+/// Returns the numbers in the inspector of an application.
+fn inspected(world: &World, app: &str) -> Vec<u64> {
+    let mut player = Player::new(world.clone());
+    player.dispatch(PlayerCommand::Select(world.process(app).map(Entity::App)));
+    let stats = player.view_model().inspection.unwrap().stats.clone();
+    stats.iter().map(|stat| stat.value.parse().unwrap()).collect()
+}
+
+fn counts(world: &World) -> [u64; 4] {
+    let results = world.results();
+    PUBLISHES.map(|count| results.count(count))
+}
+
+#[test]
+fn publishes_count_while_no_stream_has_their_subject() {
+    let mut world = World::new(scenes::one_order()).unwrap();
+    typed(&mut world, &["app add publisher shop --set subject=orders.new"]);
+    pass(&mut world, 3);
+    typed(&mut world, &["stream edit ORDERS --subjects x.> -f"]);
+    pass(&mut world, 20);
+    typed(&mut world, &["stream edit ORDERS --subjects orders.> -f"]);
+    pass(&mut world, 10);
+    let [published, .., unanswered] = counts(&world);
+    assert_eq!(inspected(&world, "shop"), counts(&world));
+    let shop = world.client(world.process("shop").unwrap()).unwrap();
+    assert_eq!(published, shop.app().unwrap().counters().published);
+    assert!(unanswered >= 4, "{:?}", counts(&world));
+    let results = world.results();
+    let [outage] = results.periods(Downtime::FailedPublishes) else { panic!("not one outage") };
+    assert!(
+        outage.is_over && outage.length() > Span::secs(19) && &*outage.stream == "ORDERS",
+        "{outage:?}"
+    );
+    assert_eq!(results.periods(Downtime::NoLeader), []);
+}
+
+#[test]
+fn a_publish_counts_from_its_call_and_only_once() {
+    let mut world = World::new(scenes::one_order()).unwrap();
+    typed(
+        &mut world,
+        &[
+            "fault cut checkout us-east",
+            "app add publisher shop --set subject=orders.new --set limit=1 --set running=off",
+            "fault cut shop us-east",
+            "app set shop running on",
+        ],
+    );
+    pass(&mut world, 3);
+    assert_eq!(counts(&world), [1, 0, 0, 0]);
+    typed(&mut world, &["fault heal all"]);
+    pass(&mut world, 10);
+    assert_eq!(counts(&world), [1, 1, 0, 0]);
+    assert_eq!(world.results().entries(Count::Published).next().unwrap().message.tries, 1);
+}
+
+#[test]
+fn the_lost_updates_are_the_writes_that_a_counter_lacks() {
+    for safe in ["off", "on"] {
+        let mut player = player();
+        run(&mut player, &["nats kv add stock"]);
+        let mut world = player.world().clone();
+        for (name, think) in [("a", "700ms"), ("b", "2500ms"), ("c", "100ms")] {
+            typed(
+                &mut world,
+                &[&format!(
+                    "app add counter {name} --set bucket=stock --set safe={safe} --set think={think}"
+                )],
+            );
+        }
+        pass(&mut world, 20);
+        let stream = world.stream(0, "KV_stock").unwrap().best().unwrap().stream;
+        let last = stream.store().last_of("$KV.stock.count").unwrap();
+        let value: u64 = String::from_utf8_lossy(&last.payload).parse().unwrap();
+        let lost = world.results().count(Count::LostUpdates);
+        assert_eq!((lost, lost > 0), (last.seq - value, safe == "off"));
+        let runs = Runs { all: vec![(String::new(), world.results())], ..Runs::default() };
+        assert_eq!(runs.headline().unwrap().starts_with(&format!("{lost} updates lost")), lost > 0);
+    }
+}
+
+#[test]
+fn what_both_regions_have_stored_is_not_offered_for_recovery() {
+    let mut world = World::new(scenes::one_order()).unwrap();
+    let mirror = r#"--mirror '{"name":"ORDERS","domain":"us-east"}' --defaults"#;
+    typed(&mut world, &["region add eu-west --servers 1 --link leaf --to us-east -f"]);
+    pass(&mut world, 20);
+    typed(&mut world, &[&format!("cli-eu-west> nats stream add COPY {mirror}")]);
+    pass(&mut world, 5);
+    typed(
+        &mut world,
+        &[
+            "cli-eu-west> nats stream edit COPY --no-mirror --subjects orders.> -f",
+            "pub -J orders.new both",
+        ],
+    );
+    let notes = |world: &World| {
+        advice(world, &Entity::Stream { cluster: 1, name: "COPY".into() }).notes.concat()
+    };
+    let mut alone = world.clone();
+    typed(&mut world, &["stream edit ORDERS --subjects fenced.> -f"]);
+    assert_eq!(world.results().count(Count::LeftBehind), 0);
+    assert!(notes(&world).contains("nothing more to recover"), "{}", notes(&world));
+
+    typed(
+        &mut alone,
+        &[
+            "fault cut us-east eu-west",
+            "pub -J orders.new one",
+            "stream edit ORDERS --subjects fenced.> -f",
+        ],
+    );
+    assert_eq!(alone.results().count(Count::LeftBehind), 1);
+    assert!(
+        notes(&alone).contains("with 1 message that the mirror never got."),
+        "{}",
+        notes(&alone)
+    );
+}
+
+#[test]
+fn an_aggregate_that_copies_a_message_twice_has_a_duplicate() {
+    let mut world = World::new(scenes::one_order()).unwrap();
+    typed(
+        &mut world,
+        &[
+            "stream add COPY --mirror ORDERS --defaults",
+            "stream add ALL --source ORDERS --source COPY --defaults",
+            "pub -J orders.new one --count 3",
+        ],
+    );
+    pass(&mut world, 5);
+    assert_eq!(world.stream(0, "ALL").unwrap().best().unwrap().stream.store().last_seq(), 6);
+    assert_eq!(world.results().count(Count::StoredTwice), 3);
+}

@@ -1,0 +1,355 @@
+//! Oversized and interrupted work, through each entrance of the player: no call does more than its budget,
+//! and every save can be restored.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::{Call, Draft};
+use windtunnel_engine::kernel::{BranchId, Rng, Work};
+use windtunnel_engine::world::faults::{CRASH, PAUSE};
+use windtunnel_engine::world::what_if::Change;
+use windtunnel_engine::world::{KEYFRAME_INTERVAL, Setup, scenes};
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
+use windtunnel_view::Pace;
+
+use super::*;
+use crate::LessonCommand;
+use crate::host::{Report, Reporter};
+use crate::sample_lesson::small_lesson;
+use crate::what_if::{OnStage, WhatIf};
+
+/// The most work of one step or input in these worlds: less than [`Work::STEP`].
+const STEP: Work = Work { events: 1_000, bytes: 4 << 20 };
+/// The most work of one call: a slice, the two seeks from a keyframe with which a lookahead may end, and the
+/// step by which each of these may overshoot.
+const BUDGET: Work = Work {
+    events: Work::SLICE.events + 2 * KEYFRAME_INTERVAL + 3 * STEP.events,
+    bytes: Work::SLICE.bytes + 2 * KEYFRAME_INTERVAL * 1_024 + 3 * STEP.bytes,
+};
+
+const BURST: &str = "nats pub orders.new hi --count 10000";
+const LINES: [&str; 7] = [
+    BURST,
+    "nats pub -J orders.new hi --count 3000",
+    "nats consumer add ORDERS all --pull --defaults",
+    "nats consumer next ORDERS all --count 10000",
+    "nats stream add COPY --mirror ORDERS --defaults",
+    "nats stream purge ORDERS -f",
+    "nats bench js pub async orders.new --stream ORDERS --msgs 5000",
+];
+
+fn assert_within_budget(work: Work, what: &str) {
+    assert!(!work.exceeds(BUDGET), "{what} took {work:?}, and the budget is {BUDGET:?}");
+}
+
+/// Opens something, and stops that after this many slices.
+fn open_within_budget(source: Source, slices: usize) -> Result<Opened, OpenError> {
+    let mut opening = Opening::new(source);
+    for slice in 1.. {
+        let before = opening.work();
+        let result = opening.run_slice();
+        assert_within_budget(opening.work() - before, &opening.progress().what);
+        if let Some(result) = result {
+            return result;
+        }
+        if slice == slices {
+            opening.stop();
+        }
+    }
+    unreachable!("it has ended long before")
+}
+
+/// A page, which measures each call that it makes.
+struct Page {
+    scene: SceneRef,
+    player: Player,
+    what_if: WhatIf,
+}
+
+impl Page {
+    fn open(source: Source) -> Self {
+        let Opened { scene, player, .. } = open_within_budget(source, usize::MAX).unwrap();
+        Self { scene, player, what_if: WhatIf::default() }
+    }
+
+    fn sandbox() -> Self {
+        Self::open(Source::Scene(SceneRef::Named("one-order".to_owned())))
+    }
+
+    fn call<T>(&mut self, what: &str, call: impl FnOnce(&mut WhatIf, &mut OnStage<'_>) -> T) -> T {
+        let meter = self.player.world().meter().clone();
+        let before = meter.total();
+        let Self { scene, player, what_if } = self;
+        let mut stage = OnStage { scene, player, reduced_motion: false };
+        let result = call(what_if, &mut stage);
+        what_if.follow(&mut stage);
+        assert_within_budget(meter.total() - before, what);
+        result
+    }
+
+    fn dispatch(&mut self, command: PlayerCommand) {
+        self.call("a command", |_, stage| stage.player.dispatch(command));
+    }
+
+    fn type_text(&mut self, line: &str) {
+        self.call(line, |_, stage| stage.player.type_text(line));
+    }
+
+    /// Plays a frame, and returns whether there is more to come.
+    fn tick(&mut self) -> bool {
+        let works = self.call("a what-if", WhatIf::work);
+        self.call("a tick", |_, stage| stage.player.tick(100.0)) || works
+    }
+
+    fn rest(&mut self) {
+        while self.tick() {}
+    }
+
+    fn stored(&self) -> u64 {
+        self.player.world().stream(0, "ORDERS").unwrap().best().unwrap().stream.store().len()
+    }
+
+    /// Does one random thing, and plays for a while.
+    fn disturb(&mut self, rng: &mut Rng) {
+        let now = self.player.world().now();
+        let commands = [
+            forty_megabytes(),
+            forty_megabytes(),
+            PlayerCommand::Interrupt,
+            PlayerCommand::Cancel,
+            PlayerCommand::Toggle,
+            PlayerCommand::Skip,
+            PlayerCommand::StepForward,
+            PlayerCommand::StepBack,
+            PlayerCommand::HopBack,
+            PlayerCommand::First,
+            PlayerCommand::Last,
+            PlayerCommand::Undo,
+            PlayerCommand::RunToIdle,
+            PlayerCommand::SeekTime(now + Span::secs(3_600)),
+            PlayerCommand::SeekPosition(rng.below(self.player.positions().1 + 1)),
+            PlayerCommand::SwitchBranch(BranchId(rng.below(3) as usize)),
+            PlayerCommand::SetPace(Pace::Clock { factor: 10.0 }),
+            PlayerCommand::SetPace(Pace::default()),
+            PlayerCommand::ApplyInput(CRASH.at("us-east/n2")),
+            PlayerCommand::Lesson(LessonCommand::Next),
+            PlayerCommand::Lesson(LessonCommand::Back),
+            PlayerCommand::Lesson(LessonCommand::DoIt),
+            PlayerCommand::Lesson(LessonCommand::Again),
+        ];
+        match rng.below(8) {
+            0..=2 => self.type_text(LINES[rng.below(LINES.len() as u64) as usize]),
+            _ => self.dispatch(commands[rng.below(commands.len() as u64) as usize].clone()),
+        }
+        for _ in 0..rng.below(12) {
+            self.tick();
+        }
+        self.call("a picture", |_, stage| stage.player.view_model());
+    }
+
+    /// Saves as the page does, restores that, and compares.
+    fn assert_restorable(&self) {
+        if let Some(saved) = self.player.save_lesson() {
+            let lesson = Arc::clone(self.player.playthrough().unwrap().lesson());
+            let again = Self::open(Source::Lesson(lesson, LessonStart::Saved(saved, 0)));
+            return assert!(again.player.playthrough().is_some());
+        }
+        let (link, shown) = self.player.save(self.scene.clone()).unwrap();
+        let link = Link::decode_within(&link.encode_within(Limits::SAVED).unwrap(), Limits::SAVED)
+            .unwrap();
+        let mut again = Self::open(Source::Saved { link, shown, is_talk: false });
+        assert_eq!(again.player.inputs(), self.player.inputs());
+        assert_eq!(again.player.world().digest(), self.player.world().digest());
+        assert_eq!(again.player.view_model().notice, None);
+    }
+}
+
+#[test]
+fn whatever_is_thrown_at_the_sandbox_or_a_lesson_stays_within_budget_and_can_be_restored() {
+    for seed in 0..3 {
+        let mut rng = Rng::new(seed);
+        let mut page = match seed % 3 {
+            0 => Page::open(Source::Lesson(small_lesson(), LessonStart::Step(1))),
+            _ => Page::sandbox(),
+        };
+        for round in 1..=16 {
+            page.disturb(&mut rng);
+            if round % 8 == 0 {
+                page.assert_restorable();
+            }
+        }
+        page.dispatch(PlayerCommand::Cancel);
+        assert!(!page.player.is_showing(), "seed {seed}: Stop ends everything at once");
+    }
+}
+
+#[test]
+fn a_burst_is_one_moment_whose_messages_appear_as_they_are_stored() {
+    let mut page = Page::sandbox();
+    page.type_text(BURST);
+    let mut stages = Vec::new();
+    let mut progress = Vec::new();
+    while page.player.runner.is_working() {
+        page.tick();
+        let model = page.player.view_model();
+        assert!(model.caption.text().contains("publishes 10,000 orders"));
+        progress.extend(model.playback.busy.and_then(|busy| busy.done));
+        stages.push(model.stage.tapes.clone());
+    }
+    stages.dedup();
+    assert!(stages.len() > 10 && progress.len() > 10 && progress.is_sorted(), "{progress:?}");
+    page.rest();
+    assert_eq!(page.stored(), 10_000);
+    let moments = page.player.playback.timeline.moments().all().iter();
+    let told: Vec<String> = moments.flat_map(|it| &it.story).map(|it| it.caption.text()).collect();
+    assert!(told.len() == 1 && told[0].contains("publishes 10,000 orders"), "{told:?}");
+}
+
+#[test]
+fn ctrl_c_and_stop_end_a_burst_for_good_and_keep_what_was_stored() {
+    for command in [PlayerCommand::Interrupt, PlayerCommand::Cancel] {
+        let mut page = Page::sandbox();
+        page.type_text(BURST);
+        while page.stored() < 1_000 {
+            page.tick();
+        }
+        page.dispatch(command);
+        page.rest();
+        page.type_text("nats stream ls");
+        page.rest();
+        assert!((1_000..3_000).contains(&page.stored()), "{}", page.stored());
+        page.assert_restorable();
+    }
+}
+
+#[test]
+fn a_burst_that_is_refused_is_not_told() {
+    let mut page = Page::sandbox();
+    page.type_text("nats pub orders.new hi --count 50000");
+    page.rest();
+    let caption = page.player.view_model().caption.text();
+    assert!(!caption.contains("publishes 50,000"), "{caption}");
+}
+
+#[test]
+fn a_full_world_pauses_says_why_and_can_be_left_and_restored() {
+    let mut page = Page::sandbox();
+    for _ in 0..World::MAX_MEMORY / 40_000_000 + 1 {
+        page.dispatch(forty_megabytes());
+        page.rest();
+    }
+    assert!(page.player.view_model().notice.unwrap().contains("400 MB of memory"));
+    let full = page.player.world().digest();
+    for command in [PlayerCommand::Play, PlayerCommand::ApplyInput(CRASH.at("us-east/n2"))] {
+        page.dispatch(command);
+        page.rest();
+        assert_eq!(page.player.world().digest(), full);
+    }
+    page.assert_restorable();
+    page.dispatch(PlayerCommand::First);
+    page.rest();
+    page.type_text("nats pub -J orders.new again");
+    page.rest();
+    assert_eq!(page.stored(), 1);
+}
+
+#[test]
+fn a_what_if_and_a_hosts_state_of_a_burst_stay_within_budget() {
+    let mut page = Page::sandbox();
+    page.type_text(BURST);
+    page.rest();
+    let Report::State { state } = Reporter::default().state(&page.scene, &page.player) else {
+        panic!("it has a state");
+    };
+    let (source, _) = Reporter::restore(&page.scene, &page.player, &state).unwrap();
+    let stopped = open_within_budget(source.clone(), 10).unwrap().player;
+    assert!(
+        !stopped.inputs().is_empty() && stopped.world().position() < page.player.world().position()
+    );
+    assert_eq!(Page::open(source).stored(), 10_000);
+
+    page.call("choosing a what-if", |what_if, stage| what_if.choose(stage, Change::seed(7)));
+    page.rest();
+    assert!(page.what_if.model().pair.is_some());
+    assert_eq!(page.stored(), 10_000);
+}
+
+fn forty_megabytes() -> PlayerCommand {
+    let call = publish(400, 100_000);
+    PlayerCommand::ApplyInput(Input::Call { client: "checkout".to_owned(), call })
+}
+
+/// Returns a call that publishes this many messages of this many bytes.
+fn publish(count: u32, padding: u32) -> Call {
+    let message = Draft { subject: "orders.new".into(), padding, ..Draft::default() };
+    Call::Publish { message, count }
+}
+
+#[test]
+fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
+    let client = || "checkout".to_owned();
+    let mut topology = scenes::one_order();
+    topology.setup.extend((0..190).map(|_| Setup { client: client(), call: publish(10_000, 1) }));
+    let link = Source::Link(Link::up_to(SceneRef::Own(Box::new(topology)), &[], 0));
+    let why = open_within_budget(link.clone(), usize::MAX).unwrap_err().to_string();
+    assert!(why.contains("300000 events"), "{why}");
+    assert_eq!(open_within_budget(link, 2).unwrap_err(), OpenError::Stopped);
+
+    let page = Page::sandbox();
+    let (start, at) = (page.player.world().position(), page.player.world().now());
+    let input = Input::Call { client: client(), call: publish(60, 1_000_000) };
+    let logged = |n: u64| LoggedInput { position: start + n * 2_000, at, input: input.clone() };
+    let link = Link::up_to(page.scene, &Vec::from_iter((0..50).map(logged)), u64::MAX);
+    let why = open_within_budget(Source::Link(link), usize::MAX).unwrap_err().to_string();
+    assert!(why.contains("400 MB"), "{why}");
+}
+
+#[test]
+fn headers_count_as_much_as_a_payload() {
+    let headers = vec![("A".to_owned(), "x".repeat(500_000))];
+    let message = Draft { subject: "orders.new".into(), headers, ..Draft::default() };
+    let mut topology = scenes::one_order();
+    let call = Call::Publish { message, count: 10_000 };
+    topology.setup.push(Setup { client: "checkout".to_owned(), call });
+    let link = Source::Link(Link::up_to(SceneRef::Own(Box::new(topology)), &[], 0));
+    let why = open_within_budget(link, usize::MAX).unwrap_err().to_string();
+    assert!(why.contains("at most 64 MiB"), "{why}");
+}
+
+#[test]
+fn frames_that_wait_for_a_frozen_server_fill_the_memory_too() {
+    let page = Page::sandbox();
+    let (position, at) = (page.player.world().position(), page.player.world().now());
+    let burst = Input::Call { client: "checkout".to_owned(), call: publish(10_000, 1) };
+    let inputs = std::iter::once(PAUSE.at("us-east/n1")).chain(std::iter::repeat_n(burst, 20));
+    let logged =
+        (position..).zip(inputs).map(|(position, input)| LoggedInput { position, at, input });
+    let link = Link::up_to(page.scene, &Vec::from_iter(logged), 1_000_000);
+    assert_eq!(
+        open_within_budget(Source::Link(link), usize::MAX).unwrap_err(),
+        OpenError::TooLarge
+    );
+}
+
+#[test]
+fn many_large_messages_of_a_benchmark_can_be_saved() {
+    let mut page = Page::sandbox();
+    page.type_text("nats bench js pub sync orders.new --stream ORDERS --msgs 8 --size 1MB");
+    page.rest();
+    assert_eq!(page.stored(), 8);
+    page.assert_restorable();
+}
+
+#[test]
+fn checking_a_lesson_stays_within_budget() {
+    let setup = "setup:\n".to_owned() + &"  nats pub orders.new hi --count 500\n".repeat(9);
+    let text = TEMPLATE.replacen("setup:\n", &setup, 1);
+    assert_ne!(text, TEMPLATE);
+    let mut review = Review::new(&text, Audience::Author);
+    let mut before = review.work();
+    while review.advance() {
+        assert_within_budget(review.work() - std::mem::replace(&mut before, review.work()), "it");
+    }
+    assert!(review.work().exceeds(BUDGET), "it had more to do than one call may");
+}

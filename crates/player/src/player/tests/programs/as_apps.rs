@@ -1,0 +1,197 @@
+//! Programs as applications: on the stage, at the console, and in the flow of time.
+
+use windtunnel_engine::kernel::{ProcId, Span};
+use windtunnel_engine::world::faults::{CRASH, CUT, POWER_CUT, partition};
+use windtunnel_engine::world::{Input, World, scenes};
+use windtunnel_view::model::{LinkState, ProgramState};
+
+use super::fake::Page;
+use super::{FOR_EVER, NAME, TWO_ORDERS, apply, ran, run, seek_last_order, stop};
+use crate::{Player, PlayerCommand};
+
+/// Returns the program's lines: the server, the state, and whether it is connected there.
+fn lines(page: &mut Page) -> Vec<(ProcId, LinkState, bool)> {
+    let process = page.program().process;
+    let model = page.player.view_model();
+    let own = model.stage.links.iter().filter(|line| line.ends[0] == process);
+    own.map(|line| (line.ends[1], line.state, line.connected)).collect()
+}
+
+#[test]
+fn its_line_stays_with_its_last_server() {
+    let mut page = ran("connect");
+    page.start("connect");
+    page.settle();
+    let ends = |page: &mut Page| {
+        page.player.view_model().stage.links.iter().map(|line| line.ends).collect::<Vec<_>>()
+    };
+    let before = ends(&mut page);
+    stop(&mut page);
+    apply(&mut page, CRASH.at("python-2"));
+    page.settle();
+    assert_eq!(ends(&mut page), before);
+    assert!(!lines(&mut page)[0].2);
+}
+
+#[test]
+fn isolating_it_is_one_fault_that_leaves_the_regions_joined() {
+    let world = World::new(scenes::named("empty-regions").unwrap()).unwrap();
+    let mut page = Page::of(Player::new(world));
+    page.start("connect");
+    page.settle();
+    let parties = page.player.view_model().faults.parties.clone();
+    let (own, others): (Vec<String>, _) = parties.into_iter().partition(|name| name == NAME);
+    apply(&mut page, Input::Fault(partition(&[own, others], false)));
+    page.settle();
+    let model = page.player.view_model();
+    let [fault] = &model.faults.active[..] else { panic!("{:?}", model.faults.active) };
+    assert!(fault.text.starts_with("python-1 is cut off from"), "{}", fault.text);
+    let mut captions = model.playback.events.iter().filter_map(|moment| moment.caption.as_ref());
+    assert!(captions.any(|caption| caption.contains("links of python-1 are cut")));
+}
+
+#[test]
+fn its_cut_link_is_drawn_and_the_heal_is_marked() {
+    let mut page = ran("connect");
+    let first = lines(&mut page)[0].0;
+    let a = NAME.to_owned();
+    let b = page.player.world().name(first).to_owned();
+    apply(&mut page, CUT.between(&a, &b));
+    page.settle();
+    let drawn = lines(&mut page);
+    assert!(drawn.len() == 2 && drawn.contains(&(first, LinkState::Cut, false)), "{drawn:?}");
+    apply(&mut page, Input::Heal { a, b });
+    page.settle();
+    assert_eq!(lines(&mut page).len(), 1);
+    let marks = page.player.view_model().playback.events;
+    let is_heal = |text: &str| text.contains("The link between") && text.contains("works again");
+    assert!(marks.iter().any(|mark| is_heal(mark.caption.as_ref().unwrap())), "{marks:#?}");
+}
+
+#[test]
+fn a_heal_keeps_its_mark_while_a_program_goes_on() {
+    let mut page = Page::new();
+    page.start(FOR_EVER);
+    for input in [CUT.between(NAME, "us-east"), Input::HealAll] {
+        page.play(100);
+        apply(&mut page, input);
+    }
+    page.play(100);
+    page.player.dispatch(PlayerCommand::Play);
+    page.play(1_000);
+    page.player.dispatch(PlayerCommand::Pause);
+    let marks = page.player.view_model().playback.events;
+    let moments = page.player.playback.timeline.moments().all().len();
+    assert!(moments > marks.len(), "not all {moments} moments have a mark");
+    let captions: Vec<&String> = marks.iter().filter_map(|mark| mark.caption.as_ref()).collect();
+    assert!(captions.iter().any(|text| text.contains("work again")), "{captions:#?}");
+}
+
+/// Returns whether the picture of the streams has these words.
+fn shows(page: &mut Page, words: &str) -> bool {
+    format!("{:?}", page.player.view_model().stage.tapes).contains(words)
+}
+
+#[test]
+fn its_chunks_are_an_upload_until_it_ends() {
+    let mut page = ran("connect");
+    page.player.enter("nats object add files");
+    page.settle();
+    run(&mut page, &format!("send PUB $O.files.C.{} 2|hi\nlisten", "n".repeat(22)));
+    page.settle();
+    assert!(shows(&mut page, "so far"));
+    stop(&mut page);
+    page.settle();
+    assert!(shows(&mut page, "orphaned"));
+}
+
+#[test]
+fn a_stream_says_that_it_has_lost_its_message() {
+    let mut page = ran("connect");
+    // The stream itself is on the disks by then.
+    page.go_to(page.player.reached() + Span::secs(125));
+    run(&mut page, "order");
+    page.settle();
+    for input in [POWER_CUT.at("us-east"), Input::Restart { process: "us-east".to_owned() }] {
+        apply(&mut page, input);
+        page.settle();
+    }
+    assert!(shows(&mut page, "1 acknowledged message lost") || shows(&mut page, "1 lost"));
+}
+
+#[test]
+fn the_console_knows_it() {
+    let mut page = ran("connect");
+    for (line, answer) in [
+        ("topology", "python-1"),
+        ("app move python-1 us-east", "the tab Program"),
+        ("nats pub a b --as python-1", "python-1 is a program"),
+        ("python-1> nats stream ls", "one of these clients: checkout, audit, cli."),
+        ("nats pub a b --as python-2", "there is no client"),
+    ] {
+        page.player.enter(line);
+        page.settle();
+        let output = format!("{:?}", page.player.console_output().last().unwrap().1);
+        assert!(output.contains(answer), "{output}");
+    }
+}
+
+#[test]
+fn a_program_that_only_waits_lets_time_stand_still_and_still_gets_messages() {
+    let pull = "send PUB $JS.API.CONSUMER.MSG.NEXT.NONE.none 1|1";
+    let polls = format!("connect\n{pull}\nsleep 5000\nagain");
+    for (code, seconds) in [(&*polls, 65), ("connect\nlisten", 5)] {
+        let start = Page::new().player.world().now();
+        let mut page = ran(code);
+        assert!(page.player.reached() < start + Span::secs(seconds), "{code}");
+        assert_eq!(page.program().state, ProgramState::Running);
+        if code.ends_with("listen") {
+            page.player.enter("nats pub news hi");
+            page.settle();
+            assert_eq!(page.program().state, ProgramState::Finished);
+        }
+    }
+}
+
+#[test]
+fn play_lets_a_long_sleep_pass() {
+    let mut page = ran("sleep 61000\nprint awake");
+    let outlook = page.player.view_model().playback.outlook.unwrap();
+    assert!(page.printed().is_empty() && outlook.contains("python-1 is waiting"), "{outlook}");
+    page.player.dispatch(PlayerCommand::Play);
+    page.settle();
+    assert_eq!(page.printed(), "awake\n");
+}
+
+#[test]
+fn an_action_after_the_last_moment_does_not_run_a_waiting_program_again() {
+    let mut page = Page::new();
+    page.start("connect\nsleep 1000\nagain");
+    let has_looked_ahead = (0..2_000).any(|_| {
+        page.play(1);
+        !page.player.runner.is_working()
+    });
+    assert!(has_looked_ahead);
+    let timeline = &page.player.playback.timeline;
+    let last = timeline.moments().all().last().unwrap().cursor.at;
+    page.player.dispatch(PlayerCommand::SeekTime(last + Span::millis(500)));
+    let here = page.player.world().position();
+    assert!(page.player.playback.timeline.has_turns_since(here), "its timer was run ahead");
+    apply(&mut page, CUT.between(NAME, "us-east"));
+    page.play(20);
+    assert_eq!(page.spawned, 1);
+}
+
+#[test]
+fn the_tab_says_why_a_program_runs_again() {
+    let mut page = Page::new();
+    page.start(TWO_ORDERS);
+    assert_eq!(page.player.view_model().programs.rerun, None);
+    page.settle();
+    seek_last_order(&mut page);
+    apply(&mut page, CUT.between(NAME, "us-east"));
+    let said = page.player.view_model().programs.rerun.clone().unwrap();
+    assert_eq!(said, "To go on from this moment, python-1 first runs again up to here.");
+    while page.serve() {}
+    assert_eq!(page.player.view_model().programs.rerun, None);
+}

@@ -1,0 +1,247 @@
+//! A page with workers that stand in for the real runtimes. Their language has a statement on each line:
+//! `connect`, `order` (publishes, and prints whether an ack came), `listen` (subscribes, and waits for ever),
+//! `send LINE|LINE`, `sleep MS`, `block MS` (like Python's `time.sleep`), `print TEXT`, `again` (goes back to
+//! line 2), `spin` (never replies) and `luck` (prints as often as workers were started, which is not
+//! repeatable).
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::client::user_program::protocol::{Effect, EffectKind, Event, Request};
+use windtunnel_engine::client::user_program::{Language, Reply, Source, Stream};
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::{WorkerCommand, WorkerId, World, scenes};
+use windtunnel_view::model::ProgramView;
+
+use crate::{Player, PlayerCommand, ProgramCommand};
+
+const PING_EVERY: Span = Span::secs(120);
+const REDIAL: Span = Span::secs(2);
+const ACK_TIMEOUT: Span = Span::secs(2);
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Wait {
+    Info,
+    Ever,
+    Ack(Time),
+    Until(Time),
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Worker {
+    number: u32,
+    lines: Vec<String>,
+    /// The fragment that runs, and the number of its lines that have begun.
+    at: Option<Source>,
+    wait: Option<Wait>,
+    conn: u32,
+    orders: u32,
+    is_connected: bool,
+    ping: Option<Time>,
+    redial: Option<Time>,
+    now: Time,
+    effects: Vec<Effect>,
+}
+
+impl Worker {
+    pub(crate) fn new(id: WorkerId) -> Self {
+        Self { number: id.0, ..Self::default() }
+    }
+
+    /// Returns the reply to a request; none if it computes for ever.
+    pub(crate) fn turn(&mut self, json: &str) -> Option<String> {
+        let request: Request = serde_json::from_str(json).unwrap();
+        assert!(request.at >= self.now, "time does not go back");
+        self.now = request.at;
+        request.events.into_iter().for_each(|event| self.handle(event));
+        if self.ping.is_some_and(|at| at <= self.now) {
+            self.ping = Some(self.now + PING_EVERY);
+            self.send("PING\r\n");
+        }
+        if self.redial.take_if(|at| *at <= self.now).is_some() {
+            self.connect();
+        }
+        match self.wait {
+            Some(Wait::Ack(at)) if at <= self.now => self.end_wait("timeout"),
+            Some(Wait::Until(at)) if at <= self.now => self.wait = None,
+            _ => {}
+        }
+        while self.wait.is_none() && self.at.is_some() {
+            self.execute()?;
+        }
+        let timer = match self.wait {
+            Some(Wait::Ack(at) | Wait::Until(at)) => Some(at),
+            _ => None,
+        };
+        let effects = std::mem::take(&mut self.effects);
+        let until = timer.into_iter().chain(self.ping).chain(self.redial).min();
+        serde_json::to_string(&Reply { effects, until, waits: self.at }).ok()
+    }
+
+    fn handle(&mut self, event: Event) {
+        match event {
+            Event::Run { fragment, code } => {
+                self.lines = code.lines().map(str::to_owned).collect();
+                self.at = Some(Source { fragment, line: 0 });
+            }
+            Event::Interrupt => {
+                self.end_wait("interrupted");
+                self.lines.clear();
+            }
+            Event::File { name, .. } => self.print(&name),
+            Event::Closed { .. } if std::mem::take(&mut self.is_connected) => self.connect(),
+            Event::Closed { .. } => self.redial = Some(self.now + REDIAL),
+            Event::Bytes { bytes, .. } if bytes.starts_with(b"INFO") => {
+                self.send("CONNECT {\"verbose\":false}\r\nSUB _INBOX.a.* 1\r\n");
+                self.ping = Some(self.now + PING_EVERY);
+                self.is_connected = true;
+                self.wait.take_if(|wait| *wait == Wait::Info);
+            }
+            Event::Bytes { bytes, .. } if bytes.starts_with(b"PING") => self.send("PONG\r\n"),
+            Event::Bytes { bytes, .. } if bytes.starts_with(b"MSG") => self.end_wait("ack"),
+            _ => {}
+        }
+    }
+
+    fn execute(&mut self) -> Option<()> {
+        let at = self.at.as_mut()?;
+        let Some(line) = self.lines.get(at.line as usize).cloned() else {
+            let fragment = self.at.take()?.fragment;
+            self.act(EffectKind::Done { fragment, error: None, hint: None });
+            return Some(());
+        };
+        at.line += 1;
+        let (word, rest) = line.split_once(' ').unwrap_or((&line, ""));
+        let span = Span::millis(rest.parse().unwrap_or(0));
+        match word {
+            "again" => at.line = 1,
+            "connect" => {
+                self.connect();
+                self.wait = Some(Wait::Info);
+            }
+            "order" => {
+                self.orders += 1;
+                self.send(&format!("PUB orders.new _INBOX.a.{} 2\r\nhi\r\n", self.orders));
+                self.wait = Some(Wait::Ack(self.now + ACK_TIMEOUT));
+            }
+            "listen" => {
+                self.send("SUB news 2\r\n");
+                self.wait = Some(Wait::Ever);
+            }
+            "send" => self.send(&format!("{}\r\n", rest.replace('|', "\r\n"))),
+            "sleep" => self.wait = Some(Wait::Until(self.now + span)),
+            "block" => self.now += span,
+            "print" => self.print(rest),
+            "luck" => (0..=self.number).for_each(|_| self.print("luck")),
+            _ => return None,
+        }
+        Some(())
+    }
+
+    fn connect(&mut self) {
+        self.conn += 1;
+        self.act(EffectKind::Open { conn: self.conn, host: "localhost".to_owned(), port: 4222 });
+    }
+
+    fn end_wait(&mut self, text: &str) {
+        self.wait = None;
+        self.print(text);
+    }
+
+    fn print(&mut self, text: &str) {
+        self.act(EffectKind::Output { stream: Stream::Stdout, text: format!("{text}\n").into() });
+    }
+
+    fn send(&mut self, text: &str) {
+        self.act(EffectKind::Bytes {
+            conn: self.conn,
+            bytes: text.to_owned().into(),
+            source: self.at,
+        });
+    }
+
+    fn act(&mut self, kind: EffectKind) {
+        self.effects.push(Effect { at: self.now, kind });
+    }
+}
+
+/// A player with its workers.
+pub(crate) struct Page {
+    pub(crate) player: Player,
+    pub(crate) workers: BTreeMap<WorkerId, Worker>,
+    /// The number of workers that were started.
+    pub(crate) spawned: usize,
+}
+
+impl Page {
+    pub(crate) fn new() -> Self {
+        Self::of(Player::new(World::new(scenes::one_order()).unwrap()))
+    }
+
+    pub(crate) const fn of(player: Player) -> Self {
+        Self { player, workers: BTreeMap::new(), spawned: 0 }
+    }
+
+    /// Runs code in a new program.
+    pub(crate) fn start(&mut self, code: &str) {
+        self.command(ProgramCommand::New {
+            language: Language::Python,
+            region: "us-east".to_owned(),
+            code: code.to_owned(),
+        });
+    }
+
+    pub(crate) fn command(&mut self, command: ProgramCommand) {
+        self.player.dispatch(PlayerCommand::Program(command));
+    }
+
+    /// Carries out the commands for workers. Returns false if there were none.
+    pub(crate) fn serve(&mut self) -> bool {
+        let commands = self.player.take_worker_commands();
+        for command in &commands {
+            match command {
+                WorkerCommand::Spawn { worker, .. } => {
+                    self.spawned += 1;
+                    self.workers.insert(*worker, Worker::new(*worker));
+                }
+                WorkerCommand::Send { worker, json } => {
+                    if let Some(reply) = self.workers.get_mut(worker).unwrap().turn(json) {
+                        self.player.worker_replied(*worker, &reply);
+                    }
+                }
+                WorkerCommand::Terminate { worker } => drop(self.workers.remove(worker).unwrap()),
+            }
+        }
+        !commands.is_empty()
+    }
+
+    /// Plays for at most this many ticks. Returns whether it has come to rest.
+    pub(crate) fn play(&mut self, ticks: usize) -> bool {
+        for _ in 0..ticks {
+            while self.serve() {}
+            if !self.player.is_showing() {
+                return true;
+            }
+            self.player.tick(100.0);
+        }
+        false
+    }
+
+    pub(crate) fn settle(&mut self) {
+        assert!(self.play(2_000), "it comes to rest");
+    }
+
+    /// Runs to a time.
+    pub(crate) fn go_to(&mut self, at: Time) {
+        self.player.dispatch(PlayerCommand::SeekTime(at));
+        self.settle();
+    }
+
+    /// Returns the first program, as it is shown.
+    pub(crate) fn program(&mut self) -> ProgramView {
+        self.player.view_model().programs.all[0].clone()
+    }
+
+    pub(crate) fn printed(&mut self) -> String {
+        self.program().output.text(Stream::Stdout)
+    }
+}

@@ -1,0 +1,445 @@
+//! The user's programs, with workers that follow a script.
+
+mod as_apps;
+mod exercise;
+pub(crate) mod fake;
+mod results;
+
+use windtunnel_engine::client::object::Content;
+use windtunnel_engine::client::user_program::{Source, Stream};
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::faults::{CRASH, PAUSE, partition};
+use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::what_if::Change;
+use windtunnel_engine::world::{Input, WorkerCommand};
+use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_view::model::ProgramState;
+use windtunnel_view::{Entity, Pace};
+
+use crate::what_if::{OnStage, WhatIf};
+use crate::{Player, PlayerCommand, ProgramCommand};
+use fake::Page;
+
+const NAME: &str = "python-1";
+const TWO_ORDERS: &str = "connect\norder\nsleep 500\norder\nprint end";
+const FOR_EVER: &str = "connect\norder\nsleep 1000\nagain";
+
+fn ran(code: &str) -> Page {
+    let mut page = Page::new();
+    page.start(code);
+    page.settle();
+    page
+}
+
+fn run(page: &mut Page, code: &str) {
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: code.to_owned() });
+}
+
+fn stop(page: &mut Page) {
+    page.command(ProgramCommand::Stop { program: NAME.to_owned() });
+}
+
+fn apply(page: &mut Page, input: Input) {
+    page.player.dispatch(PlayerCommand::ApplyInput(input));
+}
+
+fn scene() -> SceneRef {
+    SceneRef::Named("one-order".to_owned())
+}
+
+/// Goes back to the moment at which the program has just published its last order.
+fn seek_last_order(page: &mut Page) {
+    let moments = page.player.playback.timeline.moments().all();
+    let last = moments.iter().rfind(|moment| moment.label() == "published").unwrap();
+    page.player.dispatch(PlayerCommand::SeekPosition(last.cursor.position));
+}
+
+#[test]
+fn a_run_is_told_like_any_action_and_comes_to_rest() {
+    let mut page = ran(TWO_ORDERS);
+    let model = page.player.view_model();
+    let program = page.program();
+    assert_eq!((program.state, &*page.printed()), (ProgramState::Finished, "ack\nack\nend\n"));
+    assert_eq!(
+        program.output.text(Stream::Note),
+        "localhost:4222 leads to the simulated cluster us-east.\n"
+    );
+    let moments = page.player.playback.timeline.moments().all().iter();
+    let told: Vec<String> =
+        moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
+    for sentence in
+        ["runs your Python", "publishes to orders.new", "gets the ack", "end of its code"]
+    {
+        assert!(told.iter().any(|text| text.contains(sentence)), "{sentence}: {told:#?}");
+    }
+    assert!(model.playback.at_rest, "a library that only pings is at rest");
+    let pill = model.stage.apps.iter().find(|app| app.process == program.process).unwrap();
+    assert!(pill.connected_to.is_some());
+    assert_eq!(page.player.world().results().count(Count::Acknowledged), 2);
+    assert!(page.player.console_output().is_empty());
+    let hops = page.player.playback.timeline.hops();
+    assert_eq!(hops.iter().filter(|hop| hop.input).count(), 1, "a reply is no action");
+    page.player.dispatch(PlayerCommand::Undo);
+    let model = page.player.view_model();
+    assert!(model.programs.all.is_empty() && !model.playback.can_undo);
+}
+
+#[test]
+fn calls_of_the_same_kind_are_all_told() {
+    let page = ran("connect\norder\norder\norder");
+    let moments = page.player.playback.timeline.moments().all().iter();
+    let told: Vec<String> =
+        moments.filter_map(|one| Some(one.story.as_ref()?.caption.text())).collect();
+    assert_eq!(told.iter().filter(|text| text.contains("gets the ack")).count(), 3, "{told:#?}");
+}
+
+#[test]
+fn a_program_can_be_isolated() {
+    let mut page = ran("connect\norder");
+    let parties = page.player.view_model().faults.parties.clone();
+    let (own, others): (Vec<String>, _) = parties.into_iter().partition(|name| name == NAME);
+    assert_eq!(own, [NAME]);
+    apply(&mut page, Input::Fault(partition(&[own, others], true)));
+    page.settle();
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
+    page.settle();
+    assert_eq!(page.printed(), "ack\ntimeout\n");
+}
+
+#[test]
+fn the_world_stands_still_until_the_reply_comes() {
+    let mut page = Page::new();
+    let before = page.player.world().now();
+    page.start(TWO_ORDERS);
+    for command in [
+        PlayerCommand::Play,
+        PlayerCommand::RunToIdle,
+        PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }),
+        PlayerCommand::Play,
+    ] {
+        page.player.dispatch(command);
+        (0..30).for_each(|_| assert!(page.player.tick(100.0)));
+        assert_eq!(page.player.reached(), before);
+    }
+    assert_eq!(page.player.view_model().playback.busy.unwrap().what, "Starting Python");
+    while page.serve() {}
+    assert_eq!(page.printed(), "ack\n", "replies need no ticks");
+}
+
+#[test]
+fn the_pace_makes_no_difference() {
+    let end = Page::new().player.world().now() + Span::secs(8);
+    let digest = |pace: Pace, tick_ms: f64| {
+        let mut page = Page::new();
+        page.player.dispatch(PlayerCommand::SetPace(pace));
+        page.start(FOR_EVER);
+        while page.player.reached() < end {
+            page.serve();
+            page.player.tick(tick_ms);
+        }
+        page.player.dispatch(PlayerCommand::Pause);
+        page.go_to(end);
+        (page.player.world().digest(), page.printed().lines().count(), page.spawned)
+    };
+    let usual = digest(Pace::default(), 100.0);
+    assert_eq!((usual.1, usual.2), (8, 1));
+    assert_eq!(digest(Pace::Clock { factor: 1.0 }, 17.0), usual);
+    assert_eq!(digest(Pace::Clock { factor: 100.0 }, 100.0), usual);
+}
+
+#[test]
+fn stop_interrupts_an_endless_program_in_its_own_worker_and_then_ends_it() {
+    let mut page = Page::new();
+    page.start(FOR_EVER);
+    assert!(!page.play(300), "it keeps playing");
+    stop(&mut page);
+    page.settle();
+    assert!(page.printed().ends_with("ack\ninterrupted\n"), "{}", page.printed());
+    assert_eq!((page.spawned, page.workers.len()), (1, 1));
+    stop(&mut page);
+    apply(&mut page, Input::HealAll);
+    page.settle();
+    assert_eq!((page.program().state, page.workers.len()), (ProgramState::Stopped, 0));
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "print new".to_owned() });
+    page.settle();
+    assert_eq!(page.printed(), "new\n");
+}
+
+#[test]
+fn a_worker_that_never_replies_can_be_stopped() {
+    let mut page = Page::new();
+    page.start("connect\nspin");
+    assert!(!page.play(20));
+    assert_eq!(page.player.view_model().playback.busy.unwrap().what, "python-1 is computing");
+    page.player.dispatch(PlayerCommand::Cancel);
+    page.settle();
+    assert_eq!((page.program().state, page.workers.len()), (ProgramState::Stopped, 0));
+}
+
+#[test]
+fn the_next_fragment_and_a_file_go_to_the_same_worker() {
+    let mut page = ran("connect");
+    let Content::File(file) = Content::file("model.pkl", "x") else { unreachable!() };
+    page.player.dispatch(PlayerCommand::AddFile(file));
+    // Its lookahead passes twenty seconds, and discards them.
+    apply(&mut page, CRASH.at("checkout"));
+    for _ in 0..2 {
+        page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
+        page.settle();
+    }
+    assert_eq!((&*page.printed(), page.spawned), ("model.pkl\nack\nack\n", 1));
+}
+
+#[test]
+fn acts_after_a_blocking_sleep_wait_for_their_time() {
+    let start = Page::new().player.world().now();
+    let mut page = ran("print a\nblock 2000\nprint b");
+    assert_eq!(page.printed(), "a\nb\n");
+    page.go_to(start + Span::millis(1_999));
+    assert_eq!(page.printed(), "a\n");
+}
+
+#[test]
+fn a_fault_in_the_past_lets_the_program_go_on_differently() {
+    let mut page = ran(TWO_ORDERS);
+    let first = page.player.world().digest();
+    seek_last_order(&mut page);
+    let world = page.player.world();
+    let leader = world.name(world.stream(0, "ORDERS").unwrap().leader().unwrap()).to_owned();
+    let before = page.printed();
+    apply(&mut page, CRASH.at(leader));
+    page.settle();
+    assert!(page.printed().starts_with(&format!("{before}timeout\n")), "{}", page.printed());
+    assert_eq!((page.spawned, page.workers.len()), (2, 1));
+    page.player.dispatch(PlayerCommand::Undo);
+    page.player.dispatch(PlayerCommand::Last);
+    page.settle();
+    assert_eq!((page.player.world().digest(), page.spawned), (first, 2));
+}
+
+#[test]
+fn an_action_in_the_past_that_the_program_does_not_notice_needs_no_new_worker() {
+    let mut page = ran(TWO_ORDERS);
+    seek_last_order(&mut page);
+    apply(&mut page, PAUSE.at("checkout"));
+    page.settle();
+    assert_eq!((&*page.printed(), page.spawned), ("ack\nack\nend\n", 1));
+}
+
+#[test]
+fn a_program_that_does_not_repeat_itself_ends() {
+    let mut page = ran("luck\nconnect\norder");
+    seek_last_order(&mut page);
+    apply(&mut page, CRASH.at("us-east"));
+    page.settle();
+    let program = page.program();
+    assert_eq!(program.state, ProgramState::Stopped);
+    assert!(program.output.text(Stream::Note).contains("did something else than before"));
+}
+
+#[test]
+fn a_killed_program_starts_again_with_its_fragments_in_turn() {
+    let mut page = ran("connect\norder");
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "print two".to_owned() });
+    page.settle();
+    page.player.enter("fault crash python-1");
+    page.settle();
+    assert_eq!((page.program().state, page.workers.len()), (ProgramState::Killed, 0));
+    apply(&mut page, Input::Restart { process: NAME.to_owned() });
+    page.settle();
+    assert_eq!(page.printed(), "ack\ntwo\n".repeat(2));
+}
+
+#[test]
+fn a_program_that_is_frozen_during_its_turn_goes_on_when_it_resumes() {
+    let mut page = Page::new();
+    page.start(TWO_ORDERS);
+    apply(&mut page, PAUSE.at(NAME));
+    page.settle();
+    assert_eq!((page.program().state, &*page.printed()), (ProgramState::Paused, ""));
+    apply(&mut page, Input::Resume { process: NAME.to_owned() });
+    page.settle();
+    assert_eq!((&*page.printed(), page.spawned), ("ack\nack\nend\n", 1));
+}
+
+#[test]
+fn several_programs_run_at_once() {
+    let mut page = Page::new();
+    page.start(FOR_EVER);
+    page.play(50);
+    page.start(TWO_ORDERS);
+    page.go_to(page.player.reached() + Span::secs(2));
+    let programs = page.player.view_model().programs;
+    let states: Vec<_> = programs.all.iter().map(|one| (&*one.name, one.state)).collect();
+    assert_eq!(states, [(NAME, ProgramState::Running), ("python-2", ProgramState::Finished)]);
+    assert_eq!(page.spawned, 2);
+}
+
+#[test]
+fn a_message_leads_to_the_line_that_sent_it() {
+    let mut page = ran(TWO_ORDERS);
+    let last =
+        page.player.world().stream(0, "ORDERS").unwrap().best().unwrap().stream.store().last_seq();
+    for (seq, line) in [(last - 1, 2), (last, 4)] {
+        let message = Entity::Message { cluster: 0, stream: "ORDERS".into(), seq };
+        page.player.dispatch(PlayerCommand::Select(Some(message)));
+        let sender = page.player.view_model().programs.sender;
+        assert_eq!(sender, Some((page.program().process, Source { fragment: 1, line })));
+    }
+}
+
+#[test]
+fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
+    let mut page = Page::new();
+    page.start(FOR_EVER);
+    page.go_to(page.player.reached() + Span::millis(2_500));
+    let link = Link::decode(&page.player.link(scene()).encode()).unwrap();
+    let mut other = Page::of(Player::open(crate::Source::Link(link.clone())).unwrap());
+    assert!(link.is_reproduced_by(other.player.world()));
+    assert_eq!(other.player.view_model().notice, None);
+    let later = other.player.reached() + Span::secs(5);
+    other.go_to(later);
+    apply(&mut other, Input::HealAll);
+    other.settle();
+    assert!(other.player.reached() >= later && other.player.view_model().playback.at_rest);
+    assert_eq!((other.program().state, other.spawned), (ProgramState::Dormant, 0));
+    assert_eq!(other.printed(), "ack\n".repeat(3));
+    other.command(ProgramCommand::Continue { program: NAME.to_owned() });
+    other.go_to(other.player.reached() + Span::millis(500));
+    // As after a freeze, its first timeout is over at once.
+    assert!(other.printed().starts_with("ack\nack\nack\ntimeout\nack\n"), "{}", other.printed());
+}
+
+#[test]
+fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
+    let mut page = ran("connect\norder");
+    let noise = windtunnel_engine::kernel::Rng::new(1).base62(5_000);
+    let code = format!("sleep 1\nprint {noise}\nsleep 1\nagain");
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code });
+    page.go_to(page.player.reached() + Span::millis(1_800));
+    let link = Link::decode(&page.player.link(scene()).encode()).unwrap();
+    let mut other = Page::of(Player::open(crate::Source::Link(link.clone())).unwrap());
+    assert!(link.is_reproduced_by(other.player.world()));
+    assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
+    let (saved, shown) = page.player.save(scene()).unwrap();
+    for player in [
+        &mut other.player,
+        &mut Player::open(crate::Source::Saved { link: saved, shown, is_talk: false }).unwrap(),
+    ] {
+        assert!(player.view_model().notice.unwrap().contains("only its code"));
+    }
+    other.command(ProgramCommand::Continue { program: NAME.to_owned() });
+    other.go_to(other.player.reached() + Span::millis(20));
+    assert!(other.printed().starts_with(&format!("ack\n{noise}\n")));
+}
+
+/// Repeats the run of a page with a change, and puts the changed run on the stage.
+fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) {
+    let mut what_if = WhatIf::default();
+    let scene = &mut scene();
+    change(&mut what_if, &mut OnStage { scene, player: &mut page.player, reduced_motion: false });
+    while what_if.work(&mut OnStage { scene, player: &mut page.player, reduced_motion: false }) {
+        assert!(page.serve() || !what_if.waits_for_worker());
+    }
+    page.player.dispatch(PlayerCommand::Last);
+    page.settle();
+}
+
+#[test]
+fn a_what_if_runs_the_program_again_in_the_changed_world() {
+    let mut page = ran(TWO_ORDERS);
+    seek_last_order(&mut page);
+    page.player.enter("fault crash leader ORDERS");
+    page.settle();
+    assert!(page.printed().contains("timeout"));
+    let spawned = page.spawned;
+    what_if(&mut page, |what_if, stage| {
+        // The fault is the third input.
+        what_if
+            .choose(stage, Change { kind: "fault".to_owned(), target: "2".to_owned(), value: 0 });
+    });
+    assert_eq!(
+        (&*page.printed(), page.program().state),
+        ("ack\nack\nend\n", ProgramState::Finished)
+    );
+    assert_eq!((page.spawned, page.workers.len()), (spawned + 1, 1));
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "order".to_owned() });
+    page.settle();
+    assert_eq!(page.printed(), "ack\nack\nend\nack\n");
+}
+
+#[test]
+fn a_what_if_does_not_run_code_from_a_link() {
+    let link = ran(TWO_ORDERS).player.link(scene());
+    let mut page = Page::of(Player::open(crate::Source::Link(link)).unwrap());
+    what_if(&mut page, |what_if, stage| what_if.choose(stage, Change::seed(7)));
+    assert_eq!(page.spawned, 0);
+    assert!(page.player.view_model().notice.unwrap().contains("Press Run first"));
+}
+
+#[test]
+fn a_hostile_worker_harms_only_its_own_program() {
+    let act = |text: &str| format!(r#"{{"acts":[{text}],"until":0}}"#);
+    let output =
+        format!(r#"{{"at":0,"act":"output","stream":"stdout","text":"{}"}}"#, "é".repeat(99_999));
+    let open = |n| format!(r#"{{"at":0,"act":"open","conn":{n},"host":"","port":0}}"#);
+    for (reply, ends) in [
+        ("nonsense".to_owned(), true),
+        (act(r#"{"at":-1,"act":"close","conn":0}"#), true),
+        (act(&vec![r#"{"at":0,"act":"close","conn":0}"#; 50_001].join(",")), true),
+        (
+            act(
+                r#"{"at":0,"act":"done","fragment":0},{"at":0,"act":"done","fragment":4294967295}"#,
+            ),
+            false,
+        ),
+        (act(&format!(r#"{},{{"at":0,"act":"bytes","conn":0,"bytes":"AAAA"}}"#, open(0))), false),
+        (act(&format!(r#"{{"at":{},"act":"close","conn":9}}"#, Time::MAX.0)), false),
+        (act(&(0..99).map(open).collect::<Vec<_>>().join(",")), false),
+        (act(&output), false),
+    ] {
+        let mut page = Page::new();
+        let start = page.player.world().now();
+        page.start("");
+        for _ in 0..5 {
+            for command in page.player.take_worker_commands() {
+                if let WorkerCommand::Send { worker, .. } = command {
+                    page.player.worker_replied(worker, &reply);
+                }
+            }
+            page.player.tick(100.0);
+        }
+        page.player.dispatch(PlayerCommand::Pause);
+        page.player.dispatch(PlayerCommand::Last);
+        let program = page.program();
+        assert_eq!(program.state == ProgramState::Stopped, ends, "{reply:.80}");
+        assert!(program.output.text(Stream::Stdout).len() <= 128 << 10);
+        assert!(ends || page.player.reached() > start, "{reply:.80}");
+    }
+}
+
+#[test]
+fn the_output_shows_where_a_later_fragment_begins() {
+    let mut page = ran("print one");
+    page.command(ProgramCommand::Run { program: NAME.to_owned(), code: "print two".to_owned() });
+    page.settle();
+    let output = page.program().output;
+    let pieces: Vec<_> = output.pieces().map(|piece| (piece.begins, &*piece.text)).collect();
+    assert_eq!(pieces, [(None, "one\n"), (Some(2), ""), (None, "two\n")]);
+}
+
+#[test]
+fn a_running_program_and_its_stream_stay_in_view() {
+    let mut page = Page::new();
+    page.start(TWO_ORDERS);
+    let app = Entity::App(page.player.world().process(NAME).unwrap());
+    assert_eq!(page.player.view_model().entities_to_show()[0], app);
+    page.settle();
+    seek_last_order(&mut page);
+    let wanted = [Entity::Stream { cluster: 0, name: "ORDERS".into() }, app];
+    // Most of these moments are about servers.
+    for _ in 0..4 {
+        assert!(page.player.view_model().entities_to_show().starts_with(&wanted));
+        page.player.dispatch(PlayerCommand::StepBack);
+    }
+}

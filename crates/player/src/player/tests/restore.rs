@@ -1,0 +1,110 @@
+//! Sessions and talks that are restored from links.
+
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::scenes;
+use windtunnel_lesson::link::{Link, SceneRef};
+
+use super::*;
+
+/// Returns a player in whose session a message was published and stored.
+fn session() -> Player {
+    let mut player = Player::new(World::new(scenes::work_queue()).unwrap());
+    player.enter("nats pub -J tasks.new mine");
+    player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(120)));
+    while player.tick(16.0) {}
+    player
+}
+
+fn link_of(player: &Player) -> Link {
+    let timeline = &player.playback.timeline;
+    Link::new(
+        SceneRef::Named("work-queue".to_owned()),
+        timeline.inputs(),
+        timeline.history().head(),
+    )
+}
+
+#[test]
+fn a_restored_session_keeps_what_follows_the_shown_moment() {
+    let mut player = session();
+    let link = link_of(&player);
+    let end = player.world().digest();
+    player.dispatch(PlayerCommand::First);
+    let shown = player.world().position();
+    let mut opening = Opening::new(Source::Saved { link, shown, is_talk: false });
+    let mut progress = Vec::new();
+    let mut again = loop {
+        match opening.run_slice() {
+            Some(opened) => break opened.unwrap().player,
+            None => progress.extend(opening.progress().done),
+        }
+    };
+    assert!(progress.len() > 1 && progress.is_sorted(), "{progress:?}");
+    assert_eq!(again.world().digest(), player.world().digest());
+    again.dispatch(PlayerCommand::Last);
+    finish_work(&mut again);
+    assert_eq!(again.world().digest(), end);
+    assert_eq!(again.view_model().notice, None);
+}
+
+#[test]
+fn page_down_leads_back_to_a_talk() {
+    let mut player = session();
+    player.enter("nats pub -J tasks.new last");
+    let link = link_of(&player).from_start(0);
+    let mut player = Player::open(Source::Link(link.clone())).unwrap();
+    player.dispatch(PlayerCommand::StepForward);
+    let position = player.world().position();
+    let text = player.view_model().caption.text();
+    assert_eq!(text, "cli publishes a task.");
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
+    while player.tick(16.0) {}
+    assert!(player.view_model().notice.is_some_and(|notice| notice.contains("Page down")));
+    let (kept, left) = player.interrupted_talk().unwrap();
+    assert_eq!((kept, left), (&*link.inputs(), position));
+    player.dispatch(PlayerCommand::NextPart);
+    assert_eq!((player.world().position(), player.view_model().notice), (position, None));
+    // So it does after the last thing that was prepared, and there the talk ends.
+    for _ in 0..2 {
+        player.dispatch(PlayerCommand::Last);
+        player.dispatch(PlayerCommand::NextPart);
+        while player.tick(16.0) {}
+    }
+    let end = player.world().position();
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-2")));
+    while player.tick(16.0) {}
+    assert!(player.view_model().notice.is_some() && player.world().position() > end);
+    player.dispatch(PlayerCommand::NextPart);
+    assert_eq!((player.world().position(), player.view_model().notice), (end, None));
+}
+
+#[test]
+fn restoring_can_be_stopped_and_notices_another_engine() {
+    let session = session();
+    let link = link_of(&session);
+    let mut opening = Opening::new(Source::Saved { link: link.clone(), shown: 0, is_talk: true });
+    while opening.progress().done.is_none_or(|done| done < 0.1) {
+        assert!(opening.run_slice().is_none());
+    }
+    opening.stop();
+    let mut player = opening.run_slice().unwrap().unwrap().player;
+    assert!(player.playback.timeline.talk().is_none() && !player.inputs().is_empty());
+    assert!(player.world().position() < link.position);
+    assert!(player.view_model().notice.unwrap().contains("You stopped"));
+    // The world at the end had an input.
+    let other = Link::new(link.scene, &[], session.playback.timeline.history().head());
+    let mut player = Player::open(Source::Saved { link: other, shown: 0, is_talk: false }).unwrap();
+    assert!(player.view_model().notice.unwrap().contains("another version"));
+}
+
+#[test]
+fn a_session_that_is_shown_before_its_last_input_is_a_talk() {
+    let link = link_of(&session());
+    let last = link.inputs().last().unwrap().position;
+    for (shown, is_talk) in [(last, true), (last + 9, false)] {
+        let player = Player::open(Source::Link(link.clone().from_start(shown))).unwrap();
+        let timeline = &player.playback.timeline;
+        assert_eq!((timeline.world().position(), timeline.talk().is_some()), (shown, is_talk));
+        assert_eq!(timeline.inputs(), link.inputs());
+    }
+}

@@ -1,0 +1,429 @@
+//! The player over the first scene, from end to end.
+
+use windtunnel_engine::kernel::{BranchId, EventId, EventKind};
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::scenes::{one_order, two_regions, whole_picture};
+use windtunnel_lesson::link::SceneRef;
+use windtunnel_view::Class;
+use windtunnel_view::inspect::inspect;
+use windtunnel_view::model::{ArrowState, Rect, Section};
+
+use super::*;
+use crate::player::feedback::ANNOUNCE_MS;
+
+fn player() -> Player {
+    let mut player = Player::new(World::new(one_order()).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    // From now on, an action waits for the user's steps.
+    player.dispatch(PlayerCommand::HopForward);
+    player
+}
+
+fn press(player: &mut Player) {
+    let checkout = player.world().process("checkout").unwrap();
+    player.dispatch(PlayerCommand::Press(checkout));
+}
+
+/// Hops to the end. Returns the position, digest and caption at every hop.
+fn hop_to_end(player: &mut Player) -> Vec<(u64, u64, String)> {
+    let mut seen = Vec::new();
+    for _ in 0..400 {
+        let before = player.world().position();
+        player.dispatch(PlayerCommand::HopForward);
+        settle(player);
+        if player.world().position() == before {
+            return seen;
+        }
+        let model = player.view_model();
+        seen.push((
+            player.world().position(),
+            player.world().digest(),
+            model.details.unwrap().text(),
+        ));
+    }
+    panic!("it never comes to rest: {seen:#?}");
+}
+
+fn settle(player: &mut Player) {
+    for _ in 0..1_000 {
+        if !matches!(player.runner.mode, Mode::Run(_)) {
+            return;
+        }
+        player.tick(16.0);
+    }
+    panic!("a run without end");
+}
+
+fn messages(player: &Player) -> u64 {
+    let world = player.world();
+    let stream = world.stream(0, "ORDERS").unwrap();
+    windtunnel_view::query::stream_content::state(stream.best().unwrap().stream).messages
+}
+
+#[test]
+fn a_click_prints_the_result_that_a_typed_line_has() {
+    let mut player = player();
+    press(&mut player);
+    player.dispatch(PlayerCommand::RunToIdle);
+    settle(&mut player);
+    player.enter("checkout> nats pub -J orders.new hello");
+    player.dispatch(PlayerCommand::RunToIdle);
+    settle(&mut player);
+    let printed = player.console_output();
+    let [(click, pressed), (_, typed)] = printed.as_slice() else { panic!("{printed:#?}") };
+    assert_eq!(click.prompt().0, "checkout");
+    assert_eq!(pressed.state, windtunnel_console::State::Done);
+    let texts = |output: &windtunnel_console::Output| -> Vec<String> {
+        output.lines.iter().map(|line| line.text.clone()).collect()
+    };
+    let pressed = texts(pressed);
+    let typed = texts(typed);
+    assert_eq!(pressed.len(), typed.len(), "{pressed:?} {typed:?}");
+    assert!(pressed.last().unwrap().contains("Sequence: 1"), "{pressed:?}");
+}
+
+#[test]
+fn lines_are_typed_at_the_console_that_was_selected_last() {
+    let mut player = Player::new(World::new(whole_picture()).unwrap());
+    assert_eq!(player.console_client(), "cli");
+    for (selected, console_client) in
+        [("cli-eu-west", "cli-eu-west"), ("shop-us", "cli-eu-west"), ("cli", "cli")]
+    {
+        let process = player.world().process(selected).unwrap();
+        player.dispatch(PlayerCommand::Select(Some(Entity::App(process))));
+        assert_eq!(player.console_client(), console_client);
+    }
+}
+
+#[test]
+fn an_order_is_followed_hop_by_hop_and_back() {
+    let mut player = player();
+    let start = player.world().digest();
+    press(&mut player);
+    let pressed = player.world().digest();
+    let there = hop_to_end(&mut player);
+    assert!(there.len() >= 6, "{there:#?}");
+    assert_eq!(messages(&player), 1);
+    for (.., caption) in &there {
+        assert!(caption.len() > 10 && caption.ends_with('.'), "{caption:?}");
+    }
+    let all: String = there.iter().map(|(.., caption)| format!("{caption}\n")).collect();
+    for wanted in ["quorum", "audit receives orders.new", "gets the ack", "routes"] {
+        assert!(all.contains(wanted), "no {wanted:?} in\n{all}");
+    }
+    // And back, hop by hop, to exactly the same states.
+    for n in (0..there.len() - 1).rev() {
+        player.dispatch(PlayerCommand::HopBack);
+        assert_eq!((player.world().position(), player.world().digest()), (there[n].0, there[n].1));
+    }
+    player.dispatch(PlayerCommand::HopBack);
+    assert_eq!(player.world().digest(), pressed, "the press is a hop of its own");
+    player.dispatch(PlayerCommand::HopBack);
+    assert_eq!(player.world().digest(), start);
+    assert!(!player.view_model().playback.can_back);
+    assert_eq!(messages(&player), 0);
+}
+
+#[test]
+fn any_hop_can_be_sought_in_any_order() {
+    let mut player = player();
+    press(&mut player);
+    let mut there = hop_to_end(&mut player);
+    press(&mut player);
+    there.extend(hop_to_end(&mut player));
+    let mut rng = windtunnel_engine::kernel::Rng::new(7);
+    for _ in 0..100 {
+        let (position, digest, caption) = &there[rng.below(there.len() as u64) as usize];
+        player.dispatch(PlayerCommand::SeekPosition(*position));
+        assert_eq!(player.world().digest(), *digest);
+        assert_eq!(player.view_model().details.unwrap().text(), *caption);
+    }
+    player.dispatch(PlayerCommand::SeekFraction(1.0));
+    assert!(player.view_model().playback.at_head);
+    player.dispatch(PlayerCommand::SeekFraction(0.0));
+    assert_eq!(player.view_model().playback.fraction, 0.0);
+    let model = player.view_model();
+    assert!(
+        model.diagram.arrows.iter().all(|arrow| arrow.future),
+        "what is known to come is shown"
+    );
+    assert!(!model.diagram.arrows.is_empty());
+}
+
+#[test]
+fn playing_shows_a_few_moments_slowly_and_comes_to_rest() {
+    let mut player = Player::new(World::new(one_order()).unwrap());
+    press(&mut player);
+    assert!(player.view_model().playback.playing, "what was asked for plays by itself");
+    let mut ms = 0.0;
+    let mut most_packets = 0;
+    let mut captions = Vec::new();
+    while player.tick(16.0) {
+        ms += 16.0;
+        assert!(ms < 60_000.0, "it never comes to rest");
+        let model = player.view_model();
+        most_packets = most_packets.max(model.motion.packets.len());
+        for packet in &model.motion.packets {
+            assert!((0.0..=1.0).contains(&packet.progress));
+            let view = model.stage.view;
+            assert!(view.contains(&Rect::new(packet.at.x, packet.at.y, 0.0, 0.0)));
+        }
+        if captions.last() != Some(&model.caption.text()) {
+            captions.push(model.caption.text());
+        }
+    }
+    assert!(most_packets >= 2, "{most_packets}");
+    assert!(ms > 2_000.0, "{ms} ms are too short to follow");
+    assert!((3..=6).contains(&captions.len()), "{captions:#?}");
+    let playback = player.view_model().playback;
+    assert!(!playback.playing && playback.at_rest && playback.at_head);
+    assert!(!player.is_active(), "no animation frames at rest");
+}
+
+#[test]
+fn acting_in_the_past_keeps_both_pasts() {
+    let mut player = player();
+    press(&mut player);
+    hop_to_end(&mut player);
+    press(&mut player);
+    hop_to_end(&mut player);
+    assert_eq!(messages(&player), 2);
+    player.dispatch(PlayerCommand::Last);
+    let end = player.world().digest();
+    player.dispatch(PlayerCommand::SeekFraction(0.5));
+    let half = player.world().digest();
+    press(&mut player);
+    hop_to_end(&mut player);
+    let branches = player.view_model().playback.branches;
+    assert_eq!(branches.len(), 2);
+    assert!(branches[1].current && branches[1].from.is_some());
+    assert!(branches[1].name.contains("checkout publishes orders.new"), "{}", branches[1].name);
+    player.dispatch(PlayerCommand::Last);
+    let other = player.world().digest();
+    player.dispatch(PlayerCommand::SwitchBranch(BranchId(0)));
+    player.dispatch(PlayerCommand::Last);
+    assert_eq!(player.world().digest(), end);
+    player.dispatch(PlayerCommand::Undo);
+    assert_eq!(player.world().digest(), other, "undo goes back to the other branch");
+    player.dispatch(PlayerCommand::Undo);
+    assert_eq!(player.world().digest(), half, "and then to before the press");
+    assert_eq!(player.playback.timeline.branch(), BranchId(0));
+}
+
+#[test]
+fn stepping_over_ends_with_the_operation_and_running_idle_with_all() {
+    let mut player = player();
+    press(&mut player);
+    player.dispatch(PlayerCommand::StepOver);
+    settle(&mut player);
+    assert!(player.view_model().caption.text().contains("gets the ack"));
+    assert_eq!(player.world().open_ops(), 0);
+    press(&mut player);
+    player.dispatch(PlayerCommand::RunToIdle);
+    settle(&mut player);
+    assert_eq!((player.world().open_ops(), messages(&player)), (0, 2));
+}
+
+#[test]
+fn a_killed_leader_is_told_and_drawn() {
+    let mut player = player();
+    press(&mut player);
+    hop_to_end(&mut player);
+    let leader = player.world().stream(0, "ORDERS").unwrap().leader().unwrap();
+    let process = player.world().name(leader).to_owned();
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
+    assert!(player.view_model().caption.fault);
+    let captions: Vec<String> = hop_to_end(&mut player).into_iter().map(|(.., c)| c).collect();
+    assert!(captions.iter().any(|caption| caption.contains("has a majority")), "{captions:#?}");
+    let model = player.view_model();
+    let dead = model.stage.servers.iter().find(|hex| hex.process == leader).unwrap();
+    assert_eq!(dead.state, windtunnel_view::model::UpState::Down);
+    assert!(!dead.crowned && model.stage.servers.iter().any(|hex| hex.crowned));
+    let lane = model.diagram.lanes.iter().find(|lane| lane.process == Some(leader)).unwrap();
+    assert_eq!(lane.down.len(), 1);
+    assert!(model.stage.summary.contains("down"), "{}", model.stage.summary);
+}
+
+#[test]
+fn wrong_inputs_are_told_and_change_nothing() {
+    let mut player = player();
+    let before = player.world().digest();
+    let process = "us-east/n9".to_owned();
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
+    assert!(player.view_model().notice.is_some_and(|notice| notice.contains("n9")));
+    assert_eq!(player.world().digest(), before);
+    assert!(!player.view_model().playback.can_undo);
+}
+
+#[test]
+fn a_recorded_session_is_the_same_again() {
+    let mut player = player();
+    for _ in 0..3 {
+        press(&mut player);
+        hop_to_end(&mut player);
+    }
+    player.dispatch(PlayerCommand::SeekFraction(0.4));
+    let position = player.world().position();
+    let digest = player.world().digest();
+    let link = player.talk_link(SceneRef::Named("one-order".to_owned())).unwrap();
+    let again = Player::open(Source::Link(link.from_start(position))).unwrap();
+    assert_eq!(again.world().digest(), digest);
+}
+
+#[test]
+fn shown_heartbeats_are_steps_and_hidden_ones_are_not() {
+    let mut player = player();
+    press(&mut player);
+    let few = hop_to_end(&mut player).len();
+    let hops = player.playback.timeline.hops().len();
+    player.dispatch(PlayerCommand::ShowClass(Class::Heartbeat, true));
+    assert!(player.playback.timeline.hops().len() > hops);
+    player.dispatch(PlayerCommand::ShowClass(Class::Heartbeat, false));
+    assert_eq!(player.playback.timeline.hops().len(), hops);
+    // After the last hop, only hidden events may be left.
+    assert!((hops - 1..=hops).contains(&few), "{few} of {hops}");
+    player.dispatch(PlayerCommand::ShowClass(Class::Replicate, false));
+    assert!(player.playback.timeline.hops().len() < hops);
+}
+
+#[test]
+fn raft_and_heartbeats_are_shown_or_hidden_together_on_stage_diagram_and_wire() {
+    let mut player = Player::new(World::new(two_regions()).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    press(&mut player);
+    player.dispatch(PlayerCommand::RunToIdle);
+    settle(&mut player);
+    let inner = |class: Class| Class::INNER.contains(&class);
+    // The number of such frames in flight, in the diagram and on the wire, over the last hops.
+    let seen = |player: &mut Player| {
+        let mut seen = [0; 3];
+        player.dispatch(PlayerCommand::Last);
+        for _ in 0..40 {
+            let model = player.view_model();
+            seen[0] += model.motion.packets.iter().filter(|packet| inner(packet.class)).count();
+            seen[1] += model.diagram.arrows.iter().filter(|arrow| inner(arrow.class)).count();
+            seen[2] += model.wire.iter().filter(|line| inner(line.class)).count();
+            player.dispatch(PlayerCommand::HopBack);
+        }
+        seen
+    };
+    assert!(!player.view_model().inner, "hidden where there are several clusters");
+    assert_eq!(seen(&mut player), [0; 3]);
+    player.dispatch(PlayerCommand::ToggleInner);
+    assert!(player.view_model().inner);
+    assert!(seen(&mut player).iter().all(|n| *n > 0));
+    player.dispatch(PlayerCommand::ShowClass(Class::Vote, false));
+    assert!(!player.view_model().inner);
+    // If only some of the classes are shown, the first toggle shows all of them.
+    player.dispatch(PlayerCommand::ToggleInner);
+    assert!(player.view_model().inner);
+    player.dispatch(PlayerCommand::ToggleInner);
+    assert_eq!(seen(&mut player), [0; 3]);
+}
+
+#[test]
+fn announcements_are_at_least_half_a_second_apart() {
+    let mut player = Player::new(World::new(one_order()).unwrap());
+    press(&mut player);
+    let mut last = player.view_model().announcement.serial;
+    let mut since = 0.0;
+    while player.tick(10.0) {
+        since += 10.0;
+        let serial = player.view_model().announcement.serial;
+        if serial != last {
+            assert!(serial == last + 1 && (last == 0 || since >= ANNOUNCE_MS), "{since} ms");
+            (last, since) = (serial, 0.0);
+        }
+    }
+    assert!(last >= 3);
+}
+
+#[test]
+fn the_diagram_stays_small_and_its_arrows_on_their_lanes() {
+    let mut player = player();
+    for _ in 0..20 {
+        press(&mut player);
+        player.dispatch(PlayerCommand::RunToIdle);
+        settle(&mut player);
+    }
+    let diagram = player.view_model().diagram;
+    let nodes = diagram.arrows.len() * 4 + diagram.marks.len() * 2 + diagram.lanes.len() * 2;
+    assert!(nodes + diagram.ticks.len() * 2 <= 1_500, "{nodes} nodes");
+    assert!(diagram.truncated.is_some(), "what is left out is told");
+    for arrow in &diagram.arrows {
+        assert_eq!(arrow.a.y, diagram.lanes[arrow.from_lane].y);
+        assert!(arrow.b.x >= arrow.a.x, "{arrow:?}");
+        if arrow.state == ArrowState::Arrived {
+            assert_eq!(arrow.b.y, diagram.lanes[arrow.to_lane].y);
+        }
+        assert!(diagram.view.grow(41.0).contains(&Rect::new(arrow.b.x, arrow.b.y, 0.0, 0.0)));
+    }
+    assert!(diagram.cursor_x <= diagram.view.right());
+}
+
+#[test]
+fn why_leads_from_an_acknowledgement_back_to_the_press() {
+    let mut player = player();
+    press(&mut player);
+    player.dispatch(PlayerCommand::StepOver);
+    settle(&mut player);
+    let hop = player.playback.timeline.hop().unwrap();
+    let ended = hop.end.0 - 1;
+    player.dispatch(PlayerCommand::Select(Some(Entity::Event(EventId(ended)))));
+    let inspection = player.view_model().inspection.unwrap();
+    let why = inspection.tabs.iter().flat_map(|tab| &tab.sections).find_map(|s| match s {
+        Section::Why(reasons) => Some(reasons.clone()),
+        _ => None,
+    });
+    let why = why.unwrap();
+    let text: Vec<&str> = why.iter().map(|reason| reason.text.as_str()).collect();
+    assert!(text.len() >= 5, "{text:#?}");
+    assert!(text.last().unwrap().contains("checkout publishes orders.new"), "{text:#?}");
+    assert!(text.iter().any(|reason| reason.contains("quorum")), "{text:#?}");
+}
+
+#[test]
+fn every_event_has_a_sentence_and_a_reason() {
+    let mut player = player();
+    press(&mut player);
+    hop_to_end(&mut player);
+    let world = player.world();
+    let names = windtunnel_view::base::names::Names::new(world);
+    for event in world.sim().trace().iter() {
+        let text = windtunnel_view::caption::event(names, event).text();
+        assert!(text.len() > 8 && !text.contains("Something"), "{text:?} for {event:?}");
+        if !matches!(event.kind, EventKind::Input(_) | EventKind::Started | EventKind::Timer(_)) {
+            assert!(
+                windtunnel_view::query::causes::causes(names, event.id).count() > 1,
+                "{event:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn an_order_is_followed_into_a_mirror_and_the_world_comes_to_rest() {
+    let mut topology = one_order();
+    let body = r#"{"name":"COPY","mirror":{"name":"ORDERS"},"num_replicas":3}"#.to_owned();
+    let call = windtunnel_engine::client::Call::Api {
+        subject: "$JS.API.STREAM.CREATE.COPY".to_owned(),
+        body,
+    };
+    topology.setup.push(windtunnel_engine::world::Setup { client: "cli".to_owned(), call });
+    let mut player = Player::new(World::new(topology).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    hop_to_end(&mut player);
+    press(&mut player);
+    let seen = hop_to_end(&mut player);
+    let has = |what: &str| seen.iter().any(|(.., caption)| caption.contains(what));
+    assert!(has("COPY"), "{seen:#?}");
+    let copy = player.world().stream(0, "COPY").unwrap();
+    assert!(copy.replicas.iter().all(|replica| replica.stream.store().last_seq() == 1));
+    // The mirror names its hidden consumer, and the origin says whom that consumer is for.
+    let stream = Entity::Stream { cluster: 0, name: "COPY".into() };
+    let said = format!("{:?}", inspect(player.world(), &stream, 10, &[]).unwrap());
+    assert!(said.contains("Mirror") && said.contains("JS_MIRROR_"), "{said}");
+    let stream = Entity::Stream { cluster: 0, name: "ORDERS".into() };
+    let said = format!("{:?}", inspect(player.world(), &stream, 10, &[]).unwrap());
+    assert!(said.contains("internal, for mirror COPY"), "{said}");
+}

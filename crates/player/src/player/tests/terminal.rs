@@ -1,0 +1,128 @@
+//! Blocks and questions at the console, while the player plays.
+
+use windtunnel_engine::world::scenes::one_order;
+use windtunnel_view::Pace;
+
+use super::*;
+
+fn player() -> Player {
+    Player::new(World::new(one_order()).unwrap())
+}
+
+/// Gives the player ticks until it asks or has started all commands, and for what it then shows.
+fn watch(player: &mut Player) {
+    for _ in 0..5_000 {
+        let is_over = player.terminal().waiting() == 0 || player.terminal().question().is_some();
+        if !player.tick(100.0) || is_over && matches!(player.runner.mode, Mode::Clock(_)) {
+            return;
+        }
+    }
+    panic!("it never comes to rest");
+}
+
+fn printed(player: &Player) -> String {
+    let lines = player.console_output().into_iter().flat_map(|(_, output)| output.lines);
+    lines.map(|line| line.text + "\n").collect()
+}
+
+#[test]
+fn a_block_waits_for_its_commands_and_for_answers_at_any_pace() {
+    let by_clock = PlayerCommand::SetPace(Pace::Clock { factor: 1.0 });
+    let [moving, still] = [false, true].map(PlayerCommand::SetReducedMotion);
+    for setting in [moving, still, by_clock] {
+        let mut player = player();
+        player.dispatch(setting);
+        let began = player.world().now();
+        player.type_text("sub a &\nsleep 2\nstream add A\npub -J a hi && stream rm A\nstream ls");
+        for (question, answer) in [("Subjects", "a"), ("Use the", ""), ("Really delete", "y")] {
+            watch(&mut player);
+            let asked = player.terminal().question().map(|asked| asked.text.as_str());
+            assert!(asked.is_some_and(|it| it.starts_with(question)), "{}", printed(&player));
+            player.type_text(answer);
+        }
+        watch(&mut player);
+        let output = printed(&player);
+        for part in ["Received on \"a\"", "Stored in Stream: A", "A was removed", "ORDERS"] {
+            assert!(output.contains(part), "{part}: {output}");
+        }
+        assert!(player.world().now() >= began + Span::secs(2));
+        assert!(player.recall("", true).unwrap().starts_with("sub a &"), "answers are not kept");
+    }
+}
+
+#[test]
+fn a_pause_holds_a_block_and_an_interrupt_drops_it() {
+    let mut player = player();
+    player.type_text("pub -J orders.new 1\npub -J orders.new 2");
+    player.dispatch(PlayerCommand::Pause);
+    watch(&mut player);
+    assert_eq!(player.terminal().waiting(), 1);
+    player.dispatch(PlayerCommand::Interrupt);
+    assert_eq!(player.terminal().waiting(), 0);
+    assert!(printed(&player).contains("One more command was not run."));
+}
+
+#[test]
+fn a_command_in_the_background_starts_together_with_the_next() {
+    let mut player = player();
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player.type_text("c add ORDERS w --pull; c next ORDERS w & pub orders.new late");
+    watch(&mut player);
+    assert!(printed(&player).contains("\nlate\n"), "{}", printed(&player));
+}
+
+#[test]
+fn a_line_that_was_not_typed_asks_nothing() {
+    let mut player = player();
+    player.enter("nats stream add A");
+    watch(&mut player);
+    assert!(printed(&player).contains("Stream A was created"));
+}
+
+#[test]
+fn the_caption_tells_of_an_open_question_until_the_user_turns_away() {
+    let mut player = player();
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let asks = |player: &mut Player| {
+        watch(player);
+        player.view_model().caption.text().strip_prefix("The console waits for").map(str::to_owned)
+    };
+    player.type_text("nats stream add A");
+    assert_eq!(asks(&mut player).unwrap(), " your answer: Subjects, such as orders.*");
+    player.type_text("nats stream rm");
+    assert_eq!(asks(&mut player).unwrap(), " your answer: Select a Stream");
+    player.type_text("ORDERS");
+    assert!(asks(&mut player).unwrap().contains("Really delete"));
+    player.dispatch(PlayerCommand::First);
+    assert_eq!(asks(&mut player), None);
+    player.dispatch(PlayerCommand::Last);
+    assert!(asks(&mut player).is_some());
+    player.enter("fault crash n3");
+    assert_eq!(asks(&mut player), None);
+}
+
+#[test]
+fn the_stream_of_a_command_comes_into_view() {
+    let mut player =
+        Player::new(World::new(windtunnel_engine::world::scenes::empty_regions()).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player.type_text("s add A --subjects a; s add A --subjects b -s eu-west");
+    watch(&mut player);
+    for (line, cluster) in
+        [("pub -J a 1", 0), ("pub -J b 1", 1), ("s purge A -f --js-domain eu-west", 1)]
+    {
+        player.type_text(line);
+        watch(&mut player);
+        let stream = Entity::Stream { cluster, name: "A".into() };
+        assert_eq!(player.view_model().entities_to_show()[0], stream, "{line}");
+    }
+}
+
+#[test]
+fn a_step_down_of_the_meta_leader_is_played_until_there_is_a_new_one() {
+    let mut player = player();
+    player.type_text("nats server cluster step-down && echo next");
+    watch(&mut player);
+    let output = printed(&player);
+    assert!(output.contains("New leader elected") && output.ends_with("next\n"), "{output}");
+}

@@ -1,0 +1,67 @@
+//! A message traced at the console is followed on the stage: its path is highlighted and described.
+
+use windtunnel_engine::world::scenes::one_order;
+use windtunnel_view::model::Stage;
+
+use super::*;
+
+/// Returns the highlighted links, streams and apps.
+fn lit(stage: &Stage) -> Vec<String> {
+    let links = stage.links.iter().filter(|link| link.highlighted);
+    let links = links.map(|link| link.names.join(" - "));
+    let tapes = stage.tapes.iter().filter(|tape| tape.highlighted);
+    let apps = stage.apps.iter().filter(|app| app.highlighted);
+    let named = tapes.map(|tape| &tape.name).chain(apps.map(|app| &app.name));
+    let mut lit: Vec<String> = links.chain(named.map(|name| name.text.clone())).collect();
+    lit.sort();
+    lit
+}
+
+#[test]
+fn the_way_of_a_traced_message_lights_up_and_is_told() {
+    let mut player = Player::new(World::new(one_order()).unwrap());
+    player.enter("nats trace orders.new");
+    let mut seen: Vec<(String, usize)> = Vec::new();
+    let mut flies = false;
+    while player.is_active() {
+        let model = player.view_model();
+        flies |= model.motion.packets.iter().any(|packet| packet.highlighted);
+        let now = (model.caption.text(), lit(&model.stage).len());
+        if seen.last() != Some(&now) {
+            seen.push(now);
+        }
+        player.tick(16.0);
+    }
+    assert!(flies, "the message itself is marked");
+    for (caption, count) in [
+        ("cli publishes an order.", 0),
+        ("From n2, the trace of orders.new leads to n3 and to ORDERS.", 4),
+        ("From n3, the trace of orders.new leads to audit.", 6),
+    ] {
+        assert!(seen.contains(&(caption.to_owned(), count)), "{caption} {count}: {seen:#?}");
+    }
+    let model = player.view_model();
+    assert_eq!(
+        model.caption.text(),
+        "The trace of orders.new leads from cli to n2, from n2 to n3 and to ORDERS, from n3 to audit."
+    );
+    let whole = [
+        "ORDERS",
+        "audit",
+        "audit - us-east/n3",
+        "cli",
+        "cli - us-east/n2",
+        "us-east/n2 - us-east/n3",
+    ];
+    assert_eq!(lit(&model.stage), whole);
+    // The next trace replaces it.
+    player.enter("nats trace nobody");
+    while player.is_active() {
+        player.tick(16.0);
+    }
+    let model = player.view_model();
+    let nowhere = "The trace of nobody leads from cli to n2 and no further: no subscriber or stream \
+                   wants it.";
+    assert_eq!(model.caption.text(), nowhere);
+    assert_eq!(lit(&model.stage), ["cli", "cli - us-east/n2"]);
+}

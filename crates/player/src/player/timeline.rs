@@ -1,0 +1,395 @@
+//! The timeline: all branches of history, each with its hops, console and moments, and the cursor.
+
+mod hops;
+mod journeys;
+mod recompute;
+mod turns;
+
+use std::sync::Arc;
+
+use windtunnel_console::Session;
+use windtunnel_engine::client::object::File;
+use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
+use windtunnel_engine::world::{
+    Gate, Growth, History, Input, KEYFRAME_INTERVAL, Role, Workers, World,
+};
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::base::traffic_class::Class;
+use windtunnel_view::events::filter::Filter;
+use windtunnel_view::events::step_index::{Hop, StepIndex};
+use windtunnel_view::model::Caption;
+use windtunnel_view::query::in_use::in_use;
+use windtunnel_view::stage::motion::Flight;
+
+use super::moments::Moments;
+
+pub(super) use super::moments::Cursor;
+pub(super) use recompute::{Destination, Recompute};
+
+/// The console's default client, for lines that name no other.
+const CONSOLE: &str = "cli";
+
+/// The player's state for a branch.
+#[derive(Debug, Clone)]
+struct BranchState {
+    index: StepIndex,
+    /// The version of the filter with which the index was made, if it is known.
+    filtered: Option<u64>,
+    console: Session,
+    moments: Moments,
+    /// The memory that it shares with the branch that it has left, in bytes.
+    shared_memory: u64,
+}
+
+impl BranchState {
+    /// Creates the state of a branch with these hops and an empty console.
+    fn new(index: StepIndex) -> Self {
+        let console = Session::new(CONSOLE);
+        Self { index, filtered: None, console, moments: Moments::default(), shared_memory: 0 }
+    }
+
+    /// Returns the state of a branch that leaves this one at a place.
+    fn fork(&self, end: Cursor) -> Self {
+        let position = end.position;
+        let mut fork = Self { index: self.index.fork(position), ..self.clone() };
+        fork.console.forget_after(position);
+        fork.moments.truncate(end);
+        fork
+    }
+}
+
+/// The branches of history, and the current moment on one of them.
+#[derive(Debug)]
+pub(crate) struct Timeline {
+    history: History,
+    /// The state of each branch of `history`, in the same order.
+    branches: Vec<BranchState>,
+    /// The classes of traffic that are shown, and count as hops.
+    filter: Filter,
+    /// The number of changes of the filter.
+    filter_version: u64,
+    /// The branch of a talk that was prepared.
+    talk: Option<BranchId>,
+    /// The workers of the programs. While a turn is due, the end of a branch does not move.
+    workers: Workers,
+    /// The shown frames in flight; none if they must be computed again.
+    flights: Option<Vec<Flight>>,
+    /// The message that is followed, until the branch changes.
+    followed: Option<journeys::Followed>,
+}
+
+/// Reading.
+impl Timeline {
+    pub(super) fn new(world: World) -> Self {
+        Self::with_interval(world, KEYFRAME_INTERVAL)
+    }
+
+    /// Creates a timeline with a keyframe after each `interval` of effort. The less, the sooner it forgets.
+    pub(super) fn with_interval(world: World, interval: u64) -> Self {
+        Self {
+            branches: vec![BranchState::new(StepIndex::new(&world))],
+            filter: Filter::for_clusters(world.topology().clusters.len()),
+            filter_version: 0,
+            history: History::new(world, interval),
+            talk: None,
+            workers: Workers::default(),
+            flights: None,
+            followed: None,
+        }
+    }
+
+    pub(super) const fn history(&self) -> &History {
+        &self.history
+    }
+
+    /// Returns the world at the current moment.
+    pub(super) fn world(&self) -> &World {
+        self.history.cursor()
+    }
+
+    /// Returns the current moment.
+    pub(super) fn cursor(&self) -> Cursor {
+        Cursor { position: self.world().position(), at: self.world().now() }
+    }
+
+    /// Returns the furthest moment of the current branch.
+    pub(super) fn end(&self) -> Cursor {
+        let head = self.history.head();
+        Cursor { position: head.position(), at: head.now() }
+    }
+
+    /// Returns whether there is no memory to go on from here: for this run, or for all branches together.
+    pub(super) fn is_full(&self) -> bool {
+        let branches = self.history.branches().iter().zip(&self.branches).enumerate();
+        let others = branches.filter(|(n, _)| BranchId(*n) != self.branch());
+        let others =
+            others.map(|(_, (it, state))| it.head().memory().saturating_sub(state.shared_memory));
+        let own = self.world().memory();
+        own > World::MAX_MEMORY || own + others.sum::<u64>() > World::MAX_MEMORY * 2
+    }
+
+    /// Returns the current branch.
+    pub(super) fn branch(&self) -> BranchId {
+        self.history.current()
+    }
+
+    /// Returns whether the cursor is at the end of its branch.
+    pub(super) fn at_head(&self) -> bool {
+        self.history.at_head()
+    }
+
+    pub(super) const fn filter(&self) -> &Filter {
+        &self.filter
+    }
+
+    /// Returns a number that grows whenever the filter changes.
+    pub(super) const fn filter_version(&self) -> u64 {
+        self.filter_version
+    }
+
+    /// Returns the inputs of the current branch.
+    pub(super) fn inputs(&self) -> &[LoggedInput<Input>] {
+        let branch = self.history.branches().get(self.branch().0);
+        branch.map_or(&[], |branch| &branch.inputs)
+    }
+
+    /// Returns the last input of the current branch that is no reply of a worker.
+    pub(super) fn last_action(&self) -> Option<&Input> {
+        self.inputs().iter().map(|logged| &logged.input).rfind(|input| !input.is_reply())
+    }
+
+    /// Returns the things that the user's program or command works with at the moment of this caption.
+    pub(super) fn in_use(&self, caption: &Caption) -> Vec<Entity> {
+        let world = self.world();
+        let actor = self.actor();
+        let is_at_work = match actor.and_then(|actor| world.program(actor)) {
+            Some(program) => program.is_running(),
+            None => self.console().is_running(world),
+        };
+        in_use(world, &caption.entities().cloned().collect::<Vec<_>>(), actor, is_at_work)
+    }
+
+    /// Returns the application that got the last input.
+    pub(super) fn actor(&self) -> Option<ProcId> {
+        match self.last_action()? {
+            Input::Call { client, .. } | Input::Program { client, .. } => {
+                self.world().process(client)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the console of the current branch.
+    pub(super) fn console(&self) -> &Session {
+        &self.branches[self.branch().0].console
+    }
+
+    /// Returns the moments of the current branch.
+    pub(super) fn moments(&self) -> &Moments {
+        &self.branches[self.branch().0].moments
+    }
+
+    /// Returns the branch of the talk, if there is one.
+    pub(super) const fn talk(&self) -> Option<BranchId> {
+        self.talk
+    }
+
+    /// Returns whether the current branch is that of a talk. It stays as it is, whatever the speaker does.
+    pub(super) fn is_on_talk(&self) -> bool {
+        self.talk == Some(self.branch())
+    }
+
+    /// Returns whether the speaker has left the branch of the talk, to try something out.
+    pub(super) fn is_off_talk(&self) -> bool {
+        self.talk.is_some_and(|talk| talk != self.branch())
+    }
+}
+
+/// Moving the cursor, and changing branches.
+impl Timeline {
+    /// Returns the time of the next event, turn or recorded input.
+    pub(super) fn next_at(&mut self) -> Option<Time> {
+        if self.is_turn_due() { Some(self.world().now()) } else { self.history.next_at() }
+    }
+
+    /// Advances by one position. Returns the hop there, if it is a new one; the outer option is none if
+    /// nothing is left to do, or a worker has to reply first.
+    pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
+        match self.gate() {
+            Gate::Open => self.history.forward().then(|| self.record()),
+            Gate::Answered(input) => Some(self.apply_input(input)),
+            Gate::Closed => None,
+        }
+    }
+
+    /// Lets time pass up to `at`, but not beyond the next event or turn.
+    pub(super) fn idle_until(&mut self, at: Time) {
+        if !self.is_turn_due() {
+            self.history.idle_until(at);
+        }
+    }
+
+    /// Goes to a moment that a branch remembers, at most to its end. That takes the steps since a keyframe.
+    pub(super) fn go_to(&mut self, branch: BranchId, destination: Destination) {
+        if branch != self.branch() {
+            self.followed = None;
+        }
+        let index = &self.branches[branch.0].index;
+        let position = match destination {
+            Destination::Position(position) | Destination::Cursor(Cursor { position, .. }) => {
+                position
+            }
+            Destination::Event(event) => index.position_of(event),
+            Destination::Time(_) => self.world().position(),
+        };
+        let is_there = branch == self.branch() && destination == Destination::Cursor(self.cursor());
+        let is_on_the_way = branch == self.branch() && position > self.world().position();
+        match destination {
+            _ if is_there => return,
+            Destination::Time(at) => self.history.seek_time(at),
+            _ if is_on_the_way => self.history.seek(position),
+            // Unlike a seek, that also takes back the time that has passed at this position.
+            _ => _ = self.history.switch_at(branch, position),
+        }
+        if let Destination::Cursor(cursor) = destination {
+            self.history.idle_until(cursor.at);
+        }
+        self.refilter();
+    }
+
+    /// Applies an input to the world, now, and returns its hop. In the past that starts a new branch.
+    pub(super) fn apply_input(&mut self, input: Input) -> Option<Hop> {
+        let is_alone = self.world().topology().clusters.len() == 1;
+        if is_alone
+            && matches!(input, Input::Grow(Growth::AddRegion { .. }))
+            && !self.filter.shows_inner()
+        {
+            // As in a world that begins with several clusters, Raft's traffic would hide the rest.
+            self.show_classes(&Class::INNER, false);
+        }
+        let before = self.branch();
+        let left = self.cursor();
+        let memory = self.world().memory();
+        self.history.apply_input(input);
+        self.copy_state(before, left, memory);
+        self.record()
+    }
+
+    /// Starts a new branch at this moment.
+    pub(super) fn fork(&mut self) {
+        let before = self.branch();
+        let left = self.cursor();
+        self.history.fork();
+        self.copy_state(before, left, self.world().memory());
+    }
+
+    /// Adds the branch of another history with the same beginning. The cursor stays where it is.
+    pub(super) fn adopt(&mut self, other: &History, index: StepIndex) -> BranchId {
+        self.branches.push(BranchState::new(index));
+        self.history.adopt(other)
+    }
+
+    /// Discards the events after this moment.
+    pub(super) fn cut(&mut self) {
+        let end = self.cursor();
+        self.history.cut();
+        *self.state_mut() = self.state_mut().fork(end);
+    }
+
+    /// Makes the current branch that of a talk, or no branch.
+    pub(super) fn set_talk(&mut self, talk: bool) {
+        self.talk = talk.then(|| self.branch());
+    }
+
+    pub(super) fn moments_mut(&mut self) -> &mut Moments {
+        &mut self.state_mut().moments
+    }
+
+    /// Returns the console of the current branch, and the world that it works on.
+    pub(super) fn console_mut(&mut self) -> (&mut Session, &World) {
+        (&mut self.branches[self.history.current().0].console, self.history.cursor())
+    }
+
+    /// Makes a client the one for the lines typed from now on, if it is a console.
+    pub(super) fn set_console_client(&mut self, name: String) {
+        let (console, world) = self.console_mut();
+        let mut clients = world.topology().clients.iter();
+        if clients.any(|spec| spec.name == name && spec.role == Role::Console) {
+            console.type_as(name);
+        }
+    }
+
+    /// Gives the consoles of all branches a file that their lines can name.
+    pub(super) fn add_file(&mut self, file: &Arc<File>) {
+        for branch in &mut self.branches {
+            branch.console.add_file(Arc::clone(file));
+        }
+    }
+
+    fn state_mut(&mut self) -> &mut BranchState {
+        &mut self.branches[self.history.current().0]
+    }
+
+    /// Copies the state of the former branch if history has left it at this place, with this much memory.
+    fn copy_state(&mut self, before: BranchId, left: Cursor, shared_memory: u64) {
+        if self.branch() != before {
+            self.branches.push(BranchState { shared_memory, ..self.branches[before.0].fork(left) });
+            self.forget();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_engine::world::faults::CRASH;
+    use windtunnel_engine::world::scenes::one_order;
+    use windtunnel_view::actions::buttons;
+
+    /// Returns a timeline on which a message was published and acknowledged.
+    fn published() -> Timeline {
+        let world = World::new(one_order()).unwrap();
+        let publish = buttons::publish(&world, world.process("checkout").unwrap()).unwrap();
+        let mut timeline = Timeline::new(world);
+        timeline.apply_input(publish);
+        while timeline.world().open_ops() > 0 {
+            timeline.advance().unwrap();
+        }
+        timeline
+    }
+
+    #[test]
+    fn an_input_in_the_past_starts_a_branch_with_the_hops_before_it() {
+        let mut timeline = published();
+        let old = timeline.hops().to_vec();
+        timeline.go_to(BranchId(0), Destination::Position(old[1].position));
+        let crash = timeline.apply_input(CRASH.at("us-east/n3")).unwrap();
+        assert_eq!(
+            (timeline.branch(), timeline.hops()),
+            (BranchId(1), &[old[0], old[1], crash][..])
+        );
+        timeline.go_to(BranchId(0), Destination::Position(u64::MAX));
+        assert_eq!(timeline.hops(), old);
+    }
+
+    #[test]
+    fn a_cut_discards_later_hops_and_starts_no_branch() {
+        let mut timeline = published();
+        timeline.go_to(BranchId(0), Destination::Position(timeline.hops()[1].position));
+        assert!(!timeline.later_hops().is_empty());
+        timeline.cut();
+        assert!(timeline.at_head() && timeline.later_hops().is_empty());
+        assert_eq!(timeline.history().branches().len(), 1);
+    }
+
+    #[test]
+    fn a_filter_applies_to_other_branches_too() {
+        let mut timeline = published();
+        let hops = timeline.hops().len();
+        timeline.fork();
+        assert!(timeline.show_classes(&Class::INNER, false));
+        assert!(!timeline.show_classes(&Class::INNER, false), "they are hidden already");
+        timeline.go_to(BranchId(0), Destination::Position(u64::MAX));
+        assert!(timeline.hops().len() < hops);
+    }
+}

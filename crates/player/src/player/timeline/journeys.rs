@@ -1,0 +1,125 @@
+//! The messages of a branch: which one lights up, its journey, and the one that is followed.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::EventId;
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::results::TrackedMessage;
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::base::names::Names;
+use windtunnel_view::journey::{Journey, MessageKey};
+use windtunnel_view::model::{CaptionSpan, Following};
+use windtunnel_view::query::causes::root;
+
+use super::{Cursor, Timeline};
+use crate::player::moments::{Moment, Moments};
+
+/// A message whose moments replace those of the branch.
+#[derive(Debug)]
+pub(crate) struct Followed {
+    key: MessageKey,
+    journey: Arc<Journey>,
+    moments: Moments,
+    /// The first causes of its steps.
+    roots: BTreeSet<EventId>,
+    /// The place that the user has left to follow it.
+    pub(crate) left: Cursor,
+}
+
+impl Timeline {
+    /// Returns the message that is followed, or else the selected one, or else one that the user has just
+    /// published by hand.
+    pub(crate) fn lit_message(
+        &self,
+        selection: Option<&Entity>,
+    ) -> Option<(MessageKey, Following)> {
+        if let Some(followed) = &self.followed {
+            return Some((followed.key.clone(), Following::Active));
+        }
+        if let Some(key) = selection.and_then(|entity| self.message_key(entity)) {
+            return Some((key, Following::Selected));
+        }
+        let last = self.inputs().iter().rfind(|logged| !logged.input.is_reply())?;
+        let Input::Call { client, .. } = &last.input else { return None };
+        let key =
+            MessageKey::only_one_of(self.world(), self.world().process(client)?, last.position)?;
+        Some((key, Following::Published))
+    }
+
+    /// Returns the key of a thing, if it is a message that is stored now or later.
+    pub(crate) fn message_key(&self, entity: &Entity) -> Option<MessageKey> {
+        MessageKey::of(self.world(), entity).or_else(|| MessageKey::of(self.history.head(), entity))
+    }
+
+    /// Returns all that the branch knows about a message.
+    pub(crate) fn tracked(&self, key: &MessageKey) -> Option<&TrackedMessage> {
+        key.tracked(self.history.head()).or_else(|| key.tracked(self.world()))
+    }
+
+    /// Returns the journey of a message, with the events around the cursor.
+    pub(crate) fn journey(&self, key: &MessageKey) -> Option<Arc<Journey>> {
+        if let Some(followed) = self.followed.as_ref().filter(|it| it.key == *key) {
+            return Some(Arc::clone(&followed.journey));
+        }
+        let known = self.history.ahead_of(self.world().position());
+        Some(Arc::new(Journey::of(self.tracked(key)?, self.history.head(), known, self.index())))
+    }
+
+    /// Returns whether a message is followed with which an event has nothing to do.
+    pub(crate) fn is_beside_followed(&self, event: EventId) -> bool {
+        self.followed
+            .as_ref()
+            .is_some_and(|it| !it.roots.contains(&root(Names::new(self.world()), event)))
+    }
+
+    pub(crate) const fn is_following(&self) -> bool {
+        self.followed.is_some()
+    }
+
+    /// Returns the moments through which the user steps: those of the followed message, if any.
+    pub(crate) fn shown_moments(&self) -> &Moments {
+        self.followed.as_ref().map_or_else(|| self.moments(), |followed| &followed.moments)
+    }
+
+    /// Follows a message from the cursor on, which is at its publish or else at the beginning.
+    pub(crate) fn follow(&mut self, key: MessageKey, left: Cursor) {
+        let Some(journey) = self.journey(&key) else { return };
+        let from = self.cursor();
+        let mut all: Vec<Moment> = Vec::new();
+        for step in journey.steps.iter().filter(|step| step.moment.at >= from.at) {
+            let cursor =
+                Cursor { position: step.moment.position.max(from.position), at: step.moment.at };
+            match all.last_mut() {
+                Some(Moment { cursor: same, story: Some(story), .. })
+                    if same.position == cursor.position =>
+                {
+                    story.caption.spans.push(CaptionSpan::Text(" ".to_owned()));
+                    story.caption.spans.extend(step.story.caption.spans.iter().cloned());
+                }
+                before => {
+                    let leaves = before.map_or(from.at, |before| before.cursor.at);
+                    all.push(Moment {
+                        story: Some(step.story.clone()),
+                        ..Moment::silent(cursor, leaves)
+                    });
+                }
+            }
+        }
+        let Some(to) = all.last().map(|last| last.cursor) else { return };
+        let mut moments = Moments::default();
+        moments.add(from, to, &all);
+        let names = Names::new(self.history.ahead_of(from.position));
+        let mut positions: BTreeSet<u64> = all.iter().map(|it| it.cursor.position).collect();
+        // All events of the setup have that position.
+        positions.remove(&self.history.start_position());
+        let events = names.trace().iter().filter(|it| (from.at..=to.at).contains(&it.at));
+        let own = events.filter(|it| positions.contains(&self.index().position_of(it.id)));
+        let roots = own.map(|event| root(names, event.id)).collect();
+        self.followed = Some(Followed { key, journey, moments, roots, left });
+    }
+
+    pub(crate) const fn stop_following(&mut self) -> Option<Followed> {
+        self.followed.take()
+    }
+}

@@ -1,0 +1,190 @@
+//! The scale of the timeline in the playback bar. It counts moments, so idle time takes no room. The latest
+//! few are far enough apart for their labels; all earlier ones share the rest.
+
+use std::cmp::Reverse;
+
+use windtunnel_view::model::{TimelineEvent, TimelineLabel};
+
+use super::moments::Moment;
+use super::timeline::Timeline;
+
+/// The number of the latest moments that get room for their labels.
+const LATEST: usize = 5;
+/// The largest share of the earlier ones.
+const EARLIER: f64 = 0.4;
+/// The most marks for the earlier ones.
+const MOST_MARKS: usize = 24;
+/// The distance from a moment within which a press goes to that moment.
+const SNAP: f64 = 0.015;
+/// The width of a letter in a label, and the gap between two labels, in pixels.
+const LETTER: f64 = 6.8;
+const GAP: f64 = 14.0;
+/// The width of the controls beside the timeline, and the widest page on which they are below it, in pixels.
+const CONTROLS: f64 = 430.0;
+const NARROW: f64 = 600.0;
+
+/// The places of a branch's positions on the timeline, 0 to 1.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Scale<'a> {
+    moments: &'a [Moment],
+    start: u64,
+    end: u64,
+    /// True if it has just the moments of one message, evenly spaced from end to end.
+    is_journey: bool,
+}
+
+impl<'a> Scale<'a> {
+    pub(super) fn of(timeline: &'a Timeline) -> Self {
+        let moments = timeline.shown_moments().all();
+        let history = timeline.history();
+        match moments.first().zip(moments.last()).filter(|_| timeline.is_following()) {
+            Some((first, last)) => Self {
+                moments,
+                start: first.cursor.position,
+                end: last.cursor.position,
+                is_journey: true,
+            },
+            None => Self {
+                moments,
+                start: history.start_position(),
+                end: history.end_position(),
+                is_journey: false,
+            },
+        }
+    }
+
+    /// Returns the position and the place of a stop: 0 is the start, the moments follow, then the end.
+    fn stop(self, n: usize) -> (u64, f64) {
+        let Some(index) = n.checked_sub(1) else { return (self.start, 0.0) };
+        let Some(moment) = self.moments.get(index) else { return (self.end, 1.0) };
+        let all = self.moments.len() as f64;
+        let n = n as f64;
+        if self.is_journey {
+            return (moment.cursor.position, (n - 1.0) / (all - 1.0).max(1.0));
+        }
+        let earlier = self.moments.len().saturating_sub(LATEST) as f64;
+        let share = (earlier / (all + 0.5)).min(EARLIER);
+        let place = match n <= earlier {
+            true => share * n / earlier,
+            false => share + (1.0 - share) * (n - earlier) / (all - earlier + 0.5),
+        };
+        (moment.cursor.position, place)
+    }
+
+    /// Returns the place of a position.
+    pub(super) fn fraction(self, position: u64) -> f64 {
+        if position >= self.end {
+            return if self.end > self.start { 1.0 } else { 0.0 };
+        }
+        let n = self.moments.partition_point(|moment| moment.cursor.position <= position);
+        let (before, left) = self.stop(n);
+        let (after, right) = self.stop(n + 1);
+        let part =
+            position.saturating_sub(before) as f64 / after.saturating_sub(before).max(1) as f64;
+        left + (right - left) * part
+    }
+
+    /// Returns the position at a place; near a moment, that moment's.
+    pub(super) fn position(self, place: f64) -> u64 {
+        let n = (0..=self.moments.len()).rfind(|n| self.stop(*n).1 <= place).unwrap_or(0);
+        let (before, left) = self.stop(n);
+        let (after, right) = self.stop(n + 1);
+        match (place - left, right - place) {
+            (behind, ahead) if (self.is_journey || behind <= SNAP) && behind < ahead => before,
+            (_, ahead) if self.is_journey || ahead <= SNAP => after,
+            (behind, _) => {
+                before + (after.saturating_sub(before) as f64 * behind / (right - left)) as u64
+            }
+        }
+    }
+
+    /// Returns the marks for a page of this width. `passed`: the number of moments up to the cursor. Those
+    /// after the position `seen` have no label.
+    pub(super) fn events(self, passed: usize, seen: u64, width: f64) -> Vec<TimelineEvent> {
+        let rank = |index: &usize| {
+            let is_latest = index + LATEST >= self.moments.len();
+            let moment = &self.moments[*index];
+            (index + 1 == passed, is_latest, moment.is_fault(), moment.wanted, moment.weight())
+        };
+        let indexes: Vec<usize> = (0..self.moments.len()).collect();
+        let (earlier, latest) = indexes.split_at(indexes.len().saturating_sub(LATEST));
+        let earlier = earlier.chunks(earlier.len().div_ceil(MOST_MARKS).max(1));
+        // The user's own actions keep their marks, however much the applications do afterwards.
+        let stays = |index: &usize| (index + 1 == passed, self.moments[*index].wanted, rank(index));
+        let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(stays));
+        let mut marked: Vec<usize> = earlier.chain(latest.iter().copied()).collect();
+        marked.sort_by_key(|index| Reverse(rank(index)));
+        let width = if width > NARROW { width - CONTROLS } else { width - 2.0 * GAP };
+        let mut taken: Vec<(f64, f64)> = Vec::new();
+        let mut events = Vec::new();
+        for index in marked {
+            let moment = &self.moments[index];
+            let (position, place) = self.stop(index + 1);
+            let story = moment.story.as_ref().filter(|_| self.is_journey || position <= seen);
+            let half =
+                (moment.label().chars().count() as f64 * LETTER + GAP) / 2.0 / width.max(1.0);
+            // A label at an end stays above the timeline.
+            let middle = place.min(1.0 - half).max(half);
+            let fits = story.is_some()
+                && taken.iter().all(|(at, other)| (at - middle).abs() >= half + other);
+            if fits {
+                taken.push((middle, half));
+            }
+            events.push(TimelineEvent {
+                place,
+                position,
+                label: fits.then(|| TimelineLabel { text: moment.label().to_owned(), middle }),
+                caption: story.map(|story| story.caption.text()),
+                fault: story.is_some() && moment.is_fault(),
+                past: index < passed,
+                now: index + 1 == passed,
+            });
+        }
+        events.sort_by_key(|event| event.position);
+        events
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::player::moments::Cursor;
+    use windtunnel_engine::kernel::Time;
+    use windtunnel_view::caption::Story;
+    use windtunnel_view::model::Caption;
+
+    fn moments(count: u64) -> Vec<Moment> {
+        let story =
+            Story { caption: Caption::default(), weight: 50, label: "n2 crashes".to_owned() };
+        let at = |n| Moment::silent(Cursor { position: n * 100, at: Time(0) }, Time(0));
+        (1..=count).map(|n| Moment { story: Some(story.clone()), ..at(n) }).collect()
+    }
+
+    #[test]
+    fn every_moment_of_a_run_of_any_length_can_be_sought() {
+        for count in [0, 1, 5, 6, 300] {
+            let moments = moments(count);
+            let scale =
+                Scale { moments: &moments, start: 7, end: count * 100 + 50, is_journey: false };
+            assert_eq!((scale.position(0.0), scale.position(1.0)), (scale.start, scale.end));
+            for position in moments.iter().map(|moment| moment.cursor.position) {
+                assert_eq!(scale.position(scale.fraction(position)), position);
+            }
+        }
+    }
+
+    #[test]
+    fn labels_keep_apart_and_the_current_one_is_always_there() {
+        let moments = moments(300);
+        let scale = Scale { moments: &moments, start: 0, end: 40_000, is_journey: false };
+        for (width, least) in [(1_280.0, 6), (390.0, 2)] {
+            let events = scale.events(17, u64::MAX, width);
+            assert!(events.len() <= MOST_MARKS + LATEST);
+            assert!(events.iter().any(|event| event.now && event.label.is_some()));
+            let labels: Vec<f64> =
+                events.iter().filter_map(|event| Some(event.label.as_ref()?.middle)).collect();
+            assert!(labels.len() >= least, "{labels:?}");
+            assert!(labels.windows(2).all(|pair| (pair[1] - pair[0]) * width >= 10.0 * LETTER));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! The moments to which *Undo* leads back.
+
+use windtunnel_engine::kernel::BranchId;
+use windtunnel_view::caption::describe_input;
+
+use super::lesson_runner::ActiveLesson;
+use super::timeline::{Cursor, Timeline};
+
+/// The number of moments that are remembered.
+const DEPTH: usize = 64;
+
+/// A moment that was left by an input, a fork or a switch.
+#[derive(Debug)]
+pub(super) struct UndoEntry {
+    pub(super) branch: BranchId,
+    pub(super) cursor: Cursor,
+    /// The former state of the lesson, if it has taken another branch since.
+    pub(super) lesson: Option<ActiveLesson>,
+}
+
+impl UndoEntry {
+    /// Creates an entry for the current moment.
+    pub(super) fn here(timeline: &Timeline) -> Self {
+        Self { branch: timeline.branch(), cursor: timeline.cursor(), lesson: None }
+    }
+}
+
+/// The moments that were left, the latest last.
+#[derive(Debug, Default)]
+pub(super) struct UndoStack {
+    entries: Vec<UndoEntry>,
+    /// The position to which the last undo has led, and a sentence about the input that it took back.
+    undone: Option<(u64, String)>,
+}
+
+impl UndoStack {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.entries.is_empty()
+    }
+
+    pub(super) fn push(&mut self, entry: UndoEntry) {
+        self.undone = None;
+        self.entries.push(entry);
+        if self.entries.len() > DEPTH {
+            self.entries.remove(0);
+        }
+    }
+
+    /// Takes the latest moment, before the cursor goes there.
+    pub(super) fn pop(&mut self, timeline: &Timeline) -> Option<UndoEntry> {
+        let entry = self.entries.pop()?;
+        let position = entry.cursor.position;
+        let parent = timeline.history().branches().get(timeline.branch().0)?.parent;
+        let passes = entry.branch == timeline.branch() || parent == Some((entry.branch, position));
+        let next = timeline.inputs().iter().find(|logged| passes && logged.position == position);
+        self.undone =
+            next.map(|next| (position, format!("Undone: {}.", describe_input(&next.input))));
+        Some(entry)
+    }
+
+    /// Returns the sentence about the last undo, if that has led to this position.
+    pub(super) fn undone_at(&self, position: u64) -> Option<&str> {
+        self.undone.as_ref().filter(|(at, _)| *at == position).map(|(_, sentence)| &**sentence)
+    }
+
+    /// Returns the moment at which a branch was left last.
+    pub(super) fn left_at(&self, branch: BranchId) -> Option<Cursor> {
+        self.entries.iter().rfind(|entry| entry.branch == branch).map(|entry| entry.cursor)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_engine::world::faults::CRASH;
+    use windtunnel_engine::world::{World, scenes};
+
+    #[test]
+    fn it_names_the_input_that_is_taken_back_and_forgets_the_oldest_moments() {
+        let mut timeline = Timeline::new(World::new(scenes::one_order()).unwrap());
+        let start = timeline.cursor();
+        let mut stack = UndoStack::default();
+        for _ in 0..=DEPTH {
+            stack.push(UndoEntry::here(&timeline));
+        }
+        timeline.apply_input(CRASH.at("us-east/n3"));
+        assert_eq!(stack.pop(&timeline).unwrap().cursor, start);
+        assert!(stack.undone_at(start.position).unwrap().contains("n3"));
+        assert_eq!(stack.undone_at(start.position + 1), None);
+        assert_eq!(std::iter::from_fn(|| stack.pop(&timeline)).count(), DEPTH - 1);
+    }
+}

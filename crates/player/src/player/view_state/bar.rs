@@ -1,0 +1,164 @@
+//! The data of the playback bar: the state of its buttons, the time, and the branches.
+
+use std::sync::Arc;
+
+use windtunnel_diagnosis::Ending;
+use windtunnel_engine::kernel::BranchId;
+use windtunnel_engine::world::{Input, Role};
+use windtunnel_lesson::WaitReason;
+use windtunnel_view::base::format::{brief, clock};
+use windtunnel_view::caption::describe_input;
+use windtunnel_view::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
+use windtunnel_view::query::diagnosis;
+use windtunnel_view::under_way::{describe, waits_for_run};
+
+use crate::player::modes::Mode;
+use crate::player::moments::Moment;
+use crate::player::playback::Playback;
+use crate::player::runner::{Runner, Style};
+use crate::player::timeline::Timeline;
+use crate::player::timeline_scale::Scale;
+
+/// The speed of the clock from which on a frame between two servers arrives within one picture.
+const FAST_CLOCK: f64 = 0.1;
+/// The line below the caption after the last part of a talk.
+const END_OF_TALK: &str = "That was the last part of this talk.";
+
+/// The status of the playback bar while it is paused.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Standstill {
+    /// True if nothing more happens by itself.
+    at_rest: bool,
+    outlook: Option<String>,
+}
+
+impl Standstill {
+    /// Returns what the page says if time stands still at this moment.
+    pub(super) fn of(playback: &Playback) -> Self {
+        let Playback { timeline, lesson, undo, .. } = playback;
+        let here = timeline.world().position();
+        let is_task = matches!(lesson.wait_reason(timeline), Some(WaitReason::Goal(_)));
+        let outlook = if timeline.is_following() {
+            let moments = timeline.shown_moments();
+            let passed = moments.until(here).len();
+            let invitation =
+                if passed == 1 && moments.all().len() > 1 { " Press Play or →." } else { "" };
+            Some(format!(
+                "Following one message: moment {passed} of {}.{invitation}",
+                moments.all().len()
+            ))
+        } else if timeline.is_on_talk() {
+            timeline.moments().after(here).is_empty().then(|| END_OF_TALK.to_owned())
+        } else if let Some(undone) = undo.undone_at(here) {
+            Some(undone.to_owned())
+        } else if lesson.is_at_end_of_test(timeline) {
+            Some("The test is over.".to_owned())
+        } else if let Some((program, ..)) = timeline.world().programs().find(|(.., it)| {
+            timeline.at_head()
+                && it.is_awake(timeline.world().now())
+                && !timeline.workers().may_run(it)
+        }) {
+            Some(format!("{}.", waits_for_run(timeline.world().name(program))))
+        } else if let Some(moment) = playback.current_moment()
+            && (is_task || !playback.is_in_lesson())
+        {
+            why(timeline, moment).or_else(|| describe(timeline.world()))
+        } else {
+            // A lesson's text says what is to come, or asks the reader for it.
+            None
+        };
+        Self { at_rest: playback.is_at_rest(), outlook }
+    }
+}
+
+/// Returns the diagnosis for a moment, or for one just before it that follows from the same call.
+fn why(timeline: &Timeline, current: &Moment) -> Option<String> {
+    let told = timeline.moments().until(current.cursor.position).iter().rev();
+    let found = told.take_while(|moment| moment.root == current.root).find_map(|moment| {
+        let ending = if moment.is_fault() { Ending::Failed } else { Ending::Done };
+        let event = moment.story.as_ref()?.caption.event?;
+        diagnosis::of_event(timeline.world(), event, moment.cursor.position, ending)
+    })?;
+    Some(format!("Why: {}", found.cause.explain().plain_text()))
+}
+
+/// Returns the state of the playback bar, without the work under way.
+pub(super) fn build(
+    playback: &Playback,
+    runner: &Runner,
+    events: Arc<Vec<TimelineEvent>>,
+    still: Standstill,
+) -> PlaybackView {
+    let timeline = &playback.timeline;
+    let history = timeline.history();
+    let world = timeline.world();
+    let shown = if let Mode::Highlights(shown) = &runner.mode { Some(shown) } else { None };
+    PlaybackView {
+        playing: runner.is_playing(),
+        can_skip: shown.is_some() && runner.style == Style::ByAction,
+        passing: shown.and_then(|shown| shown.passing()).map(brief),
+        working: runner.is_working(),
+        busy: None,
+        clock: clock(world.now()),
+        now: world.now(),
+        position: world.position(),
+        start: history.start_position(),
+        end: history.end_position(),
+        hop: timeline.hop_number(),
+        hops: timeline.hops().len(),
+        fraction: Scale::of(timeline).fraction(world.position()),
+        at_head: history.at_head(),
+        ends_part: timeline.moments().ends_part(world.position()),
+        can_back: world.position() > history.start_position(),
+        can_undo: !playback.undo.is_empty(),
+        pace: runner.pace,
+        events,
+        branches: branches(timeline),
+        at_rest: still.at_rest,
+        outlook: still.outlook,
+        shows_output: is_command_of_talk(timeline),
+    }
+}
+
+/// Returns the number of the tenth of a second of screen time that the clock is in, while it runs too fast
+/// to follow each step by eye.
+pub(super) fn clock_slice(playback: &Playback, runner: &Runner) -> Option<u64> {
+    let (Mode::Clock(_), Pace::Clock { factor }) = (&runner.mode, runner.pace) else { return None };
+    let now = playback.timeline.world().now();
+    (factor >= FAST_CLOCK).then(|| (now.0 as f64 / (factor * 1e8)) as u64)
+}
+
+/// Returns whether the speaker of a talk last typed a command at a console.
+fn is_command_of_talk(timeline: &Timeline) -> bool {
+    let inputs = timeline.inputs();
+    let world = timeline.world();
+    let applied = inputs.partition_point(|logged| logged.position < world.position());
+    let Some(Input::Call { client, .. }) = inputs[..applied].last().map(|last| &last.input) else {
+        return false;
+    };
+    let mut specs = world.topology().clients.iter();
+    timeline.is_on_talk() && specs.any(|spec| spec.name == *client && spec.role == Role::Console)
+}
+
+fn branches(timeline: &Timeline) -> Vec<BranchInfo> {
+    let branches = timeline.history().branches().iter().enumerate();
+    branches
+        .map(|(n, branch)| {
+            let first = branch.parent.and_then(|(_, position)| {
+                branch
+                    .inputs
+                    .get(branch.inputs.partition_point(|logged| logged.position < position))
+            });
+            BranchInfo {
+                id: BranchId(n),
+                name: match (branch.parent, first) {
+                    (None, _) => "The first run".to_owned(),
+                    (_, None) => "Time passes".to_owned(),
+                    (_, Some(first)) => describe_input(&first.input),
+                },
+                from: first.map(|first| first.at),
+                current: BranchId(n) == timeline.branch(),
+            }
+        })
+        .collect()
+}

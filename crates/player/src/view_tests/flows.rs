@@ -1,0 +1,261 @@
+//! Mirrors and sources on the stage and in the inspector.
+
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::faults::CUT;
+use windtunnel_engine::world::scenes::{two_regions, whole_picture};
+use windtunnel_engine::world::{Input, World};
+use windtunnel_view::LayoutHints;
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::model::{CellKind, Section, ViewModel};
+use windtunnel_view::query::flow::{Flow, FlowState};
+
+use crate::{Player, PlayerCommand};
+
+fn player() -> Player {
+    let mut player = Player::new(World::new(two_regions()).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player
+}
+
+fn idle(player: &mut Player) {
+    player.dispatch(PlayerCommand::RunToIdle);
+    while player.is_active() {
+        player.tick(50.0);
+    }
+}
+
+fn wait(player: &mut Player, secs: u64) {
+    let until = player.world().now() + Span::secs(secs);
+    player.dispatch(PlayerCommand::SetPace(windtunnel_view::Pace::Clock { factor: 10.0 }));
+    player.dispatch(PlayerCommand::Play);
+    for _ in 0..4_000 {
+        if player.world().now() >= until {
+            break;
+        }
+        player.tick(100.0);
+    }
+    player.dispatch(PlayerCommand::Pause);
+    assert!(player.world().now() >= until);
+}
+
+fn act(player: &mut Player, input: Input) {
+    player.dispatch(PlayerCommand::ApplyInput(input));
+}
+
+fn publish(player: &mut Player) {
+    let checkout = player.world().process("checkout").unwrap();
+    player.dispatch(PlayerCommand::Press(checkout));
+    idle(player);
+    // It is acknowledged before it has crossed the ocean.
+    wait(player, 1);
+}
+
+fn api(player: &mut Player, subject: &str, body: &str) {
+    let call = Call::Api { subject: format!("$JS.API.{subject}"), body: body.to_owned() };
+    act(player, Input::Call { client: "cli".to_owned(), call });
+    idle(player);
+}
+
+fn mirror() -> Entity {
+    Entity::Flow { cluster: 1, stream: "ORDERS_MIRROR".into(), source: 0 }
+}
+
+fn badge(model: &ViewModel) -> String {
+    let tape = model.stage.tapes.iter().find(|tape| tape.badge.is_some()).unwrap();
+    tape.badge.as_ref().unwrap().label.text.clone()
+}
+
+/// Returns the texts of facts and tables on the first tab of the inspector.
+fn told(model: &ViewModel) -> String {
+    let inspection = model.inspection.as_ref().unwrap();
+    let mut text = String::new();
+    for section in &inspection.tabs[0].sections {
+        match section {
+            Section::Facts { facts, .. } => {
+                for fact in facts {
+                    text.push_str(&format!("{}: {}\n", fact.name, fact.value));
+                }
+            }
+            Section::Table { title, rows, .. } => {
+                text.push_str(&format!("{}\n", title.clone().unwrap_or_default()));
+                for row in rows {
+                    text.push_str(&format!("| {}\n", row.cells.join(" | ")));
+                }
+            }
+            Section::Note(note) => text.push_str(&format!("{note}\n")),
+            _ => {}
+        }
+    }
+    text
+}
+
+#[test]
+fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
+    let mut player = player();
+    publish(&mut player);
+    let model = player.view_model();
+    let [line] = &model.stage.flows[..] else { panic!("{:?}", model.stage.flows) };
+    assert_eq!((line.entity.clone(), line.state), (mirror(), FlowState::InStep));
+    let tape = |cluster: usize| {
+        let mut tapes = model.stage.tapes.iter();
+        tapes
+            .find(|t| matches!(&t.entity, Entity::Stream { cluster: c, .. } if *c == cluster))
+            .unwrap()
+            .rect
+    };
+    let first = line.way.point(0.0);
+    let last = line.way.point(1.0);
+    assert!((tape(0).right() - first.x).abs() < 5.0, "it leaves the origin's tape at its right");
+    assert!((tape(1).x - last.x).abs() < 5.0, "and comes to the mirror's at its left");
+    assert_eq!(line.a11y, "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date");
+    assert_eq!(badge(&model), "up to date");
+    let words = model.stage.tapes.iter().filter_map(|tape| tape.kind.as_ref());
+    assert!(words.map(|kind| kind.text.as_str()).any(|text| text == "mirror · R3"));
+}
+
+#[test]
+fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
+    let mut player = player();
+    publish(&mut player);
+    player.dispatch(PlayerCommand::Select(Some(mirror())));
+    let model = player.view_model();
+    let line = &model.stage.flows[0];
+    assert!(line.selected);
+    assert!(line.plate.as_ref().unwrap().label.text.ends_with("mirror"), "{:?}", line.plate);
+    let inspection = model.inspection.as_ref().unwrap();
+    assert_eq!(inspection.title, "ORDERS → ORDERS_MIRROR");
+    assert_eq!(inspection.place, "from us-east to eu-west");
+    let told_now = told(&model);
+    for words in ["consumer: JS_MIRROR_", "internal push consumer", "copies: everything"] {
+        assert!(told_now.contains(words), "{words}: {told_now}");
+    }
+    assert!(told_now.contains("Only messages are copied"), "{told_now}");
+    // The origin lists it as well.
+    let origin = Entity::Stream { cluster: 0, name: "ORDERS".into() };
+    player.dispatch(PlayerCommand::Select(Some(origin)));
+    let model = player.view_model();
+    let said = told(&model);
+    assert!(
+        said.contains(
+            "Mirrors and sources\n| eu-west ORDERS_MIRROR | mirror, up to date | JS_MIRROR_"
+        ),
+        "{said}"
+    );
+    assert!(model.stage.flows[0].highlighted, "its flows stand out");
+}
+
+#[test]
+fn a_mirror_that_is_cut_off_has_no_contact_until_it_catches_up() {
+    let mut player = player();
+    publish(&mut player);
+    let a = "us-east".to_owned();
+    let b = "eu-west".to_owned();
+    act(&mut player, CUT.between(a.clone(), b.clone()));
+    let checkout = player.world().process("checkout").unwrap();
+    player.dispatch(PlayerCommand::Press(checkout));
+    wait(&mut player, 5);
+    let model = player.view_model();
+    assert_eq!(model.stage.flows[0].state, FlowState::Stalled);
+    let said = badge(&model);
+    assert!(said.starts_with("no contact ") && said.ends_with("1 behind"), "{said}");
+    assert!(model.stage.summary.contains("no contact"), "{}", model.stage.summary);
+    wait(&mut player, 50);
+    let model = player.view_model();
+    assert_eq!(model.stage.flows[0].state, FlowState::Unreachable, "{}", badge(&model));
+    player.dispatch(PlayerCommand::Select(Some(mirror())));
+    let said = told(&player.view_model());
+    assert!(said.contains("failed attempts"), "{said}");
+    act(&mut player, Input::Heal { a, b });
+    wait(&mut player, 5);
+    assert_eq!(badge(&player.view_model()), "up to date");
+}
+
+#[test]
+fn what_is_deleted_at_the_origin_is_seen_to_stay_in_the_mirror() {
+    let mut player = player();
+    for _ in 0..3 {
+        publish(&mut player);
+    }
+    let kept = |player: &mut Player| -> Vec<(usize, u64)> {
+        let model = player.view_model();
+        let tapes = model.stage.tapes.iter().enumerate();
+        tapes
+            .flat_map(|(n, tape)| {
+                let kept = tape.cells.iter().filter(|cell| cell.kind == CellKind::Retained);
+                kept.map(move |cell| (n, cell.seq))
+            })
+            .collect()
+    };
+    assert_eq!(kept(&mut player), []);
+    api(&mut player, "STREAM.MSG.DELETE.ORDERS", r#"{"seq":2}"#);
+    assert_eq!(kept(&mut player), [(1, 2)]);
+    api(&mut player, "STREAM.PURGE.ORDERS", "");
+    assert_eq!(kept(&mut player), [(1, 1), (1, 2), (1, 3)]);
+    player.dispatch(PlayerCommand::Select(Some(mirror())));
+    let said = told(&player.view_model());
+    assert!(said.contains("Removed in ORDERS in us-east, still kept here"), "{said}");
+    assert!(said.contains("| 2 | orders.new | "), "{said}");
+}
+
+#[test]
+fn sources_name_what_they_take_and_what_becomes_of_it() {
+    let mut player = player();
+    api(
+        &mut player,
+        "STREAM.CREATE.ALL",
+        r#"{"name":"ALL","subjects":["all.direct"],"sources":[{"name":"ORDERS","subject_transforms":[
+            {"src":"orders.new","dest":"all.new"}]}]}"#,
+    );
+    publish(&mut player);
+    wait(&mut player, 3);
+    let all = Entity::Flow { cluster: 0, stream: "ALL".into(), source: 0 };
+    player.dispatch(PlayerCommand::Select(Some(all.clone())));
+    let model = player.view_model();
+    let line = model.stage.flows.iter().find(|line| line.entity == all).unwrap();
+    assert_eq!(
+        line.a11y,
+        "ALL in us-east copies from ORDERS in us-east, orders.new → all.new: up to date"
+    );
+    let said = told(&model);
+    assert!(said.contains("| orders.new | all.new"), "{said}");
+    // A message from there is told apart from one that was published here.
+    api(&mut player, "STREAM.PURGE.ORDERS", "");
+    let flow = Flow::find(player.world(), &all).unwrap();
+    assert_eq!(flow.removed_at_origin(&player.world().streams()).len(), 1);
+}
+
+#[test]
+fn badges_are_on_their_tapes_and_nothing_is_written_over_anything() {
+    for (width, height) in [(792.0, 500.0), (820.0, 360.0), (390.0, 420.0)] {
+        let mut player = player();
+        publish(&mut player);
+        let hints = LayoutHints { width, height, ..LayoutHints::default() };
+        player.dispatch(PlayerCommand::SetHints(hints));
+        let model = player.view_model();
+        let tape = model.stage.tapes.iter().find(|tape| tape.badge.is_some()).unwrap();
+        let badge = tape.badge.as_ref().unwrap();
+        let panel = &model.stage.clusters[1].rect;
+        assert!(panel.contains(&badge.rect), "{width}: {badge:?}");
+        assert!(badge.rect.contains(&badge.label.rect()), "{width}: {badge:?}");
+        assert!(!badge.rect.overlaps(&tape.name.rect()), "{width}: {badge:?}");
+        assert!(tape.cells.iter().all(|cell| !cell.rect.overlaps(&badge.rect)), "{width}");
+        if let Some(kind) = &tape.kind {
+            assert!(!badge.rect.overlaps(&kind.rect()), "{width}: {kind:?}");
+        }
+    }
+}
+
+#[test]
+fn of_many_arrows_between_regions_only_those_of_the_selection_are_drawn() {
+    let mut player = Player::new(World::new(whole_picture()).unwrap());
+    assert_eq!(player.view_model().stage.flows.len(), 1, "that within analytics");
+    let orders = Some(Entity::Stream { cluster: 0, name: "ORDERS".into() });
+    player.dispatch(PlayerCommand::Select(orders.clone()));
+    let stage = player.view_model().stage;
+    assert_eq!(
+        stage.flows.iter().filter(|line| line.origin == orders).count(),
+        3,
+        "two mirrors and the aggregate"
+    );
+}

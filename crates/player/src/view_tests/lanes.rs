@@ -1,0 +1,82 @@
+//! The lanes of the sequence diagram, folded and unfolded.
+
+use std::sync::Arc;
+
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::scenes::{one_order, two_regions};
+use windtunnel_view::LayoutHints;
+use windtunnel_view::model::{Diagram, LaneKind};
+
+use crate::{Player, PlayerCommand};
+
+/// Returns a player after an order has crossed the ocean.
+fn player(height: f64) -> Player {
+    let mut player = Player::new(World::new(two_regions()).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    let hints = LayoutHints { diagram_height: height, ..LayoutHints::default() };
+    player.dispatch(PlayerCommand::SetHints(hints));
+    let web = player.world().process("web").unwrap();
+    player.dispatch(PlayerCommand::Press(web));
+    player.dispatch(PlayerCommand::RunToIdle);
+    while player.is_active() {
+        player.tick(50.0);
+    }
+    player
+}
+
+fn diagram(player: &mut Player) -> Arc<Diagram> {
+    player.view_model().diagram
+}
+
+#[test]
+fn clusters_are_folded_where_there_is_no_room_for_all_their_lanes() {
+    let roomy = diagram(&mut player(224.0));
+    assert_eq!(roomy.lanes.len(), 10, "three servers and two apps each");
+    assert!(roomy.folds.iter().all(|head| !head.folded));
+    let tight = diagram(&mut player(150.0));
+    let names: Vec<_> = tight.lanes.iter().map(|lane| lane.name.text.as_str()).collect();
+    assert_eq!(names, ["us-east", "eu-west"]);
+    assert!(tight.lanes.iter().all(|lane| lane.kind == LaneKind::Cluster));
+    assert_eq!(tight.folds[0].a11y, "5 lanes of us-east");
+    let mut one = Player::new(World::new(one_order()).unwrap());
+    let hints = LayoutHints { diagram_height: 70.0, ..LayoutHints::default() };
+    one.dispatch(PlayerCommand::SetHints(hints));
+    let one = diagram(&mut one);
+    assert!(one.folds.is_empty() && one.lanes.len() > 4, "a single cluster is never folded");
+}
+
+#[test]
+fn what_happens_in_a_folded_cluster_is_a_tick_and_what_leaves_it_an_arrow() {
+    let mut player = player(224.0);
+    let open = diagram(&mut player);
+    assert!(open.arrows.iter().all(|arrow| !arrow.is_tick()));
+    player.dispatch(PlayerCommand::FoldLanes(0, true));
+    let half = diagram(&mut player);
+    assert_eq!(half.lanes.len(), 6, "the other cluster stays as it is");
+    assert_eq!(half.folds.iter().map(|head| head.folded).collect::<Vec<_>>(), [true, false]);
+    player.dispatch(PlayerCommand::FoldLanes(1, true));
+    let both = diagram(&mut player);
+    assert_eq!(both.lanes.len(), 2);
+    let (ticks, arrows): (Vec<_>, Vec<_>) = both.arrows.iter().partition(|arrow| arrow.is_tick());
+    assert!(!ticks.is_empty() && !arrows.is_empty());
+    let cluster = |lane: usize| open.lanes[lane].cluster;
+    let crossings = open.arrows.iter();
+    let crossings = crossings.filter(|arrow| cluster(arrow.from_lane) != cluster(arrow.to_lane));
+    assert_eq!(arrows.len(), crossings.count());
+    player.dispatch(PlayerCommand::FoldLanes(0, false));
+    player.dispatch(PlayerCommand::FoldLanes(1, false));
+    assert_eq!(diagram(&mut player).arrows.len(), open.arrows.len());
+}
+
+#[test]
+fn the_controls_of_clusters_cover_their_lanes() {
+    for height in [224.0, 150.0] {
+        let picture = diagram(&mut player(height));
+        for head in &picture.folds {
+            let own = picture.lanes.iter().filter(|lane| lane.cluster == Some(head.cluster));
+            for lane in own {
+                assert!(head.y <= lane.y && lane.y <= head.y + head.h, "{head:?} {lane:?}");
+            }
+        }
+    }
+}

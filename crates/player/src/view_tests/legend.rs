@@ -1,0 +1,46 @@
+//! The legend explains what is on the stage.
+
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::scenes::{object_store, one_order, work_queue};
+use windtunnel_view::model::Sign;
+
+use crate::{Player, PlayerCommand};
+
+#[test]
+fn it_explains_what_is_on_the_stage() {
+    let mut player = Player::new(World::new(one_order()).unwrap());
+    let legend = player.view_model().stage.legend.clone();
+    for sign in [Sign::Leader, Sign::ClusterLeader, Sign::Copy] {
+        assert!(legend.signs.contains(&sign), "{sign:?}");
+    }
+    assert!(!legend.signs.contains(&Sign::Dead) && !legend.signs.contains(&Sign::Marker));
+    let process = "us-east/n1".to_owned();
+    player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
+    assert!(player.view_model().stage.legend.signs.contains(&Sign::Dead));
+
+    let mut store = Player::new(World::new(object_store()).unwrap());
+    let legend = store.view_model().stage.legend.clone();
+    assert!(legend.signs.contains(&Sign::Orphan), "{legend:?}");
+    assert!(legend.subjects.is_empty(), "chunks have the colour of their store");
+}
+
+#[test]
+fn a_colour_is_named_after_its_subjects() {
+    let mut player = Player::new(World::new(work_queue()).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    for _ in 0..40 {
+        player.dispatch(PlayerCommand::HopForward);
+        while player.is_active() {
+            player.tick(16.0);
+        }
+    }
+    let stage = player.view_model().stage;
+    let cells = stage.tapes.iter().flat_map(|tape| &tape.cells);
+    for cell in cells.filter(|cell| !cell.subject.is_empty()) {
+        let found = stage.legend.subjects.iter().find(|(tone, _)| *tone == cell.tone);
+        let (_, subjects) = found.unwrap();
+        assert!(subjects.contains(&cell.subject) || subjects.ends_with('…'), "{subjects}");
+    }
+    assert!(!stage.legend.subjects.is_empty());
+}

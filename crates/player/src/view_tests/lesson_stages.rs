@@ -1,0 +1,330 @@
+//! What must hold on the stage of every scene, lesson and demonstration, and what some of them must show.
+
+use windtunnel_engine::client::Call;
+use windtunnel_engine::client::object::{Content, Op};
+use windtunnel_engine::world::{Growth, Input, World, scenes};
+use windtunnel_view::base::entity::Entity;
+use windtunnel_view::layout::{Slots, Unfolding};
+use windtunnel_view::model::{AppIcon, CellKind, LayoutHints, LinkKind, Point, Rect, Sign, Stage};
+use windtunnel_view::stage::{Attention, build};
+
+use crate::player::tests::legibility;
+use crate::{Player, PlayerCommand};
+
+/// The stage of the sandbox, of a lesson, and of a phone.
+const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (358.0, 236.0)];
+
+fn slots(world: &World) -> Slots {
+    Slots::new(world.topology().clusters.iter().map(|cluster| cluster.servers.len()))
+}
+
+fn hints((width, height): (f64, f64)) -> LayoutHints {
+    LayoutHints { width, height, ..LayoutHints::default() }
+}
+
+fn drawn(world: &World, size: (f64, f64)) -> Stage {
+    build(world, &mut slots(world), hints(size), Attention::default())
+}
+
+fn unfolded(world: &World, size: (f64, f64)) -> Stage {
+    let mut slots = slots(world);
+    slots.unfolding = Unfolding::Always;
+    build(world, &mut slots, hints(size), Attention::default())
+}
+
+/// Plays a lesson, and calls `check` wherever it rests.
+fn play(file: &str, mut check: impl FnMut(&World)) {
+    legibility::play(file, |player| check(player.world()));
+}
+
+/// Returns the things that have a place of their own, each with that place.
+fn places(stage: &Stage) -> Vec<(Entity, Rect)> {
+    let at = |at: Point| Rect::new(at.x, at.y, 0.0, 0.0);
+    let mut all: Vec<(Entity, Rect)> = Vec::new();
+    all.extend(stage.clusters.iter().map(|part| (part.entity.clone(), part.rect)));
+    all.extend(stage.servers.iter().map(|part| (part.entity.clone(), part.rect())));
+    all.extend(stage.apps.iter().map(|part| (part.entity.clone(), part.rect)));
+    all.extend(stage.links.iter().map(|part| (part.entity.clone(), at(part.way.point(0.3)))));
+    for tape in &stage.tapes {
+        all.push((tape.entity.clone(), tape.rect));
+        all.extend(tape.cells.last().map(|part| (part.entity.clone(), part.rect)));
+        all.extend(tape.consumers.iter().map(|part| (part.entity.clone(), at(part.at))));
+    }
+    all
+}
+
+fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
+    let slots = &mut slots(world);
+    let stage = build(world, slots, hints(size), Attention::default());
+    for app in world.apps().filter(|app| !world.name(*app).starts_with("cli")) {
+        assert!(stage.place_of(&Entity::App(app)).is_some(), "{case}: {}", world.name(app));
+    }
+    for app in &stage.apps {
+        assert_eq!(app.name.text, world.short_name(app.process), "{case}");
+    }
+    let mut streams: Vec<&str> = world.streams().iter().map(|stream| &**stream.name).collect();
+    let mut named: Vec<&str> = stage.tapes.iter().map(|tape| tape.name.text.as_str()).collect();
+    streams.sort();
+    named.sort();
+    assert_eq!(named, streams, "{case}");
+    let before = places(&stage);
+    let flows = stage.flows.iter().map(|flow| &flow.entity);
+    for thing in before.iter().map(|(thing, _)| thing).chain(flows) {
+        let after = build(
+            world,
+            slots,
+            hints(size),
+            Attention { selection: Some(thing), hover: Some(thing), ..Attention::default() },
+        );
+        assert_eq!((after.view, after.window), (stage.view, stage.window), "{case}: {thing:?}");
+        assert_eq!(places(&after), before, "{case}: {thing:?}");
+    }
+}
+
+#[test]
+fn in_every_scene_all_things_have_their_names_and_stay_in_place_when_selected() {
+    for scene in scenes::ALL {
+        let world = World::new((scene.topology)()).unwrap();
+        for size in SIZES {
+            check_names_and_selection(&world, size, &format!("{} at {size:?}", scene.name));
+        }
+    }
+}
+
+#[test]
+fn in_every_lesson_all_things_have_their_names_and_stay_in_place_when_selected() {
+    for file in legibility::lesson_files() {
+        let mut sizes = SIZES.into_iter().cycle();
+        play(&file, |world| {
+            let size = sizes.next().unwrap();
+            check_names_and_selection(world, size, &format!("{file} at {size:?}"));
+        });
+    }
+}
+
+#[test]
+fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
+    let mut leaders = 0;
+    play("lessons/electing-a-leader.md", |world| {
+        for stage in SIZES[..2].iter().map(|size| unfolded(world, *size)) {
+            assert!(stage.apps.iter().all(|app| (app.icon == AppIcon::Leader) == app.leads));
+            leaders += stage.apps.iter().filter(|app| app.leads).count();
+            for wire in stage.links.iter().filter(|link| link.kind == LinkKind::Access) {
+                for hex in stage.servers.iter().filter(|hex| !wire.ends.contains(&hex.process)) {
+                    let mut way = (0..50).map(|n| wire.way.point(f64::from(n) / 50.0));
+                    let crosses =
+                        way.any(|at| hex.rect().contains(&Rect::new(at.x, at.y, 0.0, 0.0)));
+                    assert!(!crosses, "{} over {}", wire.a11y, hex.a11y);
+                }
+            }
+        }
+    });
+    assert!(leaders > 0);
+}
+
+#[test]
+fn a_full_stream_looks_full_and_says_so() {
+    play("demos/full-stream.md", |world| {
+        for tape in drawn(world, SIZES[0]).tapes {
+            assert_eq!(tape.level, Some(tape.rect));
+            assert!(tape.kind.unwrap().text.starts_with("full: 3 of 3 messages"));
+            assert!(tape.a11y.contains("full: 3 of 3 messages"));
+            assert!(tape.cells.iter().map(|cell| cell.rect.w).sum::<f64>() > 0.95 * tape.rect.w);
+        }
+    });
+}
+
+/// Returns the notes on the cells wherever a demonstration rests.
+fn notes(file: &str) -> Vec<(u64, String)> {
+    let mut notes = Vec::new();
+    play(file, |world| {
+        let cells = drawn(world, SIZES[2]).tapes.into_iter().flat_map(|tape| tape.cells);
+        notes.extend(cells.filter_map(|cell| Some((cell.seq, cell.note?.text))));
+    });
+    notes.dedup();
+    notes
+}
+
+#[test]
+fn the_poison_task_shows_its_deliveries_also_after_the_consumer_gave_up() {
+    assert_eq!(notes("demos/poison-task.md").last(), Some(&(1, "(delivered 3×)".to_owned())));
+}
+
+#[test]
+fn keys_values_and_objects_keep_their_names_among_many_streams() {
+    let mut player = Player::new(World::new(scenes::one_order()).unwrap());
+    let mut call = |call: Call| {
+        player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
+        player.dispatch(PlayerCommand::RunToIdle);
+        while player.tick(5_000.0) {}
+    };
+    for (name, more) in [
+        ("KV_config", r#""subjects":["$KV.config.>"],"max_msgs_per_subject":5"#),
+        ("OBJ_files", r#""subjects":["$O.files.C.>","$O.files.M.>"],"allow_rollup_hdrs":true"#),
+        ("TASKS", r#""retention":"workqueue""#),
+    ] {
+        let subject = format!("$JS.API.STREAM.CREATE.{name}");
+        call(Call::Api { subject, body: format!(r#"{{"name":"{name}",{more}}}"#) });
+    }
+    for n in 0..8 {
+        let message = windtunnel_engine::client::Draft {
+            subject: format!("$KV.config.key{n}"),
+            text: format!("value{n}"),
+            ..Default::default()
+        };
+        call(Call::JsPublish { message, count: 1, retries: 0 });
+    }
+    call(Call::Object(
+        Op::put("files", "reports/summary.pdf", Content::Text("Hello".into())).into(),
+    ));
+    for size in SIZES.into_iter().chain([(1280.0, 260.0)]) {
+        let stage = drawn(player.world(), size);
+        let rows = stage.tapes.iter().flat_map(|tape| &tape.card).flat_map(|card| &card.rows);
+        let words: Vec<&str> =
+            rows.flat_map(|row| &row.words).map(|word| word.text.as_str()).collect();
+        for word in ["key0", "value0", "key7", "value7", "reports/summary.pdf"] {
+            assert!(words.contains(&word), "{size:?}: {word} is not in {words:?}");
+        }
+    }
+}
+
+#[test]
+fn the_second_copy_of_a_message_names_the_first() {
+    let notes = notes("demos/duplicate-after-a-timeout.md");
+    assert_eq!(notes, [(2, "(same as #1)".to_owned()), (3, "(sent 2×, stored once)".to_owned())]);
+}
+
+#[test]
+fn a_line_names_its_duplicates_and_deliveries() {
+    for (file, note) in [
+        ("demos/duplicate-after-a-timeout.md", "1 duplicate"),
+        ("demos/poison-task.md", "delivered 3×"),
+    ] {
+        let mut words = Vec::new();
+        play(file, |world| {
+            // Only many streams in several regions shrink to lines.
+            let world = &mut world.clone();
+            let second = Growth::AddRegion { name: "other".into(), servers: 1, link: None };
+            world.try_apply_input(&Input::Grow(second)).unwrap();
+            let mut slots = slots(world);
+            for n in 0..8 {
+                slots.stream(1, &n.to_string().into());
+            }
+            let stage = build(world, &mut slots, hints(SIZES[0]), Attention::default());
+            let lines = stage.tapes.into_iter().flat_map(|tape| tape.line);
+            words.extend(lines.flatten().map(|word| word.text));
+        });
+        assert!(words.iter().any(|word| word == note), "{file}: {words:?}");
+    }
+}
+
+#[test]
+fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() {
+    let mut most = 0;
+    play("demos/region-goes-dark.md", |world| {
+        let consumers = world.consumers_of(0, "ORDERS");
+        most = most.max(consumers.len());
+        for stage in [(1280.0, 480.0), (1280.0, 220.0)].map(|size| drawn(world, size)) {
+            let marks: Vec<_> = stage.tapes.iter().flat_map(|tape| &tape.consumers).collect();
+            assert_eq!(marks.len(), consumers.len().min(1));
+            if consumers.len() > 1 {
+                let end = stage.tapes[0].cells.last().unwrap().rect.right();
+                assert_eq!(marks[0].floor.unwrap().right(), end);
+            }
+            let leafs = stage.links.iter().filter(|link| link.kind == LinkKind::Leaf);
+            let at = leafs.filter_map(|link| link.pill.as_ref()).next().unwrap().rect.centre();
+            let at = Rect::new(at.x, at.y, 0.0, 0.0);
+            assert!(stage.clusters.iter().all(|cluster| !cluster.rect.contains(&at)), "{at:?}");
+        }
+    });
+    assert_eq!(most, 2, "the origin keeps the old consumer for a while");
+}
+
+#[test]
+fn a_transform_is_named_however_low_the_stage_is() {
+    let mut named = [0, 0];
+    play("lessons/collision-and-transform.md", |world| {
+        for (height, named) in [470.0, 240.0].into_iter().zip(&mut named) {
+            let marks =
+                drawn(world, (845.0, height)).flows.into_iter().filter_map(|flow| flow.plate);
+            let labels = marks.map(|plate| plate.label);
+            *named += labels.filter(|label| label.text.ends_with("orders.> → us.orders.>")).count();
+        }
+    });
+    assert!(named[0] >= 2 && named[0] == named[1], "{named:?}");
+}
+
+#[test]
+fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
+    let mut seen = Vec::new();
+    play("demos/power-cut.md", |world| {
+        let stage = drawn(world, SIZES[0]);
+        let tape = &stage.tapes[0];
+        let letters = tape.cells.iter().map(|cell| match cell.kind {
+            _ if tape.is_unreachable(cell) => 'u',
+            CellKind::Unflushed => 'm',
+            CellKind::Lost => 'x',
+            _ => '.',
+        });
+        let letters: String = letters.collect();
+        for (letter, sign) in
+            [('u', Sign::Unreachable), ('m', Sign::Unflushed), ('x', Sign::LostMessage)]
+        {
+            assert_eq!(letters.contains(letter), stage.legend.signs.contains(&sign));
+        }
+        let remark = tape.remark.as_ref().map_or("", |remark| &remark.text);
+        seen.push(format!("{letters} {remark}"));
+    });
+    seen.dedup();
+    let lost = ["uuuuxxx 3 messages lost", "....xxx 3 messages lost"];
+    assert_eq!(seen, [[".... ", "....mmm 3 messages only in memory"], lost].concat());
+}
+
+#[test]
+fn a_finished_task_is_not_unreachable() {
+    let mut gaps = 0;
+    play("lessons/work-queue.md", |world| {
+        for mut tape in drawn(world, SIZES[0]).tapes {
+            tape.dark = true;
+            for cell in &tape.cells {
+                gaps += usize::from(cell.kind == CellKind::Gap);
+                assert_eq!(tape.is_unreachable(cell), !cell.a11y.ends_with("removed"));
+            }
+        }
+    });
+    assert!(gaps > 0);
+}
+
+#[test]
+fn servers_show_their_copies_until_the_message_is_stored() {
+    let mut copies = Vec::new();
+    play("demos/leader-dies-before-the-ack.md", |world| {
+        let cells = unfolded(world, SIZES[0]).servers.into_iter().filter_map(|hex| hex.in_log);
+        copies.push(cells.map(|cell| cell.label.text).collect::<String>());
+    });
+    copies.dedup();
+    assert_eq!(copies[..2], ["", "111"]);
+    assert_eq!(copies.last().unwrap(), "");
+}
+
+#[test]
+fn the_cells_and_arrows_of_lessons_say_what_happened() {
+    for (file, words) in [
+        ("collision-and-transform", &["orders.new", "us.orders.new", "orders.> → eu.orders.>"][..]),
+        ("filters", &["orders.standard.new", "only orders.premium.*", "(was #3)"]),
+        ("repair-a-worker", &["transfers.7", "(equals #1)", "(sent 2×, stored once)"]),
+        ("work-queue", &["/1,000 ack pending", "done up to #"]),
+    ] {
+        let mut seen = String::new();
+        legibility::play(&format!("lessons/{file}.md"), |player| {
+            seen.extend(
+                legibility::labels(&player.view_model())
+                    .iter()
+                    .map(|(label, _)| label.text.as_str()),
+            );
+        });
+        for word in words {
+            assert!(seen.contains(word), "{file}: {word}");
+        }
+    }
+}

@@ -1,0 +1,15 @@
+//! The tests of `windtunnel-view` that need a player to reach the moments at which they look.
+
+mod buckets;
+mod captions;
+mod cut;
+mod faults;
+mod flows;
+mod inspector;
+mod lanes;
+mod legend;
+mod lesson_stages;
+mod link_sliders;
+mod quick_faults;
+mod shapes;
+mod stage;

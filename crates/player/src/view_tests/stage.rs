@@ -1,0 +1,261 @@
+//! The picture matches the world, and its parts can be told apart.
+
+use windtunnel_engine::client::{Call, Draft, kv};
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::scenes::{
+    config_bucket, object_store, one_order, three_retentions, two_regions,
+};
+use windtunnel_engine::world::{Input, Topology, World};
+use windtunnel_view::actions::add_app::new_app;
+use windtunnel_view::actions::add_menu::AddTarget;
+use windtunnel_view::actions::quick_faults::quick_faults;
+use windtunnel_view::model::{LayoutHints, Rect, ServerHex, Tape, UpState};
+use windtunnel_view::{Class, Symbol, Token};
+
+use crate::{Player, PlayerCommand};
+
+fn player(topology: Topology) -> Player {
+    let mut player = Player::new(World::new(topology).unwrap());
+    player.dispatch(PlayerCommand::SetReducedMotion(true));
+    player
+}
+
+fn run(player: &mut Player, input: Input) {
+    player.dispatch(PlayerCommand::ApplyInput(input));
+    player.dispatch(PlayerCommand::RunToIdle);
+    while player.is_active() {
+        player.tick(50.0);
+    }
+}
+
+fn create(player: &mut Player, name: &str) {
+    let subject = format!("$JS.API.STREAM.CREATE.{name}");
+    let call = Call::Api { subject, body: format!(r#"{{"name":"{name}"}}"#) };
+    run(player, Input::Call { client: "cli".to_owned(), call });
+}
+
+/// Checks that none of these covers another.
+fn apart(parts: &[(&str, Rect)]) {
+    for (n, (name, part)) in parts.iter().enumerate() {
+        for (other, rect) in &parts[n + 1..] {
+            assert!(!part.overlaps(rect), "{name} {part:?} over {other} {rect:?}");
+        }
+    }
+}
+
+#[test]
+fn name_cross_and_badge_of_a_dead_server_are_apart() {
+    for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0)] {
+        let mut player = player(one_order());
+        let hints = LayoutHints { width, height, ..LayoutHints::default() };
+        player.dispatch(PlayerCommand::SetHints(hints));
+        let process = "us-east/n1".to_owned();
+        player.dispatch(PlayerCommand::ApplyInput(CRASH.at(process)));
+        let stage = player.view_model().stage;
+        let dead = |hex: &&ServerHex| hex.state == UpState::Down;
+        let hex = stage.servers.iter().find(dead).unwrap();
+        let mut parts = vec![
+            ("name", hex.name.rect()),
+            ("cross", hex.cross.unwrap()),
+            ("badge", hex.mark.as_ref().unwrap().rect),
+        ];
+        parts.extend(hex.bars.iter().map(|bar| ("bar", bar.rect)));
+        apart(&parts);
+        let alive = stage.servers.iter().filter(|hex| !dead(hex));
+        assert!(alive.clone().count() == 2 && alive.clone().all(|hex| hex.cross.is_none()));
+    }
+}
+
+#[test]
+fn consumers_at_the_same_message_are_all_named() {
+    let mut player = player(three_retentions());
+    let stage = player.view_model().stage;
+    let named = |tape: &&Tape| tape.name.text == "INTEREST";
+    let tape = stage.tapes.iter().find(named).unwrap();
+    let labels: Vec<_> = tape.consumers.iter().filter_map(|c| c.label.as_ref()).collect();
+    let said = labels.iter().map(|label| label.text.as_str()).collect::<Vec<_>>().join(" | ");
+    assert!(said.contains("billing") && said.contains("mail"), "{said}");
+    apart(&labels.iter().map(|label| (label.text.as_str(), label.rect())).collect::<Vec<_>>());
+}
+
+#[test]
+fn a_server_has_what_is_in_its_log() {
+    let mut player = player(one_order());
+    let checkout = player.world().process("checkout").unwrap();
+    player.dispatch(PlayerCommand::Press(checkout));
+    // The order is safe as soon as checkout has its ack: by then two servers have it, whether others know or
+    // not.
+    let acked = |player: &Player| {
+        let ops = player.world().client(checkout).unwrap().ops().last();
+        ops.is_some_and(|(_, op)| op.outcome.is_some())
+    };
+    for _ in 0..60 {
+        if acked(&player) {
+            break;
+        }
+        player.dispatch(PlayerCommand::HopForward);
+        while player.is_active() {
+            player.tick(16.0);
+        }
+    }
+    assert!(acked(&player));
+    let stage = player.view_model().stage;
+    let full = |hex: &&ServerHex| hex.bars.iter().all(|bar| bar.fraction >= 1.0);
+    assert!(stage.servers.iter().filter(full).count() >= 2, "{:?}", stage.servers);
+}
+
+/// Returns the texts below a bucket or store, with its watchers.
+fn watchers(player: &mut Player) -> Vec<String> {
+    let stage = player.view_model().stage;
+    let consumers = stage.tapes.iter().flat_map(|tape| &tape.consumers);
+    consumers.filter_map(|mark| Some(mark.label.as_ref()?.text.clone())).collect()
+}
+
+#[test]
+fn who_has_read_a_key_does_not_watch_it() {
+    let mut player = player(config_bucket());
+    let before = watchers(&mut player);
+    let history = kv::Op {
+        act: kv::OpKind::History,
+        bucket: "config".to_owned(),
+        key: "db.host".to_owned(),
+        ..kv::Op::default()
+    };
+    let call = Call::Kv(Box::new(history));
+    run(&mut player, Input::Call { client: "admin".to_owned(), call });
+    assert_eq!(watchers(&mut player), before);
+}
+
+#[test]
+fn what_another_branch_made_is_not_on_the_stage() {
+    use windtunnel_engine::client::object::{Content, Op};
+    let mut player = player(object_store());
+    let put = |player: &mut Player, name: &str| {
+        let call = Call::Object(Op::put("assets", name, Content::Text("Hello".into())).into());
+        run(player, Input::Call { client: "cli".to_owned(), call });
+    };
+    let names = |player: &mut Player| -> Vec<String> {
+        let stage = player.view_model().stage;
+        let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
+        rows.iter().map(|row| row.words[0].text.clone()).collect()
+    };
+    let start = player.world().position();
+    let before = names(&mut player);
+    put(&mut player, "one.txt");
+    assert!(names(&mut player).contains(&"one.txt".to_owned()));
+    player.dispatch(PlayerCommand::SeekPosition(start));
+    assert_eq!(names(&mut player), before, "it is still to come");
+    put(&mut player, "two.txt");
+    let after = names(&mut player);
+    assert!(after.contains(&"two.txt".to_owned()), "{after:?}");
+    assert_eq!(after.len(), before.len() + 1, "{after:?}");
+}
+
+#[test]
+fn streams_and_apps_of_another_branch_keep_no_place() {
+    let mut player = player(one_order());
+    let place = |player: &mut Player, name: &str| {
+        let stage = player.view_model().stage;
+        stage.tapes.iter().find(|tape| tape.name.text == name).map(|tape| tape.rect)
+    };
+    assert!(place(&mut player, "ORDERS").is_some());
+    let start = player.world().position();
+    create(&mut player, "FIRST");
+    let first = place(&mut player, "FIRST");
+    player.dispatch(PlayerCommand::SeekPosition(start));
+    create(&mut player, "OTHER");
+    assert_eq!(place(&mut player, "OTHER"), first);
+}
+
+#[test]
+fn a_message_that_is_rejected_is_red_and_a_cross() {
+    let mut player = player(config_bucket());
+    let message = Draft {
+        subject: "$KV.config.db.host".to_owned(),
+        headers: vec![("Nats-Expected-Last-Subject-Sequence".to_owned(), "1".to_owned())],
+        text: "stale".to_owned(),
+        ..Draft::default()
+    };
+    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    // After a step by one hop, an action waits for more steps.
+    player.dispatch(PlayerCommand::HopForward);
+    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "admin".to_owned(), call }));
+    let mut rejection = None;
+    for _ in 0..40 {
+        player.dispatch(PlayerCommand::HopForward);
+        while player.is_active() {
+            player.tick(16.0);
+        }
+        let motion = player.view_model().motion;
+        rejection = rejection.or_else(|| {
+            let rejected = |tag: &windtunnel_view::model::Pill| tag.label.text == "rejected";
+            motion.packets.into_iter().find(|packet| packet.tag.as_ref().is_some_and(rejected))
+        });
+    }
+    let rejection = rejection.unwrap();
+    assert_eq!((rejection.class, rejection.shape), (Class::Rejection, Symbol::Cross));
+    assert_eq!(rejection.tag.unwrap().label.tone, Token::Fault);
+}
+
+/// The leader that is left does not know yet that it has no majority.
+#[test]
+fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
+    let mut player = player(one_order());
+    let leader = player.world().stream(0, "ORDERS").unwrap().leader();
+    let followers: Vec<String> = player
+        .world()
+        .servers()
+        .filter(|(id, ..)| Some(*id) != leader)
+        .map(|(id, ..)| player.world().name(id).to_owned())
+        .collect();
+    player.dispatch(PlayerCommand::HopForward);
+    for follower in followers {
+        player.dispatch(PlayerCommand::ApplyInput(CRASH.at(follower)));
+    }
+    assert_eq!(player.world().stream(0, "ORDERS").unwrap().leader(), leader);
+    let stage = player.view_model().stage;
+    let badge = stage.tapes[0].badge.as_ref().unwrap();
+    assert!(badge.label.text.starts_with("no quorum"), "{}", badge.label.text);
+}
+
+#[test]
+fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
+    let mut player = Player::new(World::new(two_regions()).unwrap());
+    let stage = player.view_model().stage;
+    assert!(
+        stage.apps.iter().all(|app| !app.name.text.starts_with("cli")),
+        "idle consoles take no room"
+    );
+    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    let mut packets = Vec::new();
+    while player.tick(50.0) {
+        packets.extend(player.view_model().motion.packets);
+    }
+    let publish = &stage.arrows.iter().find(|it| it.tone == Token::Publish).unwrap().way;
+    for (class, way) in
+        [(Class::Publish, publish), (Class::Ack, publish), (Class::Mirror, &stage.flows[0].way)]
+    {
+        assert!(
+            packets.iter().any(|it| it.class == class && way.crosses(&Rect::around(it.at, 5.0))),
+            "{class:?}"
+        );
+    }
+    player.dispatch(PlayerCommand::HopBack);
+    assert!(player.view_model().stage.clusters.iter().all(|it| !it.fold.folded));
+}
+
+#[test]
+fn the_menus_mean_the_streams_that_are_in_use() {
+    let mut player = player(one_order());
+    player.enter("nats stream add A --subjects a --retention work --defaults");
+    while player.tick(100.0) {}
+    player.enter("nats pub -J orders.new tea");
+    while player.tick(100.0) {}
+    let stage = player.view_model().stage;
+    assert!(quick_faults(&stage)[0].label.ends_with(" of ORDERS"));
+    let (action, origin) = AddTarget::Copy("Mirror").action(&stage).unwrap();
+    assert!(player.form(action, &origin).unwrap().line().contains("ORDERS-COPY"));
+    player.dispatch(PlayerCommand::AddApp("worker"));
+    let publisher = new_app(player.world(), "publisher", None).unwrap();
+    assert!(serde_json::to_string(&publisher).unwrap().contains(r#""subject":"a""#));
+}

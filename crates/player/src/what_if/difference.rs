@@ -1,0 +1,233 @@
+//! The difference between two runs, in words.
+
+use windtunnel_console::capitalized;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::results::{Count, Downtime, Measure, Results};
+use windtunnel_engine::world::what_if::{Change, OtherLeader, Remark, RemarkKind, Run};
+use windtunnel_view::base::format::{self, grouped};
+use windtunnel_view::caption::describe_input;
+use windtunnel_view::results::period_length;
+
+/// The number of differences that fit into a sentence.
+const CLAUSES: usize = 2;
+/// The least difference in publish latency that is told. Less comes from which server an app talks to.
+const LEAST_LATENCY: Span = Span::millis(1);
+
+/// A count, as the subject of a sentence.
+pub(super) struct Topic {
+    pub(super) count: Count,
+    /// What is counted, in the singular.
+    noun: &'static str,
+    /// What is true of it, after "is" or "are".
+    state: &'static str,
+    /// The outcome of a run that has it; empty if it is no outcome of its own.
+    pub(super) outcome: &'static str,
+}
+
+const fn topic(
+    count: Count,
+    noun: &'static str,
+    state: &'static str,
+    outcome: &'static str,
+) -> Topic {
+    Topic { count, noun, state, outcome }
+}
+
+/// The counts that are worth a sentence, the worst first.
+pub(super) static TOPICS: [Topic; 13] = [
+    topic(Count::Lost, "acknowledged message", "lost", "An acknowledged message was lost"),
+    topic(
+        Count::Unreachable,
+        "acknowledged message",
+        "only on unreachable servers",
+        "A message was only on unreachable servers",
+    ),
+    topic(
+        Count::LeftBehind,
+        "acknowledged message",
+        "left behind",
+        "A failover left a message behind",
+    ),
+    topic(Count::LostUpdates, "update", "lost", "An update was lost"),
+    topic(Count::Skipped, "message", "skipped by workers", "Workers skipped a message"),
+    topic(Count::Repeated, "message", "repeated by workers", "Workers repeated a message"),
+    topic(Count::StoredTwice, "message", "stored twice", "A message was stored twice"),
+    topic(Count::ProcessedTwice, "message", "processed twice", "A message was processed twice"),
+    topic(Count::Rejected, "message", "rejected", "A message was rejected"),
+    topic(Count::Unanswered, "message", "left without an answer", "A message got no answer"),
+    topic(
+        Count::StoredAnyway,
+        "message",
+        "stored without an ack",
+        "A message was stored without an ack",
+    ),
+    topic(Count::DeliveredAgain, "message", "delivered again", "A message was delivered again"),
+    topic(Count::Acknowledged, "message", "acknowledged", ""),
+];
+
+/// One of the two runs, at its end.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Side<'a> {
+    pub(super) world: &'a World,
+    pub(super) results: &'a Results,
+    /// The time until its last action had its effects.
+    pub(super) duration: Span,
+}
+
+/// Returns the sentence that says what matters most about a changed run: "With R1, …".
+pub(super) fn sentence(change: &Change, sides: [Side<'_>; 2], remarks: &[Remark]) -> String {
+    let counts = TOPICS.iter().filter_map(|topic| {
+        let [was, is] = sides.map(|side| side.results.count(topic.count));
+        (was != is).then(|| count_clause(topic, was, is))
+    });
+    let mut clauses: Vec<String> = counts.collect();
+    let has_same_counts = clauses.is_empty();
+    if let Some(clause) = leader_clause(sides) {
+        clauses.insert(clauses.len().min(1), clause);
+    }
+    clauses.extend(failure_clause(remarks));
+    clauses.extend(other_clauses(sides));
+    if clauses.is_empty() {
+        clauses.extend(duration_clause(sides));
+    }
+    clauses.truncate(CLAUSES);
+    // That a slow link does not slow the publishers down is an answer, too.
+    let [was, is] = sides.map(|side| side.results.latency);
+    let is_as_fast = was.zip(is).is_some_and(|(was, is)| !differs([was, is], LEAST_LATENCY));
+    let same = match change.kind == "latency" && is_as_fast {
+        true => "the counts and the publish latency are the same",
+        false => "the counts are the same",
+    };
+    let label = capitalized(&change.label());
+    let text = clauses.join(", and ");
+    match (has_same_counts, clauses.is_empty()) {
+        (_, true) => format!("{label}, {same}."),
+        (true, _) => format!("{label}, {same}, but {text}."),
+        _ => format!("{label}, {text}."),
+    }
+}
+
+/// Names a stream that has a leader at the end of the original run only.
+fn leader_clause([original, changed]: [Side<'_>; 2]) -> Option<String> {
+    let streams = changed.world.streams();
+    let stream = streams.iter().find(|view| {
+        let was = original.world.stream(view.cluster, view.name);
+        view.leader().is_none() && was.is_some_and(|was| was.leader().is_some())
+    })?;
+    Some(format!("{} ends without a leader", stream.name))
+}
+
+fn failure_clause(remarks: &[Remark]) -> Option<String> {
+    match remarks.iter().filter(|remark| matches!(remark.kind, RemarkKind::Failed(_))).count() {
+        0 => None,
+        1 => Some("1 request fails".to_owned()),
+        many => Some(format!("{many} requests fail")),
+    }
+}
+
+fn duration_clause(sides: [Side<'_>; 2]) -> Option<String> {
+    let [was, is] = sides.map(|side| side.duration);
+    differs([was, is], Span::millis(300)).then(|| format!("the run takes {is} (originally {was})"))
+}
+
+fn count_clause(Topic { noun, state, .. }: &Topic, was: u64, is: u64) -> String {
+    let subject = match is {
+        0 => format!("no {noun} is"),
+        1 => format!("1 {noun} is"),
+        _ => format!("{} are", format::count(is, noun)),
+    };
+    let was = if was == 0 { "none".to_owned() } else { grouped(was) };
+    format!("{subject} {state} (originally {was})")
+}
+
+/// Returns the differences in times and in queues that are large enough to notice.
+fn other_clauses(sides: [Side<'_>; 2]) -> impl Iterator<Item = String> {
+    let [original, changed] = sides;
+    let downtime = |measure| downtime_clause(sides, measure);
+    let latency = original.results.latency.zip(changed.results.latency);
+    let latency = latency.filter(|(was, is)| differs([*was, *is], LEAST_LATENCY));
+    let latency =
+        latency.map(|(was, is)| format!("a publish takes {is} on average (originally {was})"));
+    let peak = |measure, what: &str, none: &str| {
+        let [was, is] = sides.map(|side| side.results.peak(measure).unwrap_or(0.0).round() as u64);
+        (was != is).then(|| match is {
+            0 => format!("{none} (originally up to {})", format::count(was, "message")),
+            _ => format!("{what} up to {} (originally {was})", format::count(is, "message")),
+        })
+    };
+    let lag = peak(Measure::TrueLag, "a mirror or source lacks", "no mirror or source is behind");
+    let backlog = peak(Measure::Backlog, "the backlog is", "there is no backlog");
+    [downtime(Downtime::FailedPublishes), latency, lag, backlog, downtime(Downtime::NoLeader)]
+        .into_iter()
+        .flatten()
+}
+
+/// Compares the longest periods of a measure.
+fn downtime_clause(sides: [Side<'_>; 2], measure: Downtime) -> Option<String> {
+    let periods = sides.map(|side| side.results.periods(measure).first());
+    // A time without a leader that still lasts has no length to compare.
+    let lasts = measure == Downtime::NoLeader && periods.iter().flatten().any(|it| !it.is_over);
+    if lasts || !differs(sides.map(|side| side.results.longest(measure)), Span::millis(100)) {
+        return None;
+    }
+    let [was, is] = periods;
+    let originally = was.map_or_else(|| "never".to_owned(), period_length);
+    Some(match (measure, is.map(|is| (is.name(), period_length(is)))) {
+        (Downtime::NoLeader, Some((name, is))) => {
+            format!("{name} has no leader for {is} (originally {originally})")
+        }
+        (Downtime::NoLeader, None) => {
+            format!("{} always has a leader (originally none for {originally})", was?.name())
+        }
+        (Downtime::FailedPublishes, Some((name, is))) => {
+            format!("the publishes of {name} fail for {is} (originally {originally})")
+        }
+        (Downtime::FailedPublishes, None) => {
+            format!("no publish fails (originally for {originally})")
+        }
+    })
+}
+
+/// Returns the sentence that names the streams whose first leader differs, although that was not asked for.
+pub(super) fn other_leaders(others: &[OtherLeader]) -> Option<String> {
+    let clause = |OtherLeader { stream, original, changed }: &OtherLeader| {
+        format!("{changed} leads {stream} at first (originally {original})")
+    };
+    let clauses: Vec<String> = others.iter().map(clause).collect();
+    (!clauses.is_empty()).then(|| format!("Also, {}.", format::list(&clauses)))
+}
+
+/// Returns whether two times differ by a tenth, and by a least time.
+fn differs([a, b]: [Span; 2], least: Span) -> bool {
+    a.0.abs_diff(b.0) >= least.0.max(a.0.max(b.0) / 10)
+}
+
+/// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
+pub(super) fn remarks(original: &Run, remarks: &[Remark]) -> Vec<String> {
+    let mut remarks: Vec<&Remark> = remarks.iter().collect();
+    remarks.sort_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
+    let mut sentences: Vec<String> = Vec::new();
+    for remark in remarks {
+        let input = remark.action.and_then(|action| original.inputs.get(action));
+        let action = input.map_or_else(
+            || "A request of the setup".to_owned(),
+            |logged| format!("“{}”", describe_input(&logged.input)),
+        );
+        let sentence = match &remark.kind {
+            RemarkKind::Skipped(why) => format!("{action} no longer applies: {why}."),
+            RemarkKind::Failed(why) => format!("{action} fails: {why}."),
+            RemarkKind::Overridden => format!("{action} no longer changes this setting."),
+            RemarkKind::Moved(input) => {
+                format!(
+                    "{action} becomes “{}”: the servers have other roles.",
+                    describe_input(input)
+                )
+            }
+        };
+        if !sentences.contains(&sentence) {
+            sentences.push(sentence);
+        }
+    }
+    sentences
+}

@@ -1,0 +1,85 @@
+//! The run that a what-if repeats, and where it comes from.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::user_program::ProgramInput;
+use windtunnel_engine::world::what_if::Run;
+use windtunnel_engine::world::{Input, Workers};
+use windtunnel_lesson::index::DEMOS;
+use windtunnel_lesson::link::{Link, SceneRef};
+
+use crate::player::Player;
+
+/// The name of a run that has no change.
+const ORIGINAL: &str = "original";
+
+/// A run, with its name and its scene.
+#[derive(Debug, Clone)]
+pub(super) struct Source {
+    pub(super) name: String,
+    /// The run without the replies of programs, which is what a change refers to …
+    pub(super) run: Arc<Run>,
+    /// … and with them.
+    pub(super) whole: Arc<Run>,
+    scene: SceneRef,
+}
+
+impl Source {
+    /// Returns a run that belongs to no scene.
+    pub(super) fn new(name: String, run: Run) -> Self {
+        let scene = SceneRef::Own(Box::new(run.topology.clone()));
+        Self { name, run: Arc::new(run.without_replies()), whole: Arc::new(run), scene }
+    }
+
+    /// Returns the current branch of a player, to its end. For a demonstration that is all of it, however
+    /// much was shown: "what if it were R1?" can be asked at any time.
+    pub(super) fn of_player(scene: &SceneRef, player: &Player) -> Result<Self, String> {
+        let lesson = player.playthrough().map(|play| play.lesson());
+        if lesson.is_some_and(|one| one.file.starts_with(DEMOS) && !player.has_left_lesson())
+            && let Some(run) = player.whole_lesson_run()
+        {
+            return Ok(Self::new(ORIGINAL.to_owned(), run));
+        }
+        match player.positions() {
+            (start, end) if start == end => Err("Nothing has happened yet.".to_owned()),
+            (_, end) => Self::of_link(&Link::up_to(scene.clone(), player.inputs(), end)),
+        }
+    }
+
+    pub(super) fn of_link(link: &Link) -> Result<Self, String> {
+        let run = link.run().map_err(|why| why.to_string())?;
+        Ok(Self { scene: link.scene.clone(), ..Self::new(ORIGINAL.to_owned(), run) })
+    }
+
+    /// Returns whether the user has chosen to run all code in it.
+    pub(super) fn is_approved(&self, workers: &Workers) -> bool {
+        self.run.inputs.iter().all(|logged| match &logged.input {
+            Input::Program { does: ProgramInput::Run { code, .. }, .. } => {
+                workers.is_approved(code)
+            }
+            _ => true,
+        })
+    }
+
+    /// Returns a link to its end.
+    pub(super) fn link(&self) -> Link {
+        Link::up_to(self.scene.clone(), &self.whole.inputs, self.run.end)
+    }
+
+    /// Returns whether it has a change already.
+    pub(super) fn is_changed(&self) -> bool {
+        self.name != ORIGINAL
+    }
+
+    /// Returns whether it begins in this scene.
+    pub(super) fn is_in(&self, scene: &SceneRef) -> bool {
+        self.scene == *scene
+    }
+
+    /// Returns whether a player has its inputs and no others. The last one tells: whoever acts, in the past
+    /// too, adds one.
+    pub(super) fn is_played_by(&self, player: &Player) -> bool {
+        let mut its = player.inputs().iter().filter(|logged| !logged.input.is_reply());
+        self.run.inputs.len() == its.clone().count() && self.run.inputs.last() == its.next_back()
+    }
+}

@@ -1,0 +1,131 @@
+//! The pair, as the page uses it.
+
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{World, scenes};
+use windtunnel_lesson::link::{Link, SceneRef};
+
+use super::{OnStage, SEEDS, WhatIf};
+use crate::{Player, PlayerCommand};
+
+struct Page {
+    scene: SceneRef,
+    player: Player,
+    what_if: WhatIf,
+}
+
+impl Page {
+    fn new() -> Self {
+        let player = Player::new(World::new(scenes::one_order()).unwrap());
+        Self { scene: SceneRef::Named("one-order".to_owned()), player, what_if: WhatIf::default() }
+    }
+
+    /// Returns a page on which an order was published, and the leader was killed.
+    fn after_a_kill() -> Self {
+        let mut page = Self::new();
+        page.dispatch(PlayerCommand::Press(page.player.world().process("checkout").unwrap()));
+        let world = page.player.world();
+        let leader = world.name(world.stream(0, "ORDERS").unwrap().leader().unwrap()).to_owned();
+        page.dispatch(PlayerCommand::ApplyInput(CRASH.at(leader)));
+        page
+    }
+
+    fn dispatch(&mut self, command: PlayerCommand) {
+        self.player.dispatch(command);
+        self.command(WhatIf::follow);
+    }
+
+    /// Gives a command, and waits until everything has come to rest.
+    fn command(&mut self, command: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) {
+        let Self { scene, player, what_if } = self;
+        let mut stage = OnStage { scene, player, reduced_motion: false };
+        command(what_if, &mut stage);
+        while what_if.work(&mut stage) {}
+        (0..5_000).all(|_| player.tick(100.0));
+    }
+
+    fn choose(&mut self, label: &str) {
+        let rows = self.what_if.menu(&self.scene, &self.player).rows.into_iter();
+        let mut choices = rows.flat_map(|row| row.targets).flat_map(|target| target.choices);
+        let change = choices.find(|choice| choice.label == label).unwrap().change;
+        self.command(|what_if, stage| what_if.choose(stage, change));
+    }
+
+    fn replicas(&self) -> usize {
+        self.player.world().stream(0, "ORDERS").unwrap().replicas.len()
+    }
+}
+
+#[test]
+fn there_is_nothing_to_repeat_before_something_has_happened() {
+    let page = Page::new();
+    assert_eq!(page.what_if.menu(&page.scene, &page.player).rows, []);
+}
+
+#[test]
+fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
+    let mut page = Page::after_a_kill();
+    let inputs = page.player.inputs().to_vec();
+    page.choose("R1");
+    let pair = page.what_if.model().pair.unwrap();
+    assert!(pair.sentence.starts_with("With R1, 1 acknowledged message is only on"), "{pair:?}");
+    assert_eq!((pair.shows_changed, page.replicas()), (true, 1));
+    assert_eq!(page.player.world().position(), pair.end);
+    page.command(WhatIf::switch);
+    assert_eq!((page.what_if.model().pair.unwrap().shows_changed, page.replicas()), (false, 3));
+    page.command(WhatIf::switch);
+    page.choose("memory");
+    assert_eq!(page.replicas(), 3, "only one thing is changed");
+    page.command(WhatIf::end);
+    assert_eq!((page.what_if.model().pair, page.player.inputs()), (None, &*inputs));
+}
+
+#[test]
+fn the_answer_says_that_a_flush_costs_nothing_here() {
+    let mut page = Page::after_a_kill();
+    let mut says_so = |label| {
+        page.choose(label);
+        page.what_if.model().pair.unwrap().remarks.concat().contains("a flush takes no time")
+    };
+    assert_eq!([says_so("always"), says_so("memory")], [true, false]);
+}
+
+#[test]
+fn acting_ends_the_comparison_and_keeps_the_own_run() {
+    let mut page = Page::after_a_kill();
+    page.choose("R1");
+    page.dispatch(PlayerCommand::StepBack);
+    assert!(page.what_if.model().pair.is_some(), "looking is not acting");
+    page.dispatch(PlayerCommand::ApplyInput(CRASH.at("audit")));
+    let model = page.what_if.model();
+    assert_eq!((model.pair, model.is_away, page.replicas()), (None, true, 1));
+    page.command(WhatIf::end);
+    assert_eq!(page.replicas(), 3);
+}
+
+#[test]
+fn a_link_holds_the_pair() {
+    let mut page = Page::after_a_kill();
+    page.choose("R1");
+    let link = Link::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
+    let mut other = Page::new();
+    other.command(|what_if, stage| what_if.open_link(stage, &link));
+    assert_eq!(other.what_if.model(), page.what_if.model());
+    assert_eq!(other.player.world().digest(), page.player.world().digest());
+}
+
+#[test]
+fn seeds_are_counted_for_the_run_on_the_stage_and_lead_into_one() {
+    let mut page = Page::after_a_kill();
+    page.choose("R1");
+    page.command(WhatIf::try_seeds);
+    let mut seeds = page.what_if.model().seeds.unwrap();
+    assert_eq!(seeds.title, "Other seeds, with R1: the outcome is always the same.");
+    assert!(seeds.answer().contains("is killed” came up to"), "{}", seeds.answer());
+    let first = seeds.outcomes.remove(0);
+    let all = format!("A message was only on unreachable servers in {SEEDS} of {SEEDS} runs.");
+    assert_eq!(first.sentence, all);
+    page.command(|what_if, stage| what_if.open_seed(stage, first.seed));
+    assert_eq!((page.player.world().topology().seed, page.replicas()), (first.seed, 1));
+    page.command(WhatIf::end);
+    assert_eq!((page.player.world().topology().seed, page.replicas()), (42, 3));
+}

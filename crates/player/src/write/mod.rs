@@ -1,0 +1,155 @@
+//! The page *Write a lesson*: the author's drafts, the lines of the editor, and the guide to the format.
+
+pub mod guide;
+
+use serde::{Deserialize, Serialize};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::third_party::{TEMPLATE, Verdict};
+
+/// The number of earlier drafts that are kept.
+const KEPT: usize = 20;
+/// The number of lines that get a number. No lesson has that many, but a text that is pasted may have.
+const NUMBERED: usize = 3_000;
+
+/// The author's drafts, as the browser stores them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Drafts {
+    /// The text in the editor.
+    pub text: String,
+    /// The texts that it has replaced, the latest first.
+    pub earlier: Vec<String>,
+}
+
+impl Default for Drafts {
+    fn default() -> Self {
+        Self { text: TEMPLATE.to_owned(), earlier: Vec::new() }
+    }
+}
+
+impl Drafts {
+    /// Puts another text into the editor. Keeps the one before if there is work in it, and returns whether
+    /// it does.
+    pub fn replace(&mut self, text: &str) -> bool {
+        // A text area has no other line breaks.
+        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        let before = std::mem::replace(&mut self.text, text);
+        self.earlier.retain(|earlier| *earlier != self.text && *earlier != before);
+        let is_kept = !before.trim().is_empty() && before != TEMPLATE && before != self.text;
+        if is_kept {
+            self.earlier.insert(0, before);
+            self.earlier.truncate(KEPT);
+        }
+        is_kept
+    }
+}
+
+/// Returns the title in a text, even if the text has errors.
+pub fn title(text: &str) -> &str {
+    let title = text.lines().find_map(|line| line.strip_prefix("title:")).map(str::trim);
+    title.filter(|title| !title.is_empty()).unwrap_or("My lesson")
+}
+
+/// Returns the name of the file for a text, made from its title.
+pub fn file_name(text: &str) -> String {
+    format!("{}.md", file_stem(title(text)))
+}
+
+/// Returns the name of a file with this title, without its extension.
+pub fn file_stem(title: &str) -> String {
+    let title = title.to_lowercase();
+    let words = title.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    match words.take(8).collect::<Vec<_>>().join("-").as_str() {
+        "" => "my-lesson".to_owned(),
+        stem => stem.to_owned(),
+    }
+}
+
+/// Returns whether a text that is pasted is a whole lesson, and not a part of one.
+pub fn is_whole_lesson(text: &str) -> bool {
+    let has_line = |beginning| text.lines().any(|line| line.starts_with(beginning));
+    text.trim_start_matches('\u{feff}').starts_with("---") && has_line("title:") && has_line("## ")
+}
+
+/// Returns the lines of the editor.
+pub fn lines(text: &str) -> impl Iterator<Item = &str> {
+    text.splitn(NUMBERED, '\n')
+}
+
+/// Returns where a line, counted from 1, begins and ends: in UTF-16 units, as a text area counts.
+pub fn range_of_line(text: &str, line: u32) -> (u32, u32) {
+    let mut lengths = text.split('\n').map(|line| line.encode_utf16().count() as u32);
+    let start =
+        lengths.by_ref().take(line.saturating_sub(1) as usize).map(|length| length + 1).sum();
+    (start, start + lengths.next().unwrap_or(0))
+}
+
+/// Returns the step that the caret is in, given its place in UTF-16 units; none if the lesson cannot be
+/// played.
+pub fn step_at(verdict: &Verdict, text: &str, caret: u32) -> Option<usize> {
+    let breaks = text.encode_utf16().take(caret as usize).filter(|unit| *unit == u16::from(b'\n'));
+    let line = breaks.count() as u32 + 1;
+    let steps = &verdict.lesson.as_ref().ok()?.steps;
+    Some(steps.iter().rposition(|step| step.line <= line).unwrap_or(0))
+}
+
+/// Returns the result of a review in a sentence or two.
+pub fn summary(verdict: &Verdict) -> String {
+    let errors = match verdict.errors().count() {
+        0 if verdict.lesson.as_deref().is_ok_and(has_exercise) => {
+            return "✓ No errors. Your code was not run: try it and your solution in the preview."
+                .to_owned();
+        }
+        0 => return "✓ No errors. The lesson plays to its end.".to_owned(),
+        1 => "1 error".to_owned(),
+        count => format!("{count} errors"),
+    };
+    match verdict.lesson {
+        Ok(_) => format!("{errors}. Learners will see a warning."),
+        Err(_) => {
+            format!("{errors}. The lesson cannot be played, so the preview is not up to date.")
+        }
+    }
+}
+
+fn has_exercise(lesson: &Lesson) -> bool {
+    lesson.steps.iter().flat_map(|step| &step.items).any(|item| item.part.exercise().is_some())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use windtunnel_lesson::third_party::{Audience, Review};
+
+    #[test]
+    fn no_draft_is_lost_when_another_replaces_it() {
+        let mut drafts = Drafts::default();
+        assert!(!drafts.replace("one\r\n"), "the template is no work");
+        assert!(drafts.replace("two") && drafts.replace(TEMPLATE));
+        assert_eq!(drafts.earlier, ["two", "one\n"]);
+        drafts.replace("one\n");
+        assert_eq!((drafts.text.as_str(), drafts.earlier), ("one\n", vec!["two".to_owned()]));
+    }
+
+    #[test]
+    fn a_file_is_named_after_the_title() {
+        assert_eq!(file_name(TEMPLATE), "my-first-lesson.md");
+        assert_eq!(file_name("title: ../Why \"acks\"?"), "why-acks.md");
+        assert_eq!(file_name("title: 流"), "my-lesson.md");
+    }
+
+    #[test]
+    fn only_a_whole_lesson_replaces_the_draft() {
+        assert!(is_whole_lesson(TEMPLATE));
+        assert!(!is_whole_lesson("## A step\n\nText.") && !is_whole_lesson("---\ntitle: A\n---"));
+    }
+
+    #[test]
+    fn places_are_counted_as_in_a_text_area() {
+        assert_eq!(range_of_line("a😀\nbc\n", 1), (0, 3));
+        assert_eq!(range_of_line("a😀\nbc\n", 2), (4, 6));
+        let verdict = Review::new(TEMPLATE, Audience::Learner).finish();
+        let second = TEMPLATE.find("## A server").unwrap() as u32;
+        let steps = [0, second - 1, second].map(|caret| step_at(&verdict, TEMPLATE, caret));
+        assert_eq!(steps, [Some(0), Some(0), Some(1)]);
+    }
+}
