@@ -2,10 +2,9 @@
 //! narrow one it lies over the stage, and keeps away from the selected thing.
 
 use leptos::prelude::*;
-
 use windtunnel_view::Entity;
 use windtunnel_view::model::{Rect, Stage};
-use windtunnel_view::side_panel::Place;
+use windtunnel_view::panels::side_panel::Place;
 
 use super::Inspector;
 use crate::actions::form::ActionForm;

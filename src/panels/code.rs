@@ -8,7 +8,7 @@ use leptos::task::spawn_local;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_samples::{Code, Language, Note};
 use windtunnel_view::Entity;
-use windtunnel_view::editing::runtime_of;
+use windtunnel_view::panels::editing::runtime_of;
 use windtunnel_view::query::calls::Calls;
 
 use crate::browser::clipboard;

@@ -10,7 +10,7 @@ use leptos::prelude::*;
 use windtunnel_engine::world::results::Moment;
 use windtunnel_player::PlayerCommand;
 use windtunnel_view::base::format::clock;
-use windtunnel_view::results::{Figure, Listing, Runs, SAME_MESSAGE, Target, column_head};
+use windtunnel_view::panels::results::{Figure, Listing, Runs, SAME_MESSAGE, Target, column_head};
 
 use crate::browser::dom::query;
 use crate::state::handle::PlayerHandle;

@@ -2,12 +2,11 @@
 
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, PointerEvent, WheelEvent};
-
-use crate::browser::dom::closest;
-use windtunnel_view::camera::Camera;
 use windtunnel_view::model::Point;
+use windtunnel_view::stage::camera::Camera;
 
 use super::zoom::Zoom;
+use crate::browser::dom::closest;
 
 /// The distance from which a press is a drag and no click.
 const DRAG_THRESHOLD: f64 = 6.0;

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::svg::Svg;
+use windtunnel_view::Entity;
+use windtunnel_view::base::format::{px, rounded};
+use windtunnel_view::model::{Point, Rect, Stage as Picture};
+use windtunnel_view::stage::camera::{Camera, Viewport};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};
-use windtunnel_view::Entity;
-use windtunnel_view::base::format::{px, rounded};
-use windtunnel_view::camera::{Camera, Viewport};
-use windtunnel_view::model::{Point, Rect, Stage as Picture};
 
 /// The part of the picture that is in view.
 #[derive(Clone, Copy)]

@@ -5,9 +5,8 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen::prelude::*;
-
 use windtunnel_engine::client::user_program::Language;
-use windtunnel_view::editing::LineMarks;
+use windtunnel_view::panels::editing::LineMarks;
 
 use crate::browser::programs::{Editor, load_editor};
 

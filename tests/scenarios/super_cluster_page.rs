@@ -128,7 +128,7 @@ fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
     );
     let gateway = gateways(&player.view_model().stage)[0].entity.clone();
     let mut inspection =
-        windtunnel_view::inspect::inspect(player.world(), &gateway, 1, &[]).unwrap();
+        windtunnel_view::panels::inspect::inspect(player.world(), &gateway, 1, &[]).unwrap();
     player.dispatch(PlayerCommand::ApplyInput(inspection.actions.remove(0).input));
     let said = watch(&mut player);
     assert!(said.contains("The gateway between"), "{said}");

@@ -8,7 +8,9 @@ use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::wire;
 use windtunnel_view::model::LinkKind;
-use windtunnel_view::{Entity, LayoutHints, caption, inspect};
+use windtunnel_view::panels::inspect;
+use windtunnel_view::text::caption;
+use windtunnel_view::{Entity, LayoutHints};
 
 use crate::cluster::Cluster;
 

@@ -16,6 +16,9 @@ const OTHER_LAYERS: &[&str] = &[
     "crates/samples/src/",
     "crates/testing/src/conformance/",
     "crates/view/src/",
+    "crates/view/src/panels/",
+    "crates/view/src/stage/",
+    "crates/view/src/text/",
     "src/",
 ];
 

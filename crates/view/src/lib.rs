@@ -7,27 +7,17 @@
 //! all of it is tested natively. Floats are fine here, because none of them flows back into the engine.
 //!
 //! The folders, lowest first; each uses only those before it: `base`, `query`, `model` (the data to draw),
-//! `camera`, `editing`, `side_panel`, `shapes`, `events`, `layout`, `actions`, `caption`, `stage`, `diagram`,
-//! `inspect`, `journey`, `lesson_panel`, `results`, `under_way`.
+//! `shapes`, `events`, `actions`, `text`, `stage`, `panels`.
 
 pub mod actions;
 pub mod base;
-pub mod camera;
-pub mod caption;
-pub mod diagram;
-pub mod editing;
 pub mod events;
-pub mod inspect;
-pub mod journey;
-pub mod layout;
-pub mod lesson_panel;
 pub mod model;
+pub mod panels;
 pub mod query;
-pub mod results;
 pub mod shapes;
-pub mod side_panel;
 pub mod stage;
-pub mod under_way;
+pub mod text;
 
 pub use base::entity::Entity;
 pub use base::palette::Token;

@@ -6,11 +6,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_view::Entity;
-use windtunnel_view::editing::{LineMarks, guess_language, is_source_file};
 use windtunnel_view::model::ProgramState;
+use windtunnel_view::panels::editing::{LineMarks, guess_language, is_source_file};
 
 use crate::browser::read_file::read_file;
 use crate::state::drafts::{Drafts, NEW};

@@ -2,12 +2,11 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
-
 use windtunnel_engine::client::user_program::{
     Fragment, Hint, Language, Output, Piece, Source, Stream,
 };
-use windtunnel_view::editing::{example, line_at};
 use windtunnel_view::model::{ProgramState, ProgramView};
+use windtunnel_view::panels::editing::{example, line_at};
 
 use crate::actions::diagnosis::diagnosis_view;
 use crate::state::drafts::{Drafts, NEW};

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_player::what_if::{PairModel, WhatIf};
-use windtunnel_view::results::Runs;
+use windtunnel_view::panels::results::Runs;
 
 use super::{PlayerHandle, PlayerState};
 

@@ -9,9 +9,9 @@ use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, Meter, Span, Time
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, Role, TopologyError, World};
 use windtunnel_lesson::suits_setup;
-use windtunnel_view::caption::describe_input;
 use windtunnel_view::events::routine::busy_apps;
 use windtunnel_view::model::Caption;
+use windtunnel_view::text::caption::describe_input;
 
 use crate::player::{Player, ToldStory};
 

@@ -8,7 +8,7 @@ use windtunnel_engine::world::{
     ClientSpec, ClusterLink, Input, LinkKind, Role, Topology, TopologyError, World, scenes,
 };
 use windtunnel_lesson::Lesson;
-use windtunnel_view::caption::describe_input;
+use windtunnel_view::text::caption::describe_input;
 
 use super::actions::is_lookup;
 

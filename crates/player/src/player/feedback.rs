@@ -3,10 +3,10 @@
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::World;
 use windtunnel_view::base::names::Names;
-use windtunnel_view::caption;
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::model::{Announcement, Pulse, Stage};
-use windtunnel_view::stage::motion;
+use windtunnel_view::stage::parts::motion;
+use windtunnel_view::text::caption;
 
 use super::moments::Moment;
 use super::timeline::Timeline;

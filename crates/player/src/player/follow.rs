@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_lesson::link::FollowedMessage;
-use windtunnel_view::journey::MessageKey;
+use windtunnel_view::panels::journey::MessageKey;
 
 use super::Player;
 use super::command::PlayerCommand;

@@ -3,8 +3,8 @@
 
 use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_view::base::names::Names;
-use windtunnel_view::caption::{MATTERS, Story};
 use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::text::caption::{MATTERS, Story};
 
 /// A place on a branch: a position, and a time at or after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 
 use windtunnel_engine::kernel::EventId;
-use windtunnel_view::caption::SLIGHT;
+use windtunnel_view::text::caption::SLIGHT;
 
 use super::moments::{Moment, Reason};
 

@@ -10,7 +10,7 @@ use windtunnel_engine::world::{Input, Note, World};
 use windtunnel_lesson::Playthrough;
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::under_way::goes_on;
+use windtunnel_view::text::under_way::goes_on;
 
 use super::feedback::Feedback;
 use super::lesson_runner::LessonRunner;

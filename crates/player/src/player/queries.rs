@@ -14,10 +14,10 @@ use windtunnel_lesson::Playthrough;
 use windtunnel_view::actions::run_until::{Suggestion, suggestions};
 use windtunnel_view::actions::table::{self, MenuAction};
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::caption::Story;
 use windtunnel_view::model::LayoutHints;
 use windtunnel_view::query::calls::{Calls, calls};
 use windtunnel_view::query::files::{self, FilePanel};
+use windtunnel_view::text::caption::Story;
 
 use super::Player;
 use super::playback::Playback;

@@ -7,10 +7,10 @@ use windtunnel_engine::kernel::{BranchId, EventKind, Span};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, Input, Note};
 use windtunnel_view::base::names::Names;
-use windtunnel_view::caption::{self, NEWS, Story};
 use windtunnel_view::events::routine::{is_busy, is_retry, is_routine};
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::query::causes::causes;
+use windtunnel_view::text::caption::{self, NEWS, Story};
 
 use super::lesson_runner::LessonRunner;
 use super::moments::{Moment, Reason, leaves};

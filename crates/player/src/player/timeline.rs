@@ -19,7 +19,7 @@ use windtunnel_view::events::filter::Filter;
 use windtunnel_view::events::step_index::{Hop, StepIndex};
 use windtunnel_view::model::Caption;
 use windtunnel_view::query::in_use::in_use;
-use windtunnel_view::stage::motion::Flight;
+use windtunnel_view::stage::parts::motion::Flight;
 
 use super::moments::Moments;
 

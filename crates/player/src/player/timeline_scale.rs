@@ -150,8 +150,8 @@ mod tests {
     use super::*;
     use crate::player::moments::Cursor;
     use windtunnel_engine::kernel::Time;
-    use windtunnel_view::caption::Story;
     use windtunnel_view::model::Caption;
+    use windtunnel_view::text::caption::Story;
 
     fn moments(count: u64) -> Vec<Moment> {
         let story =

@@ -1,7 +1,7 @@
 //! The moments to which *Undo* leads back.
 
 use windtunnel_engine::kernel::BranchId;
-use windtunnel_view::caption::describe_input;
+use windtunnel_view::text::caption::describe_input;
 
 use super::lesson_runner::ActiveLesson;
 use super::timeline::{Cursor, Timeline};

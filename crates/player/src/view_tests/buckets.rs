@@ -296,8 +296,10 @@ fn an_upload_is_told_chunk_by_chunk_and_at_its_end_becomes_an_object() {
     player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
     let steps = told(&mut player);
     let names = Names::new(player.world());
-    let events =
-        names.trace().iter().map(|event| windtunnel_view::caption::event(names, event).text());
+    let events = names
+        .trace()
+        .iter()
+        .map(|event| windtunnel_view::text::caption::event(names, event).text());
     let said = events.chain([steps]).collect::<Vec<_>>().join("\n");
     for sentence in [
         "cli uploads a chunk of 5 B to store assets: it publishes $O.assets.C.",

@@ -5,8 +5,8 @@ use windtunnel_engine::kernel::{EventId, ProcId};
 use windtunnel_engine::world::scenes::one_order;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::inspect::{FEW_ROWS, inspect};
 use windtunnel_view::model::{LogMark, Section, StripState, Tab};
+use windtunnel_view::panels::inspect::{FEW_ROWS, inspect};
 
 use crate::{Player, PlayerCommand};
 

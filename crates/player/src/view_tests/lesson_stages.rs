@@ -4,9 +4,9 @@ use windtunnel_engine::client::Call;
 use windtunnel_engine::client::object::{Content, Op};
 use windtunnel_engine::world::{Growth, Input, World, scenes};
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::layout::{Slots, Unfolding};
 use windtunnel_view::model::{AppIcon, CellKind, LayoutHints, LinkKind, Point, Rect, Sign, Stage};
-use windtunnel_view::stage::{Attention, build};
+use windtunnel_view::stage::layout::{Slots, Unfolding};
+use windtunnel_view::stage::parts::{Attention, build};
 
 use crate::player::tests::legibility;
 use crate::{Player, PlayerCommand};

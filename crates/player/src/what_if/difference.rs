@@ -6,8 +6,8 @@ use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::{Count, Downtime, Measure, Results};
 use windtunnel_engine::world::what_if::{Change, OtherLeader, Remark, RemarkKind, Run};
 use windtunnel_view::base::format::{self, grouped};
-use windtunnel_view::caption::describe_input;
-use windtunnel_view::results::period_length;
+use windtunnel_view::panels::results::period_length;
+use windtunnel_view::text::caption::describe_input;
 
 /// The number of differences that fit into a sentence.
 const CLAUSES: usize = 2;

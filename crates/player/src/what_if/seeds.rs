@@ -4,8 +4,8 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::results::{Downtime, Period};
 use windtunnel_engine::world::what_if::{Change, RemarkKind, Repeated, Script, Timing};
 use windtunnel_view::base::format::brief;
-use windtunnel_view::caption::describe_input;
-use windtunnel_view::results::period_length;
+use windtunnel_view::panels::results::period_length;
+use windtunnel_view::text::caption::describe_input;
 
 use super::difference::TOPICS;
 use super::model::{SeedOutcome, SeedsModel};

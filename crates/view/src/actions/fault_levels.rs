@@ -58,7 +58,7 @@ pub(crate) fn text(fault: &Fault) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actions::faults::{build, mark, words};
+    use crate::actions::faults::{build, words};
     use crate::base::names::Names;
     use windtunnel_engine::kernel::Time;
     use windtunnel_engine::world::faults::CLOCK;
@@ -119,9 +119,8 @@ mod tests {
     }
 
     #[test]
-    fn what_was_set_otherwise_is_among_the_values_and_all_is_on_the_mark_where_there_is_room() {
+    fn what_was_set_otherwise_is_among_the_values() {
         let mut world = world(Span::secs(100));
-        let server = world.process(N2).unwrap();
         let mut slower = levels(&world)[0].choices[1].input.clone();
         if let Input::Fault(fault) = &mut slower {
             fault.value = 20_000_000;
@@ -130,8 +129,5 @@ mod tests {
         world.try_apply_input(&CLOCK.set(N2, -90_000_000_000)).unwrap();
         assert_eq!(texts(&world)[0], "no time | 5 ms | [20 ms] | 50 ms | 500 ms");
         assert!(texts(&world)[1].contains("| [−1 min 30 s] | −1 min |"));
-        let mark = |width| mark(Names::new(&world), &world.faults(), server, width);
-        assert_eq!(mark(250.0).as_deref(), Some("disk 20 ms · clock −1 min 30 s"));
-        assert_eq!(mark(120.0).as_deref(), Some("2 faults"));
     }
 }

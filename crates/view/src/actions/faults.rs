@@ -10,9 +10,7 @@ use windtunnel_engine::world::{Fault, FaultKind, Input, Node, World};
 use super::fault_levels;
 use crate::base::entity::Entity;
 use crate::base::names::Names;
-use crate::base::palette::Token;
-use crate::layout::labels::plate;
-use crate::model::{Action, ActionKind, ActiveFault, Faults, Point};
+use crate::model::{Action, ActionKind, ActiveFault, Faults};
 use crate::query::partition::partitions;
 
 /// Returns everything about faults, with the actions for the selected thing.
@@ -113,25 +111,6 @@ pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String>
     let own = faults.iter().filter(|fault| fault.at.len() == 1 && fault.target_name() == name);
     let badges = own.filter(|fault| !fault.kind.badge.is_empty());
     badges.map(|fault| fault.kind.badge.replace("{value}", &fault_levels::text(fault))).collect()
-}
-
-/// Returns the faults of a process as the text of one plate; their number if they are wider than the plate
-/// may be.
-pub(crate) fn mark(
-    names: Names<'_>,
-    faults: &[Fault],
-    process: ProcId,
-    width: f64,
-) -> Option<String> {
-    let words = words(names, faults, process);
-    let all = words.join(" · ");
-    match words.len() {
-        0 => None,
-        2.. if plate(Point::default(), &all, Token::Fault).rect.w > width => {
-            Some(format!("{} faults", words.len()))
-        }
-        _ => Some(all),
-    }
 }
 
 /// Returns the less usual actions for a thing.

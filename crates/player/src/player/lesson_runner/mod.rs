@@ -18,8 +18,8 @@ use windtunnel_lesson::{
 };
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::lesson_panel::{panel, test_result};
 use windtunnel_view::model::lesson::{LessonView, NextStep, TestState};
+use windtunnel_view::panels::lesson_panel::{panel, test_result};
 
 use super::moments::Moment;
 use super::timeline::{Cursor, Timeline};

@@ -4,8 +4,8 @@
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_view::base::names::Names;
 use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::caption::Story;
 use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::text::caption::Story;
 
 use crate::player::moments::{Moment, leaves};
 use crate::player::playback::Playback;

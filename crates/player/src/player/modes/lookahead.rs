@@ -10,10 +10,10 @@ use std::collections::BTreeSet;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_view::base::format::count;
-use windtunnel_view::caption::SLIGHT;
 use windtunnel_view::events::routine::is_busy;
 use windtunnel_view::model::{Busy, ViewModel};
-use windtunnel_view::under_way::{self, Due, SOON, is_obstructed, is_spreading, under_way};
+use windtunnel_view::text::caption::SLIGHT;
+use windtunnel_view::text::under_way::{self, Due, SOON, is_obstructed, is_spreading, under_way};
 
 use crate::player::lesson_runner::{Divergence, Need};
 use crate::player::moments::{Moment, Reason};

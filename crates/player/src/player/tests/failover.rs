@@ -3,8 +3,9 @@
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::scenes::two_regions;
+use windtunnel_view::Entity;
 use windtunnel_view::model::{Section, Sign};
-use windtunnel_view::{Entity, inspect};
+use windtunnel_view::panels::inspect;
 
 use super::actions::{ends_with, run};
 use super::*;

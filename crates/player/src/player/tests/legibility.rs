@@ -7,9 +7,9 @@ use windtunnel_engine::kernel::Rng;
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::Lesson;
 use windtunnel_view::LayoutHints;
-use windtunnel_view::camera::Camera;
 use windtunnel_view::model::lesson::{LessonItem, NextStep};
 use windtunnel_view::model::{Label, Pill, Rect, Stage, Way};
+use windtunnel_view::stage::camera::Camera;
 
 use super::growth::{one_order, run};
 use super::*;

@@ -5,7 +5,7 @@ use windtunnel_engine::world::results::{Count, Downtime};
 use windtunnel_engine::world::{World, scenes};
 use windtunnel_view::actions::advice::advice;
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::results::Runs;
+use windtunnel_view::panels::results::Runs;
 
 use super::actions::{player, run};
 use super::failover::{pass, typed};

@@ -2,7 +2,7 @@
 //! was.
 
 use windtunnel_engine::world::results::{Count, Downtime};
-use windtunnel_view::results::Runs;
+use windtunnel_view::panels::results::Runs;
 
 use super::actions::{player, run, watch};
 use super::*;

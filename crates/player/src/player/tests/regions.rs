@@ -112,7 +112,8 @@ impl User {
 
     /// Returns the remarks in a thing's inspector.
     fn reads(&self, on: &Entity) -> String {
-        let mut inspection = windtunnel_view::inspect::inspect(self.0.world(), on, 1, &[]).unwrap();
+        let mut inspection =
+            windtunnel_view::panels::inspect::inspect(self.0.world(), on, 1, &[]).unwrap();
         let note = |section| if let Section::Note(text) = section { Some(text) } else { None };
         inspection
             .tabs

@@ -5,8 +5,8 @@ use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::scenes::{one_order, two_regions, whole_picture};
 use windtunnel_lesson::link::SceneRef;
 use windtunnel_view::Class;
-use windtunnel_view::inspect::inspect;
 use windtunnel_view::model::{ArrowState, Rect, Section};
+use windtunnel_view::panels::inspect::inspect;
 
 use super::*;
 use crate::player::feedback::ANNOUNCE_MS;
@@ -390,7 +390,7 @@ fn every_event_has_a_sentence_and_a_reason() {
     let world = player.world();
     let names = windtunnel_view::base::names::Names::new(world);
     for event in world.sim().trace().iter() {
-        let text = windtunnel_view::caption::event(names, event).text();
+        let text = windtunnel_view::text::caption::event(names, event).text();
         assert!(text.len() > 8 && !text.contains("Something"), "{text:?} for {event:?}");
         if !matches!(event.kind, EventKind::Input(_) | EventKind::Started | EventKind::Timer(_)) {
             assert!(

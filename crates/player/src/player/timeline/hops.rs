@@ -6,7 +6,7 @@ use windtunnel_engine::world::{EventKind, Note};
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::events::filter::Filter;
 use windtunnel_view::events::step_index::{Hop, StepIndex};
-use windtunnel_view::stage::motion::{self, Flight};
+use windtunnel_view::stage::parts::motion::{self, Flight};
 
 use super::Timeline;
 

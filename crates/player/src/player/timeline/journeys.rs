@@ -8,8 +8,8 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::results::TrackedMessage;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
-use windtunnel_view::journey::{Journey, MessageKey};
 use windtunnel_view::model::{CaptionSpan, Following};
+use windtunnel_view::panels::journey::{Journey, MessageKey};
 use windtunnel_view::query::causes::root;
 
 use super::{Cursor, Timeline};

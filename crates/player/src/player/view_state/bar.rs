@@ -7,10 +7,10 @@ use windtunnel_engine::kernel::BranchId;
 use windtunnel_engine::world::{Input, Role};
 use windtunnel_lesson::WaitReason;
 use windtunnel_view::base::format::{brief, clock};
-use windtunnel_view::caption::describe_input;
 use windtunnel_view::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
 use windtunnel_view::query::diagnosis;
-use windtunnel_view::under_way::{describe, waits_for_run};
+use windtunnel_view::text::caption::describe_input;
+use windtunnel_view::text::under_way::{describe, waits_for_run};
 
 use crate::player::modes::Mode;
 use crate::player::moments::Moment;

@@ -7,11 +7,11 @@ use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_view::LayoutHints;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::journey::Journey;
 use windtunnel_view::model::lesson::LessonView;
 use windtunnel_view::model::{
     Caption, Diagram, Faults, Inspection, JourneyView, Programs, Stage, TimelineEvent, WireLine,
 };
+use windtunnel_view::panels::journey::Journey;
 
 use super::bar::Standstill;
 

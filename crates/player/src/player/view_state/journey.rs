@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_view::base::format::brief;
-use windtunnel_view::journey::misses;
 use windtunnel_view::model::{JourneyRow, JourneyView};
+use windtunnel_view::panels::journey::misses;
 
 use super::ViewState;
 use super::cache::{Key, Moment};

@@ -15,22 +15,22 @@ use windtunnel_view::actions::{faults, link_sliders};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::caption;
-use windtunnel_view::diagram::lanes::Folds;
-use windtunnel_view::diagram::{self, DiagramInput};
 use windtunnel_view::events::filter::Appearance;
 use windtunnel_view::events::related::Related;
 use windtunnel_view::events::wire;
-use windtunnel_view::inspect::{self, FEW_ROWS};
-use windtunnel_view::journey::{MessageKey, copies};
-use windtunnel_view::layout::{Layout, Slots, Unfolding};
 use windtunnel_view::model::lesson::LessonView;
 use windtunnel_view::model::{
     Caption, Diagram, Faults, Following, Inspection, LayoutHints, LinkSliders, Motion, Pace,
     PlaybackView, Programs, Stage, Status, ViewModel, WireLine,
 };
+use windtunnel_view::panels::diagram::lanes::Folds;
+use windtunnel_view::panels::diagram::{self, DiagramInput};
+use windtunnel_view::panels::inspect::{self, FEW_ROWS};
+use windtunnel_view::panels::journey::{MessageKey, copies};
 use windtunnel_view::query::diagnosis;
-use windtunnel_view::stage::{self, Attention, ack_timers, motion};
+use windtunnel_view::stage::layout::{Layout, Slots, Unfolding};
+use windtunnel_view::stage::parts::{self, Attention, ack_timers, motion};
+use windtunnel_view::text::caption;
 
 use super::playback::Playback;
 use super::runner::{Runner, Style};
@@ -270,7 +270,7 @@ impl ViewState {
         let slots = &mut self.slots;
         let plain = &self.plain;
         if self.cache.stage.branch().is_some_and(|branch| branch != key.branch) {
-            stage::clear(slots, [world, timeline.history().head()]);
+            parts::clear(slots, [world, timeline.history().head()]);
         }
         self.cache.stage.get(key, || {
             let tracked = lit.and_then(|key| timeline.tracked(key));
@@ -284,7 +284,7 @@ impl ViewState {
                 .collect();
             let attention =
                 Attention { selection, hover, plain, lit: &lit, pins_lit, actor: timeline.actor() };
-            Arc::new(stage::build(world, slots, hints, attention))
+            Arc::new(parts::build(world, slots, hints, attention))
         })
     }
 

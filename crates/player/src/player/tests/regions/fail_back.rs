@@ -84,7 +84,8 @@ fn a_new_leaf_depends_on_its_hub_and_a_dead_server_leads_nothing() {
     says(&all.last().unwrap().text, "reaches the other regions only through us-east");
 
     let has_leader = |user: &User| {
-        let seen = windtunnel_view::inspect::inspect(user.0.world(), &Entity::Cluster(US), 1, &[]);
+        let seen =
+            windtunnel_view::panels::inspect::inspect(user.0.world(), &Entity::Cluster(US), 1, &[]);
         format!("{:?}", seen.unwrap().tabs).contains("\"leader\"")
     };
     assert!(has_leader(&user));

@@ -1,0 +1,379 @@
+//! An application: its connection, its operations with their outcomes, and the messages it received.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::app_config::{Job, Knob, KvApp, KvAppData};
+use windtunnel_engine::client::{
+    Activity, Behaviour, Call, Client, Counters, OpId, OpRecord, Outcome,
+};
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::{Input, Role, World};
+
+use super::parts::{
+    DATA, ROWS, badge, fact, fact_of, facts, process_actions, row, stat, state_badge, table,
+};
+use crate::actions::buttons::publish_action;
+use crate::base::entity::Entity;
+use crate::base::format::{age, count, escaped, grouped, short};
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::events::kinds::went_wrong;
+use crate::model::caption_builder::CaptionBuilder;
+use crate::model::{Action, ActionKind, Inspection, KnobPanel, KnobRow, Row, Section, Stat, Tab};
+use crate::query::activity;
+use crate::text::caption::{describe_call, kv, object};
+
+pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
+    let world = names.world();
+    if names.is_server(process) || world.is_removed(process) || world.name(process).is_empty() {
+        return None;
+    }
+    let state = world.sim().state(process);
+    let client = world.client(process);
+    let server = world.connected_to(process);
+    let program = world.program(process);
+    let is_off = client.and_then(Client::activity) == Some(Activity::Off);
+    let mut badges = vec![match (state, is_off) {
+        (Some(ProcState::Up), true) => badge("switched off", Token::Muted),
+        _ => state_badge(state),
+    }];
+    badges.push(match server {
+        Some(server) => badge(format!("on {}", names.name(server)), Token::Muted),
+        None => badge("not connected", Token::Fault),
+    });
+    let received: u64 = client.iter().flat_map(|c| c.ops()).map(|(_, op)| op.received_total).sum();
+    let ended = |good: bool| {
+        let ops = client.iter().flat_map(|client| client.ops());
+        ops.filter(|(_, op)| op.outcome.as_ref().is_some_and(|o| went_wrong(o) != good)).count()
+    };
+    Some(Inspection {
+        entity: Entity::App(process),
+        kind: "app",
+        title: world.short_name(process).to_owned(),
+        place: format!("in {}", names.cluster(world.home_of(process).unwrap_or(0))),
+        badges,
+        shown_as: None,
+        stats: match (client.and_then(Client::app), program) {
+            (Some(program), _) => {
+                tally_stats(world, process, program.behaviour(), program.counters())
+            }
+            (None, Some(program)) => super::program::stats(program),
+            (None, None) => vec![
+                stat("open", client.map_or(0, Client::open_ops)),
+                stat("done", ended(true)),
+                stat("failed", ended(false)),
+                stat("received", grouped(received)),
+            ],
+        },
+        tabs: match (client, program) {
+            (_, Some(program)) => vec![super::program::tab(names, program, state?)],
+            (Some(client), None) => vec![
+                behaviour(names, process, client),
+                Some(Tab { name: "Operations", sections: vec![operations(names, client)] }),
+                Some(Tab { name: "Received", sections: vec![messages(names, client)] }),
+                Some(Tab { name: "Connection", sections: vec![connection(names, client)] }),
+            ]
+            .into_iter()
+            .flatten()
+            .collect(),
+            (None, None) => vec![Tab {
+                name: "Connection",
+                sections: vec![Section::Note(
+                    "A real program, connected from outside the simulation.".to_owned(),
+                )],
+            }],
+        },
+        knobs: client.and_then(|client| knobs(world.name(process), client)),
+        actions: publish_action(world, process)
+            .into_iter()
+            .chain(switch(world.name(process), client))
+            .chain(process_actions(world.name(process), world.short_name(process), state))
+            .chain(
+                (program.is_some() || client.is_some() && !is_console(names, process))
+                    .then(|| remove(world.name(process))),
+            )
+            .collect(),
+    })
+}
+
+/// Returns whether it is the console's client, which cannot be removed.
+fn is_console(names: Names<'_>, process: ProcId) -> bool {
+    names.spec(process).is_some_and(|spec| spec.acts_as() == Role::Console)
+}
+
+/// Returns the button that removes it.
+fn remove(name: &str) -> Action {
+    Action {
+        label: format!("Remove {name}"),
+        fault: false,
+        kind: ActionKind::Remove,
+        input: Input::RemoveClient { client: name.to_owned() },
+    }
+}
+
+/// Returns the button that switches its behaviour on or off.
+fn switch(name: &str, client: Option<&Client>) -> Option<Action> {
+    let on = client?.app()?.behaviour().is_running();
+    let (label, kind, value) = if on {
+        ("Switch off", ActionKind::Off, "off")
+    } else {
+        ("Switch on", ActionKind::On, "on")
+    };
+    let client = name.to_owned();
+    let knob = "running".to_owned();
+    Some(Action {
+        label: format!("{label} {name}"),
+        fault: false,
+        kind,
+        input: Input::SetKnob { client, knob, value: value.to_owned() },
+    })
+}
+
+/// Returns the counters of its behaviour. Those of publishes are the application's part of the results.
+fn tally_stats(
+    world: &World,
+    process: ProcId,
+    behaviour: &Behaviour,
+    counters: &Counters,
+) -> Vec<Stat> {
+    let number = |name, value| stat(name, grouped(value));
+    let result = |name, count| number(name, world.count_of(process, count));
+    match behaviour {
+        // Without acks it knows no more, and its messages need not be for a stream.
+        Behaviour::Publisher(publisher) if !publisher.acknowledged => {
+            vec![number("sent", counters.published)]
+        }
+        Behaviour::Publisher(_) => vec![
+            result("published", Count::Published),
+            result("acked", Count::Acknowledged),
+            result("rejected", Count::Rejected),
+            result("no answer", Count::Unanswered),
+        ],
+        Behaviour::Worker(_) => vec![
+            number("received", counters.received),
+            number("finished", counters.finished),
+            number("NAK or Term", counters.naks + counters.terminated),
+            number("crashes by itself", counters.crashes),
+        ],
+        Behaviour::Subscriber(_) => vec![number("received", counters.received)],
+        Behaviour::Kv(app) if app.job == Job::Config => vec![number("received", counters.received)],
+        Behaviour::Kv(_) => vec![
+            result("written", Count::Acknowledged),
+            result("rejected", Count::Rejected),
+            result("no answer", Count::Unanswered),
+        ],
+    }
+}
+
+/// Returns its current activity, and the messages it has in hand.
+fn behaviour(names: Names<'_>, process: ProcId, client: &Client) -> Option<Tab> {
+    let program = client.app()?;
+    let world = names.world();
+    let cluster = world.cluster_of(process).unwrap_or(0);
+    let mut sections = Vec::new();
+    if let Some(words) = activity::words(client) {
+        let mut list = vec![fact("now", words)];
+        for (task, how) in activity::held_tasks(client, world.now()) {
+            let entity =
+                Entity::Message { cluster, stream: Arc::clone(&task.stream), seq: task.seq };
+            let name = format!("message {}", task.seq);
+            list.push(fact_of(&name, format!("{}, {how}", task.subject), entity));
+        }
+        sections.push(facts("", list));
+    }
+    if let (Some(known), Behaviour::Kv(app)) = (program.kv_data(), &**program.behaviour()) {
+        sections.extend(bucket_as_seen(names, cluster, app, known));
+    }
+    Some(Tab { name: "Now", sections })
+}
+
+/// Returns the application's view of its bucket, which may be out of date.
+fn bucket_as_seen(
+    names: Names<'_>,
+    cluster: usize,
+    app: &KvApp,
+    known: KvAppData<'_>,
+) -> Vec<Section> {
+    let now = names.world().now();
+    let name: Arc<str> = format!("KV_{}", app.bucket).into();
+    let there = names.world().stream(cluster, &name).is_some();
+    let bucket = match there {
+        true => fact_of("bucket", &app.bucket, Entity::Stream { cluster, name }),
+        false => fact("bucket", format!("{}: does not exist", app.bucket)),
+    };
+    let none = || "none".to_owned();
+    let list = match app.job {
+        Job::Config => {
+            let values = known.values.iter();
+            let rows = values.map(|(key, value)| row(vec![key.clone(), value.clone()])).collect();
+            let empty = "No configuration read yet.";
+            let read = table("Its configuration", vec!["Key", "Value"], rows, empty);
+            return vec![facts("", vec![bucket, fact("watches", &app.key)]), read];
+        }
+        Job::Service => vec![bucket],
+        Job::Elector => vec![
+            bucket,
+            fact("leader", if known.leads.is_some() { "yes, as far as it knows" } else { "no" }),
+            fact("its revision", known.leads.map_or_else(none, |(seq, _)| seq.to_string())),
+            fact(
+                "renewed",
+                known
+                    .leads
+                    .map_or_else(none, |(_, since)| format!("{} ago", age(now.since(since)))),
+            ),
+        ],
+        Job::Counter => vec![
+            bucket,
+            fact("number read", known.seen.map_or_else(none, |(number, _)| number.to_string())),
+            fact(
+                "at revision",
+                known.seen.and_then(|(_, seq)| seq).map_or_else(none, |seq| seq.to_string()),
+            ),
+            fact("checks the revision", if app.safe { "yes" } else { "no, it overwrites" }),
+        ],
+    };
+    vec![facts("What it knows", list)]
+}
+
+/// Returns the knobs of its behaviour.
+fn knobs(name: &str, client: &Client) -> Option<KnobPanel> {
+    let behaviour = client.app()?.behaviour();
+    let row = |knob: Knob| Some(KnobRow { knob, value: behaviour.get(knob.name).ok()? });
+    let knobs = behaviour.knobs().into_iter().filter(|knob| knob.name != "running");
+    Some(KnobPanel {
+        client: name.to_owned(),
+        kind: behaviour.kind(),
+        knobs: knobs.filter_map(row).collect(),
+    })
+}
+
+/// Returns its operations, newest first.
+fn operations(names: Names<'_>, client: &Client) -> Section {
+    let now = names.world().now();
+    let rows: Vec<Row> = client
+        .ops()
+        .rev()
+        .map(|(id, op)| Row {
+            tone: op
+                .outcome
+                .as_ref()
+                .map(|outcome| if went_wrong(outcome) { Token::Fault } else { Token::Ack }),
+            ..row(vec![
+                id.0.to_string(),
+                call_text(&op.call),
+                state_text(op),
+                age(now.since(op.started)),
+            ])
+        })
+        .collect();
+    table("", vec!["No.", "Call", "Outcome", "Age"], rows, "No operations yet.")
+}
+
+/// Returns the messages its subscriptions received, newest first.
+fn messages(names: Names<'_>, client: &Client) -> Section {
+    let now = names.world().now();
+    let mut received: Vec<(OpId, windtunnel_engine::kernel::Time, &Message)> = client
+        .ops()
+        .filter(|(_, op)| op.runs_until_cancelled())
+        .flat_map(|(id, op)| op.received.iter().map(move |(at, message)| (id, *at, message)))
+        .collect();
+    received.sort_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
+    let rows = received.into_iter().take(ROWS).map(|(_, at, message)| Row {
+        tone: Some(Token::of_subject(&message.subject)),
+        ..row(vec![
+            message.subject.to_string(),
+            escaped(&message.payload, DATA),
+            age(now.since(at)),
+        ])
+    });
+    table("", vec!["Subject", "Data", "Age"], rows.collect(), "No messages received yet.")
+}
+
+fn connection(names: Names<'_>, client: &Client) -> Section {
+    let mut list = vec![fact("name", client.name())];
+    match client.connection().connected_to() {
+        Some(server) => {
+            list.push(fact_of("connected to", names.name(server), names.entity(server)))
+        }
+        None => list.push(fact("connected to", "no server")),
+    }
+    if let Some(server) = client.connection().connecting_to() {
+        list.push(fact_of("trying", names.name(server), names.entity(server)));
+    }
+    let servers: Vec<String> =
+        client.connection().servers().iter().map(|server| names.name(*server)).collect();
+    list.push(fact("tries in order", servers.join(", ")));
+    for (op, subject) in client.subscriptions() {
+        list.push(fact(&format!("subscription {}", op.0), subject));
+    }
+    facts("", list)
+}
+
+/// Describes a call in a few words.
+pub(super) fn call_text(call: &Call) -> String {
+    let caption = describe_call(CaptionBuilder::default(), call);
+    caption.build().text().trim().trim_end_matches('.').to_owned()
+}
+
+fn state_text(op: &OpRecord) -> String {
+    match &op.outcome {
+        Some(outcome) => outcome_text(outcome),
+        None if op.runs_until_cancelled() => {
+            format!("{} so far", count(op.received_total, "message"))
+        }
+        None => "in progress".to_owned(),
+    }
+}
+
+/// Describes the outcome of an operation in a few words.
+fn outcome_text(outcome: &Outcome) -> String {
+    match outcome {
+        Outcome::Sent { messages } => format!("{} sent", count(*messages, "message")),
+        Outcome::Acked { acks, retries } => {
+            let last = acks.last().map_or_else(String::new, answer);
+            match retries {
+                0 => last,
+                n => format!("{last} after {}", count(u64::from(*n), "retry")),
+            }
+        }
+        Outcome::Replies(replies) => {
+            let text = replies.first().map_or_else(String::new, answer);
+            match replies.len() {
+                0 | 1 => text,
+                n => format!("{text} and {} more", n - 1),
+            }
+        }
+        Outcome::Fetched { messages, status } => {
+            let got = count(messages.len() as u64, "message");
+            match status {
+                None => got,
+                Some((code, text)) => format!("{got}, then {code} {text}"),
+            }
+        }
+        Outcome::Refused(reply) => answer(reply),
+        Outcome::Kv(result) => kv::outcome(result),
+        Outcome::Object(result) => object::outcome(result),
+        Outcome::NoResponders => "no responders".to_owned(),
+        Outcome::TimedOut { after, .. } => format!("timed out after {after}"),
+        Outcome::Ended { messages } => format!("ended after {}", count(*messages, "message")),
+        Outcome::Invalid(why) => format!("invalid: {why}"),
+        Outcome::ConnectionLost => "connection lost".to_owned(),
+    }
+}
+
+/// Returns an answer of JetStream in a few words, and any other as it is.
+fn answer(reply: &Message) -> String {
+    let parsed = serde_json::from_slice::<serde_json::Value>(&reply.payload).ok();
+    let field = |name: &str| parsed.as_ref()?.get(name);
+    let error = field("error").and_then(|error| error.get("description")?.as_str());
+    let kind = field("type").and_then(|kind| kind.as_str()).unwrap_or_default();
+    match serde_json::from_slice::<PubAck>(&reply.payload) {
+        _ if error.is_some() => format!("error: {}", error.unwrap_or_default()),
+        Ok(ack) if ack.seq > 0 => format!("stored in {} as message {}", ack.stream, ack.seq),
+        _ if kind.starts_with("io.nats.jetstream.api.") => "done".to_owned(),
+        _ => short(&reply.text(), DATA),
+    }
+}

@@ -1,0 +1,84 @@
+//! A cluster: its servers, streams and apps.
+
+use std::sync::Arc;
+
+use super::gateway;
+use super::parts::{fact, facts, is_meta_leader, row, stat, table};
+use crate::base::entity::Entity;
+use crate::base::format::grouped;
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::model::{Inspection, Row, Tab};
+use crate::query::stream_content;
+
+pub(super) fn inspect(names: Names<'_>, index: usize) -> Option<Inspection> {
+    let world = names.world();
+    let cluster = world.topology().clusters.get(index)?;
+    let streams: Vec<_> =
+        world.streams().into_iter().filter(|stream| stream.cluster == index).collect();
+    let own = world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(index));
+    let servers: Vec<Row> = own
+        .map(|(process, state, server)| Row {
+            entity: Some(names.entity(process)),
+            ..row(vec![
+                server.config().name.to_string(),
+                super::parts::state_badge(Some(state)).text,
+                if is_meta_leader(server, Some(state)) { "leader" } else { "–" }.to_owned(),
+                server.router().clients().len().to_string(),
+            ])
+        })
+        .collect();
+    let rows = streams.iter().map(|stream| {
+        let best = stream.best().map(|best| stream_content::state(best.stream));
+        Row {
+            entity: Some(Entity::Stream { cluster: index, name: Arc::clone(stream.name) }),
+            tone: stream.leader().is_none().then_some(Token::Fault),
+            ..row(vec![
+                stream.name.to_string(),
+                stream.leader().map_or_else(|| "none".to_owned(), |leader| names.name(leader)),
+                format!("R{}", stream.replicas.len()),
+                best.map_or_else(String::new, |state| grouped(state.messages)),
+            ])
+        }
+    });
+    let rows: Vec<Row> = rows.collect();
+    let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(index)).map(|app| Row {
+        entity: Some(Entity::App(app)),
+        ..row(vec![names.name(app), super::parts::state_badge(world.sim().state(app)).text])
+    });
+    Some(Inspection {
+        entity: Entity::Cluster(index),
+        kind: "cluster",
+        title: cluster.name.clone(),
+        place: String::new(),
+        badges: Vec::new(),
+        shown_as: None,
+        stats: vec![stat("servers", servers.len()), stat("streams", streams.len())],
+        tabs: vec![Tab {
+            name: "Cluster",
+            sections: [
+                facts(
+                    "",
+                    vec![
+                        fact("JetStream domain", cluster.domain.as_deref().unwrap_or("none")),
+                        fact("latency between servers", cluster.route.latency),
+                        fact("latency to apps", cluster.access.latency),
+                    ],
+                ),
+                table("Servers", vec!["Server", "Status", "Meta", "Apps"], servers, "No servers."),
+                table(
+                    "Streams",
+                    vec!["Stream", "Leader", "Replicas", "Messages"],
+                    rows,
+                    "No streams.",
+                ),
+                table("Apps", vec!["App", "Status"], apps.collect(), "No apps."),
+            ]
+            .into_iter()
+            .chain(gateway::of_cluster(names, index))
+            .collect(),
+        }],
+        knobs: None,
+        actions: Vec::new(),
+    })
+}

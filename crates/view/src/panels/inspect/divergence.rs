@@ -1,0 +1,34 @@
+//! The messages that a promoted mirror and its former origin have under the same sequence.
+
+use std::sync::Arc;
+
+use windtunnel_engine::world::results::Side;
+
+use super::parts::{DATA, row, table};
+use crate::base::entity::Entity;
+use crate::base::format::escaped;
+use crate::base::names::Names;
+use crate::model::{Row, Section};
+use crate::query::stream_content::get;
+
+/// Returns what each side has under a sequence of a stream; nothing unless they differ.
+pub(super) fn sections(names: Names<'_>, cluster: usize, stream: &str, seq: u64) -> Vec<Section> {
+    let all = names.world().divergences();
+    let found = all.iter().find(|one| one.other(cluster, stream).is_some() && one.differs(seq));
+    let Some(divergence) = found else { return Vec::new() };
+    let side = |side: &Side<'_>| {
+        let message = get(side.stream, seq)?;
+        let cluster = side.cluster;
+        let stream = side.name;
+        let place = format!("{stream} in {}", names.cluster(cluster));
+        let cells = vec![place, message.subject.to_string(), escaped(&message.payload, DATA)];
+        let entity = Entity::Message { cluster, stream: Arc::clone(stream), seq };
+        Some(Row { entity: Some(entity), ..row(cells) })
+    };
+    let rows = [&divergence.origin, &divergence.promoted].into_iter().filter_map(side).collect();
+    let why = format!(
+        "Two different messages have the sequence {seq}. Since the mirror was promoted, each stream \
+         counts by itself."
+    );
+    vec![Section::Note(why), table("", vec!["Stream", "Subject", "Data"], rows, "")]
+}

@@ -1,0 +1,55 @@
+//! The parts common to buckets and object stores: the contents, the watchers, and a note if older messages
+//! were not searched.
+
+use std::sync::Arc;
+
+use windtunnel_engine::world::StreamView;
+
+use super::parts::{row, table};
+use crate::base::entity::Entity;
+use crate::base::format::count;
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::model::{Row, Section};
+use crate::query::bucket::Watcher;
+
+/// Returns the contents, another section, the watchers, and a note with the number of older messages that
+/// were not searched.
+pub(super) fn sections(
+    names: Names<'_>,
+    view: &StreamView<'_>,
+    holdings: Section,
+    more: Option<Section>,
+    left_out: u64,
+) -> Vec<Section> {
+    let mut sections = vec![holdings];
+    sections.extend(more);
+    sections.push(watchers(names, view));
+    if left_out > 0 {
+        let text = format!("Not searched: {}.", count(left_out, "older message"));
+        sections.push(Section::Note(text));
+    }
+    sections
+}
+
+fn watchers(names: Names<'_>, view: &StreamView<'_>) -> Section {
+    let consumers = names.world().consumers_of(view.cluster, view.name);
+    let rows = consumers.iter().filter_map(|consumer| {
+        let watcher = Watcher::of(names, consumer)?;
+        let entity = Entity::Consumer {
+            cluster: view.cluster,
+            stream: Arc::clone(view.name),
+            name: Arc::clone(consumer.name),
+        };
+        let who = watcher.app.map_or_else(|| "no subscriber".to_owned(), |app| names.name(app));
+        let cells = vec![who, watcher.what, consumer.name.to_string()];
+        Some(Row { entity: Some(entity), tone: Some(Token::Deliver), ..row(cells) })
+    });
+    let empty = "No watchers.";
+    table("Watchers", vec!["App", "Watches", "Consumer"], rows.collect(), empty)
+}
+
+/// Returns the entity of a message in the stream.
+pub(super) fn message(view: &StreamView<'_>, seq: u64) -> Entity {
+    Entity::Message { cluster: view.cluster, stream: Arc::clone(view.name), seq }
+}

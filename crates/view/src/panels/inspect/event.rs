@@ -1,0 +1,137 @@
+//! An event, such as a packet in flight or an arrival: its bytes, and its causes.
+
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Time};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::Event;
+
+use super::parts::{badge, fact, fact_of, facts, row, stat, table};
+use crate::base::entity::Entity;
+use crate::base::format::{age, escaped, seconds, size};
+use crate::base::names::{Names, SentFrame};
+use crate::base::palette::Token;
+use crate::base::traffic_class::Class;
+use crate::events::kinds;
+use crate::events::wire::{link, sent_text};
+use crate::model::{Fact, Inspection, Section, Tab};
+use crate::text::caption;
+use crate::text::caption::cause_chain::why;
+
+pub(super) fn inspect(names: Names<'_>, id: EventId) -> Option<Inspection> {
+    let event = names.event(id)?;
+    // An arrival is shown with the frame that arrived.
+    let sent = match &event.kind {
+        EventKind::Sent { .. } => Some(id),
+        EventKind::Arrived { sent, .. }
+        | EventKind::Dropped { sent, .. }
+        | EventKind::Retransmitted { sent, .. } => Some(*sent),
+        _ => None,
+    };
+    let sending = sent.and_then(|sent| names.sent(sent));
+    let class = sending.and_then(|sent| Class::of(names.trace(), sent.event));
+    let tone = class.map_or(Token::Muted, Class::token);
+    let mut tabs = Vec::new();
+    let mut about = overview(names, event);
+    about.extend(sending.and_then(|sent| link(sent.frame)).map(|link| fact("link", link)));
+    let mut sections = vec![facts("", about)];
+    let mut stats = vec![stat("event", id.0)];
+    if let Some(SentFrame { event: sending, frame, .. }) = sending {
+        let text = sent_text(names, sending, frame);
+        stats.push(stat("bytes", text.bytes));
+        sections.extend(frame.message().map(headers));
+        sections.push(Section::Code {
+            title: Some("On the wire".to_owned()),
+            text: text.all(),
+            json: false,
+        });
+    }
+    tabs.push(Tab { name: "Event", sections });
+    tabs.push(Tab { name: "Why", sections: vec![Section::Why(why(names, id))] });
+    Some(Inspection {
+        entity: Entity::Event(id),
+        kind: if sending.is_some() { "packet" } else { "event" },
+        title: title(names, event, class),
+        place: format!("at {}", seconds(event.at, true)),
+        badges: vec![badge(class.map_or(kinds::of(event).name, Class::label), tone)],
+        shown_as: None,
+        stats,
+        tabs,
+        knobs: None,
+        actions: Vec::new(),
+    })
+}
+
+fn title(names: Names<'_>, event: &Event, class: Option<Class>) -> String {
+    let sent = match &event.kind {
+        EventKind::Arrived { sent, .. } | EventKind::Dropped { sent, .. } => *sent,
+        _ => event.id,
+    };
+    let frame = names.sent(sent).map(|sent| sent.frame);
+    // Messages to an inbox are named by their class: the inbox's name means nothing to a reader.
+    if let (Some(frame), Some(class @ (Class::Ack | Class::Rejection | Class::ControlReply))) =
+        (frame, class)
+    {
+        return match (class, crate::stage::parts::motion::tag(frame, class)) {
+            (Class::Rejection, Some(tag)) => format!("Answer: {tag}"),
+            (Class::Ack, Some(tag)) => format!("Ack, {tag}"),
+            (Class::Ack, None) => "Ack".to_owned(),
+            _ => "API answer".to_owned(),
+        };
+    }
+    match frame.and_then(Frame::message) {
+        Some(message) => caption::api_name(&message.subject),
+        None => class.map_or_else(|| kinds::of(event).name.to_owned(), |c| c.label().to_owned()),
+    }
+}
+
+fn overview(names: Names<'_>, event: &Event) -> Vec<Fact> {
+    let who =
+        |name: &str, process: ProcId| fact_of(name, names.name(process), names.entity(process));
+    let past = names.world().now().since(event.at);
+    let ago = if past.as_millis() == 0 { "now".to_owned() } else { format!("{} ago", age(past)) };
+    let mut list = vec![
+        fact("what", caption::event(names, event).text()),
+        fact("when", format!("{} ({ago})", seconds(event.at, true))),
+        who("where", event.place),
+    ];
+    if let EventKind::Sent { to, arrives, .. } = &event.kind {
+        list.push(who("to", *to));
+        list.push(match *arrives {
+            Time::MAX => fact("arrives", "when the link is healed"),
+            at => fact("takes", at.since(event.at)),
+        });
+    }
+    if let Some(SentFrame { event: sending, to, frame }) = match &event.kind {
+        EventKind::Arrived { sent, .. } | EventKind::Dropped { sent, .. } => names.sent(*sent),
+        EventKind::Sent { .. } => names.sent(event.id),
+        _ => None,
+    } {
+        if sending.id != event.id {
+            list.push(who("from", sending.place));
+            list.push(who("to", to));
+            list.push(fact_of("was sent", seconds(sending.at, true), Entity::Event(sending.id)));
+        }
+        if let Some(message) = frame.message() {
+            list.push(fact("subject", &message.subject));
+            list.extend(message.reply.as_ref().map(|reply| fact("reply to", reply)));
+            list.push(fact("payload", size(message.payload.len() as u64)));
+            if !message.payload.is_empty() {
+                list.push(fact("data", escaped(&message.payload, 400)));
+            }
+        }
+    }
+    if let Some(cause) = event.cause {
+        list.push(fact_of("caused by", format!("event {}", cause.0), Entity::Event(cause)));
+    }
+    list
+}
+
+fn headers(message: &Message) -> Section {
+    let rows = message
+        .headers
+        .iter()
+        .flat_map(|headers| headers.iter())
+        .map(|(name, value)| row(vec![name.to_owned(), value.to_owned()]))
+        .collect();
+    table("Headers", vec!["Name", "Value"], rows, "No headers.")
+}

@@ -1,0 +1,188 @@
+//! The flow into a stream from one of its origins: its progress, its consumer, and the messages it keeps
+//! although the origin removed them.
+
+use std::sync::Arc;
+
+use serde_json::json;
+use windtunnel_engine::jetstream::sourcing::{Kind, Phase};
+use windtunnel_engine::nats::api::to_json_text;
+
+use super::parts::{DATA, badge, fact, fact_of, facts, json, one_line, row, stat, table};
+use crate::base::entity::Entity;
+use crate::base::format::{age, escaped, grouped};
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::model::{Fact, Inspection, Row, Section, Tab};
+use crate::query::flow::Flow;
+use crate::query::stream_content::StoredMessage;
+
+/// A sentence about the changes that are never copied.
+const NOT_REPLICATED: &str = "Only messages are copied, not deletes: what is removed at the origin \
+     stays here.";
+
+pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
+    let flow = Flow::find(names.world(), entity)?;
+    let mut badges =
+        vec![badge(flow.word(), Token::Mirror), badge(flow.state.word(), flow.state.tone())];
+    badges.extend(flow.takes().map(|takes| badge(takes, Token::Muted)));
+    let mut first = vec![Section::Note(flow.state.means().to_owned())];
+    first.push(facts("", overview(names, &flow)));
+    first.extend(transforms(&flow));
+    first.push(facts("Internal consumer at the origin", consumer(names, &flow)));
+    first.push(removed_at_origin(names, &flow));
+
+    let mut tabs = vec![Tab { name: "Status", sections: first }];
+    tabs.extend(api(names, &flow));
+    let copied = flow.view.map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
+    let said = flow.view.map_or_else(|| "–".to_owned(), |view| grouped(view.sourcing.lag()));
+    Some(Inspection {
+        entity: entity.clone(),
+        kind: "replication",
+        title: format!("{} → {}", flow.source.name, flow.stream),
+        place: match flow.origin_place(names.world()) {
+            Some(origin) if origin != flow.cluster => {
+                format!("from {} to {}", names.cluster(origin), names.cluster(flow.cluster))
+            }
+            _ => format!("in {}", names.cluster(flow.cluster)),
+        },
+        badges,
+        shown_as: None,
+        stats: vec![
+            stat("copied up to", copied),
+            stat("behind", grouped(flow.behind())),
+            stat("reported lag", said),
+            stat("last heard", time_since_heard(&flow)),
+        ],
+        tabs,
+        knobs: None,
+        actions: Vec::new(),
+    })
+}
+
+/// Returns the time since the origin was last heard from.
+pub(super) fn time_since_heard(flow: &Flow<'_>) -> String {
+    flow.silent.map_or_else(|| "never".to_owned(), age)
+}
+
+fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
+    let origin = flow.origin();
+    let stream = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
+    let mut list = vec![
+        match flow.origin_entity() {
+            Some(entity) => fact_of("origin", origin, entity),
+            None => fact("origin", format!("{origin}: no cluster has this domain")),
+        },
+        fact_of(flow.word(), flow.stream, stream),
+    ];
+    if let Some(view) = &flow.view {
+        list.push(fact_of("copied by", names.name(view.server), names.entity(view.server)));
+    }
+    list.push(fact(
+        "copies",
+        match flow.source.filter_subject.as_str() {
+            "" if flow.source.subject_transforms.is_empty() => "everything",
+            "" => "subjects that its transforms match",
+            filter => filter,
+        },
+    ));
+    if flow.source.opt_start_seq > 0 {
+        list.push(fact("starts at", format!("sequence {}", flow.source.opt_start_seq)));
+    }
+    if let Some(start) = &flow.source.opt_start_time {
+        list.push(fact("starts at", one_line(&json!(start))));
+    }
+    list.push(fact(
+        "sequences",
+        match flow.kind {
+            Kind::Mirror => "the same as in the origin",
+            Kind::Source => "new ones; the original is in the header Nats-Stream-Source",
+        },
+    ));
+    list
+}
+
+/// Returns the subject transforms. The receiving stream applies them, not the origin.
+fn transforms(flow: &Flow<'_>) -> Option<Section> {
+    let rows = flow.source.subject_transforms.iter().map(|transform| {
+        let dest = if transform.dest.is_empty() { "unchanged" } else { &transform.dest };
+        row(vec![transform.src.clone(), dest.to_owned()])
+    });
+    let rows: Vec<Row> = rows.collect();
+    let title = "Subject transforms, applied on arrival";
+    (!rows.is_empty()).then(|| table(title, vec!["Original subject", "New subject"], rows, ""))
+}
+
+/// Describes the internal consumer at the origin, which is visible only here.
+fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
+    let Some(view) = &flow.view else {
+        return vec![fact("consumer", "none: the stream has no leader")];
+    };
+    let now = names.world().now();
+    let mut list = Vec::new();
+    match view.sourcing.phase() {
+        Phase::Following { consumer, deliver, check_at } => {
+            let name = Arc::clone(consumer);
+            list.push(match (flow.origin_cluster, view.origin_server) {
+                (Some(cluster), Some(_)) => {
+                    let stream = flow.source.name.as_str().into();
+                    fact_of("consumer", consumer, Entity::Consumer { cluster, stream, name })
+                }
+                _ => fact("consumer", format!("{consumer} (no longer exists)")),
+            });
+            list.push(fact("kind", "internal push consumer, not listed by the API"));
+            list.push(fact("delivers to", deliver));
+            list.extend(
+                view.origin_server
+                    .map(|server| fact_of("on server", names.name(server), names.entity(server))),
+            );
+            list.push(fact("next check in", age(check_at.since(now))));
+        }
+        Phase::Asking { until, .. } => {
+            list.push(fact("consumer", "being created"));
+            list.push(fact("times out in", age(until.since(now))));
+        }
+        Phase::Waiting { until } => {
+            list.push(fact("consumer", "none"));
+            list.push(fact("next attempt in", age(until.since(now))));
+        }
+    }
+    if view.sourcing.fails() > 0 {
+        list.push(fact("failed attempts", view.sourcing.fails()));
+    }
+    if let Some(error) = view.sourcing.error() {
+        list.push(fact("error", format!("{} ({})", error.description, error.err_code)));
+    }
+    list
+}
+
+/// Returns the messages that the origin has removed and the stream still has.
+pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
+    let kept = flow.removed_at_origin(&names.world().streams());
+    if kept.is_empty() {
+        return Section::Note(NOT_REPLICATED.to_owned());
+    }
+    let about = |message: &Arc<StoredMessage>| Row {
+        entity: Some(Entity::Message {
+            cluster: flow.cluster,
+            stream: Arc::clone(flow.stream),
+            seq: message.seq,
+        }),
+        tone: Some(Token::of_subject(&message.subject)),
+        ..row(vec![
+            message.seq.to_string(),
+            message.subject.to_string(),
+            escaped(&message.payload, DATA),
+        ])
+    };
+    let rows = kept.iter().map(|message| about(message)).collect();
+    let title = format!("Removed in {}, still kept here", flow.origin());
+    table(&title, vec!["Seq", "Subject", "Data"], rows, "")
+}
+
+/// Returns the flow's part of the answer to `STREAM.INFO`.
+fn api(names: Names<'_>, flow: &Flow<'_>) -> Option<Tab> {
+    let view = flow.view.as_ref()?;
+    let info = view.sourcing.info(names.world().now(), view.seq);
+    let title = format!("part of the answer to STREAM.INFO.{}", flow.stream);
+    Some(Tab { name: "API", sections: vec![json(&title, &to_json_text(&info))] })
+}

@@ -1,0 +1,129 @@
+//! Gateways: all connections between two clusters of a super-cluster, those of one server, and the meta group
+//! that they share.
+
+use windtunnel_engine::kernel::{Link, ProcId, ProcState};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::CUT;
+
+use super::link::flights;
+use super::parts::{badge, fact, fact_of, facts, row, stat, table};
+use crate::base::entity::Entity;
+use crate::base::format::loss;
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::model::{Action, ActionKind, Inspection, Row, Section, Tab};
+
+/// Inspects the gateway between the clusters of two servers; none if these have none.
+pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspection> {
+    let world = names.world();
+    let clusters = world.gateway_between(a, b)?;
+    let spec = world.sim().link(a, b)?.spec;
+    let [one, other] = clusters.map(|cluster| names.cluster(cluster));
+    let is_part = |a: ProcId, b: ProcId| {
+        world
+            .gateway_between(a, b)
+            .is_some_and(|ends| ends.iter().all(|end| clusters.contains(end)))
+    };
+    let links: Vec<&Link> =
+        world.sim().links().filter(|((a, b), _)| is_part(*a, *b)).map(|(_, link)| link).collect();
+    let state = match links.iter().filter(|link| link.is_faulty()).count() {
+        0 => badge("open", Token::Ack),
+        _ if links.iter().all(|link| link.cut) => badge("cut", Token::Fault),
+        broken if broken == links.len() => badge("blocked", Token::Fault),
+        _ => badge("partly broken", Token::Fault),
+    };
+    let running = world.servers().filter(|(_, state, _)| *state != ProcState::Down);
+    let connections = running.flat_map(|(id, _, server)| {
+        let dialled =
+            server.router().gateways().filter(move |to| to.is_outbound && is_part(id, to.peer));
+        dialled.map(move |to| Row {
+            entity: Some(names.entity(id)),
+            ..row(vec![names.name(id), names.name(to.peer), to.wanted.to_string()])
+        })
+    });
+    let connections: Vec<Row> = connections.collect();
+    let flights = flights(names, is_part);
+    let stats = vec![
+        stat("latency", spec.latency),
+        stat("connections", connections.len()),
+        stat("in flight", flights.len()),
+    ];
+    let sections = vec![
+        facts(
+            "",
+            vec![
+                fact_of("one end", one, Entity::Cluster(clusters[0])),
+                fact_of("other end", other, Entity::Cluster(clusters[1])),
+                fact("latency", spec.latency),
+                fact("loss", loss(&spec)),
+            ],
+        ),
+        table("Connections", vec!["From", "To", "Subjects wanted there"], connections, "No connections."),
+        table("In flight", vec!["Class", "What", "Arrives in"], flights, "Nothing is in flight."),
+        Section::Note(
+            "Each server dials one server of the other cluster, and sends only over that connection. A \
+             message crosses only if the other cluster has a subscriber for it."
+                .to_owned(),
+        ),
+    ];
+    let action = match links.iter().any(|link| link.is_faulty()) {
+        true => Action {
+            label: "Heal".to_owned(),
+            fault: false,
+            kind: ActionKind::Heal,
+            input: Input::Heal { a: one.to_owned(), b: other.to_owned() },
+        },
+        false => Action {
+            label: "Cut".to_owned(),
+            fault: true,
+            kind: ActionKind::Fault(&CUT),
+            input: CUT.between(one, other),
+        },
+    };
+    Some(Inspection {
+        entity: Entity::link(a, b),
+        kind: "gateway",
+        title: format!("{one} – {other}"),
+        place: String::new(),
+        badges: vec![state],
+        shown_as: None,
+        stats,
+        tabs: vec![Tab { name: "Gateway", sections }],
+        knobs: None,
+        actions: vec![action],
+    })
+}
+
+/// Returns the gateway connections of a server; none outside a super-cluster.
+pub(super) fn of_server(names: Names<'_>, process: ProcId) -> Option<Section> {
+    let world = names.world();
+    world.cluster_of(process).filter(|cluster| world.is_in_super_cluster(*cluster))?;
+    let rows = world.server(process)?.router().gateways().map(|gateway| Row {
+        entity: Some(Entity::link(process, gateway.peer)),
+        ..row(vec![
+            names.name(gateway.peer),
+            if gateway.is_outbound { "outbound" } else { "inbound" }.to_owned(),
+            gateway.wanted.to_string(),
+        ])
+    });
+    let heads = vec!["Server", "Direction", "Subjects wanted"];
+    Some(table("Gateways", heads, rows.collect(), "No gateway connections."))
+}
+
+/// Returns the meta group of a cluster's super-cluster; none if it is in none.
+pub(super) fn of_cluster(names: Names<'_>, cluster: usize) -> Option<Section> {
+    let world = names.world();
+    let meta = world.meta_group(cluster).filter(|_| world.is_in_super_cluster(cluster))?;
+    let others = world.topology().gateways_of(names.cluster(cluster));
+    let others: Vec<&str> = others.into_iter().map(|(name, _)| name).collect();
+    let leader = match meta.leader {
+        Some(leader) => fact_of("meta leader", names.name(leader), names.entity(leader)),
+        None => fact("meta leader", "none"),
+    };
+    let votes =
+        format!("{} of {}; a meta leader needs {}", meta.running, meta.servers, meta.quorum());
+    Some(facts(
+        "Super-cluster",
+        vec![fact("gateways to", others.join(", ")), leader, fact("servers up", votes)],
+    ))
+}

@@ -1,0 +1,136 @@
+//! The inspector: everything the engine knows of the selected thing, as tabs of facts and tables.
+//!
+//! One file for each kind of thing; a test makes sure that every kind has one.
+
+mod app;
+mod bucket;
+mod cluster;
+mod consumer;
+mod divergence;
+mod entries;
+mod event;
+mod flow;
+mod gateway;
+mod link;
+mod message;
+mod objects;
+mod origins;
+mod parts;
+pub mod program;
+mod raft_log;
+mod server;
+mod stream;
+
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::World;
+
+use crate::actions::faults::words;
+use crate::base::entity::Entity;
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::model::{Inspection, Section};
+
+/// The number of rows that a long list shows at first.
+pub const FEW_ROWS: usize = 12;
+
+/// Returns everything about a thing, with at most `rows` rows in long lists; none if it does not exist at
+/// this moment. Buckets and stores are shown as such, except those in `plain`.
+pub fn inspect(
+    world: &World,
+    entity: &Entity,
+    rows: usize,
+    plain: &[Entity],
+) -> Option<Inspection> {
+    let names = Names::new(world);
+    let entity = &names.placed(entity);
+    match entity {
+        Entity::Cluster(cluster) => cluster::inspect(names, *cluster),
+        Entity::Server(process) => {
+            with_fault_badges(world, *process, server::inspect(names, *process))
+        }
+        Entity::App(process) => with_fault_badges(world, *process, app::inspect(names, *process)),
+        Entity::Stream { cluster, name } => {
+            stream::inspect(names, *cluster, name, rows, plain.contains(entity))
+        }
+        Entity::Message { cluster, stream, seq } => message::inspect(names, *cluster, stream, *seq),
+        Entity::Consumer { cluster, stream, name } => {
+            consumer::inspect(names, *cluster, stream, name, rows)
+        }
+        Entity::Flow { .. } => flow::inspect(names, entity),
+        Entity::Link(a, b) => {
+            gateway::inspect(names, *a, *b).or_else(|| link::inspect(names, *a, *b))
+        }
+        Entity::Event(event) => event::inspect(names, *event),
+    }
+}
+
+/// Adds a process's faults as badges.
+fn with_fault_badges(
+    world: &World,
+    process: ProcId,
+    inspection: Option<Inspection>,
+) -> Option<Inspection> {
+    let mut inspection = inspection?;
+    for text in words(Names::new(world), &world.faults(), process) {
+        // There is a badge for its state already.
+        if !inspection.badges.iter().any(|badge| badge.text == text) {
+            inspection.badges.push(parts::badge(text, Token::Fault));
+        }
+    }
+    Some(inspection)
+}
+
+/// Marks the values in an inspection that changed since `before`.
+pub fn mark_changes(now: &mut Inspection, before: &Inspection) {
+    if now.entity != before.entity {
+        return;
+    }
+    for stat in &mut now.stats {
+        // "1 message" may have become "2 messages".
+        let name = stat.name.trim_end_matches('s');
+        let old = before.stats.iter().find(|old| old.name.trim_end_matches('s') == name);
+        stat.was = old.filter(|old| old.value != stat.value).map(|old| old.value.clone());
+    }
+    for (tab, old) in now.tabs.iter_mut().zip(&before.tabs) {
+        if tab.name != old.name {
+            continue;
+        }
+        for (section, old) in tab.sections.iter_mut().zip(&old.sections) {
+            mark_section(section, old);
+        }
+    }
+}
+
+fn mark_section(section: &mut Section, old: &Section) {
+    match (section, old) {
+        (Section::Facts { facts, .. }, Section::Facts { facts: old, .. }) => {
+            for fact in facts {
+                let old = old.iter().find(|old| old.name == fact.name);
+                fact.was = old.filter(|old| old.value != fact.value).map(|old| old.value.clone());
+            }
+        }
+        (Section::Table { rows, .. }, Section::Table { rows: old, .. }) => {
+            for row in rows {
+                // Ages change by themselves; they are in a table's last column, named so.
+                let same = |other: &&crate::model::Row| other.cells.first() == row.cells.first();
+                row.changed = old.iter().find(same).is_none_or(|old| {
+                    let inner = row.cells.len().saturating_sub(1);
+                    old.cells.get(..inner) != row.cells.get(..inner)
+                });
+            }
+        }
+        (Section::Entries { rows, .. }, Section::Entries { rows: old, .. }) => {
+            for row in rows {
+                let same = old.iter().find(|old| old.name == row.name);
+                row.changed = same.is_none_or(|old| old.cells != row.cells);
+            }
+        }
+        (Section::Log { rows, .. }, Section::Log { rows: old, .. }) => {
+            for row in rows {
+                let same = old.iter().find(|old| (old.index, old.term) == (row.index, row.term));
+                row.changed = same.is_none_or(|old| old.marks != row.marks);
+            }
+        }
+        _ => {}
+    }
+}

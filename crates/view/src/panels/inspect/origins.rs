@@ -1,0 +1,100 @@
+//! A stream's mirror or sources, and the streams that mirror or source it, with their internal consumers.
+
+use windtunnel_engine::world::StreamView;
+
+use super::flow::{removed_at_origin, time_since_heard};
+use super::parts::{row, table};
+use crate::base::format::grouped;
+use crate::base::names::Names;
+use crate::model::{Row, Section};
+use crate::query::flow::Flow;
+
+/// Returns the progress of a stream's mirror or sources, and that of the streams that copy from it. Empty
+/// tables are left out.
+pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> {
+    let all = Flow::all(names.world());
+    let into = |flow: &&Flow<'_>| (flow.cluster, flow.stream) == (view.cluster, view.name);
+    let out = |flow: &&Flow<'_>| {
+        flow.origin_cluster == Some(view.cluster) && *flow.source.name == **view.name
+    };
+    let into: Vec<&Flow<'_>> = all.iter().filter(into).collect();
+    let out: Vec<&Flow<'_>> = all.iter().filter(out).collect();
+    let mut sections = Vec::new();
+    if !into.is_empty() {
+        let title = if into.iter().all(|flow| flow.is_mirror()) { "Mirror of" } else { "Sources" };
+        // One table with all columns would be wider than the panel.
+        let columns = vec!["Origin", "Status", "Really behind", "Last heard"];
+        let rows = into.iter().map(|flow| origin(flow)).collect();
+        sections.push(table(title, columns, rows, ""));
+        let rows = into.iter().map(|flow| progress(flow)).collect();
+        sections.push(table("Internal consumers", vec!["Origin", "Copied", "Name"], rows, ""));
+        sections.extend(into.iter().map(|flow| removed_at_origin(names, flow)).take(1));
+    }
+    if !out.is_empty() {
+        let columns = vec!["Stream", "Status", "Internal consumer"];
+        let rows = out.iter().map(|flow| follower(names, flow)).collect();
+        sections.push(table("Mirrors and sources", columns, rows, ""));
+    }
+    sections
+}
+
+/// Returns the time since a stream last heard from its origin, from the most silent one if it has several;
+/// none if it copies from nowhere.
+pub(super) fn last_heard(names: Names<'_>, view: &StreamView<'_>) -> Option<String> {
+    let mut into = Flow::all(names.world());
+    into.retain(|flow| (flow.cluster, flow.stream) == (view.cluster, view.name));
+    // Never is longer than any time.
+    let longest = into.iter().max_by_key(|flow| flow.silent.map_or(u64::MAX, |silent| silent.0));
+    longest.map(time_since_heard)
+}
+
+fn origin(flow: &Flow<'_>) -> Row {
+    let takes = flow.takes().map(|takes| format!(": {takes}")).unwrap_or_default();
+    Row {
+        entity: Some(flow.entity()),
+        tone: Some(flow.state.tone()),
+        ..row(vec![
+            format!("{}{takes}", flow.origin()),
+            flow.state.word().to_owned(),
+            grouped(flow.behind()),
+            time_since_heard(flow),
+        ])
+    }
+}
+
+fn progress(flow: &Flow<'_>) -> Row {
+    let copied = flow.view.as_ref().map_or_else(|| "–".to_owned(), |view| grouped(view.seq));
+    Row { entity: Some(flow.entity()), ..row(vec![flow.origin(), copied, consumer(flow)]) }
+}
+
+/// Returns the name of the internal consumer at the origin.
+fn consumer(flow: &Flow<'_>) -> String {
+    let consumer = flow.view.as_ref().and_then(|view| view.consumer());
+    consumer.map_or_else(|| "none".to_owned(), ToString::to_string)
+}
+
+fn follower(names: Names<'_>, flow: &Flow<'_>) -> Row {
+    // With its cluster, as servers are called, if that is another one.
+    let name = if flow.origin_cluster == Some(flow.cluster) {
+        flow.stream.to_string()
+    } else {
+        format!("{} {}", names.cluster(flow.cluster), flow.stream)
+    };
+    Row {
+        entity: Some(flow.entity()),
+        tone: Some(flow.state.tone()),
+        ..row(vec![
+            name,
+            // The lag, or else the state.
+            match flow.behind() {
+                0 => format!("{}, {}", flow.word(), flow.state.word()),
+                behind => {
+                    let word = flow.word();
+                    let state = flow.state.word();
+                    format!("{word}, {state}, {} behind", grouped(behind))
+                }
+            },
+            consumer(flow),
+        ])
+    }
+}

@@ -1,0 +1,199 @@
+//! Building blocks of inspections.
+
+use serde_json::Value;
+use windtunnel_engine::jetstream::raft::Role;
+use windtunnel_engine::kernel::{ProcId, ProcState, Span};
+use windtunnel_engine::server::{GroupRaft, Server};
+use windtunnel_engine::world::Input;
+use windtunnel_engine::world::faults::{CRASH, PAUSE};
+
+use crate::base::entity::Entity;
+use crate::base::format::brief;
+use crate::base::palette::Token;
+use crate::model::{Action, ActionKind, Badge, Fact, Row, Section, Stat};
+
+/// The highest number of rows in a table.
+pub(super) const ROWS: usize = 60;
+/// The highest number of characters of a payload in a table.
+pub(super) const DATA: usize = 80;
+
+pub(super) fn fact(name: &str, value: impl ToString) -> Fact {
+    Fact { name: name.to_owned(), value: value.to_string(), was: None, entity: None }
+}
+
+pub(super) fn fact_of(name: &str, value: impl ToString, entity: Entity) -> Fact {
+    Fact { entity: Some(entity), ..fact(name, value) }
+}
+
+pub(super) fn facts(title: &str, facts: Vec<Fact>) -> Section {
+    let title = Some(title.to_owned()).filter(|title| !title.is_empty());
+    Section::Facts { title, facts }
+}
+
+pub(super) fn row(cells: Vec<String>) -> Row {
+    Row { cells, entity: None, tone: None, changed: false }
+}
+
+pub(super) fn table(
+    title: &str,
+    columns: Vec<&'static str>,
+    mut rows: Vec<Row>,
+    empty: &'static str,
+) -> Section {
+    let more = rows.len().saturating_sub(ROWS);
+    rows.truncate(ROWS);
+    Section::Table {
+        title: Some(title.to_owned()).filter(|title| !title.is_empty()),
+        columns,
+        rows,
+        truncated: (more > 0).then(|| format!("{more} more not listed")),
+        empty,
+    }
+}
+
+/// Returns a number with its name, which is read after it: "3 streams", "1 stream".
+pub(super) fn stat(name: &'static str, value: impl ToString) -> Stat {
+    let value = value.to_string();
+    let name = name.strip_suffix('s').filter(|_| value == "1").unwrap_or(name);
+    Stat { name, value, was: None }
+}
+
+pub(super) fn badge(text: impl Into<String>, tone: Token) -> Badge {
+    Badge { text: text.into(), tone }
+}
+
+/// Returns a badge with a process's state.
+pub(super) fn state_badge(state: Option<ProcState>) -> Badge {
+    match state {
+        Some(ProcState::Up) => badge("up", Token::Ack),
+        Some(ProcState::Paused) => badge("paused", Token::Deliver),
+        Some(ProcState::Down) | None => badge("down", Token::Fault),
+    }
+}
+
+pub(super) fn json(title: &str, text: &str) -> Section {
+    let pretty = serde_json::from_str::<Value>(text)
+        .map_or_else(|_| text.to_owned(), |value| format!("{value:#}"));
+    Section::Code { title: Some(title.to_owned()), text: pretty, json: true }
+}
+
+/// Returns the actions for a process.
+pub(super) fn process_actions(name: &str, short: &str, state: Option<ProcState>) -> Vec<Action> {
+    let process = name.to_owned();
+    let action = |what: &str, kind, fault, input| Action {
+        label: format!("{what} {short}"),
+        fault,
+        kind,
+        input,
+    };
+    match state {
+        Some(ProcState::Up) => vec![
+            action("Kill", ActionKind::Fault(&CRASH), true, CRASH.at(process.clone())),
+            action("Pause", ActionKind::Fault(&PAUSE), true, PAUSE.at(process)),
+        ],
+        Some(ProcState::Paused) => vec![
+            action("Kill", ActionKind::Fault(&CRASH), true, CRASH.at(process.clone())),
+            action("Resume", ActionKind::Resume, false, Input::Resume { process }),
+        ],
+        Some(ProcState::Down) | None => {
+            vec![action("Restart", ActionKind::Restart, false, Input::Restart { process })]
+        }
+    }
+}
+
+/// Returns a Raft member's role in a word.
+pub(super) fn role(raft: &GroupRaft, state: Option<ProcState>) -> &'static str {
+    match (state, raft.role()) {
+        (Some(ProcState::Down) | None, _) => "down",
+        (_, Role::Leader) => "leader",
+        (_, Role::Candidate) => "candidate",
+        (_, Role::Follower) => "follower",
+    }
+}
+
+/// Returns a Raft peer's process: both have the same number.
+pub(super) const fn peer(peer: u32) -> ProcId {
+    ProcId(peer)
+}
+
+/// The settings that are times, in nanoseconds.
+const TIMES: &[&str] = &[
+    "ack_wait",
+    "backoff",
+    "duplicate_window",
+    "idle_heartbeat",
+    "inactive_threshold",
+    "max_age",
+    "max_expires",
+    "priority_timeout",
+    "subject_delete_marker_ttl",
+];
+
+/// Returns a configuration as a list of settings, with times in a readable form.
+pub(super) fn settings(config: &Value) -> Section {
+    let list = config.as_object().into_iter().flatten();
+    let shown = |(name, value): (&String, &Value)| {
+        let is_time = TIMES.contains(&name.as_str());
+        fact(name, if is_time { times(value) } else { one_line(value) })
+    };
+    facts("", list.map(shown).collect())
+}
+
+fn times(value: &Value) -> String {
+    match value {
+        Value::Array(values) => values.iter().map(times).collect::<Vec<_>>().join(", "),
+        other => match other.as_u64() {
+            None | Some(0) => one_line(other),
+            Some(nanos) => brief(Span(nanos)),
+        },
+    }
+}
+
+/// Returns a JSON value on one line, strings without quotes.
+pub(super) fn one_line(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Array(values) => values.iter().map(one_line).collect::<Vec<_>>().join(", "),
+        other => other.to_string(),
+    }
+}
+
+/// Returns whether a server leads the meta group. One that is down keeps its last role only in its state.
+pub(super) fn is_meta_leader(server: &Server, state: Option<ProcState>) -> bool {
+    state != Some(ProcState::Down) && server.meta().is_some_and(|meta| meta.is_leader())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn times_are_shown_as_people_read_them_and_the_rest_as_it_is() {
+        let config = json!({
+            "ack_wait": 30_000_000_000_u64,
+            "backoff": [500_000_000, 60_000_000_000_u64],
+            "max_age": 0,
+            "max_msgs": 1_000_000_000,
+            "subjects": ["orders.>"],
+        });
+        let Section::Facts { facts, .. } = settings(&config) else { panic!("no facts") };
+        let shown: Vec<_> = facts.iter().map(|f| format!("{} {}", f.name, f.value)).collect();
+        let wanted = [
+            "ack_wait 30 s",
+            "backoff 500 ms, 1 min",
+            "max_age 0",
+            "max_msgs 1000000000",
+            "subjects orders.>",
+        ];
+        assert_eq!(shown, wanted);
+    }
+
+    #[test]
+    fn one_stream_is_not_called_streams() {
+        let said = |value: u32| format!("{value} {}", stat("streams", value).name);
+        assert_eq!([said(0), said(1), said(2)], ["0 streams", "1 stream", "2 streams"]);
+        assert_eq!(stat("copies", "1 of 3").name, "copies");
+    }
+}

@@ -1,0 +1,224 @@
+//! A server: its streams, connections, interest and Raft groups.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
+use windtunnel_engine::server::Server;
+use windtunnel_engine::world::LinkKind;
+
+use super::gateway;
+use super::parts::{
+    badge, fact, fact_of, facts, is_meta_leader, peer, process_actions, role, row, stat,
+    state_badge, table,
+};
+use crate::base::entity::Entity;
+use crate::base::format::{brief, grouped};
+use crate::base::names::{GroupOwner, Names};
+use crate::base::palette::Token;
+use crate::model::{Inspection, Row, Section, Tab};
+use crate::query::stream_content;
+
+pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
+    let world = names.world();
+    let server = world.server(process).filter(|_| !world.is_removed(process))?;
+    let state = world.sim().state(process);
+    let cluster = world.cluster_of(process).unwrap_or(0);
+    let mut badges = vec![state_badge(state)];
+    if is_meta_leader(server, state) {
+        badges.push(badge("meta leader", Token::Replicate));
+    }
+    let is_down = state == Some(ProcState::Down);
+    let leads = server.streams().filter(|(_, hosted)| hosted.leading && !is_down).count();
+    let clients = server.router().clients().len();
+    let mut connections = vec![connections(names, server), routes(names, server, process)];
+    connections.extend(leafs(names, server, process));
+    connections.extend(gateway::of_server(names, process));
+    Some(Inspection {
+        entity: Entity::Server(process),
+        kind: "server",
+        title: world.short_name(process).to_owned(),
+        place: format!("in {}", names.cluster(cluster)),
+        badges,
+        shown_as: None,
+        stats: vec![
+            stat("streams", server.streams().count()),
+            stat("leader of", leads),
+            stat("clients", clients),
+            stat("routes", server.router().peers().count()),
+        ],
+        tabs: vec![
+            Tab {
+                name: "State",
+                sections: vec![overview(names, server), streams(names, server, cluster)],
+            },
+            Tab { name: "Raft", sections: vec![groups(names, server, process)] },
+            Tab { name: "Connections", sections: connections },
+            Tab { name: "Interest", sections: vec![interest(server)] },
+        ],
+        knobs: None,
+        actions: process_actions(world.name(process), world.short_name(process), state),
+    })
+}
+
+fn overview(names: Names<'_>, server: &Server) -> Section {
+    let mut list = vec![
+        fact("name", &server.config().name),
+        fact("id", server.router().id()),
+        fact("cluster", &server.config().cluster),
+        fact("domain", server.config().domain.as_deref().unwrap_or("none")),
+    ];
+    match server.meta() {
+        Some(meta) => list.push(match meta.leader() {
+            Some(leader) => {
+                fact_of("meta leader", names.name(peer(leader)), names.entity(peer(leader)))
+            }
+            None => fact("meta leader", "unknown"),
+        }),
+        None => list.push(fact("meta group", "none: a single server needs none")),
+    }
+    let now = names.world().now();
+    let disk = server.disk_latency();
+    list.push(fact(
+        "disk write takes",
+        match disk {
+            Span::ZERO => "no time".to_owned(),
+            slow => slow.to_string(),
+        },
+    ));
+    list.push(fact(
+        "disk flush",
+        match (server.config().sync_interval(), server.next_sync(now)) {
+            (Span::ZERO, _) => "after every write".to_owned(),
+            (_, Time::MAX) => "none: the server is down".to_owned(),
+            (every, next) => format!("every {}, next in {}", brief(every), brief(next.since(now))),
+        },
+    ));
+    if server.clock_ahead() != 0 {
+        let way = if server.clock_ahead() < 0 { "behind" } else { "ahead" };
+        let span = brief(Span(server.clock_ahead().unsigned_abs()));
+        list.push(fact("clock", format!("{span} {way}")));
+    }
+    facts("", list)
+}
+
+fn streams(names: Names<'_>, server: &Server, cluster: usize) -> Section {
+    let now = names.world().now();
+    let rows = server.streams().map(|(name, hosted)| {
+        let state = stream_content::state(&hosted.stream);
+        Row {
+            entity: Some(Entity::Stream { cluster, name: Arc::clone(name) }),
+            tone: hosted.leading.then_some(Token::Deliver),
+            ..row(vec![
+                name.to_string(),
+                if hosted.leading { "leader" } else { "follower" }.to_owned(),
+                grouped(state.messages),
+                grouped(state.last_seq),
+                grouped(server.unsynced(now, hosted)),
+            ])
+        }
+    });
+    table(
+        "Streams",
+        vec!["Stream", "Role", "Messages", "Last", "Unflushed"],
+        rows.collect(),
+        "No streams on this server.",
+    )
+}
+
+fn groups(names: Names<'_>, server: &Server, process: ProcId) -> Section {
+    let state = names.world().sim().state(process);
+    let rows = server.groups().map(|(name, raft)| {
+        let of = match names.group(name, process) {
+            GroupOwner::Meta => "meta".to_owned(),
+            GroupOwner::Stream { name, .. } => name.to_string(),
+            GroupOwner::Consumer { stream, name, .. } => format!("{stream} > {name}"),
+            GroupOwner::Gone => name.to_string(),
+        };
+        Row {
+            tone: (raft.is_leader() && state != Some(ProcState::Down)).then_some(Token::Deliver),
+            ..row(vec![
+                of,
+                role(raft, state).to_owned(),
+                raft.term().to_string(),
+                raft.leader().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
+                match raft.first_index() {
+                    first if first > raft.last_index() => "–".to_owned(),
+                    first => format!("{first}–{}", raft.last_index()),
+                },
+                raft.commit().to_string(),
+                raft.applied().to_string(),
+            ])
+        }
+    });
+    table(
+        "",
+        vec!["Group", "Role", "Term", "Leader", "Log", "Commit", "Applied"],
+        rows.collect(),
+        "This server is in no Raft group.",
+    )
+}
+
+fn connections(names: Names<'_>, server: &Server) -> Section {
+    let rows = server.router().clients().values().map(|client| Row {
+        entity: Some(names.entity(client.peer)),
+        ..row(vec![
+            client.id.to_string(),
+            client.options.name.clone().unwrap_or_else(|| names.name(client.peer)),
+            client.subs.values().map(|sub| sub.subject.to_string()).collect::<Vec<_>>().join(", "),
+            client.subs.values().map(|sub| sub.delivered).sum::<u64>().to_string(),
+        ])
+    });
+    table(
+        "Clients",
+        vec!["Id", "Client", "Subscriptions", "Delivered"],
+        rows.collect(),
+        "No clients connected.",
+    )
+}
+
+fn routes(names: Names<'_>, server: &Server, process: ProcId) -> Section {
+    let rows = server.router().peers().map(|other| Row {
+        entity: Some(Entity::link(process, other)),
+        ..row(vec![names.name(other)])
+    });
+    table("Routes", vec!["Server"], rows.collect(), "No routes to other servers.")
+}
+
+fn leafs(names: Names<'_>, server: &Server, process: ProcId) -> Option<Section> {
+    let rows: Vec<Row> = server
+        .router()
+        .leafs()
+        .map(|leaf| {
+            let denied: Vec<&str> = leaf.deny_out.iter().map(|pattern| &**pattern).collect();
+            Row {
+                entity: Some(Entity::link(process, leaf.peer)),
+                ..row(vec![
+                    names.name(leaf.peer),
+                    if leaf.is_spoke { "hub" } else { "leaf" }.to_owned(),
+                    leaf.wanted.to_string(),
+                    if denied.is_empty() { "–".to_owned() } else { denied.join(", ") },
+                ])
+            }
+        })
+        .collect();
+    let heads = vec!["Server", "Role", "Subjects it wants", "Not sent to it"];
+    let apart = "No leaf links to other clusters.";
+    let joined = names.world().topology().links.iter().any(|link| link.kind == LinkKind::Leaf);
+    joined.then(|| table("Leaf links", heads, rows, apart))
+}
+
+fn interest(server: &Server) -> Section {
+    let rows = server.router().local_interest().map(|(subject, queue, count)| {
+        row(vec![
+            subject.to_string(),
+            queue.map_or_else(|| "–".to_owned(), ToString::to_string),
+            count.to_string(),
+        ])
+    });
+    table(
+        "Subscriptions of its clients and streams",
+        vec!["Subject", "Queue group", "Count"],
+        rows.collect(),
+        "No subscriptions.",
+    )
+}

@@ -1,0 +1,278 @@
+//! A stream: its messages, its configuration, its replicas and its information from the API.
+
+use std::sync::Arc;
+
+use serde_json::json;
+use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_engine::world::{Replica, StreamView};
+
+use super::parts::{
+    DATA, ROWS, badge, fact, fact_of, facts, json, one_line, peer, role, row, settings, stat, table,
+};
+use super::raft_log::raft_log;
+use crate::actions::advice::advice;
+use crate::base::entity::Entity;
+use crate::base::format::{age, count, escaped, grouped, size};
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::model::{Badge, Inspection, Row, Section, ShownAs, Tab};
+use crate::query::stream_content::{self, is_tombstone};
+use crate::stage::parts::{kind_words, stream_tone};
+
+pub(super) fn inspect(
+    names: Names<'_>,
+    cluster: usize,
+    name: &Arc<str>,
+    rows: usize,
+    plain: bool,
+) -> Option<Inspection> {
+    let view = names.world().stream(cluster, name)?;
+    let best = view.best()?;
+    let config = best.stream.config();
+    let state = stream_content::state(best.stream);
+    let kind = BucketKind::of(config);
+    let shown = kind.filter(|_| !plain);
+    let (name_of, mut first) = match shown {
+        Some(BucketKind::Bucket(_)) => ("Keys", super::bucket::sections(names, &view, best, rows)),
+        Some(BucketKind::Store(_)) => {
+            ("Objects", super::objects::sections(names, &view, best, rows))
+        }
+        None => ("Messages", vec![messages(names, &view, best)]),
+    };
+    let entity = Entity::Stream { cluster, name: Arc::clone(name) };
+    first.splice(..0, advice(names.world(), &entity).notes.into_iter().map(Section::Note));
+    first.extend(super::origins::sections(names, &view));
+    first.push(copies(names, &view));
+    let tabs = vec![
+        Tab { name: name_of, sections: first },
+        Tab { name: "Consumers", sections: vec![super::consumer::of_stream(names, cluster, name)] },
+        Tab { name: "State", sections: vec![state_facts(names, &view, best)] },
+        Tab { name: "Raft", sections: raft(names, &view, rows) },
+        Tab { name: "Config", sections: vec![config_facts(best)] },
+        Tab { name: "API", sections: api(names, cluster, name) },
+    ];
+    Some(Inspection {
+        entity,
+        kind: shown.map_or("stream", BucketKind::word),
+        title: shown.map_or_else(|| name.to_string(), |kind| kind.name().to_owned()),
+        place: match shown {
+            Some(_) => format!("in {}, stream {name}", names.cluster(cluster)),
+            None => format!("in {}", names.cluster(cluster)),
+        },
+        badges: badges(&view, best),
+        shown_as: kind.map(|kind| ShownAs { words: [kind.short(), "Stream"], plain }),
+        stats: match shown {
+            Some(BucketKind::Bucket(_)) => super::bucket::stats(best.stream),
+            Some(BucketKind::Store(_)) => super::objects::stats(best.stream),
+            None => vec![
+                stat("messages", grouped(state.messages)),
+                stat("sequence", format!("{}–{}", state.first_seq, state.last_seq)),
+                stat("bytes", size(state.bytes)),
+                match super::origins::last_heard(names, &view) {
+                    Some(silent) => stat("last heard", silent),
+                    None => stat("subjects", grouped(state.num_subjects)),
+                },
+            ],
+        },
+        tabs,
+        knobs: None,
+        actions: Vec::new(),
+    })
+    .filter(|_| !config.name.is_empty())
+}
+
+fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
+    let config = best.stream.config();
+    let mut badges: Vec<Badge> = kind_words(config)
+        .into_iter()
+        .take(2)
+        .enumerate()
+        .map(|(n, word)| badge(word, if n == 0 { stream_tone(config) } else { Token::Muted }))
+        .collect();
+    badges.push(badge(one_line(&json!(config.storage)), Token::Muted));
+    if view.leader().is_none() {
+        badges.push(badge("no leader", Token::Fault));
+    }
+    let lag = most_lag(view);
+    if lag > 0 {
+        badges.push(badge(format!("a copy is {lag} behind"), Token::Deliver));
+    }
+    badges
+}
+
+/// Returns the number of messages that the slowest replica lacks.
+fn most_lag(view: &StreamView<'_>) -> u64 {
+    let last = |replica: &Replica<'_>| stream_content::last_seq(replica.stream);
+    let most = view.replicas.iter().map(last).max().unwrap_or(0);
+    view.replicas.iter().map(|replica| most - last(replica)).max().unwrap_or(0)
+}
+
+/// Returns the newest messages, newest first.
+fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Section {
+    let now = names.world().now();
+    let rows: Vec<Row> = stream_content::newest(best.stream)
+        .take(ROWS)
+        .map(|message| Row {
+            entity: Some(Entity::Message {
+                cluster: view.cluster,
+                stream: Arc::clone(view.name),
+                seq: message.seq,
+            }),
+            tone: Some(if is_tombstone(message) {
+                Token::Muted
+            } else {
+                Token::of_subject(&message.subject)
+            }),
+            ..row(vec![
+                message.seq.to_string(),
+                message.subject.to_string(),
+                escaped(&message.payload, DATA),
+                age(now.since(message.at)),
+            ])
+        })
+        .collect();
+    let left = stream_content::state(best.stream).messages.saturating_sub(rows.len() as u64);
+    let columns = vec!["Seq", "Subject", "Data", "Age"];
+    let empty = match best.stream.config().subjects.is_empty() {
+        true => "No messages. It has no subjects, and only copies from other streams.",
+        false => "No messages. Publish one to a subject of this stream.",
+    };
+    match table("", columns, rows, empty) {
+        Section::Table { title, columns, rows, empty, .. } => Section::Table {
+            title,
+            columns,
+            rows,
+            truncated: (left > 0).then(|| count(left, "older message")),
+            empty,
+        },
+        other => other,
+    }
+}
+
+/// Returns the replicas with their progress.
+fn copies(names: Names<'_>, view: &StreamView<'_>) -> Section {
+    let leader = view.leader();
+    let most = view.replicas.iter().map(|r| stream_content::last_seq(r.stream)).max().unwrap_or(0);
+    let rows = view.replicas.iter().map(|replica| {
+        let last = stream_content::last_seq(replica.stream);
+        let leads = Some(replica.server) == leader;
+        Row {
+            entity: Some(names.entity(replica.server)),
+            tone: leads.then_some(Token::Deliver),
+            ..row(vec![
+                names.name(replica.server),
+                match (replica.state, leads) {
+                    (ProcState::Down, _) => "down",
+                    (ProcState::Paused, _) => "paused",
+                    (_, true) => "leader",
+                    (_, false) => "follower",
+                }
+                .to_owned(),
+                grouped(last),
+                match (stream_content::damaged(replica.stream), most - last) {
+                    (0, 0) => "up to date".to_owned(),
+                    (0, n) => format!("{} behind", grouped(n)),
+                    (n, _) => format!("{} damaged", grouped(n)),
+                },
+            ])
+        }
+    });
+    table("Replicas", vec!["Server", "Role", "Last", "Status"], rows.collect(), "No replicas.")
+}
+
+fn state_facts(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Section {
+    let state = stream_content::state(best.stream);
+    let mut list = vec![
+        fact("messages", grouped(state.messages)),
+        fact("bytes", size(state.bytes)),
+        fact("first sequence", grouped(state.first_seq)),
+        fact("last sequence", grouped(state.last_seq)),
+        fact("subjects", grouped(state.num_subjects)),
+        fact("deleted messages", grouped(state.num_deleted)),
+    ];
+    match view.leader() {
+        Some(leader) => list.push(fact_of("leader", names.name(leader), names.entity(leader))),
+        None => list.push(fact("leader", "none: it cannot store messages")),
+    }
+    list.push(fact_of("as seen on", names.name(best.server), names.entity(best.server)));
+    facts("", list)
+}
+
+/// Returns each replica's Raft state, as its own server has it.
+fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
+    let Some(group) = view.group else {
+        return vec![Section::Note(
+            "This stream has one replica, so it needs no Raft group. If its server is down, so is the \
+             stream."
+                .to_owned(),
+        )];
+    };
+    let leader = view.leader();
+    let led = view.replicas.iter().find(|replica| Some(replica.server) == leader);
+    let members = view.replicas.iter().filter_map(|replica| Some((replica, replica.raft?)));
+    let roles = members.clone().map(|(replica, raft)| Row {
+        entity: Some(names.entity(replica.server)),
+        tone: (Some(replica.server) == leader).then_some(Token::Deliver),
+        ..row(vec![
+            names.name(replica.server),
+            role(raft, Some(replica.state)).to_owned(),
+            raft.term().to_string(),
+            raft.voted_for().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
+            raft.leader().map_or_else(|| "–".to_owned(), |id| names.name(peer(id))),
+        ])
+    });
+    let named: Vec<_> =
+        members.clone().map(|(replica, raft)| (names.name(replica.server), raft)).collect();
+    let logs = members.map(|(replica, raft)| {
+        let lead = led.and_then(|led| led.raft).filter(|_| Some(replica.server) != leader);
+        let progress = lead.and_then(|lead| lead.progress(replica.server.0));
+        Row {
+            entity: Some(names.entity(replica.server)),
+            tone: (Some(replica.server) == leader).then_some(Token::Deliver),
+            ..row(vec![
+                names.name(replica.server),
+                format!("{}–{}", raft.first_index(), raft.last_index()),
+                raft.commit().to_string(),
+                raft.applied().to_string(),
+                progress.map_or_else(|| "–".to_owned(), |p| p.match_index.to_string()),
+                lead.map_or_else(|| "–".to_owned(), |lead| lead.lag(replica.server.0).to_string()),
+            ])
+        }
+    });
+    let quorum = view.replicas.len() / 2 + 1;
+    vec![
+        facts(
+            "",
+            vec![
+                fact("group", group),
+                fact("members", view.replicas.len()),
+                fact("quorum", quorum),
+            ],
+        ),
+        table(
+            "Roles",
+            vec!["Server", "Role", "Term", "Voted for", "Leader"],
+            roles.collect(),
+            "No replicas.",
+        ),
+        table(
+            "Logs",
+            vec!["Server", "Log", "Commit", "Applied", "Match", "Lag"],
+            logs.collect(),
+            "No replicas.",
+        ),
+        raft_log(&named, rows),
+    ]
+}
+
+fn config_facts(best: &Replica<'_>) -> Section {
+    settings(&json!(**best.stream.config()))
+}
+
+fn api(names: Names<'_>, cluster: usize, name: &str) -> Vec<Section> {
+    match names.world().stream_info_json(cluster, name) {
+        Some(text) => vec![json(&format!("$JS.API.STREAM.INFO.{name}"), &text)],
+        None => vec![Section::Note("No server can answer this request now.".to_owned())],
+    }
+}

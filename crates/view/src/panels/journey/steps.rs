@@ -1,0 +1,199 @@
+//! Finds the steps of a journey: in the record those of the publisher and the streams, and in the trace those
+//! of the receivers, and the removals.
+
+use windtunnel_engine::kernel::{EventId, Time};
+use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
+use windtunnel_engine::nats::{Delivery, Message, Subject};
+use windtunnel_engine::server::{self, Frame};
+use windtunnel_engine::world::results::{Moment, Placement, TrackedMessage};
+use windtunnel_engine::world::{Event, EventKind, Note, World};
+
+use super::{stored, words};
+use crate::base::names::Names;
+use crate::events::step_index::StepIndex;
+use crate::query::causes::causes;
+use crate::text::caption::{AckMessage, Story};
+
+/// The most steps from the trace. A message without an ack can be delivered for ever.
+const MOST_STEPS: usize = 100;
+
+/// All that happens to a message on a branch.
+#[derive(Debug, Clone)]
+pub struct Journey {
+    /// In order; the first is its publish, if a client has made it.
+    pub steps: Vec<Step>,
+    /// True if steps from the trace may be missing.
+    pub is_partial: bool,
+}
+
+/// One thing that happens to it.
+#[derive(Debug, Clone)]
+pub struct Step {
+    pub moment: Moment,
+    pub story: Story,
+}
+
+impl Journey {
+    /// Finds the journey of a message that is `tracked` at the `end` of a branch. `known` is the world of
+    /// that branch whose trace is searched, and `index` has the positions of its events.
+    pub fn of(tracked: &TrackedMessage, end: &World, known: &World, index: &StepIndex) -> Self {
+        let trace = known.sim().trace();
+        let published = tracked.published.at;
+        let mut search = Search {
+            names: Names::new(known),
+            tracked,
+            subjects: tracked
+                .placements
+                .iter()
+                .map(|it| Some(stored(end, it)?.1.subject.clone()))
+                .collect(),
+            publish: None,
+            removed: Vec::new(),
+        };
+        let events = trace.since(first_at(known, published));
+        let found = events.filter_map(|event| {
+            let story = search.read(event, index)?;
+            Some(Step {
+                moment: Moment { at: event.at, position: index.position_of(event.id) },
+                story,
+            })
+        });
+        let from_trace: Vec<Step> = found.take(MOST_STEPS).collect();
+        let is_partial = from_trace.len() == MOST_STEPS
+            || known.position() < end.position()
+            || trace.iter().next().is_some_and(|oldest| oldest.at > published);
+
+        let mut steps = from_record(Names::new(end), tracked, &search.subjects);
+        steps.extend(from_trace);
+        steps.sort_by_key(|step| step.moment);
+        Self { steps, is_partial }
+    }
+}
+
+/// Returns the first event of the trace at or after a time.
+fn first_at(world: &World, at: Time) -> EventId {
+    let trace = world.sim().trace();
+    trace
+        .iter()
+        .rev()
+        .take_while(|event| event.at >= at)
+        .last()
+        .map_or(EventId(trace.len()), |event| event.id)
+}
+
+/// Returns the publish, the answer to it, and a step for each place where the message is stored.
+fn from_record(
+    names: Names<'_>,
+    tracked: &TrackedMessage,
+    subjects: &[Option<Subject>],
+) -> Vec<Step> {
+    let mut steps = Vec::new();
+    let mut add =
+        |moment, story: Option<Story>| steps.extend(story.map(|story| Step { moment, story }));
+    add(tracked.published, words::published(names, tracked));
+    for (placement, subject) in tracked.placements.iter().zip(subjects) {
+        let renamed = subject.as_deref().filter(|it| **it != *tracked.subject);
+        add(placement.moment, Some(words::stored(names, placement, renamed)));
+    }
+    add(tracked.answered, words::answered(names, tracked));
+    steps
+}
+
+/// A search through the events since the publish.
+struct Search<'a> {
+    names: Names<'a>,
+    tracked: &'a TrackedMessage,
+    /// For each placement, the subject of the message there, if that is known.
+    subjects: Vec<Option<Subject>>,
+    /// The event in which its publisher has first sent it.
+    publish: Option<EventId>,
+    /// The placements whose removal was found. Each replica has an event for that.
+    removed: Vec<&'a Placement>,
+}
+
+impl<'a> Search<'a> {
+    /// Returns the story of an event, if it is a step.
+    fn read(&mut self, event: &Event, index: &StepIndex) -> Option<Story> {
+        match &event.kind {
+            EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
+                if self.is_publish(event, message, index) {
+                    self.publish = Some(event.id);
+                }
+                let answer = AckMessage::of(message).filter(|it| self.is_delivery(&it.delivery))?;
+                Some(words::worker_answers(self.names, event, &answer))
+            }
+            EventKind::Arrived { sent, .. } => match self.names.sent(*sent)?.frame {
+                Frame::Server(ServerOp::Msg { message, .. }) => self.received(event, message),
+                _ => None,
+            },
+            EventKind::Note(Note::Server(note)) => self.read_note(event, note),
+            _ => None,
+        }
+    }
+
+    fn is_publish(&self, event: &Event, message: &Message, index: &StepIndex) -> bool {
+        let TrackedMessage { subject, excerpt, published, .. } = self.tracked;
+        // Equal messages of one burst cannot be told apart, so one of them stands for it.
+        self.publish.is_none()
+            && event.at == published.at
+            && message.subject == *subject
+            && message.payload.starts_with(excerpt)
+            && index.position_of(event.id) >= published.position
+    }
+
+    fn is_delivery(&self, delivery: &Delivery) -> bool {
+        self.tracked.placements.iter().any(|it| {
+            it.stream.name == delivery.stream
+                && it.id.seq == delivery.stream_seq
+                && it.id.at == delivery.stored
+        })
+    }
+
+    fn received(&self, event: &Event, message: &Message) -> Option<Story> {
+        let delivery = Delivery::of(message);
+        let is_it = match &delivery {
+            Some(delivery) => self.is_delivery(delivery),
+            None => message.subject == self.tracked.subject && self.follows_publish(event),
+        };
+        is_it.then(|| words::received(self.names, event, delivery.as_ref()))
+    }
+
+    /// Returns whether the last frame from a client among the causes of an event is the publish.
+    fn follows_publish(&self, event: &Event) -> bool {
+        let sent = causes(self.names, event.id)
+            .find(|cause| matches!(cause.kind, EventKind::Sent { frame: Frame::Client(_), .. }));
+        sent.is_some_and(|sent| self.publish == Some(sent.id))
+    }
+
+    fn read_note(&mut self, event: &Event, note: &server::Note) -> Option<Story> {
+        let stream = note.stream()?;
+        let world = self.names.world();
+        let placements: &'a [Placement] = &self.tracked.placements;
+        let mut here = placements.iter().enumerate().filter(|(_, it)| {
+            it.stream.name == *stream && it.stream.jetstream == world.jetstream_of(event.place)
+        });
+        let (placement, reason) = match note {
+            server::Note::Stored { seq, subject, publication, .. } => {
+                let (n, _) =
+                    here.find(|(_, it)| it.id.seq == *seq && it.id.at == publication.at)?;
+                self.subjects[n] = Some(subject.clone());
+                return None;
+            }
+            server::Note::Unwanted { seq, .. } => {
+                (here.find(|(_, it)| it.id.seq == *seq)?.1, Some(server::Removal::Consumed))
+            }
+            server::Note::Removed { messages, reason, .. } => {
+                (here.find(|(_, it)| messages.contains(&it.id))?.1, Some(*reason))
+            }
+            server::Note::StreamDeleted { messages, .. } => {
+                (here.find(|(_, it)| messages.contains(&it.id))?.1, None)
+            }
+            _ => return None,
+        };
+        if self.removed.contains(&placement) {
+            return None;
+        }
+        self.removed.push(placement);
+        Some(words::removed(self.names, placement, reason))
+    }
+}

@@ -1,0 +1,114 @@
+//! The sentences of a journey. They are rows of a list and captions, so each calls the message "it".
+
+use std::sync::Arc;
+
+use windtunnel_engine::nats::Delivery;
+use windtunnel_engine::server::Removal;
+use windtunnel_engine::world::Event;
+use windtunnel_engine::world::results::{Outcome, Placement, TrackedMessage};
+
+use crate::base::entity::Entity;
+use crate::base::names::Names;
+use crate::model::caption_builder::CaptionBuilder;
+use crate::text::caption::{AckKind, AckMessage, MATTERS, Story};
+
+fn story(label: &str, sentence: CaptionBuilder) -> Story {
+    Story { caption: sentence.build(), weight: MATTERS, label: label.to_owned() }
+}
+
+/// Returns the name of a stream, with its region if there are several.
+pub(super) fn stream_name(names: Names<'_>, cluster: usize, name: &str) -> String {
+    match names.world().topology().clusters.len() {
+        1 => name.to_owned(),
+        _ => format!("{name} in {}", names.cluster(cluster)),
+    }
+}
+
+/// Begins a sentence with the stream of a placement.
+fn stream(names: Names<'_>, Placement { stream, .. }: &Placement) -> CaptionBuilder {
+    let view = names.world().stream(stream.jetstream, &stream.name);
+    let cluster = view.map_or(stream.jetstream, |view| view.cluster);
+    let entity = Entity::Stream { cluster, name: Arc::clone(&stream.name) };
+    CaptionBuilder::default().entity(entity, &stream_name(names, cluster, &stream.name))
+}
+
+/// Begins a sentence with the publisher; none if a server has made the message.
+fn publisher(names: Names<'_>, tracked: &TrackedMessage) -> Option<CaptionBuilder> {
+    let name = tracked.client.as_deref()?;
+    Some(match names.world().process(name) {
+        Some(app) => CaptionBuilder::default().process(names, app),
+        None => CaptionBuilder::default().text(name),
+    })
+}
+
+pub(super) fn published(names: Names<'_>, tracked: &TrackedMessage) -> Option<Story> {
+    Some(story(
+        "published",
+        publisher(names, tracked)?.text(" publishes it on ").code(&tracked.subject),
+    ))
+}
+
+/// Returns the story of what the publisher has heard; none while it waits, or has asked for no answer.
+pub(super) fn answered(names: Names<'_>, tracked: &TrackedMessage) -> Option<Story> {
+    let out = publisher(names, tracked)?;
+    Some(match &tracked.outcome {
+        Outcome::Sent => return None,
+        Outcome::Acknowledged if tracked.tries > 1 => {
+            story("ack", out.text(&format!(" gets the ack, after {} tries", tracked.tries)))
+        }
+        Outcome::Acknowledged => story("ack", out.text(" gets the ack")),
+        Outcome::Rejected(error) => {
+            story("error", out.fault().text(" gets the error ").code(error))
+        }
+        Outcome::Unanswered => story("no ack", out.fault().text(" has got no ack")),
+    })
+}
+
+/// Returns the story of a placement. `renamed` is its subject, unless that is the published one.
+pub(super) fn stored(names: Names<'_>, placement: &Placement, renamed: Option<&str>) -> Story {
+    let (label, verb) = if placement.is_copy { ("copied", "copies") } else { ("stored", "stores") };
+    let out = stream(names, placement).text(&format!(" {verb} it as message {}", placement.id.seq));
+    match renamed {
+        Some(subject) => story(label, out.text(", with the subject ").code(subject)),
+        None => story(label, out),
+    }
+}
+
+/// Returns the story of an arrival at an application: from a consumer, or for a plain subscription.
+pub(super) fn received(names: Names<'_>, event: &Event, delivery: Option<&Delivery>) -> Story {
+    let out = CaptionBuilder::default().process(names, event.place);
+    let sentence = match delivery {
+        None => out.text(" gets it as a plain subscriber"),
+        Some(Delivery { stream, deliveries: ..=1, .. }) => {
+            out.text(&format!(" gets it from {stream}"))
+        }
+        Some(Delivery { stream, deliveries, .. }) => {
+            out.fault().text(&format!(" gets it from {stream} again: delivery {deliveries}"))
+        }
+    };
+    story(names.world().short_name(event.place), sentence)
+}
+
+pub(super) fn worker_answers(names: Names<'_>, event: &Event, answer: &AckMessage) -> Story {
+    let out = CaptionBuilder::default().process(names, event.place);
+    match answer.kind {
+        AckKind::Ack => story("done", out.text(" acknowledges it")),
+        AckKind::Nak => story("NAK", out.fault().text(" answers it with a NAK")),
+        AckKind::Term => story("term", out.fault().text(" answers it with term")),
+        AckKind::InProgress => story("still working", out.text(" is still working on it")),
+    }
+}
+
+/// Returns the story of a removal. Without a reason, the whole stream is deleted.
+pub(super) fn removed(names: Names<'_>, placement: &Placement, reason: Option<Removal>) -> Story {
+    let what = match reason {
+        Some(Removal::Limit) => " removes it, to keep a limit",
+        Some(Removal::Age) => " removes it, because it is too old",
+        Some(Removal::Deleted) => " deletes it on request",
+        Some(Removal::Purged) => " removes it in a purge",
+        Some(Removal::Rollup) => " removes it in a roll-up",
+        Some(Removal::Consumed) => " removes it, because no consumer needs it",
+        None => " is deleted, with all its messages",
+    };
+    story("removed", stream(names, placement).text(what))
+}

@@ -1,0 +1,286 @@
+//! The contents of the lesson panel, from a lesson being played and the world on the stage.
+
+mod actions;
+
+use windtunnel_engine::world::World;
+use windtunnel_lesson::condition::{Query, Selector};
+use windtunnel_lesson::model::{Goal, Panel};
+use windtunnel_lesson::prose::{EntityKind, StyledText, Target};
+use windtunnel_lesson::{ItemState, Judgement, Part, Playthrough, WaitReason};
+use windtunnel_samples as samples;
+
+use crate::base::entity::Entity;
+use crate::model::lesson::{
+    AskView, ChoiceView, ExerciseView, GoalView, LessonItem, LessonView, MissView, NextStep,
+    Panels, StepDot, TestState, Verdict, WordsView,
+};
+use actions::describe;
+
+/// Returns the panel of a lesson in this world.
+pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
+    let lesson = play.lesson();
+    let here = play.step();
+    let furthest = play.furthest_step();
+    let next = next_step(play);
+    let dots = lesson.steps.iter().enumerate().map(|(n, step)| StepDot {
+        title: step.title.clone(),
+        entered: n <= furthest,
+        over: n < furthest || (n == furthest && play.waiting() == Some(WaitReason::End)),
+    });
+    let exercise = play.exercise().map(|exercise| ExerciseView {
+        program: exercise.app.clone(),
+        language: exercise.language,
+        region: exercise.client(world).cluster,
+        start: exercise.start.clone(),
+        solution: exercise.solution.clone(),
+    });
+    let mut view = LessonView {
+        file: lesson.file.clone(),
+        docs: lesson.docs.clone(),
+        minutes: lesson.minutes,
+        is_third_party: lesson.is_third_party,
+        title: lesson.title.clone(),
+        summary: lesson.summary.clone(),
+        takeaway: lesson.takeaway.clone(),
+        steps: dots.collect(),
+        step: here,
+        items: Vec::new(),
+        here: None,
+        attend: None,
+        code: Vec::new(),
+        next,
+        is_free,
+        changed_world: None,
+        has_tried: false,
+        miss: None,
+        panels: needed_panels(
+            &lesson.panels(here),
+            lesson.requested_panels(here),
+            exercise.is_some(),
+        ),
+        exercise,
+        test: TestState::None,
+        line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
+        has_learner_acted: false,
+        trouble: Vec::new(),
+    };
+    let Some(step) = lesson.steps.get(here) else { return view };
+    let cx = PanelContext { play, world };
+    let miss = if is_free { None } else { play.miss(world) };
+    view.miss =
+        miss.map(|miss| MissView { reason: cx.words(&miss.text), is_dead_end: miss.is_dead_end });
+    let here = play.last_passed_item();
+    for (n, state) in play.items() {
+        let Some(item) = step.items.get(n) else { continue };
+        let before = view.items.len();
+        cx.add(&mut view, n, &item.part, &state);
+        if view.items.len() > before {
+            if here.is_some_and(|here| n <= here) {
+                view.here = Some(before);
+            }
+            // An open question or task, or else the newest item.
+            view.attend = Some(before);
+        }
+        if let ItemState::Failed(why) = state {
+            view.trouble.push(why);
+        }
+    }
+    view
+}
+
+/// Returns the state of a test that is over.
+pub fn test_result(play: &Playthrough, world: &World, judgement: &Judgement) -> TestState {
+    let why = PanelContext { play, world }.words(&judgement.text);
+    if judgement.has_passed { TestState::Passed(why) } else { TestState::Failed(why) }
+}
+
+/// Returns the panels that a step needs; `shown` are those it asks for explicitly.
+fn needed_panels(panels: &[Panel], shown: &[Panel], program: bool) -> Panels {
+    Panels {
+        console: panels.contains(&Panel::Console),
+        output: shown.contains(&Panel::Console),
+        inspector: panels.contains(&Panel::Inspector),
+        diagram: panels.contains(&Panel::Diagram),
+        wire: panels.contains(&Panel::Wire),
+        results: panels.contains(&Panel::Results),
+        program,
+    }
+}
+
+fn next_step(play: &Playthrough) -> NextStep {
+    // In a step that is finished, the reader goes on to the next one.
+    if play.step() < play.furthest_step() {
+        return NextStep::Next;
+    }
+    match play.pending_wait() {
+        None | Some(WaitReason::Engine) => NextStep::Engine,
+        Some(WaitReason::Next) => NextStep::Next,
+        Some(WaitReason::Choice(_)) => NextStep::Choose,
+        Some(WaitReason::Goal(_)) if play.is_solving_goal() => NextStep::Engine,
+        Some(WaitReason::Goal(_)) => NextStep::Do,
+        Some(WaitReason::End | WaitReason::Stuck) => NextStep::End,
+    }
+}
+
+struct PanelContext<'a> {
+    play: &'a Playthrough,
+    world: &'a World,
+}
+
+impl PanelContext<'_> {
+    fn add(&self, view: &mut LessonView, n: usize, part: &Part, state: &ItemState) {
+        let item = match part {
+            Part::Prose(block) => LessonItem::Prose(block.map(&|words| self.words(words))),
+            Part::Do(actions) => match actions.iter().filter_map(describe).collect::<Vec<_>>() {
+                none if none.is_empty() => return,
+                actions => LessonItem::Actions(actions),
+            },
+            Part::Ask(_) => match self.ask(n) {
+                Some(ask) => LessonItem::Ask(ask),
+                None => return,
+            },
+            Part::Goal(goal) => LessonItem::Goal(self.goal(n, goal, state)),
+            Part::Code(snippets) => {
+                let before = self.play.world_at_step_start();
+                let code = snippets.iter().filter_map(|one| samples::code(one, self.world, before));
+                view.code.extend(code);
+                return;
+            }
+            Part::Until(_) | Part::Check(_) => return,
+        };
+        view.items.push(item);
+    }
+
+    fn ask(&self, n: usize) -> Option<AskView> {
+        let step = self.play.lesson().steps.get(self.play.step())?;
+        let Part::Ask(ask) = &step.items.get(n)?.part else { return None };
+        let asked = self.play.prediction_state(n);
+        let chosen = asked.chosen.flatten();
+        let right = asked.answer.as_ref().map(|answer| answer.choice);
+        let choices = ask.choices.iter().enumerate().map(|(c, choice)| ChoiceView {
+            label: self.words(&choice.label),
+            chosen: chosen == Some(c),
+            right: right.map(|right| right == Some(c)),
+        });
+        Some(AskView {
+            item: n,
+            question: self.words(&ask.question),
+            subject: ask.answer.as_ref().and_then(|query| self.subject(query)),
+            choices: choices.collect(),
+            is_open: asked.answer.is_none(),
+            declined: asked.chosen == Some(None),
+            verdict: right.map(|right| match chosen {
+                None => Verdict::Seen,
+                Some(_) if chosen == right => Verdict::Right,
+                Some(_) => Verdict::Wrong,
+            }),
+        })
+    }
+
+    fn goal(&self, n: usize, goal: &Goal, state: &ItemState) -> GoalView {
+        GoalView {
+            item: n,
+            task: self.words(&goal.task),
+            hint: goal.hint.as_ref().map(|hint| self.words(hint)),
+            reached: *state == ItemState::Over,
+            is_being_done: *state == ItemState::Current
+                && (self.play.is_solving_goal() || self.play.is_done_unrevealed(n)),
+            is_exercise: goal.exercise.is_some(),
+        }
+    }
+
+    fn words(&self, words: &[StyledText]) -> Vec<WordsView> {
+        words
+            .iter()
+            .map(|words| WordsView {
+                text: words.text.clone(),
+                strong: words.strong,
+                emphasis: words.emphasis,
+                code: words.code,
+                entity: match &words.target {
+                    Some(Target::Entity(thing, name)) => self.linked_entity(*thing, name),
+                    Some(Target::Page(_) | Target::Relative(_)) => None,
+                    None if words.code => self.named(&words.text),
+                    None => None,
+                },
+                follows: matches!(words.target, Some(Target::Entity(EntityKind::Follow, _))),
+                url: match &words.target {
+                    Some(Target::Page(url) | Target::Relative(url)) => Some(url.clone()),
+                    _ => None,
+                },
+            })
+            .collect()
+    }
+
+    /// Returns the stream, server or app that a query asks about.
+    fn subject(&self, query: &Query) -> Option<Entity> {
+        let selector = match query {
+            Query::Of(selector, _) | Query::Looked(selector) => selector,
+            Query::Event { words, .. } => {
+                return words.iter().find_map(|word| {
+                    self.linked_entity(EntityKind::Stream, word).or_else(|| self.named(word))
+                });
+            }
+            Query::Elapsed => return None,
+        };
+        let (kind, path) = match selector {
+            Selector::Stream(at, name)
+            | Selector::Message(at, name, _)
+            | Selector::Consumer(at, name, _) => (EntityKind::Stream, format!("{at}/{name}")),
+            Selector::Key(at, name, _) => (EntityKind::Stream, format!("{at}/KV_{name}")),
+            Selector::Store(at, name) | Selector::Object(at, name, _) => {
+                (EntityKind::Stream, format!("{at}/OBJ_{name}"))
+            }
+            Selector::Server(at, name) => (EntityKind::Server, format!("{at}/{name}")),
+            Selector::App(name) => (EntityKind::App, name.clone()),
+        };
+        self.linked_entity(kind, path.trim_start_matches('/'))
+    }
+
+    fn cluster(&self, name: &str) -> Option<usize> {
+        self.world.topology().clusters.iter().position(|cluster| cluster.name == name)
+    }
+
+    /// Returns the thing that a link names, if it exists now.
+    fn linked_entity(&self, thing: EntityKind, name: &str) -> Option<Entity> {
+        let world = self.world;
+        let name = &thing.full_name(name, world).ok()?;
+        let mut parts = name.split('/');
+        let first = parts.next()?;
+        match thing {
+            EntityKind::Cluster => self.cluster(first).map(Entity::Cluster),
+            EntityKind::Server => world.process(name).map(Entity::Server),
+            EntityKind::App => world.process(name).map(Entity::App),
+            EntityKind::Stream => {
+                let view = world.stream(self.cluster(first)?, parts.next()?)?;
+                Some(Entity::Stream { cluster: view.cluster, name: view.name.clone() })
+            }
+            EntityKind::Message | EntityKind::Follow => {
+                let view = world.stream(self.cluster(first)?, parts.next()?)?;
+                let seq = parts.next()?.parse().ok()?;
+                view.best()?.stream.store().get(seq)?;
+                Some(Entity::Message { cluster: view.cluster, stream: view.name.clone(), seq })
+            }
+            EntityKind::Leader => {
+                let view = world.stream(self.cluster(first)?, parts.next()?)?;
+                view.leader().map(Entity::Server)
+            }
+        }
+    }
+
+    /// Returns the thing with exactly this name: a stream, an app or a server.
+    fn named(&self, name: &str) -> Option<Entity> {
+        let world = self.world;
+        if let Some(view) = world.streams().into_iter().find(|view| **view.name == *name) {
+            return Some(Entity::Stream { cluster: view.cluster, name: view.name.clone() });
+        }
+        if let Some(process) = world.apps().find(|app| world.name(*app) == name) {
+            return Some(Entity::App(process));
+        }
+        let mut servers = world.servers();
+        let server = servers.find(|(process, ..)| {
+            world.name(*process) == name || world.short_name(*process) == name
+        });
+        server.map(|(process, ..)| Entity::Server(process))
+    }
+}

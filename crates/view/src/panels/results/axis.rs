@@ -1,0 +1,74 @@
+//! The axes of the charts: their ranges, and ticks at round numbers.
+
+use windtunnel_engine::kernel::{Span, Time};
+
+use crate::base::format::rounded;
+
+/// The number of intervals between the ticks of the time axis, at most.
+const TICKS: f64 = 4.0;
+/// From this length on, the time axis is labelled in minutes.
+const LONG: Span = Span::secs(240);
+
+/// The virtual time that a chart shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TimeAxis {
+    from: Time,
+    to: Time,
+    tick: Span,
+    /// The unit of the labels.
+    unit: Span,
+    /// The symbol of that unit.
+    symbol: &'static str,
+}
+
+/// Returns the least of 1, 2 or 5 times a power of ten that is not below a value; 1 for zero.
+pub(super) fn round_up(value: f64) -> f64 {
+    if value <= 0.0 {
+        return 1.0;
+    }
+    let power = 10f64.powf(value.log10().floor());
+    [1.0, 2.0, 5.0]
+        .into_iter()
+        .map(|digit| digit * power)
+        .find(|round| *round >= value)
+        .unwrap_or(10.0 * power)
+}
+
+impl TimeAxis {
+    /// Returns an axis that covers a time. It ends at a tick, so it seldom changes during playback.
+    pub(super) fn new(from: Time, to: Time) -> Self {
+        let length = to.since(from).max(Span::secs(1));
+        let (unit, symbol) =
+            if length < LONG { (Span::secs(1), "s") } else { (Span::secs(60), "min") };
+        let units = round_up(length.0 as f64 / unit.0 as f64 / TICKS);
+        let tick = Span((units * unit.0 as f64).round() as u64);
+        Self {
+            from,
+            to: Time((from + length).0.div_ceil(tick.0).saturating_mul(tick.0)),
+            tick,
+            unit,
+            symbol,
+        }
+    }
+
+    /// Returns the place of a time, from 0 to 1.
+    pub(super) fn place(&self, at: Time) -> f64 {
+        (at.since(self.from).0 as f64 / self.to.since(self.from).0 as f64).min(1.0)
+    }
+
+    /// Returns the time at a place from 0 to 1.
+    pub fn time_at(&self, place: f64) -> Time {
+        self.from + Span((place.clamp(0.0, 1.0) * self.to.since(self.from).0 as f64) as u64)
+    }
+
+    /// Returns the places and the labels of the ticks.
+    pub(super) fn ticks(&self) -> impl Iterator<Item = (f64, String)> {
+        (self.from.0.div_ceil(self.tick.0)..=self.to.0 / self.tick.0).map(|number| {
+            let at = Time(number * self.tick.0);
+            (
+                self.place(at),
+                format!("{} {}", rounded(at.0 as f64 / self.unit.0 as f64, 1), self.symbol),
+            )
+        })
+    }
+}

@@ -1,0 +1,343 @@
+//! The charts of the results, as data, as shapes and as CSV.
+//!
+//! They are drawn here because charting libraries write `style` attributes, which the page's content security
+//! policy forbids, or fixed colours and sizes into a text of SVG, which follows neither theme nor drawer.
+
+use std::fmt::Write;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::results::Measure;
+
+use super::Runs;
+use super::axis::{TimeAxis, round_up};
+use crate::base::format::{rounded, short};
+use crate::model::Point;
+use crate::shapes::Shape;
+
+/// The number of intervals of a chart, at most: about one for each two pixels.
+const INTERVALS: u64 = 160;
+/// The width and the height of the box in which the lines are drawn; it is stretched to fit.
+const BOX: f64 = 1000.0;
+/// The number of characters in a line of a fault's label, and the part of the width that they take.
+const FAULT_LABEL: (usize, f64) = (26, 0.7);
+/// The classes of the lines for labels, from the lowest up. The style sheet makes room for them.
+const LABEL_LINES: [&str; 4] = [
+    "chart-fault-label",
+    "chart-fault-label second",
+    "chart-fault-label third",
+    "chart-fault-label fourth",
+];
+
+/// One of the charts: a row of their table.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ChartKind {
+    /// Its title.
+    pub title: &'static str,
+    /// The unit of its values.
+    pub unit: &'static str,
+    /// What it shows, in a sentence.
+    pub meaning: &'static str,
+    /// Its measures, each with the word that tells it from the other.
+    pub measures: &'static [(Measure, &'static str)],
+}
+
+impl ChartKind {
+    /// All charts, in their order.
+    pub const ALL: [Self; 4] = [
+        Self {
+            title: "Acknowledged",
+            unit: "per second",
+            meaning: "The messages whose publishers got an ack.",
+            measures: &[(Measure::AckRate, "")],
+        },
+        Self {
+            title: "Mirror and source lag",
+            unit: "messages",
+            meaning: "The messages that all mirrors and sources lack. They report only those they know of.",
+            measures: &[(Measure::TrueLag, "true"), (Measure::ReportedLag, "reported")],
+        },
+        Self {
+            title: "Consumer backlog",
+            unit: "messages",
+            meaning: "The messages that all consumers still have to deliver, or wait for an ack for.",
+            measures: &[(Measure::Backlog, "")],
+        },
+        Self {
+            title: "Publish latency",
+            unit: "ms",
+            meaning: "The longest time from a publish to its ack.",
+            measures: &[(Measure::Latency, "")],
+        },
+    ];
+
+    /// Returns the name of its CSV file.
+    pub fn file_name(&self) -> String {
+        format!("{}.csv", self.title.to_lowercase().replace(' ', "-"))
+    }
+}
+
+/// A measure of one run.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Line {
+    /// Its name with its unit, as the head of a column.
+    pub name: String,
+    /// The index of its run, and that of its measure in the chart.
+    run: usize,
+    measure: usize,
+    /// The time at which its run began, and the time up to which it is known.
+    times: (Time, Time),
+    pub values: Vec<Option<f64>>,
+}
+
+/// The time for which a fault lasted, shaded behind the lines.
+#[derive(Debug, Clone, PartialEq)]
+struct FaultBand {
+    from: Time,
+    to: Time,
+    what: Arc<str>,
+}
+
+/// A chart with its data.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Chart {
+    /// What it shows.
+    pub kind: ChartKind,
+    /// Its time axis.
+    pub axis: TimeAxis,
+    pub(super) lines: Vec<Line>,
+    /// The beginning and the length of the intervals that have a value each.
+    start: Time,
+    interval: Span,
+    peak: f64,
+    /// The faults of the run on the stage.
+    faults: Vec<FaultBand>,
+    cursor: Time,
+}
+
+impl Chart {
+    /// Returns a chart, unless it would be empty.
+    pub(super) fn new(kind: ChartKind, runs: &Runs) -> Option<Self> {
+        let (_, shown) = runs.all.get(runs.on_stage)?;
+        let all = || runs.all.iter().map(|(_, results)| results);
+        let start = shown.start;
+        let end = all().map(|results| results.end.at).max()?;
+        let axis = TimeAxis::new(start, end.max(runs.reached));
+        let shortest = kind.measures.iter().map(|(measure, _)| measure.shortest_interval());
+        let mut interval = all().map(|results| results.resolution()).chain(shortest).max()?;
+        while end.since(start).0 / interval.0 > INTERVALS {
+            interval = interval * 2;
+        }
+        let mut lines = Vec::new();
+        for (run, (name, results)) in runs.all.iter().enumerate() {
+            for (measure, (measured, word)) in kind.measures.iter().enumerate() {
+                let name = if runs.all.len() > 1 { name.as_str() } else { "" };
+                let words = [kind.title, word, name].into_iter().filter(|words| !words.is_empty());
+                let name = format!("{} ({})", words.collect::<Vec<_>>().join(", "), kind.unit);
+                let times = (results.start, results.end.at);
+                let values = results.series(*measured, interval);
+                lines.push(Line { name, run, measure, times, values });
+            }
+        }
+        let peak =
+            lines.iter().flat_map(|line| &line.values).flatten().copied().fold(0.0, f64::max);
+        // A what-if changes its links as the run begins. That is the change, and no fault.
+        let (_, original) = runs.all.first()?;
+        let faults = shown.faults.iter().filter(|fault| {
+            fault.to != Some(start) || original.faults.iter().any(|one| one.text == fault.text)
+        });
+        let faults = faults.map(|fault| FaultBand {
+            from: fault.from,
+            to: fault.to.unwrap_or(shown.end.at),
+            what: Arc::clone(&fault.text),
+        });
+        let faults = faults.collect();
+        let cursor = runs.cursor;
+        (peak > 0.0).then_some(Self { kind, axis, lines, start, interval, peak, faults, cursor })
+    }
+
+    /// Returns the part of the area under its lines that two runs do not share, from 0 to 1.
+    pub(super) fn difference(&self) -> f64 {
+        let of_run = |run| self.lines.iter().filter(move |line| line.run == run);
+        let pairs = of_run(0).zip(of_run(1)).flat_map(|(a, b)| a.values.iter().zip(&b.values));
+        let (apart, all) = pairs
+            .filter_map(|(a, b)| a.zip(*b))
+            .fold((0.0, 0.0), |(apart, all), (a, b)| (apart + (a - b).abs(), all + a.max(b)));
+        if all > 0.0 { apart / all } else { 0.0 }
+    }
+
+    /// Returns what a screen reader says instead of the picture.
+    pub fn description(&self) -> String {
+        format!(
+            "{} over time: at most {} {}",
+            self.kind.title,
+            rounded(self.peak, 2),
+            self.kind.unit
+        )
+    }
+
+    /// Returns for each interval its beginning, the value of each line, and the faults that begin in it.
+    pub(super) fn intervals(&self) -> impl Iterator<Item = (Time, Vec<String>, String)> {
+        let count = self.lines.iter().map(|line| line.values.len()).max().unwrap_or(0);
+        (0..count).map(|number| {
+            let from = self.start + self.interval * number as u64;
+            let value = |line: &Line| Some(rounded((*line.values.get(number)?)?, 3).to_string());
+            let begun = self
+                .faults
+                .iter()
+                .filter(|fault| (from..from + self.interval).contains(&fault.from));
+            let faults: Vec<&str> = begun.map(|fault| &*fault.what).collect();
+            (
+                from,
+                self.lines.iter().map(|line| value(line).unwrap_or_default()).collect(),
+                faults.join("; "),
+            )
+        })
+    }
+
+    /// Returns its data as CSV (RFC 4180), with a row for each interval.
+    pub fn csv(&self) -> String {
+        // A spreadsheet would take a text that begins with one of these for a formula.
+        let quoted = |text: &str| {
+            format!("\"{}\"", text.trim_start_matches(['=', '+', '-', '@']).replace('"', "\"\""))
+        };
+        let names: Vec<String> = self.lines.iter().map(|line| quoted(&line.name)).collect();
+        let mut csv = format!("Time (s),{},Faults\r\n", names.join(","));
+        for (at, values, faults) in self.intervals() {
+            let faults = if faults.is_empty() { faults } else { quoted(&faults) };
+            let _ =
+                write!(csv, "{},{},{faults}\r\n", rounded(at.0 as f64 / 1e9, 3), values.join(","));
+        }
+        csv
+    }
+
+    /// Returns its drawing. Places are in percent of the plot, so it fits any size without scaling text.
+    pub fn shapes(&self) -> Vec<Shape> {
+        let top = round_up(self.peak);
+        let lines = self.lines.iter().map(|line| {
+            let class = format!("chart-line run-{} measure-{}", line.run, line.measure);
+            Shape::new("path").attr("class", class).attr("d", self.path(line, top))
+        });
+        let plot = Shape::new("svg")
+            .attr("viewBox", format!("0 0 {BOX} {BOX}"))
+            .attr("preserveAspectRatio", "none");
+        let values = [(0.0, 1.0), (top, 0.0)].into_iter().flat_map(|(value, y)| {
+            let label = text("chart-value", Point::new(0.0, y), rounded(value, 3).to_string());
+            [
+                rule("chart-grid", Point::new(0.0, y), Point::new(1.0, y)),
+                label.attr("dx", "-0.5em").attr("dy", "0.35em"),
+            ]
+        });
+        let times = self
+            .axis
+            .ticks()
+            .map(|(x, label)| text("chart-time", Point::new(x, 1.0), label).attr("dy", "1.35em"));
+        let cursor = self.axis.place(self.cursor);
+        vec![
+            Shape::group("chart-faults").children(self.fault_marks()),
+            Shape::group("chart-axes").children(values).children(times),
+            plot.children(lines),
+            Shape::group("chart-fault-labels").children(self.fault_labels()),
+            rule("chart-cursor", Point::new(cursor, 0.0), Point::new(cursor, 1.0)),
+        ]
+    }
+
+    /// Returns a line as steps, with gaps where it has no value.
+    fn path(&self, line: &Line, top: f64) -> String {
+        let (start, end) = line.times;
+        let x = |number: usize| {
+            (BOX * self.axis.place(end.min(start + self.interval * number as u64))).round()
+        };
+        let mut path = String::new();
+        let mut number = 0;
+        let mut is_joined = false;
+        for equal in line.values.chunk_by(|a, b| a == b) {
+            let from = x(number);
+            let to = x(number + equal.len());
+            let y =
+                equal.first().copied().flatten().map(|value| (BOX * (1.0 - value / top)).round());
+            let _ = match y {
+                Some(y) if is_joined => write!(path, "V{y}H{to}"),
+                Some(y) => write!(path, "M{from} {y}H{to}"),
+                None => Ok(()),
+            };
+            (number, is_joined) = (number + equal.len(), y.is_some());
+        }
+        path
+    }
+
+    fn fault_marks(&self) -> impl Iterator<Item = Shape> {
+        self.faults.iter().map(|FaultBand { from, to, what }| {
+            let from = self.axis.place(*from);
+            let to = self.axis.place(*to);
+            let band =
+                Shape::new("rect").attr("x", percent(from)).attr("width", percent(to - from));
+            let parts = [Shape::new("title").text(&**what), band.attr("height", "100%")];
+            Shape::group("chart-fault").children(parts).child(rule(
+                "chart-fault-start",
+                Point::new(from, 0.0),
+                Point::new(from, 1.0),
+            ))
+        })
+    }
+
+    /// Returns the labels of the faults above the plot, each in the lowest line that has room for it.
+    fn fault_labels(&self) -> Vec<Shape> {
+        let (length, room) = FAULT_LABEL;
+        let mut free = [0.0; LABEL_LINES.len()];
+        let label = |FaultBand { from, what, .. }: &FaultBand| {
+            let x = self.axis.place(*from);
+            let lines = wrapped(what);
+            let width =
+                room * lines.iter().map(|line| line.chars().count()).max()? as f64 / length as f64;
+            // It begins or ends at its fault, if it can.
+            let (at, anchor, left) = match x {
+                _ if x + width <= 1.0 => (x, "start", x),
+                _ if x >= width => (x, "end", x - width),
+                _ => (1.0, "end", 1.0 - width),
+            };
+            let lowest =
+                free.windows(lines.len()).position(|ends| ends.iter().all(|end| *end <= left))?;
+            free[lowest..lowest + lines.len()].fill(left + width);
+            Some(lines.into_iter().zip(lowest..).map(move |(words, line)| {
+                let dy = format!("{}em", rounded(-0.4 - 1.15 * line as f64, 2));
+                text(LABEL_LINES[line], Point::new(at, 0.0), words)
+                    .attr("text-anchor", anchor)
+                    .attr("dy", dy)
+            }))
+        };
+        self.faults.iter().filter_map(label).flatten().collect()
+    }
+}
+
+/// Returns the lines of a fault's label, the last one first.
+fn wrapped(what: &str) -> Vec<String> {
+    let length = FAULT_LABEL.0;
+    let mut lines = Vec::<String>::new();
+    for word in what.split(' ') {
+        let is_last = lines.len() == LABEL_LINES.len();
+        match lines.last_mut() {
+            Some(line) if is_last || line.chars().count() + word.chars().count() < length => {
+                line.extend([" ", word]);
+            }
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines.iter().rev().map(|line| short(line, length)).collect()
+}
+
+fn percent(place: f64) -> String {
+    format!("{}%", rounded(100.0 * place, 1))
+}
+
+fn rule(class: &'static str, from: Point, to: Point) -> Shape {
+    let line = Shape::new("line")
+        .attr("class", class)
+        .attr("x1", percent(from.x))
+        .attr("y1", percent(from.y));
+    line.attr("x2", percent(to.x)).attr("y2", percent(to.y))
+}
+
+fn text(class: &'static str, Point { x, y }: Point, words: String) -> Shape {
+    Shape::new("text").attr("class", class).attr("x", percent(x)).attr("y", percent(y)).text(words)
+}

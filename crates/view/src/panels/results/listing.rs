@@ -1,0 +1,159 @@
+//! What is behind a count or a chart, as a table in which each row leads to its moment.
+
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::results::{
+    CountedMessage, Downtime, Outcome, Period, Placement, TrackedMessage,
+};
+
+use super::{Chart, Figure, Runs, period_length};
+use crate::base::format::{clock, count, escaped, grouped, list};
+
+/// The number of messages that are listed, at most.
+const LISTED: usize = 100;
+/// The number of characters of a payload that are shown.
+const PAYLOAD: usize = 32;
+
+/// A table of messages, periods or values.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Listing {
+    /// The index of the run whose moments it leads to.
+    pub run: usize,
+    /// Its title.
+    pub title: String,
+    /// What it lists, in a sentence or two.
+    pub note: String,
+    /// The heads of the columns after the time.
+    pub columns: Vec<String>,
+    /// Its rows.
+    pub rows: Vec<ListingRow>,
+}
+
+/// A row of a listing.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ListingRow {
+    /// Its time, as on the playback bar.
+    pub time: String,
+    /// The moment it leads to.
+    pub target: Target,
+    /// A text for each column.
+    pub cells: Vec<String>,
+}
+
+/// A moment of a run. Its events may be forgotten, so it is not named by one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Target {
+    /// A position in its history.
+    Position(u64),
+    /// A virtual time.
+    Time(Time),
+}
+
+impl Runs {
+    /// Returns the messages or the periods behind a figure of a run.
+    pub fn list(&self, run: usize, figure: Figure) -> Option<Listing> {
+        let (name, results) = self.all.get(run)?;
+        let label = figure.label();
+        let mut note = figure.meaning().to_owned();
+        let (columns, rows) = match figure {
+            Figure::Time(measure) => {
+                let subject = match measure {
+                    Downtime::NoLeader => "Stream",
+                    Downtime::FailedPublishes => "App",
+                };
+                (
+                    [subject, "What happened"],
+                    results.periods(measure).iter().map(period_row).collect(),
+                )
+            }
+            Figure::Count(counted) => {
+                let mut entries: Vec<CountedMessage<'_>> =
+                    results.entries(counted).take(LISTED).collect();
+                entries.reverse();
+                entries.sort_by_key(|entry| entry.moment);
+                if (entries.len() as u64) < results.count(counted) {
+                    let all = grouped(results.count(counted));
+                    note = format!("{note} These are the last {} of {all}.", entries.len());
+                }
+                (["Message", "What happened"], entries.iter().map(message_row).collect())
+            }
+        };
+        let title = if self.all.len() > 1 { format!("{label}, {name}") } else { label.to_owned() };
+        Some(Listing { run, title, note, columns: columns.map(str::to_owned).to_vec(), rows })
+    }
+
+    /// Returns the values of a chart, with a row for each change.
+    pub fn list_chart(&self, chart: &Chart) -> Listing {
+        let names = chart.lines.iter().map(|line| line.name.clone());
+        let row = |(at, mut cells, faults): (Time, Vec<String>, String)| {
+            cells.push(faults);
+            ListingRow { time: clock(at), target: Target::Time(at), cells }
+        };
+        let mut rows: Vec<ListingRow> = chart.intervals().map(row).collect();
+        rows.dedup_by(|later, earlier| later.cells == earlier.cells);
+        Listing {
+            run: self.on_stage,
+            title: chart.kind.title.to_owned(),
+            note: format!("{} A value holds until the next row.", chart.kind.meaning),
+            columns: names.chain(["Faults".to_owned()]).collect(),
+            rows,
+        }
+    }
+}
+
+fn period_row(period: &Period) -> ListingRow {
+    let length = period_length(period);
+    let mut what = match (&period.client, &*period.stream) {
+        (None, _) => format!("It had no leader for {length}."),
+        (Some(_), "") => format!("For {length}, no stream had the subject of its publishes."),
+        (Some(_), stream) => format!("Its publishes to {stream} failed for {length}."),
+    };
+    if period.client.is_some() && !period.is_over {
+        what.push_str(" No answer has ended that.");
+    }
+    let time = clock(period.from.at);
+    let target = Target::Position(period.from.position);
+    ListingRow { time, target, cells: vec![period.name().to_owned(), what] }
+}
+
+fn message_row(CountedMessage { moment, message }: &CountedMessage<'_>) -> ListingRow {
+    let name = format!("{} {}", message.subject, escaped(&message.excerpt, PAYLOAD));
+    let time = clock(moment.at);
+    let target = Target::Position(moment.position);
+    ListingRow { time, target, cells: vec![name, story(message)] }
+}
+
+/// Returns what happened to a message: "shop sent it 2 times and got an ack. ORDERS stored it as 1 and 2."
+fn story(message: &TrackedMessage) -> String {
+    let mut sentences = Vec::new();
+    if let Some(client) = &message.client {
+        let times = if message.tries > 1 {
+            format!(" {}", count(message.tries.into(), "time"))
+        } else {
+            String::new()
+        };
+        let outcome = match &message.outcome {
+            Outcome::Sent => String::new(),
+            Outcome::Rejected(error) => format!(" and got the error \"{error}\""),
+            Outcome::Unanswered => " and got no answer".to_owned(),
+            Outcome::Acknowledged => " and got an ack".to_owned(),
+        };
+        sentences.push(match message.tries {
+            0 => format!("{client} had no connection to send it."),
+            _ => format!("{client} sent it{times}{outcome}."),
+        });
+    }
+    let mut all: Vec<&Placement> = message.placements.iter().collect();
+    all.sort_by_key(|place| &place.stream);
+    // One copy in a mirror or an aggregate is no news.
+    let is_told = |places: &&[&Placement]| !matches!(places, [only] if only.is_copy);
+    for places in all.chunk_by(|a, b| a.stream == b.stream).filter(is_told) {
+        let seqs: Vec<String> = places.iter().map(|place| place.id.seq.to_string()).collect();
+        let stream = places.first().map_or("", |place| &*place.stream.name);
+        sentences.push(format!("{stream} stored it as {}.", list(&seqs)));
+    }
+    if message.redeliveries > 0 {
+        sentences
+            .push(format!("It was redelivered {}.", count(message.redeliveries.into(), "time")));
+    }
+    sentences.join(" ")
+}

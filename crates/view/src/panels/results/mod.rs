@@ -1,0 +1,213 @@
+//! The results of one run, or of two side by side: the table of counts, the charts, and what a click on
+//! either lists.
+
+mod axis;
+mod chart;
+mod listing;
+#[cfg(test)]
+mod tests;
+
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::results::{Count, Downtime, Period, Results};
+
+use crate::base::format::{self, brief, grouped};
+
+pub use axis::TimeAxis;
+pub use chart::{Chart, ChartKind};
+pub use listing::{Listing, ListingRow, Target};
+
+/// What makes two publishes the same message, in one sentence.
+pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share a Nats-Msg-Id, or if the \
+    second is a retry or a fault's copy of the first; equal payloads are not enough.";
+
+/// The note on the headline of a run with a program.
+const INFERRED: &str = "For a program, a publish counts when it is sent, not when it is called. Its timeouts \
+    and retries are inferred from what it sends.";
+
+/// The number of counts in the table of publishes. The tables stand side by side in a low drawer.
+const PUBLISH_COUNTS: usize = 5;
+/// The number of characters that fit above a column of counts.
+const COLUMN_HEAD: usize = 12;
+
+/// The runs whose results are shown.
+#[derive(Debug, Clone, Default)]
+pub struct Runs {
+    /// One or two runs, with their names. The second is drawn dashed.
+    pub all: Vec<(String, Results)>,
+    /// The index of the run that is on the stage.
+    pub on_stage: usize,
+    /// The virtual time that the stage shows.
+    pub cursor: Time,
+    /// The latest time that the run on the stage has reached.
+    pub reached: Time,
+    /// True if the run on the stage has a key-value bucket.
+    pub has_bucket: bool,
+    /// True if it has a user's program.
+    pub has_program: bool,
+}
+
+/// What a row of the tables shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Figure {
+    /// A number of messages.
+    Count(Count),
+    /// The longest period of a measure, with the name of its stream or application.
+    Time(Downtime),
+}
+
+impl Figure {
+    /// Returns its name: "Stored twice".
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Count(count) => count.label(),
+            Self::Time(measure) => measure.label(),
+        }
+    }
+
+    /// Returns what it shows, in a sentence or two.
+    pub const fn meaning(self) -> &'static str {
+        match self {
+            Self::Count(count) => count.meaning(),
+            Self::Time(measure) => measure.meaning(),
+        }
+    }
+
+    fn cell(self, results: &Results) -> CountCell {
+        match self {
+            Self::Count(count) => {
+                let value = results.count(count);
+                CountCell { text: grouped(value), is_trouble: count.is_trouble() && value > 0 }
+            }
+            Self::Time(measure) => match results.periods(measure).first() {
+                Some(period) => {
+                    let text = format!("{}: {}", period.name(), period_length(period));
+                    CountCell { text, is_trouble: true }
+                }
+                None => CountCell { text: "never".to_owned(), is_trouble: false },
+            },
+        }
+    }
+}
+
+/// A row of the table of counts.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CountRow {
+    /// Its value in each run.
+    pub cells: Vec<CountCell>,
+    /// True if the runs show different values.
+    pub differs: bool,
+}
+
+/// The value of a count in one run.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct CountCell {
+    /// The value: "1,284", "ORDERS: 5.2 s".
+    pub text: String,
+    /// True if it says that something went wrong.
+    pub is_trouble: bool,
+}
+
+/// Returns the head of a run's column: its name, unless that would crowd out the charts.
+pub fn column_head(run: usize, name: &str) -> &str {
+    match run {
+        _ if name.chars().count() <= COLUMN_HEAD => name,
+        0 => "original",
+        _ => "changed",
+    }
+}
+
+impl Runs {
+    /// Returns the names of the runs.
+    pub fn names(&self) -> Vec<String> {
+        self.all.iter().map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Returns the tables of counts, with their titles. That of a failover comes first, if a run has had one.
+    pub fn tables(&self) -> Vec<(&'static str, Vec<Figure>)> {
+        let has_failover = self.all.iter().any(|(_, results)| {
+            results.has_promotion || Count::FAILOVER.iter().any(|count| results.count(*count) > 0)
+        });
+        let is_shown = |count: &Count| {
+            !Count::FAILOVER.contains(count) && (self.has_bucket || *count != Count::LostUpdates)
+        };
+        let mut publishes: Vec<Figure> =
+            Count::ALL.into_iter().filter(is_shown).map(Figure::Count).collect();
+        let mut streams = publishes.split_off(PUBLISH_COUNTS);
+        publishes.push(Figure::Time(Downtime::FailedPublishes));
+        streams.push(Figure::Time(Downtime::NoLeader));
+        let failover =
+            has_failover.then(|| ("Failover", Count::FAILOVER.map(Figure::Count).to_vec()));
+        failover.into_iter().chain([("Publishes", publishes), ("Streams", streams)]).collect()
+    }
+
+    /// Returns the same without what is zero in all runs.
+    pub fn tables_without_zeros(&self) -> Vec<(&'static str, Vec<Figure>)> {
+        let has_happened = |figure: &Figure| {
+            self.all.iter().any(|(_, results)| match *figure {
+                Figure::Count(count) => results.count(count) > 0,
+                Figure::Time(measure) => !results.periods(measure).is_empty(),
+            })
+        };
+        let mut tables = self.tables();
+        tables.iter_mut().for_each(|(_, figures)| figures.retain(has_happened));
+        tables.retain(|(_, figures)| !figures.is_empty());
+        tables
+    }
+
+    /// Returns a row of the table.
+    pub fn row(&self, figure: Figure) -> CountRow {
+        let cells: Vec<CountCell> =
+            self.all.iter().map(|(_, results)| figure.cell(results)).collect();
+        CountRow { differs: cells.first() != cells.last(), cells }
+    }
+
+    /// Returns the answer to "how many were lost or duplicated?" for a single run that has messages.
+    pub fn headline(&self) -> Option<String> {
+        let [(_, results)] = &self.all[..] else { return None };
+        let lost = format::count(results.count(Count::Lost), "message");
+        let twice = grouped(results.count(Count::StoredTwice));
+        // A reader adds the numbers up, so a missing message is in only one of them.
+        let both = results.left_behind_among(Count::Unreachable);
+        let named = both + results.left_behind_among(Count::Lost);
+        let stored_anyway = results.count(Count::StoredAnyway);
+        let others = [
+            (both, "left behind and unreachable"),
+            (results.count(Count::LeftBehind).saturating_sub(named), "left behind"),
+            (results.count(Count::Repeated), "repeated"),
+            (results.count(Count::Skipped), "skipped"),
+            (results.count(Count::ProcessedTwice), "processed twice"),
+            (results.count(Count::Unreachable) - both, "unreachable"),
+            (stored_anyway, "stored without an ack"),
+            (results.count(Count::Unanswered).saturating_sub(stored_anyway), "unanswered"),
+            (results.count(Count::Rejected), "rejected"),
+        ];
+        let others = others.into_iter().filter(|(number, _)| *number > 0);
+        let others = others.map(|(number, state)| format!("{} {state}", grouped(number)));
+        let updates = Some(results.count(Count::LostUpdates)).filter(|number| *number > 0);
+        let updates = updates.map(|number| format!("{} lost", format::count(number, "update")));
+        let first = format!("{lost} lost, {twice} stored twice");
+        let parts: Vec<String> = updates.into_iter().chain([first]).chain(others).collect();
+        (results.count(Count::Published) > 0).then(|| parts.join(", "))
+    }
+
+    /// Returns what the headline does not know for certain.
+    pub fn headline_note(&self) -> Option<&'static str> {
+        self.headline().filter(|_| self.has_program).map(|_| INFERRED)
+    }
+
+    /// Returns the charts that have something to show. Those in which two runs differ most come first,
+    /// since a low drawer has room for only two.
+    pub fn charts(&self) -> Vec<Chart> {
+        let mut charts: Vec<Chart> =
+            ChartKind::ALL.into_iter().filter_map(|kind| Chart::new(kind, self)).collect();
+        charts.sort_by(|a, b| b.difference().total_cmp(&a.difference()));
+        charts
+    }
+}
+
+/// Returns the length of a period, without digits that nobody cares about: "5.2 s", or "5 s so far" if a
+/// stream still has no leader.
+pub fn period_length(period: &Period) -> String {
+    let length = brief(Span::millis(period.length().as_millis().max(1)));
+    if period.is_over || period.client.is_some() { length } else { format!("{length} so far") }
+}

@@ -1,0 +1,248 @@
+//! Zooming and panning: the part of the stage's picture that is in view.
+//!
+//! All lengths are in the picture's units. The *window* is the stage's element; at zoom 1, a unit of the
+//! window is a unit of the picture, and no text is smaller than 11 px.
+
+use crate::model::{Point, Rect, Stage};
+
+/// The factor of one step of zooming.
+const ZOOM_STEP: f64 = 1.25;
+/// The largest zoom.
+const CLOSEST: f64 = 4.0;
+/// The space around a thing that is brought into view.
+const MARGIN: f64 = 24.0;
+/// The part of the picture that may be hidden at an edge without a sign: it is only the margin.
+const SLACK: f64 = 10.0;
+
+/// The user's zoom and pan. It outlasts changes of the picture and the window; [`Camera::on`] applies
+/// their limits.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Camera {
+    zoom: f64,
+    /// The point of the picture in the window's upper left corner.
+    corner: Point,
+}
+
+impl Default for Camera {
+    fn default() -> Self {
+        Self { zoom: 1.0, corner: Point::default() }
+    }
+}
+
+impl Camera {
+    /// Shows the whole picture, also when it grows.
+    pub const FIT: Self = Self { zoom: 0.0, corner: Point::new(0.0, 0.0) };
+
+    /// Returns what it shows of a stage.
+    pub fn on(self, stage: &Stage) -> Viewport {
+        Viewport::new(self, stage.window, stage.view)
+    }
+}
+
+/// The part of a picture that is in a window. It never leaves the picture; where that is smaller than the
+/// window, it is centred.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Viewport {
+    /// The factor by which the picture is enlarged.
+    pub zoom: f64,
+    /// The part of the picture that is in view.
+    pub visible: Rect,
+    /// The area of the screen that shows the picture, in pixels.
+    pub window: Rect,
+    picture: Rect,
+}
+
+impl Viewport {
+    fn new(camera: Camera, window: Rect, picture: Rect) -> Self {
+        let zoom = camera.zoom.min(CLOSEST).max(whole(window, picture));
+        let w = window.w / zoom;
+        let h = window.h / zoom;
+        let within =
+            |at: f64, spare: f64| if spare > 0.0 { at.clamp(0.0, spare) } else { spare / 2.0 };
+        let x = within(camera.corner.x, picture.w - w);
+        let y = within(camera.corner.y, picture.h - h);
+        Self { zoom, visible: Rect::new(x, y, w, h), window, picture }
+    }
+
+    /// Returns the point of the picture at a point of the window.
+    pub fn to_picture(&self, at: Point) -> Point {
+        Point::new(self.visible.x + at.x / self.zoom, self.visible.y + at.y / self.zoom)
+    }
+
+    /// Returns whether more of the picture lies to the left, to the right, above and below.
+    pub fn more(&self) -> [bool; 4] {
+        let seen = self.visible;
+        let all = self.picture;
+        [seen.x, all.w - seen.right(), seen.y, all.h - seen.bottom()].map(|hidden| hidden > SLACK)
+    }
+
+    /// Returns whether all of the picture is in view.
+    pub fn shows_all(&self) -> bool {
+        !self.more().contains(&true)
+    }
+
+    /// Returns whether it cannot be zoomed in further.
+    pub fn is_closest(&self) -> bool {
+        self.zoom >= CLOSEST
+    }
+
+    /// Zooms by a factor. The thing at this point of the window stays there, as far as the limits allow.
+    pub fn zoomed(&self, factor: f64, at: Point) -> Camera {
+        let least = whole(self.window, self.picture);
+        let zoom = (self.zoom * factor).min(CLOSEST).max(least);
+        let fixed = self.to_picture(at);
+        Camera { zoom, corner: Point::new(fixed.x - at.x / zoom, fixed.y - at.y / zoom) }
+    }
+
+    /// Zooms in or out by one step, around the middle. It stops at the natural size on its way.
+    pub fn stepped(&self, closer: bool) -> Camera {
+        let next = if closer { self.zoom * ZOOM_STEP } else { self.zoom / ZOOM_STEP };
+        let passes = (self.zoom - 1.0).abs() > 0.01 && (self.zoom < 1.0) != (next < 1.0);
+        self.zoomed(if passes { 1.0 } else { next } / self.zoom, self.window.centre())
+    }
+
+    /// Moves the picture by a distance in the window.
+    pub fn panned(&self, by: Point) -> Camera {
+        Camera { zoom: self.zoom, corner: self.to_picture(Point::new(-by.x, -by.y)) }
+    }
+
+    /// Follows two fingers from two points of the window to two others: what is between them stays there.
+    pub fn pinched(&self, from: [Point; 2], to: [Point; 2]) -> Camera {
+        let spread = |[a, b]: [Point; 2]| a.distance(b).max(1.0);
+        let [before, after] = [from, to].map(|[a, b]| a.lerp(b, 0.5));
+        let Camera { zoom, corner } = self.zoomed(spread(to) / spread(from), before);
+        let dx = (before.x - after.x) / zoom;
+        let dy = (before.y - after.y) / zoom;
+        Camera { zoom, corner: Point::new(corner.x + dx, corner.y + dy) }
+    }
+
+    /// Pans as little as possible to bring things into view: the first, and as many of the others as fit with
+    /// it. Returns none if they are in view.
+    pub fn showing(&self, things: &[Rect]) -> Option<Camera> {
+        let seen = self.visible;
+        let fits = |rect: &Rect| rect.w <= seen.w && rect.h <= seen.h;
+        let join = |all: Rect, thing: Rect| Some(all.union(&thing)).filter(fits).unwrap_or(all);
+        let all = things.iter().copied().reduce(join)?;
+        let x = nearest(seen.x, seen.w, all.x, all.w);
+        let corner = Point::new(x, nearest(seen.y, seen.h, all.y, all.h));
+        let camera = Camera { zoom: self.zoom, corner };
+        (Self::new(camera, self.window, self.picture).visible != seen).then_some(camera)
+    }
+}
+
+/// Returns the zoom at which the whole picture is in the window.
+fn whole(window: Rect, picture: Rect) -> f64 {
+    (window.w / picture.w.max(1.0)).min(window.h / picture.h.max(1.0)).clamp(0.01, 1.0)
+}
+
+/// Returns where a range must begin to contain a thing; each is a beginning and a length. Of a thing that is
+/// too long, it contains the beginning.
+fn nearest(from: f64, length: f64, thing: f64, size: f64) -> f64 {
+    let wanted = if size > length { length / 2.0 } else { size };
+    if from <= thing + 0.01 && thing + wanted <= from + length + 0.01 {
+        return from;
+    }
+    let margin = ((length - size) / 2.0).clamp(0.0, MARGIN);
+    from.max(thing + size + margin - length).min(thing - margin)
+}
+
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn point() -> impl Strategy<Value = Point> {
+        (-500.0..3000.0, -500.0..3000.0).prop_map(|(x, y)| Point::new(x, y))
+    }
+
+    /// Returns any camera on a picture that is at least as large as its window.
+    fn viewport() -> impl Strategy<Value = Viewport> {
+        let sizes = (200.0..1500.0, 150.0..900.0, 1.0..3.0, 1.0..5.0);
+        (sizes, 0.0..6.0, point()).prop_map(|((w, h, wider, higher), zoom, corner)| {
+            let window = Rect::new(0.0, 0.0, w, h);
+            let picture = Rect::new(0.0, 0.0, w * wider, h * higher);
+            Viewport::new(Camera { zoom, corner }, window, picture)
+        })
+    }
+
+    fn with(view: &Viewport, camera: Camera) -> Viewport {
+        Viewport::new(camera, view.window, view.picture)
+    }
+
+    /// Returns the point at these parts of a box's width and height.
+    fn part(of: Rect, (x, y): (f64, f64)) -> Point {
+        Point::new(of.x + x * of.w, of.y + y * of.h)
+    }
+
+    proptest! {
+        #[test]
+        fn no_pan_loses_the_picture(view in viewport(), by in point()) {
+            let seen = with(&view, view.panned(by)).visible;
+            let all = view.picture;
+            prop_assert!(seen.w >= all.w || seen.x >= 0.0 && seen.right() <= all.w + 1e-6);
+            prop_assert!(seen.h >= all.h || seen.y >= 0.0 && seen.bottom() <= all.h + 1e-6);
+            prop_assert!(seen.overlaps(&all));
+        }
+
+        #[test]
+        fn fit_shows_everything_as_large_as_possible(view in viewport()) {
+            let fit = with(&view, Camera::FIT);
+            prop_assert!(fit.shows_all() && fit.visible.grow(1e-6).contains(&view.picture));
+            prop_assert!((fit.visible.w - view.picture.w).min(fit.visible.h - view.picture.h) < 1e-6);
+        }
+
+        #[test]
+        fn zooming_in_keeps_what_is_under_the_pointer(
+            view in viewport(), factor in 1.0..3.0, at in (0.0..1.0, 0.0..1.0),
+        ) {
+            let view = with(&view, view.zoomed((1.0 / view.zoom).max(1.0), Point::default()));
+            let at = part(view.window, at);
+            let closer = with(&view, view.zoomed(factor, at));
+            prop_assert!(closer.to_picture(at).distance(view.to_picture(at)) < 1e-6);
+            prop_assert!(closer.is_closest() || (closer.zoom - view.zoom * factor).abs() < 1e-9);
+        }
+
+        #[test]
+        fn fingers_that_keep_their_distance_pan(
+            view in viewport(), a in point(), b in point(), by in point(),
+        ) {
+            let moved = [a, b].map(|at| Point::new(at.x + by.x, at.y + by.y));
+            let pinched = with(&view, view.pinched([a, b], moved));
+            let panned = with(&view, view.panned(by));
+            prop_assert!(pinched.visible.centre().distance(panned.visible.centre()) < 1e-3);
+        }
+
+        #[test]
+        fn the_first_thing_comes_into_view_and_stays(
+            view in viewport(), first in (0.0..0.8, 0.0..0.8), other in (0.0..0.8, 0.0..0.8),
+        ) {
+            let thing = |at: Point| Rect::new(at.x, at.y, 30.0, 26.0);
+            let things = [first, other].map(|at| thing(part(view.picture, at)));
+            let after = view.showing(&things).map_or(view, |camera| with(&view, camera));
+            prop_assert!(after.visible.grow(0.02).contains(&things[0]));
+            prop_assert_eq!(after.zoom, view.zoom);
+            prop_assert_eq!(after.showing(&things), None);
+        }
+
+        #[test]
+        fn steps_lead_through_the_natural_size(view in viewport()) {
+            let step = |now: &Viewport| Some(with(now, now.stepped(view.zoom < 1.0)));
+            let mut steps = std::iter::successors(Some(view), step).take(20);
+            prop_assert!(steps.any(|now| (now.zoom - 1.0).abs() <= 0.01));
+        }
+    }
+
+    #[test]
+    fn the_edges_tell_where_there_is_more() {
+        let window = Rect::new(0.0, 0.0, 400.0, 300.0);
+        let picture = Rect::new(0.0, 0.0, 400.0, 900.0);
+        let top = Viewport::new(Camera::default(), window, picture);
+        assert_eq!(top.more(), [false, false, false, true]);
+        assert_eq!(
+            with(&top, top.panned(Point::new(0.0, -100.0))).more(),
+            [false, false, true, true]
+        );
+        assert_eq!(with(&top, top.stepped(true)).more(), [true; 4]);
+    }
+}

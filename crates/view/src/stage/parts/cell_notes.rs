@@ -1,0 +1,92 @@
+//! Short notes for cells: duplicates, redeliveries and sequences in the origin.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::results::{Duplicate, StreamKey};
+
+use super::{StageContext, divergence};
+use crate::base::format::count;
+use crate::query::stream_content::{StoredMessage, get};
+
+/// The number of earlier messages with which one is compared, and the longest payload for that, in bytes.
+const COMPARED: u64 = 4;
+const LONGEST: usize = 1_024;
+
+/// Returns the sequences that were delivered more than once and are not acknowledged, each with the highest
+/// number of deliveries by one consumer.
+pub(super) fn deliveries(view: StageContext<'_>, owner: &StreamView<'_>) -> BTreeMap<u64, u64> {
+    let mut most = BTreeMap::new();
+    for consumer in view
+        .consumers
+        .iter()
+        .filter(|it| (it.jetstream, it.stream) == (owner.jetstream, owner.name))
+    {
+        for (seq, times) in consumer.best().iter().flat_map(|best| best.consumer.redelivered()) {
+            let known = most.entry(seq).or_insert(times);
+            *known = times.max(*known);
+        }
+    }
+    most
+}
+
+/// Returns what is special about a stream's messages, for a line with few cells: the sequences that differ
+/// from another stream, their duplicates, and the highest number of deliveries.
+pub(super) fn summary(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<String> {
+    let copies: usize = duplicates(view, owner).map(|one| one.seqs.len().saturating_sub(1)).sum();
+    let same = (copies > 0).then(|| count(copies as u64, "duplicate"));
+    let again =
+        deliveries(view, owner).into_values().max().map(|times| format!("delivered {times}×"));
+    let all = divergence::words(view, owner).into_iter().take(1).chain(same).chain(again);
+    all.reduce(|words, more| format!("{words}, {more}"))
+}
+
+/// Returns the messages that a stream has stored twice.
+fn duplicates<'a>(
+    view: StageContext<'a>,
+    owner: &StreamView<'_>,
+) -> impl Iterator<Item = &'a Duplicate> {
+    view.duplicates.iter().filter(|one| one.cluster == owner.jetstream && one.stream == *owner.name)
+}
+
+/// Returns what went wrong with a message, if anything did.
+pub(super) fn trouble(
+    view: StageContext<'_>,
+    owner: &StreamView<'_>,
+    seq: u64,
+    deliveries: &BTreeMap<u64, u64>,
+) -> Option<String> {
+    let mut copies = duplicates(view, owner).filter_map(|one| one.seqs.split_first());
+    let same = copies
+        .find(|(_, later)| later.contains(&seq))
+        .map(|(first, _)| format!("same as #{first}"));
+    let again = deliveries.get(&seq).map(|times| format!("delivered {times}×"));
+    same.into_iter().chain(again).reduce(|same, again| format!("{same}, {again}"))
+}
+
+/// Returns how a message relates to others: it looks like one before it, it had another sequence in its
+/// origin, or it was published more often than it is stored.
+pub(super) fn relation(
+    view: StageContext<'_>,
+    owner: &StreamView<'_>,
+    message: &StoredMessage,
+) -> Option<String> {
+    let stream = owner.best()?.stream;
+    let before = (message.seq.saturating_sub(COMPARED)..message.seq).rev();
+    let is_equal = |it: &StoredMessage| {
+        (1..=LONGEST).contains(&it.payload.len())
+            && (&it.subject, &it.payload) == (&message.subject, &message.payload)
+    };
+    if let Some(equal) = before.filter_map(|seq| get(stream, seq)).find(|it| is_equal(it)) {
+        return Some(format!("equals #{}", equal.seq));
+    }
+    let mut flows =
+        view.flows.iter().filter(|it| (it.cluster, it.stream) == (owner.cluster, owner.name));
+    if let Some(origin) = flows.find_map(|flow| flow.origin_seq(message)) {
+        return (origin != message.seq).then(|| format!("was #{origin}"));
+    }
+    let key = StreamKey { jetstream: owner.jetstream, name: owner.name.clone() };
+    let (_, tracked) = view.names.world().tracked_at(&key, message.seq, message.at)?;
+    let is_once = tracked.placements_in(owner).count() == 1;
+    (is_once && tracked.tries > 1).then(|| format!("sent {}×, stored once", tracked.tries))
+}

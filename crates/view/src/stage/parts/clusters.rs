@@ -1,0 +1,172 @@
+//! The panels of regions: name, state, the count of apps without room, and the button that folds them.
+
+use std::collections::BTreeSet;
+
+use windtunnel_diagnosis::are_joined;
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::world::StreamView;
+
+use super::StageContext;
+use super::apps::{self, AppPlace};
+use crate::base::entity::Entity;
+use crate::base::format::{count, list};
+use crate::base::palette::Token;
+use crate::model::{
+    Anchor, AppCount, ClusterPanel, FoldButton, Health, Label, Point, Rect, TextStyle,
+};
+use crate::query::flow::FlowState;
+use crate::stage::layout::ClusterLayout;
+use crate::stage::layout::labels::{LabelPlacer, fit, plate};
+
+/// Draws the panels.
+pub(super) fn draw(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    places: &[AppPlace],
+) -> Vec<ClusterPanel> {
+    let world = view.names.world();
+    let panel = |(cluster, layout): (usize, &ClusterLayout)| {
+        let entity = Entity::Cluster(cluster);
+        let rect = layout.panel;
+        let title = view.names.cluster(cluster);
+        let at = Point::new(rect.x + 32.0, rect.y + 24.0);
+        let style = TextStyle::Title;
+        let name = Label {
+            text: fit(title, style, layout.fold().x - at.x - 8.0),
+            at,
+            anchor: Anchor::Start,
+            style,
+            tone: Token::Text,
+        };
+        let more_apps = layout.more_apps.map(|place| {
+            let apps = apps::counted(view, cluster, places);
+            let text = format!("+{}", count(apps.len() as u64, "app"));
+            AppCount { pill: plate(place.centre(), &text, Token::Text), apps }
+        });
+        for solid in [name.rect().grow(3.0), Rect { w: 28.0, h: 28.0, ..rect }, layout.fold()]
+            .into_iter()
+            .chain(layout.more_apps)
+        {
+            placer.take(solid);
+        }
+
+        let State { health, mut words } = state(view, cluster);
+        let streams = view.streams.iter().filter(|stream| stream.cluster == cluster).count();
+        let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster)).count();
+        let leads = streams_per_leader(view.streams, cluster).into_iter();
+        let leads: Vec<String> = leads
+            .map(|(server, leads)| format!("{} leads {leads}", world.short_name(server)))
+            .collect();
+        words.extend([count(streams as u64, "stream"), count(apps as u64, "app")]);
+        words.extend((!leads.is_empty()).then(|| list(&leads)));
+        let said = words.join(", ");
+        let act = if layout.folded { "show servers and hops" } else { "show the data" };
+        ClusterPanel {
+            selected: view.selected.is_focus(&entity),
+            a11y: format!("cluster {title}: {said}"),
+            entity,
+            rect,
+            name,
+            note: None,
+            fold: FoldButton {
+                rect: layout.fold(),
+                folded: layout.folded,
+                a11y: format!("{title}, {said}: {act}"),
+            },
+            more_apps,
+            health,
+            warning: None,
+        }
+    };
+    view.layout.clusters.iter().enumerate().map(panel).collect()
+}
+
+/// Adds a region's state in words, once everything else in its first line has a place. A compact row of
+/// servers shows by itself that all is well.
+pub(super) fn add_note(
+    view: StageContext<'_>,
+    cluster: usize,
+    panel: &mut ClusterPanel,
+    placer: &mut LabelPlacer,
+) {
+    let tone = match panel.health {
+        Health::Well if panel.fold.folded => return,
+        Health::Well => Token::Faint,
+        Health::Ailing => Token::Deliver,
+        Health::Dark => Token::Fault,
+    };
+    let words = state(view, cluster).words;
+    let (x, anchor) = match panel.fold.folded {
+        true => (panel.name.rect().right() + 10.0, Anchor::Start),
+        false => (panel.fold.rect.x - 6.0, Anchor::End),
+    };
+    let at = Point::new(x, panel.name.at.y);
+    let note = Label { text: words.join(" · "), at, anchor, style: TextStyle::Small, tone };
+    panel.note = placer.label(note);
+    if let (None, None, [_, problem]) = (&panel.note, &panel.warning, words.as_slice()) {
+        let text = fit(problem, TextStyle::SmallMono, panel.rect.w - 16.0);
+        let warning =
+            plate(Point::new(panel.rect.centre().x, panel.rect.bottom()), &text, Token::Fault);
+        placer.take(warning.rect);
+        panel.warning = Some(warning);
+    }
+}
+
+/// The state of a region.
+struct State {
+    health: Health,
+    /// The number of servers that are up, and its worst other problem if it has one.
+    words: Vec<String>,
+}
+
+fn state(view: StageContext<'_>, cluster: usize) -> State {
+    let world = view.names.world();
+    let streams = view.streams;
+    let own = |stream: &&StreamView<'_>| stream.cluster == cluster;
+    let servers: Vec<ProcState> = world
+        .servers()
+        .filter(|(p, ..)| world.cluster_of(*p) == Some(cluster))
+        .map(|(_, s, _)| s)
+        .collect();
+    let up = servers.iter().filter(|state| **state == ProcState::Up).count();
+    let leaderless = streams.iter().filter(own).filter(|s| s.leader().is_none()).count();
+    let copies = || view.flows.iter().filter(|flow| flow.cluster == cluster);
+    let silent =
+        copies().filter(|flow| matches!(flow.state, FlowState::Stalled | FlowState::Unreachable));
+    let silent: BTreeSet<usize> = silent.filter_map(|flow| flow.origin_cluster).collect();
+    let orphaned = copies().filter(|flow| flow.state == FlowState::Orphaned).count();
+    let clusters = world.topology().clusters.len();
+    let is_alone =
+        || (0..clusters).all(|other| other == cluster || !are_joined(world, cluster, other));
+    let mut words = vec![format!("{up}/{} up", servers.len())];
+    if up > 0 && leaderless > 0 {
+        words.push(format!("{} without a leader", count(leaderless as u64, "stream")));
+    } else if let Some(first) = silent.first() {
+        words.push(match silent.len() {
+            1 => format!("nothing from {}", view.names.cluster(*first)),
+            _ if up > 0 && is_alone() => "cut off from the others".to_owned(),
+            several => format!("nothing from {several} regions"),
+        });
+    } else if orphaned > 0 {
+        words.push(format!("{} missing", count(orphaned as u64, "origin")));
+    }
+    let health = match up {
+        0 => Health::Dark,
+        _ if up < servers.len() || leaderless + silent.len() + orphaned > 0 => Health::Ailing,
+        _ => Health::Well,
+    };
+    State { health, words }
+}
+
+/// Returns the servers that lead streams of a cluster, each with their number.
+fn streams_per_leader(streams: &[StreamView<'_>], cluster: usize) -> Vec<(ProcId, usize)> {
+    let mut spread: Vec<(ProcId, usize)> = Vec::new();
+    for leader in streams.iter().filter(|s| s.cluster == cluster).filter_map(StreamView::leader) {
+        match spread.iter_mut().find(|(server, _)| *server == leader) {
+            Some((_, leads)) => *leads += 1,
+            None => spread.push((leader, 1)),
+        }
+    }
+    spread.sort_by_key(|(server, _)| *server);
+    spread
+}

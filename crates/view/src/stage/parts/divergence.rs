@@ -1,0 +1,39 @@
+//! The marks on sequences under which a promoted mirror and its former origin have different messages.
+
+use windtunnel_engine::world::StreamView;
+
+use super::StageContext;
+use crate::base::format::count;
+use crate::model::Cell;
+
+/// Marks the cells of a stream, on its tape or on its card.
+pub(super) fn mark(view: StageContext<'_>, owner: &StreamView<'_>, cells: &mut [Cell]) {
+    for divergence in view.divergences {
+        let Some(other) = divergence.other(owner.cluster, owner.name) else { continue };
+        let stream = other.name;
+        let cluster = view.names.cluster(other.cluster);
+        for cell in cells.iter_mut().filter(|cell| divergence.differs(cell.seq)) {
+            cell.differs = true;
+            cell.a11y.push_str(&format!(", a different message in {stream} in {cluster}"));
+        }
+    }
+}
+
+/// Returns the number of a stream's sequences that differ, in texts of several lengths: "2 sequences differ
+/// from eu-west".
+pub(super) fn words(view: StageContext<'_>, owner: &StreamView<'_>) -> Vec<String> {
+    let found = view.divergences.iter().find_map(|divergence| {
+        let other = divergence.other(owner.cluster, owner.name)?;
+        let is_near = other.cluster == owner.cluster;
+        let other = if is_near { &**other.name } else { view.names.cluster(other.cluster) };
+        let differing = divergence.seqs().count() as u64;
+        let verb = match differing {
+            0 => return None,
+            1 => "differs",
+            _ => "differ",
+        };
+        let short = format!("{} {verb}", count(differing, "sequence"));
+        Some(vec![format!("{short} from {other}"), short, format!("{differing} {verb}")])
+    });
+    found.unwrap_or_default()
+}

@@ -1,0 +1,52 @@
+//! The plate that names the faults of a server or an app.
+
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::Fault;
+
+use crate::actions::faults::words;
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::model::Point;
+use crate::stage::layout::labels::plate;
+
+/// Returns the faults of a process as the text of one plate; their number if they are wider than the plate
+/// may be.
+pub(super) fn mark(
+    names: Names<'_>,
+    faults: &[Fault],
+    process: ProcId,
+    width: f64,
+) -> Option<String> {
+    let words = words(names, faults, process);
+    let all = words.join(" · ");
+    match words.len() {
+        0 => None,
+        2.. if plate(Point::default(), &all, Token::Fault).rect.w > width => {
+            Some(format!("{} faults", words.len()))
+        }
+        _ => Some(all),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use windtunnel_engine::kernel::Span;
+    use windtunnel_engine::world::faults::{CLOCK, SLOW_DISK};
+    use windtunnel_engine::world::{World, scenes};
+
+    use super::*;
+
+    const N2: &str = "us-east/n2";
+
+    #[test]
+    fn the_plate_names_all_faults_if_they_fit_and_otherwise_counts_them() {
+        let mut world = World::new(scenes::one_order()).unwrap();
+        world.run_until(world.now() + Span::secs(100));
+        let server = world.process(N2).unwrap();
+        world.try_apply_input(&SLOW_DISK.set(N2, 20_000_000)).unwrap();
+        world.try_apply_input(&CLOCK.set(N2, -90_000_000_000)).unwrap();
+        let mark = |width| mark(Names::new(&world), &world.faults(), server, width);
+        assert_eq!(mark(250.0).as_deref(), Some("disk 20 ms · clock −1 min 30 s"));
+        assert_eq!(mark(120.0).as_deref(), Some("2 faults"));
+    }
+}

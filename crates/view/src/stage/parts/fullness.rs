@@ -1,0 +1,50 @@
+//! How full a stream is that has a limit of messages or bytes.
+
+use windtunnel_engine::world::StreamView;
+
+use crate::base::format::{count, grouped, size};
+use crate::model::Rect;
+use crate::query::stream_content;
+
+/// The use of the limit that a stream is closest to.
+pub(super) struct Usage {
+    /// The used part, 0 to 1.
+    part: f64,
+    /// The same in words, and in fewer words.
+    pub(super) texts: [String; 2],
+}
+
+impl Usage {
+    /// Returns the usage of a stream; none if it has no such limit.
+    pub(super) fn of(stream: &StreamView<'_>) -> Option<Self> {
+        let stream = stream.best()?.stream;
+        let limit = |limit: i64| u64::try_from(limit).ok().filter(|limit| *limit > 0);
+        let config = stream.config();
+        let messages = limit(config.max_msgs).map(|most| {
+            let used = stream_content::state(stream).messages;
+            let short = format!("{} of {}", grouped(used), grouped(most));
+            Self::new(
+                used,
+                most,
+                [format!("{} of {}", grouped(used), count(most, "message")), short],
+            )
+        });
+        let bytes = limit(config.max_bytes).map(|most| {
+            let used = stream_content::state(stream).bytes;
+            let short = format!("{} % full", used.saturating_mul(100) / most);
+            Self::new(used, most, [format!("{} of {}", size(used), size(most)), short])
+        });
+        messages.into_iter().chain(bytes).max_by(|a, b| a.part.total_cmp(&b.part))
+    }
+
+    fn new(used: u64, most: u64, [long, short]: [String; 2]) -> Self {
+        let texts =
+            if used < most { [long, short] } else { [format!("full: {long}"), "full".to_owned()] };
+        Self { part: (used as f64 / most as f64).min(1.0), texts }
+    }
+
+    /// Returns the part of a row that is filled.
+    pub(super) fn level(&self, row: Rect) -> Rect {
+        Rect { w: row.w * self.part, ..row }
+    }
+}

@@ -1,0 +1,125 @@
+//! One line for all links between two regions, from panel to panel. Only between two unfolded regions do
+//! leaf links have a line each.
+
+use windtunnel_engine::kernel::{LinkSpec, ProcId};
+use windtunnel_engine::world::{self, ClusterLink, World};
+
+use super::StageContext;
+use super::links::{leaf_line, line, state, with_label};
+use crate::base::entity::Entity;
+use crate::base::format::{count, link_properties};
+use crate::model::{LinkKind, LinkLine, LinkState, Rect, Way};
+use crate::stage::layout::edges::EdgeRouter;
+use crate::stage::layout::labels::LabelPlacer;
+
+/// Two regions that one line joins.
+pub(super) struct Join<'a> {
+    pub(super) link: &'a ClusterLink,
+    /// The regions, the lower index first.
+    pub(super) clusters: [usize; 2],
+    pub(super) way: Way,
+}
+
+impl Join<'_> {
+    /// Returns each server of the first region with each of the second.
+    pub(super) fn pairs(&self, world: &World) -> Vec<[ProcId; 2]> {
+        let [from, to] = self.clusters;
+        world.processes_of(from).flat_map(|a| world.processes_of(to).map(move |b| [a, b])).collect()
+    }
+}
+
+/// Returns all such pairs of regions.
+pub(super) fn joins(view: StageContext<'_>) -> Vec<Join<'_>> {
+    let world = view.names.world();
+    let all = &view.layout.clusters;
+    let (links, ends): (Vec<_>, Vec<_>) = world
+        .topology()
+        .links
+        .iter()
+        .filter_map(|link| {
+            let a = world.cluster_index(&link.from)?;
+            let b = world.cluster_index(&link.to)?;
+            let is_one =
+                link.kind == world::LinkKind::Gateway || all.get(a)?.folded || all.get(b)?.folded;
+            is_one.then_some((link, (a.min(b), a.max(b))))
+        })
+        .unzip();
+    let panels: Vec<Rect> = all.iter().map(|cluster| cluster.panel).collect();
+    let ways = EdgeRouter::new(view.layout.view, &panels).joins(&ends);
+    let all = links.into_iter().zip(ends).zip(ways);
+    all.map(|((link, ends), way)| Join { link, clusters: ends.into(), way: Way::Legs(way) })
+        .collect()
+}
+
+/// Draws the lines of leaf links.
+pub(super) fn draw(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    joins: &[Join<'_>],
+) -> Vec<LinkLine> {
+    let leafs = joins.iter().filter(|join| join.link.kind == world::LinkKind::Leaf);
+    leafs.filter_map(|join| bundle(view, placer, join)).collect()
+}
+
+fn bundle(view: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> Option<LinkLine> {
+    let world = view.names.world();
+    let mut pairs = join.pairs(world);
+    pairs.retain(|[a, b]| leaf_line(world, *a, *b));
+    let (drawn, partly) = bundled(view, &pairs, join.way.clone())?;
+    let is_connected = |[a, b]: &&[ProcId; 2]| {
+        world.server(*a).is_some_and(|server| server.router().leafs().any(|leaf| leaf.peer == *b))
+    };
+    let connected = pairs.iter().filter(is_connected).count();
+    let link = world.sim().link(drawn.ends[0], drawn.ends[1]);
+    let drawn = LinkLine { kind: LinkKind::Leaf, connected: connected > 0, ..drawn };
+    let mut drawn = with_label(view, placer, drawn, link, None, partly.as_deref());
+    let [one, other] = join.clusters.map(|cluster| view.names.cluster(cluster));
+    let how = partly
+        .unwrap_or_else(|| words(drawn.state, Some(link.map_or(join.link.link, |link| link.spec))));
+    let links = count(pairs.len() as u64, "leaf link");
+    drawn.a11y = format!("{links} between {one} and {other}, {connected} connected: {how}");
+    Some(drawn)
+}
+
+/// Returns one line for the links between several pairs of servers and, if only some are broken, a text that
+/// says how many.
+pub(super) fn bundled(
+    view: StageContext<'_>,
+    pairs: &[[ProcId; 2]],
+    way: Way,
+) -> Option<(LinkLine, Option<String>)> {
+    let world = view.names.world();
+    let (&[a, b], others) = pairs.split_first()?;
+    // The state of the line tells whether all, some or none of the links are broken.
+    let states = pairs
+        .iter()
+        .map(|[a, b]| world.sim().link(*a, *b).map_or(LinkState::Ok, |link| state(link, a < b)));
+    let broken: Vec<LinkState> = states.filter(|state| *state != LinkState::Ok).collect();
+    let told = match broken.as_slice() {
+        [] => LinkState::Ok,
+        [first, rest @ ..] if broken.len() == pairs.len() => {
+            if rest.iter().all(|state| state == first) { *first } else { LinkState::Cut }
+        }
+        _ => LinkState::Lossy,
+    };
+    let mut drawn =
+        LinkLine { bundled: others.to_vec(), state: told, ..line(view, a, b, way, None) };
+    for [a, b] in others {
+        let entity = Entity::link(*a, *b);
+        drawn.selected |= view.selected.is_focus(&entity);
+        drawn.highlighted |= view.pointed.link(*a, *b) || view.pointed.is_focus(&entity);
+    }
+    let partly = (told == LinkState::Lossy && broken.len() < pairs.len())
+        .then(|| format!("{} of {} broken", broken.len(), pairs.len()));
+    Some((drawn, partly))
+}
+
+/// Describes the state of a line for screen readers.
+pub(super) fn words(state: LinkState, spec: Option<LinkSpec>) -> String {
+    match state {
+        LinkState::Ok | LinkState::Lossy => spec.map_or_else(String::new, |s| link_properties(&s)),
+        LinkState::Cut => "cut".to_owned(),
+        LinkState::BlockedForward | LinkState::BlockedBack => "one way only".to_owned(),
+        LinkState::BlockedBoth => "nothing gets through".to_owned(),
+    }
+}

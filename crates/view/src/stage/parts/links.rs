@@ -1,0 +1,343 @@
+//! Links: the connections of servers and apps, and their state.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{Link, LinkSpec, ProcId};
+use windtunnel_engine::world::{self, World};
+
+use super::{StageContext, packet_way};
+use crate::base::entity::Entity;
+use crate::base::format::{link_properties, loss};
+use crate::base::palette::Token;
+use crate::model::{
+    AppPill, LinkKind, LinkLine, LinkState, Pill, Point, Rect, ServerHex, UpState, Way,
+};
+use crate::stage::layout::labels::LabelPlacer;
+use crate::text::caption::a11y;
+
+/// Draws the links between single processes. In a folded region, only broken and selected ones are drawn.
+pub(super) fn draw(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    servers: &[ServerHex],
+    apps: &[AppPill],
+) -> Vec<LinkLine> {
+    let mut lines = Vec::new();
+    let mut joined = BTreeMap::new();
+    for (n, a) in servers.iter().enumerate() {
+        for b in servers.iter().skip(n + 1) {
+            let line = between_servers(view, placer, servers, a, b, &joined);
+            let cluster = |hex: &ServerHex| view.names.world().cluster_of(hex.process);
+            if let (Some(_), Some(a_in), Some(b_in)) = (&line, cluster(a), cluster(b)) {
+                let link = view.names.world().sim().link(a.process, b.process);
+                joined.entry((a_in, b_in)).or_insert(link.map(|link| link.spec));
+            }
+            lines.extend(line);
+        }
+    }
+    for app in apps {
+        let ends = access_ends(view.names.world(), app);
+        let ends = servers
+            .iter()
+            .filter(|hex| ends.contains(&hex.process) && is_drawn(view, app.process, hex.process));
+        lines.extend(ends.map(|server| access(view, placer, servers, app, server)));
+    }
+
+    lines
+}
+
+/// Returns the servers to which an app has a line: that of its last connection and, if that link is sound,
+/// those from which it is cut off. A server that is also cut off from other servers shows that by itself.
+fn access_ends(world: &World, app: &AppPill) -> Vec<ProcId> {
+    let is_broken = |a, b| world.sim().link(a, b).is_some_and(Link::is_faulty);
+    let own = || world.processes_of(world.cluster_of(app.process).unwrap_or(0));
+    let usual = world.last_server(app.process).filter(|server| !world.is_removed(*server));
+    let linked = || own().filter(|server| world.sim().link(app.process, *server).is_some()).last();
+    let Some(usual) = usual.or_else(linked) else { return Vec::new() };
+    let is_apart = |server| world.servers().any(|(other, ..)| is_broken(server, other));
+    let cut = own().filter(|server| {
+        is_broken(app.process, *server) && !is_broken(app.process, usual) && !is_apart(*server)
+    });
+    cut.chain([usual]).collect()
+}
+
+/// Returns whether a link within a region is drawn.
+fn is_drawn(view: StageContext<'_>, a: ProcId, b: ProcId) -> bool {
+    let link = view.names.world().sim().link(a, b);
+    !view.is_folded(a)
+        || view.selected.is_focus(&Entity::link(a, b))
+        || link.is_some_and(|link| state(link, true) != LinkState::Ok)
+}
+
+fn between_servers(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    servers: &[ServerHex],
+    a: &ServerHex,
+    b: &ServerHex,
+    joined: &BTreeMap<(usize, usize), Option<LinkSpec>>,
+) -> Option<LinkLine> {
+    let world = view.names.world();
+    let cluster_a = world.cluster_of(a.process)?;
+    let cluster_b = world.cluster_of(b.process)?;
+    let is_gateway = world.gateway_between(a.process, b.process).is_some();
+    let same = cluster_a == cluster_b;
+    let is_folded = view.is_folded(a.process) || view.is_folded(b.process);
+    if is_gateway || is_folded && !(same && is_drawn(view, a.process, b.process)) {
+        return None;
+    }
+    let link = world.sim().link(a.process, b.process);
+
+    let is_line = same || leaf_line(world, a.process, b.process);
+    if !is_line && (link.is_none() || !view.selected.is_focus(&Entity::link(a.process, b.process)))
+    {
+        return None;
+    }
+    let middle = a.centre.lerp(b.centre, 0.5);
+    let distance = a.centre.distance(b.centre);
+    let row = view.layout.clusters.get(cluster_a).is_some_and(|c| c.row);
+    let bend = if same { 0.0 } else { 0.18 * distance.min(300.0) };
+    // In a ring, links are straight. Elsewhere they bend until they pass above the other servers.
+    let bends = (0..if same && !row { 1 } else { 8 }).map(|more| bend + 24.0 * f64::from(more));
+    let controls = bends.map(|bend| Point::new(middle.x, middle.y - bend));
+    let control = clear_of(servers, [a.centre, b.centre], controls).unwrap_or(middle);
+    let from = edge(a.centre, control, a.radius);
+    let to = edge(b.centre, control, b.radius);
+    let way = if is_folded { packet_way::arc(a, b) } else { Way::Curve([from, control, to]) };
+    let line = LinkLine {
+        kind: if same { LinkKind::Route } else { LinkKind::Leaf },
+        ..line(view, a.process, b.process, way, link)
+    };
+    let up = |hex: &ServerHex| hex.state != UpState::Down;
+    let connected = world.server(a.process).is_some_and(|s| {
+        s.router().peers().any(|r| r == b.process)
+            || s.router().leafs().any(|leaf| leaf.peer == b.process)
+    });
+    // The first of several lines between two clusters has the link's properties; another has them only if
+    // they differ.
+    let first = joined.get(&(cluster_a, cluster_b)).copied();
+    let usual = match world.cluster_link(a.process, b.process) {
+        Some(_) => first.flatten(),
+        None => world.topology().clusters.get(cluster_a).map(|cluster| cluster.route),
+    };
+    let line = LinkLine { connected: connected && up(a) && up(b), ..line };
+    Some(with_label(view, placer, line, link, usual, None))
+}
+
+/// Returns whether there is a line between two servers of different clusters: for their leaf connection or,
+/// if a leaf node has lost its hub, for the server it dials first. Any two could connect, but drawing all
+/// these links would say nothing.
+pub(super) fn leaf_line(world: &World, a: ProcId, b: ProcId) -> bool {
+    let is_leaf_of = |leaf: ProcId, hub: ProcId| {
+        let Some(server) = world.server(leaf) else { return false };
+        let remotes = server.config().leafs.iter();
+        let remote = remotes.into_iter().find(|remote| remote.servers.contains(&hub));
+        remote.is_some_and(|remote| {
+            let up = |peer: ProcId| remote.servers.contains(&peer);
+            match server.router().leafs().find(|leaf| leaf.is_spoke && up(leaf.peer)) {
+                Some(leaf) => leaf.peer == hub,
+                None => remote.servers.first() == Some(&hub),
+            }
+        })
+    };
+    is_leaf_of(a, b) || is_leaf_of(b, a)
+}
+
+/// Returns the first of these control points with which a curve between two points passes under the fewest
+/// other servers and their crowns.
+fn clear_of(
+    servers: &[ServerHex],
+    [from, to]: [Point; 2],
+    controls: impl Iterator<Item = Point>,
+) -> Option<Point> {
+    const SAMPLES: u8 = 40;
+    let others = servers.iter().filter(|hex| hex.centre != from && hex.centre != to);
+    let mut best: Option<(usize, Point)> = None;
+    for control in controls {
+        let at = |n: u8| {
+            let t = f64::from(n) / f64::from(SAMPLES);
+            let Point { x, y } = from.lerp(control, t).lerp(control.lerp(to, t), t);
+            Rect::new(x, y, 0.0, 0.0).grow(3.0)
+        };
+        let crossed =
+            others.clone().filter(|hex| (1..SAMPLES).any(|n| hex.rect().overlaps(&at(n)))).count();
+        if best.is_none_or(|(least, _)| crossed < least) {
+            best = Some((crossed, control));
+        }
+        if crossed == 0 {
+            break;
+        }
+    }
+    best.map(|(_, control)| control)
+}
+
+fn access(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    servers: &[ServerHex],
+    app: &AppPill,
+    server: &ServerHex,
+) -> LinkLine {
+    let link = view.names.world().sim().link(app.process, server.process);
+    let from =
+        Point::new(app.rect.centre().x, server.centre.y.clamp(app.rect.y, app.rect.bottom()));
+    // If other servers are in its way, the line stays high until it is past them.
+    let middle = from.lerp(server.centre, 0.5);
+    let above = Point::new(server.centre.x, from.y);
+    let controls = [0.0, 0.4, 0.7, 1.0].into_iter().map(|t| middle.lerp(above, t));
+    let control = clear_of(servers, [from, server.centre], controls).unwrap_or(middle);
+    let to = edge(server.centre, control, server.radius);
+    let line = LinkLine {
+        kind: LinkKind::Access,
+        connected: app.connected_to == Some(server.process) && app.state != UpState::Down,
+        ..line(view, app.process, server.process, Way::Curve([from, control, to]), link)
+    };
+    let world = view.names.world();
+    let cluster = world.cluster_of(server.process);
+    let usual = cluster.and_then(|n| world.topology().clusters.get(n)).map(|c| c.access);
+    with_label(view, placer, line, link, usual, None)
+}
+
+pub(super) fn line(
+    view: StageContext<'_>,
+    a: ProcId,
+    b: ProcId,
+    way: Way,
+    link: Option<&Link>,
+) -> LinkLine {
+    let world = view.names.world();
+    let entity = Entity::link(a, b);
+    LinkLine {
+        selected: view.selected.is_focus(&entity),
+        highlighted: view.pointed.link(a, b) || view.pointed.is_focus(&entity),
+        entity,
+        kind: LinkKind::Route,
+        ends: [a, b],
+        bundled: Vec::new(),
+        names: [Arc::from(world.name(a)), Arc::from(world.name(b))],
+        way,
+        state: link.map_or(LinkState::Ok, |link| state(link, a < b)),
+        connected: false,
+        pill: None,
+        a11y: String::new(),
+    }
+}
+
+/// Returns the state of a link. `upward` is true if the line leads from the lower to the higher process.
+pub(super) fn state(link: &Link, upward: bool) -> LinkState {
+    let [up, down] = link.blocked;
+    let (forward, back) = if upward { (up, down) } else { (down, up) };
+    match (link.cut, forward, back) {
+        (true, ..) => LinkState::Cut,
+        (_, true, true) => LinkState::BlockedBoth,
+        (_, true, false) => LinkState::BlockedForward,
+        (_, false, true) => LinkState::BlockedBack,
+        _ if link.spec.loss.numerator > 0 => LinkState::Lossy,
+        _ => LinkState::Ok,
+    }
+}
+
+/// Adds the text on a link: its unusual properties, or `instead`.
+pub(super) fn with_label(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    mut line: LinkLine,
+    link: Option<&Link>,
+    usual: Option<LinkSpec>,
+    instead: Option<&str>,
+) -> LinkLine {
+    let spec = link.map(|link| link.spec).or(usual);
+    let unusual = spec.is_some() && spec != usual;
+    let text = instead.map(str::to_owned).or_else(|| match line.state {
+        LinkState::Cut => Some("cut".to_owned()),
+        LinkState::BlockedBoth => Some("blocked".to_owned()),
+        LinkState::BlockedForward | LinkState::BlockedBack => Some("one way".to_owned()),
+        LinkState::Lossy | LinkState::Ok => {
+            spec.filter(|_| unusual).map(|spec| link_properties(&spec))
+        }
+    });
+    // Beside gateways, the other kind of link between clusters is named too, if there is room.
+    let mut links = view.names.world().topology().links.iter();
+    let is_named =
+        line.kind == LinkKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
+    let named = text.as_ref().filter(|_| is_named).map(|text| format!("leaf {text}"));
+    let short = spec
+        .filter(|_| unusual && matches!(line.state, LinkState::Ok | LinkState::Lossy))
+        .map(|spec| match spec.loss.numerator {
+            0 => spec.latency.to_string(),
+            _ => format!("{} lost", loss(&spec)),
+        });
+    line.pill = named
+        .into_iter()
+        .chain(text)
+        .chain(short)
+        .find_map(|text| pill(view, placer, &line, &text));
+    line.a11y = a11y::link(view.names, &line, spec);
+    line
+}
+
+/// Adds their properties to the links that are selected or under the pointer. It is the last to take places,
+/// so that no other label moves.
+pub(super) fn label_pointed(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    lines: &mut [LinkLine],
+) {
+    for line in
+        lines.iter_mut().filter(|line| line.pill.is_none() && (line.selected || line.highlighted))
+    {
+        let link = view.names.world().sim().link(line.ends[0], line.ends[1]);
+        line.pill = link.and_then(|link| pill(view, placer, line, &link_properties(&link.spec)));
+    }
+}
+
+/// Returns a plate at a free place of a link.
+fn pill(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    line: &LinkLine,
+    text: &str,
+) -> Option<Pill> {
+    let fault = !matches!(line.state, LinkState::Ok);
+    let tone = if fault { Token::Fault } else { Token::Text };
+    // Not all in the middle, so that the pills of crossing links do not meet. The sign of a broken link is in
+    // its middle, so the text is beside it.
+    let beside = if fault { [15.0, -15.0] } else { [0.0, 20.0] };
+    let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
+    let gap = if line.kind == LinkKind::Leaf && !has_sign {
+        between_panels(view, line)
+    } else {
+        Vec::new()
+    };
+    gap.into_iter()
+        .chain([0.5, 0.42, 0.58, 0.34, 0.66])
+        .flat_map(|t| beside.map(|by| line.way.beside(t, by)))
+        .find_map(|at| placer.plate_at(at, text, tone))
+}
+
+/// Returns the places of a line that are outside all panels, the one with the most room first; none if its
+/// middle is outside anyway. Within a panel, its latency would look like that of the cluster.
+fn between_panels(view: StageContext<'_>, line: &LinkLine) -> Vec<f64> {
+    const SAMPLES: u8 = 100;
+    let room = |t: f64| {
+        let Point { x, y } = line.way.point(t);
+        let away = |panel: Rect| {
+            (panel.x - x).max(x - panel.right()).max(panel.y - y).max(y - panel.bottom())
+        };
+        view.layout.clusters.iter().map(|cluster| away(cluster.panel)).fold(f64::MAX, f64::min)
+    };
+    if room(0.5) > 0.0 {
+        return Vec::new();
+    }
+    let places = (1..SAMPLES).map(|n| f64::from(n) / f64::from(SAMPLES));
+    let mut places: Vec<f64> = places.filter(|t| room(*t) > 0.0).collect();
+    places.sort_by(|a, b| room(*b).total_cmp(&room(*a)));
+    places
+}
+
+/// Returns the point at which a line from a server's centre towards a point leaves its hexagon.
+fn edge(centre: Point, towards: Point, radius: f64) -> Point {
+    let distance = centre.distance(towards).max(0.001);
+    centre.lerp(towards, ((radius + 1.0) / distance).min(1.0))
+}

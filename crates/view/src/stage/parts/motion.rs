@@ -1,0 +1,245 @@
+//! Moving things on the stage: frames in flight, and arrivals that just happened.
+
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::World;
+
+use super::packet_way;
+use crate::base::format::short;
+use crate::base::names::{Names, SentFrame};
+use crate::base::pace::ease;
+use crate::base::palette::Token;
+use crate::base::traffic_class::Class;
+use crate::events::filter::{Appearance, Filter};
+use crate::events::related::Related;
+use crate::model::{Packet, Point, Pulse, Rect, Stage, Way};
+use crate::stage::layout::labels::LabelPlacer;
+use crate::text::caption::{AckMessage, Pull, a11y, api_name};
+
+/// The number of points in a packet's tail, and the distance between them as a part of the link.
+const TAIL: usize = 9;
+const TAIL_STEP: f64 = 0.022;
+/// The distance of a packet to the right of its link, so that the two directions do not meet.
+const KEEP_RIGHT: f64 = 4.0;
+/// The highest number of packets; the least interesting are left out.
+const MOST: usize = 80;
+/// The place on its link of a packet that is held by a block.
+const HELD_AT: f64 = 0.42;
+
+/// A visible frame in flight.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Flight {
+    /// The event of its sending.
+    pub sent: EventId,
+    /// The time at which it was sent.
+    pub(crate) leaves: Time,
+    /// The time at which it arrives; [`Time::MAX`] on a blocked link.
+    pub arrives: Time,
+    /// The class of traffic.
+    pub(crate) class: Class,
+}
+
+/// Returns the visible frames in flight, in the order of their arrivals.
+pub fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
+    let trace = world.sim().trace();
+    let mut flights = Vec::new();
+    for (sent, arrives) in world.sim().in_flight() {
+        let Some(event) = trace.get(sent) else { continue };
+        let Some(class) = Class::of(trace, event).filter(|class| filter.shows(*class)) else {
+            continue;
+        };
+        flights.push(Flight { sent, leaves: event.at, arrives, class });
+    }
+    flights
+}
+
+/// Draws the frames in flight. If `still` is true (reduced motion), packets do not move.
+pub fn packets(
+    world: &World,
+    stage: &Stage,
+    flights: &[Flight],
+    selected: &Related,
+    pointed: &Related,
+    still: bool,
+) -> Vec<Packet> {
+    let names = Names::new(world);
+    let now = world.now();
+    let mut order: Vec<&Flight> = flights.iter().collect();
+    // The most interesting first, to get room and a packet at all; they are drawn in reverse order.
+    order.sort_by_key(|flight| (flight.class.rank(), flight.sent));
+    order.truncate(MOST);
+    let mut placer = stage_placer(stage);
+    let mut packets: Vec<Packet> = Vec::new();
+    let mut tags = Vec::new();
+    for flight in order {
+        let Some(sent) = names.sent(flight.sent) else { continue };
+        let SentFrame { event, to, frame } = sent;
+        let from = event.place;
+        let Some(way) = packet_way::of(names, stage, &sent) else { continue };
+        let held = flight.arrives == Time::MAX;
+        let progress = match held {
+            true => HELD_AT,
+            false => progress(flight, now),
+        };
+        let place = match (held, still) {
+            (true, _) => HELD_AT,
+            (false, true) => 0.62,
+            (false, false) => ease(progress),
+        };
+        let on_way = |t: f64| pose(&way, t);
+        let Pose { at, heading } = on_way(place);
+        let highlighted =
+            is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
+        let tail = if held { 0 } else { TAIL };
+        packets.push(Packet {
+            sent: flight.sent,
+            class: flight.class,
+            shape: flight.class.shape(),
+            at,
+            heading,
+            trail: (1..=tail)
+                .map(|n| place - TAIL_STEP * n as f64)
+                .take_while(|t| *t > 0.0)
+                .map(|t| on_way(t).at)
+                .collect(),
+            progress,
+            tag: None,
+            held,
+            from,
+            to,
+            highlighted,
+            a11y: a11y::event(names, event),
+        });
+        placer.take(Rect::around(at, 7.0));
+        tags.push(
+            tag(frame, flight.class).filter(|_| !packet_way::is_in_row(names, stage, from, to)),
+        );
+    }
+    // All packets take their places before the first tag looks for one.
+    for (packet, text) in packets.iter_mut().zip(tags) {
+        packet.tag = text.and_then(|text| placer.plate(packet.at, &text, packet.class.token()));
+    }
+    packets.reverse();
+    packets
+}
+
+/// Returns whether a frame carries a message with tracing on.
+fn is_traced(frame: &Frame) -> bool {
+    let dest = frame.message().and_then(|message| message.header(TRACE_DEST));
+    dest.is_some_and(|dest| dest != TRACE_DISABLED)
+}
+
+/// Returns the part of its link that a frame has passed, 0 to 1.
+fn progress(flight: &Flight, now: Time) -> f64 {
+    let whole = flight.arrives.since(flight.leaves).0.max(1) as f64;
+    (now.since(flight.leaves).0 as f64 / whole).clamp(0.0, 1.0)
+}
+
+/// Where a packet is, and where it points.
+struct Pose {
+    at: Point,
+    /// A unit vector.
+    heading: Point,
+}
+
+/// Returns the place and direction of a packet, to the right of its way.
+fn pose(way: &Way, t: f64) -> Pose {
+    let heading = way.direction(t);
+    let at = way.point(t);
+    Pose { at: Point::new(at.x - KEEP_RIGHT * heading.y, at.y + KEEP_RIGHT * heading.x), heading }
+}
+
+/// Returns the room for tags: not over servers, apps, their faults, names and tapes.
+fn stage_placer(stage: &Stage) -> LabelPlacer {
+    let mut placer = LabelPlacer::new(stage.view);
+    for cluster in &stage.clusters {
+        placer.take(cluster.name.rect());
+        placer.take_label(cluster.note.as_ref());
+        cluster
+            .warning
+            .iter()
+            .chain(cluster.more_apps.iter().map(|it| &it.pill))
+            .for_each(|it| placer.take(it.rect));
+    }
+    for server in &stage.servers {
+        placer.take(Rect::around(server.centre, server.radius));
+        placer.take_label(server.leads.as_ref());
+    }
+    for app in &stage.apps {
+        placer.take(app.rect);
+    }
+    let of_servers = stage.servers.iter().flat_map(|server| &server.mark);
+    for mark in of_servers.chain(stage.apps.iter().flat_map(|app| &app.mark)) {
+        placer.take(mark.rect);
+    }
+    for tape in &stage.tapes {
+        placer.take(tape.rect);
+        placer.take(tape.name.rect());
+        placer.take_label(tape.kind.as_ref());
+        tape.consumers.iter().for_each(|mark| placer.take_label(mark.label.as_ref()));
+        tape.badge.iter().for_each(|badge| placer.take(badge.rect));
+        tape.switch.iter().for_each(|switch| placer.take(switch.rect));
+    }
+    for pill in stage
+        .links
+        .iter()
+        .filter_map(|line| line.pill.as_ref())
+        .chain(stage.flows.iter().flat_map(|line| &line.plate))
+    {
+        placer.take(pill.rect);
+    }
+    placer
+}
+
+/// Returns the text beside a packet; none for classes with many packets.
+pub(crate) fn tag(frame: &Frame, class: Class) -> Option<String> {
+    let message = frame.message()?;
+    if let Some(answered) = AckMessage::of(message) {
+        return Some(answered.tag());
+    }
+    if let Some(pull) = Pull::of(message) {
+        return Some(short(&format!("pull {}", pull.consumer), 22));
+    }
+    Some(match class {
+        Class::Publish | Class::Deliver | Class::Mirror | Class::Control => {
+            short(&api_name(&message.subject), 22)
+        }
+        Class::Ack => {
+            let ack = serde_json::from_slice::<PubAck>(&message.payload)
+                .ok()
+                .filter(|ack| ack.seq > 0)?;
+            format!("seq {}", ack.seq)
+        }
+        Class::Rejection => "rejected".to_owned(),
+        _ => return None,
+    })
+}
+
+/// Returns the pulse around the place of an event, with its colour.
+pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<Pulse> {
+    let names = Names::new(world);
+    let event = names.event(event)?;
+    let appearance = Appearance::of(names.trace(), event)?;
+    let tone = match appearance {
+        Appearance::Arrives(class) => class.token(),
+        Appearance::Lost(_) => Token::Fault,
+        Appearance::Mark { kind, .. } => kind.tone(),
+        Appearance::Leaves(_) => return None,
+    };
+    if let EventKind::Dropped { sent, .. } = &event.kind {
+        let at = packet_way::of(names, stage, &names.sent(*sent)?)?.point(0.5);
+        return Some(Pulse { event: event.id, at, radius: 8.0, pill: None, tone, age });
+    }
+    let place = event.place;
+    let server = stage.servers.iter().find(|hex| hex.process == place);
+    let (at, radius, pill) = match server {
+        Some(hex) => (hex.centre, hex.radius, None),
+        None => {
+            let app = stage.apps.iter().find(|app| app.process == place)?;
+            (app.rect.centre(), 16.0, Some(app.rect))
+        }
+    };
+    Some(Pulse { event: event.id, at, radius, pill, tone, age })
+}

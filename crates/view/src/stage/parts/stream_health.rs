@@ -1,0 +1,81 @@
+//! The state of a stream that must be seen from the last row: it has no leader or several, only servers that
+//! are down have it, or acknowledged messages are lost.
+
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::server::Server;
+use windtunnel_engine::world::{Replica, StreamView};
+
+use crate::base::format::{count, grouped};
+use crate::base::names::Names;
+
+/// The state of a stream.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(super) struct StreamHealth {
+    /// The problem in texts of several lengths; empty if there is none.
+    pub(super) words: Vec<String>,
+    /// True if only servers that are down have the stream.
+    pub(super) dark: bool,
+    /// The sequences of its lost messages.
+    pub(super) lost: Vec<u64>,
+}
+
+/// One of several servers that believe that they lead a stream.
+pub(super) struct RivalLeader {
+    pub(super) server: ProcId,
+    pub(super) term: u64,
+}
+
+/// Returns the servers that believe that they lead a stream, with their terms, if there are several.
+pub(super) fn rivals(stream: &StreamView<'_>) -> Vec<RivalLeader> {
+    let mut found = Vec::new();
+    for replica in stream.replicas.iter().filter(|replica| replica.is_leader && !is_down(replica)) {
+        found.extend(
+            replica.raft.map(|raft| RivalLeader { server: replica.server, term: raft.term() }),
+        );
+    }
+    if found.len() < 2 { Vec::new() } else { found }
+}
+
+fn is_down(replica: &Replica<'_>) -> bool {
+    replica.state == ProcState::Down
+}
+
+/// Returns the state of a stream.
+pub(super) fn stream_health(names: Names<'_>, stream: &StreamView<'_>) -> StreamHealth {
+    let all = stream.replicas.len();
+    let (down, up): (Vec<&Replica<'_>>, Vec<&Replica<'_>>) =
+        stream.replicas.iter().partition(|replica| is_down(replica));
+    let lost = names.world().lost_by(stream);
+    let losses = lost.len() as u64;
+    let said = |words: Vec<String>| StreamHealth { words, dark: up.is_empty(), lost };
+    if up.is_empty() {
+        return said(match down.as_slice() {
+            [only] => vec![
+                format!("only on {}, which is down", names.name(only.server)),
+                "down".to_owned(),
+            ],
+            _ => vec!["all copies are down".to_owned(), "down".to_owned()],
+        });
+    }
+    let leaderless = || "no leader".to_owned();
+    let has_stopped =
+        |server| names.world().server(server).is_some_and(Server::has_stopped_jetstream);
+    let voters = up.iter().filter(|replica| !has_stopped(replica.server)).count();
+    match rivals(stream).len() {
+        // A leader that has just lost its majority does not know it yet.
+        0 if voters * 2 <= all => {
+            let words = format!("no quorum: {voters} of {}", count(all as u64, "server"));
+            return said(vec![words, "no quorum".to_owned(), leaderless()]);
+        }
+        0 if stream.leader().is_some() => {}
+        0 => return said(vec![leaderless()]),
+        leaders => return said(vec![format!("{leaders} leaders")]),
+    }
+    match losses {
+        0 => StreamHealth::default(),
+        n => said(vec![
+            format!("{} lost", count(n, "acknowledged message")),
+            format!("{} lost", grouped(n)),
+        ]),
+    }
+}

@@ -1,0 +1,96 @@
+//! A stream that has shrunk to a line: its newest cells, or its keys or objects, and its state.
+
+use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::bucket::{Bucket, BucketKind, ObjectStore};
+
+use super::fullness::Usage;
+use super::{StageContext, cell_notes, cells, flow_status, flows};
+use crate::base::format::escaped;
+use crate::base::palette::Token;
+use crate::model::{Anchor, Label, Point, Rect, Tape, TextStyle};
+use crate::stage::layout::labels::fit;
+
+/// The number of keys or objects that are named in a line at most.
+const NAMED: usize = 8;
+/// The least width of a status, so that the cells stay as they are when a mirror is behind for a moment.
+const STATUS: f64 = 62.0;
+/// The width that the cells keep beside a status, unless that is a fault.
+const CELLS: f64 = 90.0;
+
+/// Fills the line of a stream. Returns its state in words, each after a comma.
+pub(super) fn fill(
+    view: StageContext<'_>,
+    stream: &StreamView<'_>,
+    lost: &[u64],
+    tape: &mut Tape,
+) -> String {
+    let rect = tape.rect;
+    let style = TextStyle::SmallMono;
+    let label = |text: String, x: f64, anchor: Anchor, tone: Token| Label {
+        text,
+        at: Point::new(x, rect.centre().y + 4.0),
+        anchor,
+        style,
+        tone,
+    };
+    let (states, tone) =
+        flow_status::status_texts(view, stream).unwrap_or((Vec::new(), Token::Ack));
+    let notes = cell_notes::summary(view, stream);
+    let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
+    let mut sources =
+        view.flows.iter().filter(|it| (it.cluster, it.stream) == (stream.cluster, stream.name));
+    let only = sources.next().filter(|_| sources.next().is_none());
+    let filter = only.and_then(flows::label).filter(|text| style.width(text) < rect.w / 2.0);
+    let (text, tone) = match (tone, &notes) {
+        (Token::Fault, _) => (
+            states.iter().find(|text| style.width(text) < rect.w * 0.8).or(states.last()).cloned(),
+            tone,
+        ),
+        (_, Some(notes)) => (Some(notes.clone()), Token::Text),
+        _ if filter.is_some() => (filter, Token::Text),
+        _ if rect.w < CELLS + STATUS => (None, tone),
+        (Token::Ack, None) if is_mirror => (Some("mirror".to_owned()), Token::Muted),
+        (Token::Ack, None) => (Usage::of(stream).map(|usage| usage.texts[1].clone()), Token::Muted),
+        (_, None) => (states.last().cloned(), tone),
+    };
+    let status = text
+        .map(|text| label(fit(&text, style, rect.w - 10.0), rect.right() - 5.0, Anchor::End, tone));
+    let least = if states.is_empty() || rect.w < CELLS + STATUS { 0.0 } else { STATUS };
+    let rest =
+        Rect { w: rect.w - status.as_ref().map_or(0.0, |it| it.rect().w + 8.0).max(least), ..rect };
+    let mut words: Vec<Label> = status.into_iter().collect();
+    match contents(stream).filter(|_| view.lit_in(stream.cluster, stream.name).next().is_none()) {
+        Some(text) => words.push(label(
+            fit(&text, style, rest.w - 10.0),
+            rect.x + 6.0,
+            Anchor::Start,
+            Token::Text,
+        )),
+        None => (tape.cells, tape.older) = cells::draw(view, stream, lost, rest),
+    }
+    tape.line = Some(words);
+    let state = states.first().filter(|_| tape.leader.is_some());
+    state.into_iter().chain(&notes).map(|text| format!(", {text}")).collect()
+}
+
+/// Returns the first keys of a bucket with their values, or the first objects of a store; none for other
+/// streams.
+fn contents(stream: &StreamView<'_>) -> Option<String> {
+    let content = stream.best()?.stream;
+    let named: Vec<String> = match BucketKind::of(content.config())? {
+        BucketKind::Bucket(_) => {
+            let bucket = Bucket::of(content);
+            let live = bucket.keys.iter().filter(|key| key.is_live()).take(NAMED);
+            live.filter_map(|key| {
+                Some(format!("{}={}", key.name, escaped(&key.last()?.message.payload, 16)))
+            })
+            .collect()
+        }
+        BucketKind::Store(_) => {
+            let store = ObjectStore::of(content);
+            let live = store.objects.iter().filter(|object| !object.info.deleted).take(NAMED);
+            live.map(|object| object.name.clone()).collect()
+        }
+    };
+    Some(named.join(", "))
+}

@@ -1,0 +1,177 @@
+//! The scene in words, for screen readers: its parts, their state, and what moves.
+
+use windtunnel_engine::kernel::LinkSpec;
+use windtunnel_engine::nats::api::ConsumerInfo;
+use windtunnel_engine::world::{ConsumerView, Event, Fault, StreamView};
+
+use crate::actions::faults::words;
+use crate::base::format::{count, link_properties, list};
+use crate::base::names::Names;
+use crate::model::{AppPill, LinkLine, LinkState, ServerHex, Stage, Tape, UpState};
+use crate::text::caption;
+
+/// Describes the scene in a few sentences: its parts and their state.
+pub(crate) fn summary(names: Names<'_>, stage: &Stage) -> String {
+    let world = names.world();
+    let clusters: Vec<String> = world
+        .topology()
+        .clusters
+        .iter()
+        .map(|cluster| {
+            format!("{} with {}", cluster.name, count(cluster.servers.len() as u64, "server"))
+        })
+        .collect();
+    let mut text = format!(
+        "{}: {}.",
+        if clusters.len() == 1 { "One cluster" } else { "Clusters" },
+        list(&clusters)
+    );
+    let streams: Vec<String> = stage
+        .tapes
+        .iter()
+        .map(|tape| format!("{} with {}", tape.name.text, count(tape.messages, "message")))
+        .collect();
+    if !streams.is_empty() {
+        text.push_str(&format!(" Streams: {}.", list(&streams)));
+    }
+    let apps: Vec<String> = stage.apps.iter().map(|app| names.name(app.process)).collect();
+    if !apps.is_empty() {
+        text.push_str(&format!(" Apps: {}.", list(&apps)));
+    }
+    let mut troubles: Vec<String> = stage
+        .servers
+        .iter()
+        .filter(|server| server.state != UpState::Up)
+        .map(|server| format!("{} is {}", names.name(server.process), state_word(server.state)))
+        .collect();
+    troubles
+        .extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
+    troubles.extend(stage.flows.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
+    if !troubles.is_empty() {
+        text.push_str(&format!(" Faults: {}.", list(&troubles)));
+    }
+    text
+}
+
+/// Describes a server and its state.
+pub(crate) fn server(
+    names: Names<'_>,
+    streams: &[StreamView<'_>],
+    faults: &[Fault],
+    hex: &ServerHex,
+) -> String {
+    let state = state_word(hex.state);
+    let mut parts = vec![format!("server {}", names.name(hex.process)), state.to_owned()];
+    let leads: Vec<String> = streams
+        .iter()
+        .filter(|stream| stream.leader() == Some(hex.process))
+        .map(|stream| stream.name.to_string())
+        .collect();
+    if !leads.is_empty() {
+        parts.push(format!("leader of {}", list(&leads)));
+    }
+    if hex.meta_leader {
+        let of = if hex.in_super_cluster { " of the super-cluster" } else { "" };
+        parts.push(format!("meta leader{of}"));
+    }
+    // In words, also where its plate has room for a sign only.
+    parts.extend(words(names, faults, hex.process).into_iter().filter(|word| *word != state));
+    parts.extend(hex.bars.iter().map(|bar| bar.a11y.clone()));
+    parts.join(", ")
+}
+
+/// Describes a stream and its state.
+pub(crate) fn stream(names: Names<'_>, stream: &StreamView<'_>, tape: &Tape) -> String {
+    let mut text = format!("stream {}, {}", stream.name, count(tape.messages, "message"));
+    if tape.messages > 0 {
+        text.push_str(&format!(", sequences {} to {}", tape.first_seq, tape.last_seq));
+    }
+    match tape.leader {
+        Some(leader) => text.push_str(&format!(", leader {}", names.name(leader))),
+        None => text.push_str(", no leader"),
+    }
+    if let Some(badge) = &tape.badge {
+        text.push_str(&format!(", {}", badge.label.text));
+    }
+    text
+}
+
+/// Describes a consumer and its state.
+pub(crate) fn consumer(
+    names: Names<'_>,
+    consumer: &ConsumerView<'_>,
+    info: Option<&ConsumerInfo>,
+) -> String {
+    let mut parts = vec![format!("consumer {} of {}", consumer.name, consumer.stream)];
+    if let Some(who) = consumer.serves() {
+        let hidden = if consumer.is_hidden() { "internal, " } else { "" };
+        parts.push(format!("{hidden}for {who}"));
+    }
+    if let Some(info) = info {
+        parts.push(format!("{} pending", count(info.num_pending, "message")));
+        parts.push(format!("{} ack pending", info.num_ack_pending));
+        if info.num_redelivered > 0 {
+            parts.push(format!("{} redelivered", info.num_redelivered));
+        }
+        if info.num_waiting > 0 {
+            parts.push(format!("{} waiting", count(info.num_waiting, "pull")));
+        }
+        parts.push(format!("ack floor {}", info.ack_floor.stream_seq));
+        if info.paused {
+            parts.push("paused".to_owned());
+        }
+    }
+    parts.push(match consumer.leader() {
+        Some(leader) => format!("leader {}", names.name(leader)),
+        None => "no leader".to_owned(),
+    });
+    parts.join(", ")
+}
+
+/// Describes an application and its state.
+pub(crate) fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
+    let mut parts = vec![format!("app {}", names.name(pill.process)), does.to_owned()];
+    if pill.state != UpState::Up {
+        parts.push(state_word(pill.state).to_owned());
+    } else {
+        parts.extend(pill.mark.iter().map(|mark| mark.label.text.clone()));
+    }
+    parts.push(match pill.connected_to {
+        Some(server) => format!("connected to {}", names.name(server)),
+        None => "not connected".to_owned(),
+    });
+    if let Some(received) = pill.received {
+        parts.push(format!("{} received", count(received, "message")));
+    }
+    parts.join(", ")
+}
+
+/// Describes a link and its state.
+pub(crate) fn link(names: Names<'_>, line: &LinkLine, spec: Option<LinkSpec>) -> String {
+    let [a, b] = line.ends.map(|end| names.name(end));
+    let state = match line.state {
+        LinkState::Ok | LinkState::Lossy => match spec {
+            Some(spec) => link_properties(&spec),
+            None => "working".to_owned(),
+        },
+        LinkState::Cut => "cut".to_owned(),
+        LinkState::BlockedForward => format!("blocked from {a} to {b}"),
+        LinkState::BlockedBack => format!("blocked from {b} to {a}"),
+        LinkState::BlockedBoth => "blocked both ways".to_owned(),
+    };
+    format!("link between {a} and {b}: {state}")
+}
+
+/// Describes a packet or an arrow.
+pub(crate) fn event(names: Names<'_>, event: &Event) -> String {
+    caption::event(names, event).text()
+}
+
+/// Returns a process's state in a word.
+pub(crate) const fn state_word(state: UpState) -> &'static str {
+    match state {
+        UpState::Up => "up",
+        UpState::Paused => "paused",
+        UpState::Down => "down",
+    }
+}

@@ -1,0 +1,174 @@
+//! The meaning of messages for the users of a bucket or an object store.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::Dialect;
+use windtunnel_engine::client::kv::Operation;
+use windtunnel_engine::client::object::ObjectInfo;
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::nats::{LAST_SUBJECT_SEQUENCE, Message};
+use windtunnel_engine::world::Event;
+use windtunnel_engine::world::bucket::{Revision, SubjectKind};
+
+use crate::base::format::{count, size};
+use crate::base::names::Names;
+use crate::model::caption_builder::CaptionBuilder;
+use crate::query::bucket::Loss;
+use crate::query::{bucket, stream_content};
+
+/// The parts of a message to be published that decide its meaning.
+pub(super) struct PublishParts<'a> {
+    pub subject: &'a str,
+    pub header: &'a dyn Fn(&str) -> Option<String>,
+    pub payload: &'a [u8],
+}
+
+/// Adds the meaning of a publish, to follow the client's name: " puts config/db.host". Returns the
+/// sentence as an error if the subject belongs to neither a bucket nor a store.
+pub(super) fn publishes(
+    out: CaptionBuilder,
+    written: &PublishParts<'_>,
+) -> Result<CaptionBuilder, CaptionBuilder> {
+    let Some(place) = SubjectKind::of(written.subject) else { return Err(out) };
+    let name = place.text();
+    Ok(match &place {
+        SubjectKind::Key { .. } => {
+            let expected = (written.header)(LAST_SUBJECT_SEQUENCE);
+            let condition = match expected.as_deref() {
+                None => String::new(),
+                Some("0") => ", if the key does not exist".to_owned(),
+                Some(revision) => format!(", if it is still at revision {revision}"),
+            };
+            match ((written.header)("KV-Operation").as_deref(), expected.as_deref()) {
+                (Some("DEL"), _) => out.text(" deletes ").code(&name).text(&condition),
+                (Some("PURGE"), _) => {
+                    out.text(" purges ").code(&name).text(" and its history").text(&condition)
+                }
+                (_, Some("0")) => out.text(" creates ").code(&name).text(&condition),
+                (_, Some(_)) => out.text(" updates ").code(&name).text(&condition),
+                (_, None) => out.text(" puts ").code(&name),
+            }
+        }
+        SubjectKind::Chunk { .. } => {
+            let bytes = size(written.payload.len() as u64);
+            out.text(&format!(" uploads a chunk of {bytes} to store ")).code(&name)
+        }
+        SubjectKind::Meta { .. } => {
+            let info = ObjectInfo::read(written.payload, Dialect::Python).unwrap_or_default();
+            match info.link() {
+                _ if info.deleted => out.text(" deletes ").code(&name),
+                Some(to) => {
+                    out.text(" makes ").code(&name).text(" a link to ").code(&bucket::link(to))
+                }
+                None => {
+                    let chunks = count(info.chunks, "chunk");
+                    out.text(" completes ")
+                        .code(&name)
+                        .text(&format!(" with its meta message: {chunks} and a digest"))
+                }
+            }
+        }
+    })
+}
+
+/// Does the same for a message in flight.
+pub(super) fn publishes_message(
+    out: CaptionBuilder,
+    message: &Message,
+) -> Result<CaptionBuilder, CaptionBuilder> {
+    let header = |name: &str| Some(message.headers.as_ref()?.get(name)?.to_owned());
+    let written =
+        PublishParts { subject: &message.subject, header: &header, payload: &message.payload };
+    publishes(out, &written)
+}
+
+/// Adds the meaning of storing a message: ": config/db.host is at revision 7".
+pub(super) fn stored(
+    out: CaptionBuilder,
+    names: Names<'_>,
+    server: ProcId,
+    stream: &Arc<str>,
+    seq: u64,
+    subject: &str,
+) -> CaptionBuilder {
+    let Some(place) = SubjectKind::of(subject) else { return out };
+    let name = place.text();
+    let cluster = names.world().cluster_of(server).unwrap_or(0);
+    let view = names.world().stream(cluster, stream);
+    let message = view.as_ref().and_then(|view| stream_content::get(view.best()?.stream, seq));
+    match &place {
+        SubjectKind::Key { .. } => {
+            let out = out.text(": ").code(&name);
+            let revision = message.map(Revision::of);
+            let by_server = revision.as_ref().is_some_and(|revision| revision.reason().is_some());
+            let operation = revision.map_or(Operation::Put, |revision| revision.operation);
+            out.text(&match (operation, by_server) {
+                (Operation::Put, _) => format!(" is at revision {seq}"),
+                (Operation::Delete, _) => format!(" is deleted. Revision {seq} is a delete marker"),
+                (Operation::Purge, false) => {
+                    format!(" is purged. Only revision {seq} is left, a purge marker")
+                }
+                (Operation::Purge, true) => format!(" has expired. Revision {seq} is a marker"),
+            })
+        }
+        SubjectKind::Meta { .. } => {
+            match message.is_some_and(|message| is_deleted(&message.payload)) {
+                true => out.text(": ").code(&name).text(" is deleted"),
+                false => out.text(": the new meta message of ").code(&name),
+            }
+        }
+        SubjectKind::Chunk { .. } => out.text(": a chunk of an object in store ").code(&name),
+    }
+}
+
+/// Returns whether a meta message says that its object is deleted.
+fn is_deleted(meta: &[u8]) -> bool {
+    ObjectInfo::read(meta, Dialect::Python).is_ok_and(|info| info.deleted)
+}
+
+/// Returns the meaning of a delivered message: ": config/db.host, revision 7"; none if it belongs to
+/// neither a bucket nor a store.
+pub(super) fn delivered(message: &Message, seq: u64) -> Option<String> {
+    let place = SubjectKind::of(&message.subject)?;
+    let name = place.text();
+    let header = |name: &str| message.headers.as_ref().and_then(|headers| headers.get(name));
+    Some(match &place {
+        SubjectKind::Key { .. } => match (header("KV-Operation"), header("Nats-Marker-Reason")) {
+            (Some("DEL"), _) => format!(": {name} is deleted, revision {seq}"),
+            (Some("PURGE"), _) => format!(": {name} is purged, revision {seq}"),
+            (_, Some(_)) => format!(": {name} has expired, revision {seq}"),
+            _ => format!(": {name}, revision {seq}"),
+        },
+        SubjectKind::Meta { .. } if is_deleted(&message.payload) => {
+            format!(": {name} is deleted, sequence {seq}")
+        }
+        SubjectKind::Meta { .. } => format!(": the meta message of {name}, sequence {seq}"),
+        SubjectKind::Chunk { .. } => format!(": a chunk from store {name}, sequence {seq}"),
+    })
+}
+
+/// Adds the reason why an update was rejected: "racer-b is too late. It wants to update revision 3 of
+/// config/leader, but …". Returns the sentence as an error if the message was rejected for another reason.
+pub(super) fn lost(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    event: &Event,
+) -> Result<CaptionBuilder, CaptionBuilder> {
+    let Some(loss) = Loss::of(names, event) else { return Err(out) };
+    let name =
+        SubjectKind::of(&loss.subject).map_or_else(|| loss.subject.clone(), |place| place.text());
+    let never = loss.found.is_some_and(|found| found < loss.expected);
+    let why = if never { " expects a revision that does not exist" } else { " is too late" };
+    let out = out.fault().process(names, loss.by).text(why).text(". It wants to ");
+    let out = match loss.expected {
+        0 => out.text("create ").code(&name).text(", but "),
+        expected => {
+            out.text("update revision ").text(&format!("{expected} of ")).code(&name).text(", but ")
+        }
+    };
+    Ok(match loss.found {
+        Some(0) => out.text("the key no longer exists"),
+        Some(found) => out.text(&format!("the key is at revision {found}")),
+        None => out.text("another write of the key is on its way"),
+    })
+}

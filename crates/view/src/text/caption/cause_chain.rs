@@ -1,0 +1,59 @@
+//! The reasons for an event: the chain of causes back to an input, a timer or a fault, in sentences.
+
+use windtunnel_engine::kernel::{EventId, EventKind};
+use windtunnel_engine::world::{Event, Note};
+
+use crate::base::entity::Entity;
+use crate::base::format::{count, seconds};
+use crate::base::names::Names;
+use crate::base::traffic_class::Class;
+use crate::model::{CaptionSpan, Reason};
+use crate::query::causes::causes;
+use crate::text::caption;
+
+/// The highest number of causes in a chain.
+const MOST: usize = 40;
+
+/// Returns the chain of causes of an event, the event itself first. An arrival and its sending are listed
+/// once, as the sending, except at the very beginning of the chain.
+pub(crate) fn why(names: Names<'_>, event: EventId) -> Vec<Reason> {
+    let mut reasons: Vec<Reason> = Vec::new();
+    let mut left_out = 0_usize;
+    for (n, event) in causes(names, event).enumerate() {
+        if n > 0 && is_redundant(event) {
+            continue;
+        }
+        if reasons.len() >= MOST {
+            left_out += 1;
+            continue;
+        }
+        reasons.push(reason(names, event));
+    }
+    if left_out > 0
+        && let Some(last) = reasons.last_mut()
+    {
+        last.text.push_str(&format!(" ({} not listed)", count(left_out as u64, "earlier cause")));
+    }
+    reasons
+}
+
+/// Returns whether an event only repeats what the next cause says.
+fn is_redundant(event: &Event) -> bool {
+    matches!(event.kind, EventKind::Arrived { .. })
+        // "checkout publishes …" says it.
+        || matches!(event.kind, EventKind::Input(_))
+        || matches!(
+            &event.kind,
+            EventKind::Note(Note::Server(windtunnel_engine::server::Note::ApiHandled { .. }))
+        )
+}
+
+fn reason(names: Names<'_>, event: &Event) -> Reason {
+    let caption = caption::event(names, event);
+    Reason {
+        entity: Entity::Event(event.id),
+        at: seconds(event.at, true),
+        text: caption.spans.iter().map(CaptionSpan::text).collect(),
+        class: caption.class.or_else(|| Class::of(names.trace(), event)),
+    }
+}

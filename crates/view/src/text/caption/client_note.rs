@@ -1,0 +1,285 @@
+//! Sentences for the notes of clients: their calls, the results, their work.
+
+use windtunnel_console::TRACES;
+use windtunnel_engine::client::app_config::describe_changes;
+use windtunnel_engine::client::user_program::ProgramNote;
+use windtunnel_engine::client::{self, Answer, Behaviour, Call, OpRecord, Outcome, Task};
+use windtunnel_engine::kernel::{CloseReason, EventKind, ProcId};
+use windtunnel_engine::nats::api::{ApiError, PubAck};
+use windtunnel_engine::world::{Event, Note};
+
+use super::before;
+use super::input::describe_call;
+use super::note::stream_name;
+use super::reply::{error_text, has_or_already_has};
+use crate::base::format::{brief, count, short};
+use crate::base::names::Names;
+use crate::base::traffic_class::{Class, is_error};
+use crate::events::message_trace;
+use crate::model::Caption;
+use crate::model::caption_builder::CaptionBuilder;
+
+/// The number of characters shown of a printed text.
+const PRINTED: usize = 60;
+
+/// Returns the caption for a note of a client.
+pub(super) fn caption(names: Names<'_>, event: &Event, note: &client::Note) -> Caption {
+    use client::{Disconnect, Note};
+    let out = CaptionBuilder::about(event.id);
+    let me = event.place;
+    match note {
+        Note::Connected { server } => {
+            out.process(names, me).text(" connects to ").process(names, *server)
+        }
+        Note::Disconnected { server, why: Disconnect::Closed(why @ CloseReason::Refused) } => out
+            .process(names, me)
+            .text(" cannot connect to ")
+            .process(names, *server)
+            .text(": ")
+            .text(why.describe()),
+        Note::Disconnected { server, why } => out
+            .fault()
+            .process(names, me)
+            .text(" loses its connection to ")
+            .process(names, *server)
+            .text(": ")
+            .text(match why {
+                Disconnect::Closed(why) => why.describe(),
+                Disconnect::TimedOut => "no answer in time",
+                Disconnect::SlowConsumer => "it does not read its messages",
+                Disconnect::Moves => "it connects elsewhere",
+            }),
+        Note::OpStarted { call, .. } => {
+            let out = describe_call(out.class(class_of(call)).process(names, me), call);
+            match was_connected(names, event) {
+                true => out,
+                false => out.fault().text(". This has to wait: it is not connected to any server"),
+            }
+        }
+        Note::Received { subject, .. } => {
+            out.class(Class::Deliver).process(names, me).text(" receives ").message(subject)
+        }
+        Note::Program(ProgramNote::Sends { line, .. }) => {
+            out.process(names, me).text(&format!(" sends from line {line} of its code"))
+        }
+        Note::Program(ProgramNote::Prints(text)) => {
+            out.process(names, me).text(" prints ").code(&short(text.trim(), PRINTED))
+        }
+        Note::Program(ProgramNote::Done { failed: false }) => {
+            out.process(names, me).text(" is at the end of its code")
+        }
+        Note::Program(ProgramNote::Done { failed: true }) => {
+            out.fault().text("The code of ").process(names, me).text(" ends with an error")
+        }
+        Note::Retried { attempt, .. } => {
+            out.fault().process(names, me).text(&format!(" tries again: attempt {attempt}"))
+        }
+        Note::OpEnded { op, outcome, .. } => {
+            let out = out.process(names, me);
+            let record = names.world().client(me).and_then(|client| client.op(*op));
+            match (record, outcome.error()) {
+                // An app looks for its consumer before it creates it.
+                (Some(record), Some(error))
+                    if record.own && error == ApiError::CONSUMER_NOT_FOUND =>
+                {
+                    out.class(Class::ControlReply).text(" learns that its consumer does not exist")
+                }
+                (record, _) => match record.and_then(|record| traced(names, event, record)) {
+                    Some(said) => said,
+                    None => ended(out, outcome),
+                },
+            }
+        }
+        Note::OrderLost { after, why, .. } => out.class(Class::Deliver).process(names, me).text(
+            &format!(" makes a new ordered consumer, starting after sequence {after}: {why}"),
+        ),
+        Note::CaughtUp { .. } => out
+            .class(Class::Deliver)
+            .process(names, me)
+            .text(" has all existing messages. Whatever follows is new"),
+        Note::KvAppEvent(event) => super::kv::app_event(out.process(names, me), event),
+        Note::BehaviourChanged { behaviour, changes } => {
+            describe_behaviour(out.process(names, me), behaviour, changes)
+        }
+        Note::WorkStarted { task, takes } => {
+            let takes = brief(*takes);
+            task_name(
+                out.class(Class::Deliver).process(names, me).text(" works on "),
+                names,
+                me,
+                task,
+            )
+            .text(&match task.deliveries {
+                1 => format!(" for {takes}"),
+                n => format!(" for {takes}. This is delivery number {n}"),
+            })
+        }
+        Note::WorkEnded { task, answer } => {
+            let out = out.class(Class::Ack).process(names, me);
+            match answer {
+                Answer::Ack | Answer::InProgress => {
+                    task_name(out.text(" finishes "), names, me, task).text(" and acknowledges it")
+                }
+                Answer::Nak { delay } => {
+                    let out = task_name(out.fault().text(" sends a NAK for "), names, me, task);
+                    match delay {
+                        None => out.text(": deliver it again at once"),
+                        Some(delay) => {
+                            out.text(&format!(": deliver it again, but not for {}", brief(*delay)))
+                        }
+                    }
+                }
+                Answer::Term { .. } => {
+                    task_name(out.fault().text(" sends a term for "), names, me, task)
+                        .text(": do not deliver it again")
+                }
+            }
+        }
+        Note::StillWorking { task } => {
+            let out = out.class(Class::Ack).process(names, me).text(" is still working on ");
+            task_name(out, names, me, task).text(" and reports it: the ack wait starts again")
+        }
+        Note::WorkerCrashes { tasks } => {
+            let out = out.fault().process(names, me).text(" crashes before it acknowledges");
+            match tasks.as_slice() {
+                [] => out,
+                [first, others @ ..] => {
+                    let out = task_name(out.text(" "), names, me, first);
+                    match others.len() {
+                        0 => out,
+                        n => out.text(&format!(" and {n} more")),
+                    }
+                }
+            }
+        }
+    }
+    .build()
+}
+
+/// Returns whether a client was connected when something happened to it.
+fn was_connected(names: Names<'_>, event: &Event) -> bool {
+    let own = before(names, event.id).filter(|other| other.place == event.place);
+    let mut last = own.filter_map(|other| match &other.kind {
+        EventKind::Note(Note::Client(client::Note::Connected { .. })) => Some(true),
+        EventKind::Note(Note::Client(client::Note::Disconnected { .. })) | EventKind::Started => {
+            Some(false)
+        }
+        _ => None,
+    });
+    last.next().unwrap_or(true)
+}
+
+/// Describes an application's new behaviour, or the changed knobs.
+fn describe_behaviour(
+    out: CaptionBuilder,
+    behaviour: &Behaviour,
+    turned: &[(&str, String)],
+) -> CaptionBuilder {
+    match turned {
+        [] if behaviour.is_running() => {
+            out.text(&format!(" is now {}", super::kv::kind(behaviour.kind())))
+        }
+        [] => out.text(&format!(" is {}, switched off", super::kv::kind(behaviour.kind()))),
+        turned => out.text(" ").text(&describe_changes(turned)),
+    }
+}
+
+/// Adds the message that a worker works on: "sequence 7 of TASKS".
+fn task_name(out: CaptionBuilder, names: Names<'_>, member: ProcId, task: &Task) -> CaptionBuilder {
+    stream_name(out.text(&format!("sequence {} of ", task.seq)), names, member, &task.stream)
+}
+
+/// Returns the summary of a message trace, when a client unsubscribes from the trace reports.
+fn traced(names: Names<'_>, event: &Event, record: &OpRecord) -> Option<CaptionBuilder> {
+    match &*record.call {
+        Call::Subscribe { subject, .. } if subject.starts_with(TRACES) => {
+            message_trace::describe_path(
+                names,
+                CaptionBuilder::about(event.id).class(Class::Publish),
+                record.started,
+            )
+        }
+        _ => None,
+    }
+}
+
+pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
+    match outcome {
+        Outcome::Sent { messages } => {
+            out.text(&format!(" has sent {} and expects no answer", count(*messages, "message")))
+        }
+        Outcome::Acked { acks, .. } => {
+            let out = out.class(Class::Ack);
+            // Of several, one error matters more than all acks.
+            if let Some(refused) = acks.iter().find(|ack| is_error(ack)) {
+                let out = out.fault().text(" gets an error: the stream rejected its message");
+                return error_text(out, refused);
+            }
+            match acks.last().map(|ack| serde_json::from_slice::<PubAck>(&ack.payload)) {
+                Some(Ok(ack)) => out
+                    .text(" gets the ack: ")
+                    .code(&ack.stream)
+                    .text(&format!(" {} the message as sequence {}", has_or_already_has(&ack), ack.seq)),
+                _ => out.text(" gets its answer"),
+            }
+        }
+        Outcome::Replies(replies) => {
+            let out = out.class(Class::ControlReply);
+            match replies.as_slice() {
+                [] => out.text(" gets no answer"),
+                [one] if is_error(one) => error_text(out.fault().text(" gets an error"), one),
+                [_] => out.text(" gets its answer"),
+                _ => out.text(" gets its answers"),
+            }
+        }
+        Outcome::Fetched { messages, status } => {
+            let out = out.class(Class::Deliver);
+            let got = match messages.len() {
+                0 => "no messages".to_owned(),
+                some => count(some as u64, "message"),
+            };
+            match status {
+                None => out.text(&format!(" gets {got}")),
+                Some((code, text)) => out
+                    .text(&format!(" gets {got}. The request ends: "))
+                    .code(&format!("{code} {text}")),
+            }
+        }
+        Outcome::Refused(answer) => {
+            let out = out.fault().text(" gets an error: ");
+            match serde_json::from_slice::<serde_json::Value>(&answer.payload) {
+                Ok(body) => out.code(body["error"]["description"].as_str().unwrap_or_default()),
+                Err(_) => out.code(&answer.text()),
+            }
+        }
+        Outcome::Kv(result) => super::kv::ended(out, result),
+        Outcome::Object(result) => super::object::ended(out, result),
+        Outcome::NoResponders => {
+            out.fault().text(" gets “no responders” at once: no subscriber, no stream")
+        }
+        Outcome::TimedOut { after, .. } => out.fault().text(&format!(
+            " gives up after {}: no answer came. It cannot tell whether the request was carried out",
+            brief(*after)
+        )),
+        Outcome::Ended { messages } => {
+            out.text(&format!(" stops after {}", count(*messages, "message")))
+        }
+        Outcome::Invalid(why) => out.fault().text(" cannot do that: ").text(why),
+        Outcome::ConnectionLost => {
+            out.fault().text(" lost its connection before the answer came")
+        }
+    }
+}
+
+fn class_of(call: &Call) -> Class {
+    match call {
+        Call::Api { .. } | Call::Backup { .. } | Call::Restore { .. } => Class::Control,
+        Call::Subscribe { .. }
+        | Call::Reply { .. }
+        | Call::Next { .. }
+        | Call::Consume { .. }
+        | Call::Ordered { .. } => Class::Deliver,
+        Call::Answer { .. } => Class::Ack,
+        _ => Class::Publish,
+    }
+}

@@ -1,0 +1,142 @@
+//! Sentences for the notes of servers about their consumers.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{ProcId, Span};
+use windtunnel_engine::server::{ConsumerNote, Delivery, Redelivery};
+
+use crate::base::format::{brief, count};
+use crate::base::names::Names;
+use crate::base::traffic_class::Class;
+use crate::model::caption_builder::{CaptionBuilder, inbox};
+
+/// The subject of a sentence: a consumer and the server it is on.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct ConsumerContext<'a> {
+    pub(crate) names: Names<'a>,
+    pub(crate) me: ProcId,
+    pub(crate) stream: &'a Arc<str>,
+    pub(crate) consumer: &'a str,
+}
+
+impl ConsumerContext<'_> {
+    /// Adds the consumer: "worker of ORDERS".
+    fn name(self, out: CaptionBuilder) -> CaptionBuilder {
+        super::note::stream_name(
+            out.code(self.consumer).text(" of "),
+            self.names,
+            self.me,
+            self.stream,
+        )
+    }
+
+    /// Adds a delivery: "sequence 7, orders.new, to worker-1".
+    fn delivery(self, out: CaptionBuilder, delivery: &Delivery) -> CaptionBuilder {
+        let out = out.text(&format!("sequence {} (", delivery.seq)).code(&delivery.subject);
+        self.client(out.text(") to "), &delivery.to)
+    }
+
+    /// Adds the subscriber of a reply subject.
+    fn client(self, out: CaptionBuilder, reply: &str) -> CaptionBuilder {
+        match self.names.listener(reply) {
+            Some(client) => out.process(self.names, client),
+            None => match inbox(reply) {
+                Some("a client") => out.text("a client that is gone"),
+                Some(whose) => out.text(whose),
+                None => out.code(reply),
+            },
+        }
+    }
+}
+
+pub(super) fn note(
+    about: ConsumerContext<'_>,
+    out: CaptionBuilder,
+    what: &ConsumerNote,
+) -> CaptionBuilder {
+    let names = about.names;
+    let me = about.me;
+    match what {
+        ConsumerNote::Created => about.name(out.process(names, me).text(" now has consumer ")),
+        ConsumerNote::Updated => {
+            about.name(out.process(names, me).text(" applies the new configuration of consumer "))
+        }
+        ConsumerNote::Inactive { threshold } => about
+            .name(out.text("Consumer "))
+            .text(&format!(" has not been used for {threshold}, and will be deleted")),
+        ConsumerNote::Deleted => about.name(out.process(names, me).text(" deletes consumer ")),
+        ConsumerNote::CopyRemoved => about
+            .name(out.process(names, me).text(" removes its copy of consumer "))
+            .text(", which is on other servers now"),
+        ConsumerNote::Delivered(delivery) => {
+            let out = about.name(out.class(Class::Deliver).text("Consumer ")).text(" delivers ");
+            about.delivery(out, delivery)
+        }
+        ConsumerNote::Redelivered { delivery, why } => {
+            let out = about.name(out.class(Class::Deliver).text("Consumer "));
+            let out = about.delivery(out.text(" delivers again "), delivery);
+            out.text(match why {
+                Redelivery::AckWait => ": no ack came in time",
+                Redelivery::Nak => ": a client sent a NAK",
+                Redelivery::Unknown => ": no ack has come so far",
+            })
+            .text(&format!(". This is delivery number {}", delivery.deliveries))
+        }
+        ConsumerNote::Acked { seq, all } => {
+            let out = about.name(out.class(Class::Ack).text("Consumer "));
+            let out = out.text(&format!(" has the ack for sequence {seq}"));
+            if *all { out.text(" and all before it") } else { out }
+        }
+        ConsumerNote::Nak { seq, delay } => {
+            let out = about.name(out.class(Class::Ack).text("Consumer "));
+            // After the last delivery that max_deliver allows, it gives up instead.
+            out.text(&format!(" gets a NAK for sequence {seq}: it should be delivered again")).text(
+                &match *delay {
+                    Span::ZERO => " at once".to_owned(),
+                    delay => format!(" in {}", brief(delay)),
+                },
+            )
+        }
+        ConsumerNote::InProgress { seq } => {
+            let out = about.name(out.class(Class::Ack).text("Consumer "));
+            out.text(&format!(
+                " hears that sequence {seq} is in progress: its ack wait starts again"
+            ))
+        }
+        ConsumerNote::Terminated { seq } => {
+            let out = about.name(out.class(Class::Ack).text("Consumer "));
+            out.text(&format!(" gets a term for sequence {seq}: it will not deliver it again"))
+        }
+        ConsumerNote::AckWaitOver { seq } => {
+            let out = about.name(out.fault().text("Consumer "));
+            out.text(&format!(
+                " got no ack for sequence {seq} in time, so it will deliver it again"
+            ))
+        }
+        ConsumerNote::GaveUp { seq, deliveries } => {
+            let times =
+                if *deliveries == 1 { "1 delivery" } else { &format!("{deliveries} deliveries") };
+            about.name(out.fault().text("Consumer ")).text(&format!(
+                " gives up on sequence {seq} after {times}, its max_deliver. The stream keeps the message"
+            ))
+        }
+        ConsumerNote::PullWaits { reply, batch } => {
+            let out = about.name(out.class(Class::Control).text("Consumer "));
+            let out = out.text(" has nothing to deliver yet. The request of ");
+            about.client(out, reply).text(&format!(" for {} waits", count(*batch, "message")))
+        }
+        ConsumerNote::PullEnded { reply, code, text } => {
+            let out = about.name(out.class(Class::ControlReply).text("Consumer "));
+            let out = about.client(out.text(" ends the request of "), reply);
+            out.text(": ").code(&format!("{code} {text}"))
+        }
+        ConsumerNote::PullForgotten { reply } => {
+            let out = about.name(out.text("Consumer ")).text(" drops the request of ");
+            about.client(out, reply).text(", which no longer waits for messages")
+        }
+        ConsumerNote::Stalled { pending } => about.name(out.text("Consumer ")).text(&format!(
+            " delivers nothing new: {} ack pending, and max_ack_pending allows no more",
+            count(*pending, "message")
+        )),
+    }
+}

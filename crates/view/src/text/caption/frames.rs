@@ -1,0 +1,388 @@
+//! Descriptions of frames, by protocol: client, server, route, leaf link, gateway, Raft.
+
+use windtunnel_engine::client::Delivery;
+use windtunnel_engine::jetstream::raft;
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
+use windtunnel_engine::server::{Account, GatewayOp, LeafOp, RaftFrame, RouteOp};
+
+use super::api_name::api_name;
+use super::bucket;
+use super::pulls_and_acks::{AckMessage, Pull};
+use super::reply::{Reply, error_text, has_or_already_has, kind_of_reply};
+use crate::Entity;
+use crate::base::names::Names;
+use crate::base::traffic_class::is_api;
+use crate::model::caption_builder::{CaptionBuilder, inbox};
+
+pub(super) fn client_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &ClientOp,
+    to: ProcId,
+) -> CaptionBuilder {
+    match op {
+        ClientOp::Pub(message) if is_api(&message.subject) => match Pull::of(message) {
+            Some(pull) => pull.describe(names, out, to),
+            None => out
+                .text(" sends ")
+                .process(names, to)
+                .text(" an API request: ")
+                .code(&api_name(&message.subject)),
+        },
+        ClientOp::Pub(message) if message.subject.starts_with("$JS.ACK.") => {
+            match AckMessage::of(message) {
+                Some(answered) => answered.describe(names, out, to),
+                None => out.text(" sends ").process(names, to).text(" an ack"),
+            }
+        }
+        ClientOp::Pub(message) => match bucket::publishes_message(out, message) {
+            Ok(out) => out.text(": it publishes ").message(&message.subject),
+            Err(out) => out.text(" publishes ").message(&message.subject),
+        }
+        .text(" to ")
+        .process(names, to),
+        ClientOp::Connect(_) => {
+            out.text(" sends ").process(names, to).text(" its name and options")
+        }
+        ClientOp::Sub { subject, queue, .. } => {
+            let out = out.text(" subscribes to ");
+            let out = match inbox(subject) {
+                Some(_) => out.text("its inbox"),
+                None => out.code(subject),
+            };
+            let out = out.text(" at ").process(names, to);
+            match queue {
+                Some(queue) => out.text(", in queue group ").code(queue),
+                None => out,
+            }
+        }
+        ClientOp::Unsub { .. } => out.text(" unsubscribes at ").process(names, to),
+        ClientOp::Ping => pings(names, out, to),
+        ClientOp::Pong => pongs(names, out, to),
+    }
+}
+
+pub(super) fn server_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &ServerOp,
+    to: ProcId,
+) -> CaptionBuilder {
+    match op {
+        ServerOp::Msg { message, .. } => match kind_of_reply(message) {
+            Reply::Stored(ack) => {
+                out.text(" sends ").process(names, to).text(" the ack: ").code(&ack.stream).text(
+                    &format!(" {} the message as sequence {}", has_or_already_has(&ack), ack.seq),
+                )
+            }
+            Reply::Refused => {
+                let out = out.text(" tells ").process(names, to);
+                error_text(out.text(" that the stream rejected the message"), message)
+            }
+            Reply::NoResponders => out
+                .text(" tells ")
+                .process(names, to)
+                .text(" at once that the subject has no responders"),
+            Reply::Api => out.text(" answers ").process(names, to),
+            Reply::ApiError => {
+                error_text(out.text(" sends ").process(names, to).text(" an error"), message)
+                    .fault()
+            }
+            Reply::Status(status) => {
+                let out = out.text(" sends ").process(names, to);
+                out.text(" a status, not a message: ").code(&status)
+            }
+            Reply::Trace => {
+                out.text(" gives ").process(names, to).text(" a report of the traced message")
+            }
+            Reply::No => {
+                let out = out.text(" delivers ").message(&message.subject);
+                let out = out.text(" to ").process(names, to);
+                match Delivery::of(message) {
+                    Some(delivery) => out.text(&delivered(message, &delivery)),
+                    None => out,
+                }
+            }
+        },
+        ServerOp::Info(_) => out.text(" sends ").process(names, to).text(" its name and limits"),
+        ServerOp::Ok => out.text(" tells ").process(names, to).text(" that it is done"),
+        ServerOp::Err(text) => {
+            out.text(" reports an error to ").process(names, to).text(": ").code(text).fault()
+        }
+        ServerOp::Ping => pings(names, out, to),
+        ServerOp::Pong => pongs(names, out, to),
+    }
+}
+
+pub(super) fn route_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &RouteOp,
+    to: ProcId,
+) -> CaptionBuilder {
+    match op {
+        RouteOp::Message { account: Account::System, message, .. } => {
+            if message.subject.contains(".API.") {
+                let out = out.text(" passes the request on to ").process(names, to);
+                if leads_meta(names, to) { out.text(", the meta leader") } else { out }
+            } else {
+                out.text(" sends the answer to ").process(names, to)
+            }
+        }
+        RouteOp::Message { message, to: meant, .. } => {
+            passed_on(names, out, message, meant.as_deref(), to, " routes ", " to ")
+        }
+        RouteOp::Info { .. } => out.text(" sends its name to ").process(names, to),
+        RouteOp::Sub { subject, .. } => out
+            .text(" tells ")
+            .process(names, to)
+            .text(" that it has a subscriber for ")
+            .subject(subject),
+        RouteOp::Unsub { subject, .. } => {
+            let out =
+                out.text(" tells ").process(names, to).text(" that it has no subscriber for ");
+            out.subject(subject)
+        }
+        RouteOp::Proposal(_) => {
+            out.text(" proposes a change to ").process(names, to).text(", the meta leader")
+        }
+        RouteOp::Raft(raft) => raft_message(names, out, raft, to),
+        RouteOp::Relayed(relayed) => route_op(names, out, &relayed.op, relayed.to.unwrap_or(to)),
+        RouteOp::Ping => pings(names, out, to),
+        RouteOp::Pong => pongs(names, out, to),
+    }
+}
+
+/// Describes a message that a server forwards to another one, with the words before and after it.
+fn passed_on(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    message: &Message,
+    meant: Option<&str>,
+    to: ProcId,
+    verb: &str,
+    over: &str,
+) -> CaptionBuilder {
+    let say_to =
+        |out: CaptionBuilder, what: &str| out.text(verb).text(what).text(over).process(names, to);
+    if let Some(meant) = meant {
+        let out = out.text(verb).message(&message.subject).text(over).process(names, to);
+        return out.text(match meant {
+            _ if meant.starts_with("$JS.M.") => ", for a mirror",
+            _ if meant.starts_with("$JS.S.") => ", for a stream that sources it",
+            _ => ", where its receiver is connected",
+        });
+    }
+    match kind_of_reply(message) {
+        Reply::Stored(_) => say_to(out, "the ack"),
+        Reply::Refused | Reply::ApiError => say_to(out, "the error"),
+        Reply::Api => say_to(out, "the answer"),
+        Reply::NoResponders => say_to(out, "the error “no responders”"),
+        Reply::Status(status) => say_to(out, &format!("the status “{status}”")),
+        Reply::Trace => say_to(out, "its report of the traced message"),
+        Reply::No => match (Pull::of(message), AckMessage::of(message)) {
+            (Some(pull), _) => pull.passed_on(names, out, to),
+            (_, Some(answered)) => answered.passed_on(names, out, to),
+            _ => routed(names, out.text(verb), message, over, to),
+        },
+    }
+}
+
+pub(super) fn gateway_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &GatewayOp,
+    to: ProcId,
+) -> CaptionBuilder {
+    let tells = |out: CaptionBuilder, what| {
+        out.text(" tells ").process(names, to).text(" over the gateway").text(what)
+    };
+    match op {
+        GatewayOp::Message { message, to: None, queues, plain, .. }
+            if matches!(kind_of_reply(message), Reply::No)
+                && !message.subject.starts_with("$JS") =>
+        {
+            let out = out.text(" sends ").message(&message.subject).text(" over the gateway to ");
+            let out = out.process(names, to);
+            match queues.first().filter(|_| !*plain) {
+                Some(queue) => {
+                    out.text(", whose cluster is the nearest with a member of ").code(queue)
+                }
+                None => out.text(", whose cluster has a subscriber for it"),
+            }
+        }
+        GatewayOp::Message { message, .. } if is_api(&message.subject) => out
+            .text(" passes the API request ")
+            .code(&api_name(&message.subject))
+            .text(" over the gateway to ")
+            .process(names, to),
+        GatewayOp::Message { message, to: meant, .. } => {
+            passed_on(names, out, message, meant.as_deref(), to, " sends ", " over the gateway to ")
+        }
+        GatewayOp::Relayed(relayed) => {
+            let meant = relayed.to.unwrap_or(to);
+            let out = route_op(names, out, &relayed.op, meant).text(", over the gateway");
+            if meant == to { out } else { out.text(" by way of ").process(names, to) }
+        }
+        GatewayOp::Info { .. } | GatewayOp::Connect { .. } => {
+            out.text(" sends its name over the gateway to ").process(names, to)
+        }
+        GatewayOp::Servers { .. } => tells(out, " which servers of its cluster are up"),
+        GatewayOp::Sub { subject, .. } => {
+            tells(out, " that its cluster has a subscriber for ").subject(subject)
+        }
+        GatewayOp::Unsub { subject, .. } => {
+            tells(out, " that its cluster has no subscriber for ").subject(subject)
+        }
+        GatewayOp::Ping => pings(names, out, to).text(", over the gateway"),
+        GatewayOp::Pong => pongs(names, out, to).text(", over the gateway"),
+    }
+}
+
+pub(super) fn leaf_op(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    op: &LeafOp,
+    to: ProcId,
+) -> CaptionBuilder {
+    match op {
+        LeafOp::Message { message, .. } if is_api(&message.subject) => out
+            .text(" passes the API request ")
+            .code(&api_name(&message.subject))
+            .text(" over the leaf link to ")
+            .process(names, to),
+        LeafOp::Message { message, to: meant, .. } => passed_on(
+            names,
+            out,
+            message,
+            meant.as_deref(),
+            to,
+            " sends ",
+            " over the leaf link to ",
+        ),
+        LeafOp::Info(_) => out.text(" sends its name over the leaf link to ").process(names, to),
+        LeafOp::Connect(_) => out.text(" connects to ").process(names, to).text(" as its leaf"),
+        LeafOp::Sub { subject, .. } => {
+            let out = out.text(" tells ").process(names, to);
+            match domain_of(subject) {
+                _ if subject.starts_with("$LDS.") => {
+                    out.text(" its loop mark. If the mark comes back, the leaf links form a loop")
+                }
+                Some(domain) => out.text(" that it reaches the API of domain ").code(domain),
+                None => out.text(" that its side has a subscriber for ").subject(subject),
+            }
+        }
+        LeafOp::Unsub { subject, .. } => {
+            let out = out.text(" tells ").process(names, to);
+            out.text(" that its side has no subscriber for ").subject(subject)
+        }
+        LeafOp::Err(text) => {
+            out.text(" reports an error to ").process(names, to).text(": ").code(text).fault()
+        }
+        LeafOp::Ping => pings(names, out, to),
+        LeafOp::Pong => pongs(names, out, to),
+    }
+}
+
+/// Returns the domain in `$JS.<domain>.API.…`.
+fn domain_of(subject: &str) -> Option<&str> {
+    let (domain, rest) = subject.strip_prefix("$JS.")?.split_once('.')?;
+    rest.starts_with("API.").then_some(domain)
+}
+
+/// Returns ": sequence 3, delivery number 2", or its meaning for a bucket or an object store.
+fn delivered(message: &Message, delivery: &Delivery) -> String {
+    match delivery.deliveries {
+        0 | 1 => bucket::delivered(message, delivery.stream_seq)
+            .unwrap_or_else(|| format!(": sequence {}", delivery.stream_seq)),
+        n => format!(": sequence {}, delivery number {n}", delivery.stream_seq),
+    }
+}
+
+/// Adds "orders.new to n1, the leader of ORDERS".
+fn routed(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    message: &Message,
+    over: &str,
+    to: ProcId,
+) -> CaptionBuilder {
+    let out = out.message(&message.subject).text(over).process(names, to);
+    match names.stream_for(to, &message.subject) {
+        Some((Entity::Stream { cluster, name }, Some(leader))) if leader == to => {
+            out.text(", the leader of ").stream(cluster, &name)
+        }
+        _ => out.text(", which has a subscriber for it"),
+    }
+}
+
+pub(super) fn raft_message(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    raft: &RaftFrame,
+    to: ProcId,
+) -> CaptionBuilder {
+    let group = |out: CaptionBuilder| out.group(names, &raft.group, to);
+    match &raft.message {
+        raft::Message::Append { entries, commit, .. } if entries.is_empty() => {
+            group(out.text(" tells ").process(names, to).text(" that it still leads "))
+                .text(&format!(", and that its log is committed up to entry {commit}"))
+        }
+        raft::Message::Append { entries, .. } => {
+            let first = entries.first().map(|e| e.index);
+            let last = entries.last().map(|e| e.index);
+            let what = indexes(first, last);
+            group(out.text(" sends ").process(names, to).text(&what).text(" of the log of "))
+        }
+        raft::Message::AppendResponse { success: true, index, .. } => {
+            group(out.text(" tells ").process(names, to).text(" that it has the log of "))
+                .text(&format!(" up to entry {index}"))
+        }
+        raft::Message::AppendResponse { index, .. } => {
+            let out = out.text(" rejects the append of ").process(names, to);
+            group(out.text(", and asks for the log of ")).text(&format!(" after entry {index}"))
+        }
+        raft::Message::VoteRequest { term, .. } => {
+            group(out.text(" asks ").process(names, to).text(" for its vote, to lead "))
+                .text(&format!(" in term {term}"))
+        }
+        raft::Message::VoteResponse { granted: true, term, .. } => {
+            group(out.text(" votes for ").process(names, to).text(" as the leader of "))
+                .text(&format!(" in term {term}"))
+        }
+        raft::Message::VoteResponse { term, .. } => {
+            group(out.text(" does not vote for ").process(names, to).text(" as the leader of "))
+                .text(&format!(" in term {term}"))
+        }
+        raft::Message::InstallSnapshot { last_index, .. } => {
+            group(out.text(" sends ").process(names, to).text(" a snapshot of "))
+                .text(&format!(", up to entry {last_index} of the log"))
+        }
+    }
+}
+
+fn indexes(first: Option<u64>, last: Option<u64>) -> String {
+    match (first, last) {
+        (Some(first), Some(last)) if first < last => format!(" entries {first} to {last}"),
+        (Some(first), _) => format!(" entry {first}"),
+        _ => " no new entry".to_owned(),
+    }
+}
+
+fn leads_meta(names: Names<'_>, process: ProcId) -> bool {
+    names
+        .world()
+        .server(process)
+        .and_then(|server| server.meta())
+        .is_some_and(|meta| meta.is_leader())
+}
+
+fn pings(names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
+    out.text(" asks ").process(names, to).text(" whether it is still there")
+}
+
+fn pongs(names: Names<'_>, out: CaptionBuilder, to: ProcId) -> CaptionBuilder {
+    out.text(" tells ").process(names, to).text(" that it is still there")
+}

@@ -1,0 +1,272 @@
+//! Sentences for inputs, faults and their ends.
+
+use std::sync::Arc;
+
+use windtunnel_console::capitalized;
+use windtunnel_engine::client::user_program::ProgramInput;
+use windtunnel_engine::client::{Activity, Answer, Call, Client, Draft, Task};
+use windtunnel_engine::jetstream::raft::ElectionBias;
+use windtunnel_engine::kernel::{CloseReason, EventKind, Loss, OneShotFault, ProcId};
+use windtunnel_engine::server::{Condition, Record};
+use windtunnel_engine::world::bucket::SubjectKind;
+use windtunnel_engine::world::{Event, Fault, NodeInput};
+
+use super::api_name::api_name;
+use super::bucket::{self, PublishParts};
+use crate::base::format::{count, link_properties};
+use crate::base::names::Names;
+use crate::model::Caption;
+use crate::model::caption_builder::{CaptionBuilder, inbox};
+
+/// Returns the caption for an event that is neither traffic nor a note.
+pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
+    let out = CaptionBuilder::about(event.id);
+    let me = event.place;
+    match &event.kind {
+        EventKind::Started => out.process(names, me).text(" starts"),
+        EventKind::Crashed { loss } => {
+            let out = out.fault().process(names, me).text(" crashes");
+            match (held_at_crash(names, me).as_slice(), loss) {
+                ([], Loss::Memory) => out.text(". Everything in its memory is lost"),
+                ([], Loss::Disk) => out.text(". Its memory and its disk are lost"),
+                ([], Loss::Unsynced) => {
+                    out.text(": the power fails. Everything not yet written to its disk is lost")
+                }
+                ([one], _) => out.text(&format!(
+                    " while it works on sequence {} of {}. It has not acknowledged it",
+                    one.seq, one.stream
+                )),
+                ([one, others @ ..], _) => out.text(&format!(
+                    " while it works on sequence {} of {} and holds {} more. It has acknowledged none",
+                    one.seq,
+                    one.stream,
+                    others.len()
+                )),
+            }
+        }
+        EventKind::Removed if names.is_server(me) => {
+            out.process(names, me).text(" is retired and does not come back")
+        }
+        EventKind::Removed => {
+            out.process(names, me).text(" leaves. It closes its connection and does not come back")
+        }
+        EventKind::Paused => {
+            out.fault().process(names, me).text(" freezes. Its connections stay open, but it does nothing")
+        }
+        EventKind::Resumed => {
+            out.process(names, me).text(" runs again and handles everything that arrived meanwhile")
+        }
+        EventKind::LinkCut { peer } => out
+            .fault()
+            .text("The link between ")
+            .process(names, me)
+            .text(" and ")
+            .process(names, *peer)
+            .text(" is cut. Both ends notice, and everything on its way is lost"),
+        EventKind::LinkBlocked { peer } => out
+            .fault()
+            .text("Nothing gets from ")
+            .process(names, me)
+            .text(" to ")
+            .process(names, *peer)
+            .text(" now, and neither side notices"),
+        EventKind::LinkHealed { peer } => out
+            .text("The link between ")
+            .process(names, me)
+            .text(" and ")
+            .process(names, *peer)
+            .text(" works again"),
+        EventKind::LinkChanged { peer, spec } => {
+            let out = out.text("The link between ").process(names, me).text(" and ").process(names, *peer);
+            out.text(&format!(" now takes {}", link_properties(spec)))
+        }
+        EventKind::OneShotSet { one_shot: OneShotFault::Lose } => out
+            .fault()
+            .text("The next ack to or from ")
+            .process(names, me)
+            .text(" will get lost"),
+        EventKind::OneShotSet { one_shot: OneShotFault::Twice } => {
+            out.fault().process(names, me).text(" will publish its next message twice")
+        }
+        EventKind::OneShotSet { one_shot: OneShotFault::Crash } => out
+            .fault()
+            .process(names, me)
+            .text(" will be killed after it appends the next message, before it replies"),
+        EventKind::OneShotsCleared => {
+            out.process(names, me).text(" will lose no ack and publish nothing twice")
+        }
+        EventKind::Endless => out
+            .fault()
+            .text("Messages go round in an endless loop at ")
+            .process(names, me)
+            .text(", so time passes: look for streams or apps that send to each other"),
+        EventKind::Input(NodeInput::Condition(what)) => return condition(names, out, me, what).build(),
+        EventKind::Input(NodeInput::Servers(_)) => out.process(names, me).text(" gets a new list of servers"),
+        EventKind::Input(NodeInput::LameDuck) => out.process(names, me).text(" gets SIGUSR2: lame duck mode"),
+        EventKind::Input(NodeInput::Configure(new)) => {
+            // The name of a cluster keeps its small letter.
+            let sentence = new.growth.sentence();
+            out.text(&if sentence.starts_with("the ") { capitalized(&sentence) } else { sentence })
+        }
+        EventKind::Input(NodeInput::Program(input)) => {
+            out.process(names, me).text(describe_program_input(input))
+        }
+        EventKind::Input(_) => out.process(names, me).text(" gets a command"),
+        EventKind::Dialled { to, .. } => out.process(names, me).text(" connects to ").process(names, *to),
+        EventKind::Opened { peer, .. } => {
+            out.process(names, me).text(" is connected to ").process(names, *peer)
+        }
+        EventKind::Closed { peer, reason, .. } => {
+            let (out, what) = match reason {
+                CloseReason::Refused => (out, " cannot connect to "),
+                _ => (out.fault(), " loses its connection to "),
+            };
+            out.process(names, me).text(what).process(names, *peer).text(": ").text(reason.describe())
+        }
+        EventKind::Timer(_) => out.text("A timer of ").process(names, me).text(" fires"),
+        _ => out.text("Something happens at ").process(names, me),
+    }
+    .build()
+}
+
+/// Returns the description of an input for a program, to follow its name.
+pub(super) const fn describe_program_input(input: &ProgramInput) -> &'static str {
+    match input {
+        ProgramInput::Run { .. } => " runs code",
+        ProgramInput::Interrupt => " is interrupted",
+        ProgramInput::End { .. } => " ends",
+        ProgramInput::Reply(_) => " goes on",
+    }
+}
+
+/// Describes a change of a server's machine, or of its chances in the next election.
+fn condition(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    me: ProcId,
+    what: &Condition,
+) -> CaptionBuilder {
+    if let Some(fault) = Fault::of_machine("{}", what) {
+        let out = if fault.value == 0 { out } else { out.fault() };
+        let sentence = capitalized(&fault.sentence());
+        let (before, after) = sentence.split_once("{}").unwrap_or((&sentence, ""));
+        return out.text(before).process(names, me).text(after);
+    }
+    match what {
+        Condition::Damage(Some(damage)) => {
+            let out = out.fault().text("A bit flips on the disk of ").process(names, me).text(": ");
+            match damage.record {
+                Record::Message(seq) => out.text(&format!("sequence {seq} of ")),
+                Record::Entry(index) => out.text(&format!("entry {index} in the log of ")),
+            }
+            .code(&damage.stream)
+            .text(" cannot be read there any more")
+        }
+        Condition::Damage(None) => out.text("The disk of ").process(names, me).text(" is repaired"),
+        Condition::HandOver { stream, to } => {
+            let out = out.process(names, *to).text(" is asked to take over as the ");
+            match stream {
+                Some(stream) => out.text("leader of ").code(stream),
+                None => out.text("meta leader"),
+            }
+        }
+        Condition::ElectionBias { bias, .. } => out.process(names, me).text(match bias {
+            None => " leaves its next election to chance",
+            Some(ElectionBias::First) => " will be the first to campaign at the next election",
+            Some(ElectionBias::Last) => " will not be the first to campaign at the next election",
+            Some(ElectionBias::Together) => {
+                " will campaign with all the others at the next election"
+            }
+        }),
+        _ => out,
+    }
+}
+
+/// Returns the messages an application was working on when it crashed.
+fn held_at_crash(names: Names<'_>, process: ProcId) -> Vec<Arc<Task>> {
+    match names.world().client(process).and_then(Client::activity) {
+        Some(Activity::Crashed { tasks }) => tasks,
+        _ => Vec::new(),
+    }
+}
+
+/// Adds " publishes orders.new", or the effect on a bucket or an object store.
+fn publishes(out: CaptionBuilder, message: &Draft) -> CaptionBuilder {
+    let header = |name: &str| {
+        let found = message.headers.iter().find(|(other, _)| other == name);
+        found.map(|(_, value)| value.clone())
+    };
+    let subject = message.subject.as_str();
+    let payload = message.text.as_bytes();
+    match bucket::publishes(out, &PublishParts { subject, header: &header, payload }) {
+        Ok(out) => out,
+        Err(out) => out.text(" publishes ").code(subject),
+    }
+}
+
+/// Adds the description of a call, to follow the client's name: " publishes orders.new".
+pub(crate) fn describe_call(out: CaptionBuilder, call: &Call) -> CaptionBuilder {
+    let times = |out: CaptionBuilder, n: u32| {
+        if n == 1 { out } else { out.text(&format!(" {}", count(u64::from(n), "time"))) }
+    };
+    match call {
+        Call::Publish { message, count } => times(publishes(out, message), *count),
+        Call::JsPublish { message, count, .. } => {
+            times(publishes(out, message), *count).text(match SubjectKind::of(&message.subject) {
+                Some(_) => ", and waits for the ack",
+                None => " and waits for the ack",
+            })
+        }
+        Call::JsPublishAll { message, count: n, atomic, .. } => {
+            let out = out.text(&format!(" publishes {} on ", count(u64::from(*n), "message")));
+            out.code(&message.subject).text(if *atomic {
+                " as one batch: the stream stores all of them or none"
+            } else {
+                " at once and waits for all acks"
+            })
+        }
+        Call::Request { message, .. } => out.text(" sends a request to ").code(&message.subject),
+        Call::Api { subject, .. } => out.text(" asks the JetStream API: ").code(&api_name(subject)),
+        Call::Subscribe { subject, queue, .. } => {
+            let out = match inbox(subject) {
+                Some(_) => out.text(" subscribes to its inbox"),
+                None => out.text(" subscribes to ").code(subject),
+            };
+            match queue {
+                Some(queue) => out.text(" in queue group ").code(queue),
+                None => out,
+            }
+        }
+        Call::Reply { subject, .. } => out.text(" answers requests to ").code(subject),
+        Call::Next { stream, consumer, batch, .. } => out
+            .text(&format!(" asks for {} from consumer ", count(u64::from(*batch), "message")))
+            .code(consumer)
+            .text(" of ")
+            .code(stream),
+        Call::Consume { stream, consumer, .. } => match consumer {
+            Some(consumer) => out.text(" reads consumer ").code(consumer).text(" of ").code(stream),
+            None => out.text(" reads ").code(stream).text(" through a consumer of its own"),
+        },
+        Call::Ordered { stream, .. } => {
+            out.text(" reads ").code(stream).text(" through an ordered consumer")
+        }
+        Call::Backup { stream, directory, .. } => {
+            let out = out.text(" backs up ").code(stream).text(" to its directory ");
+            out.code(directory)
+        }
+        Call::Restore { directory, .. } => {
+            out.text(" restores the backup in its directory ").code(directory)
+        }
+        Call::Kv(op) => super::kv::describe(out, op),
+        Call::Object(op) => super::object::describe(out, op),
+        Call::Upload(upload) => super::object::describe_upload(out, upload),
+        Call::Answer { answer, .. } => out.text(match answer {
+            Answer::Ack => " acknowledges a message",
+            Answer::Nak { .. } => " sends a NAK for a message",
+            Answer::Term { .. } => " sends a term for a message",
+            Answer::InProgress => " reports that it is still working on a message",
+        }),
+        Call::Flush => out.text(" waits until its server has handled everything it sent"),
+        Call::Cancel { op } => out.text(&format!(" ends operation {}", op.0)),
+    }
+}

@@ -1,0 +1,105 @@
+//! Sentences for the use of object stores by applications.
+
+use windtunnel_engine::client::Upload;
+use windtunnel_engine::client::object::{Content, ObjectError, ObjectResult, Op, OpKind};
+
+use crate::base::format::{count, size};
+use crate::base::traffic_class::Class;
+use crate::model::caption_builder::CaptionBuilder;
+
+/// Adds the description of a call, to follow the client's name: " puts logo.png into store assets".
+pub(super) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {
+    let store = |out: CaptionBuilder| out.code(&op.bucket);
+    let object = |out: CaptionBuilder| store(out.code(&op.name).text(" of object store "));
+    match op.act {
+        OpKind::Add => store(out.text(" creates object store ")),
+        OpKind::Remove => store(out.text(" deletes object store ")),
+        OpKind::Status => store(out.text(" looks at object store ")),
+        OpKind::Seal => store(out.text(" seals object store ")).text(": it can no longer change"),
+        OpKind::Put => {
+            let whole = op.content.as_ref().map_or(0, Content::size);
+            store(out.text(" puts ").code(&op.name).text(" into object store "))
+                .text(&format!(": {}", size(whole)))
+        }
+        OpKind::Get => object(out.text(" gets ")),
+        OpKind::Info => object(out.text(" reads the meta message of ")),
+        OpKind::List => store(out.text(" lists object store ")),
+        OpKind::Watch => store(out.text(" watches object store ")),
+        OpKind::Delete => object(out.text(" deletes ")),
+        OpKind::Update if op.new_name() != op.name => {
+            object(out.text(" renames ")).text(" to ").code(op.new_name())
+        }
+        OpKind::Update => object(out.text(" changes the description of ")),
+        OpKind::Link => {
+            let out = object(out.text(" creates link ")).text(" to ");
+            match &op.link {
+                Some(link) if link.name.is_empty() => out.text("all of store ").code(&link.bucket),
+                Some(link) => out.code(&link.name).text(" in ").code(&link.bucket),
+                None => out.text("nothing"),
+            }
+        }
+    }
+}
+
+/// Adds the description of an upload, to follow the client's name.
+pub(super) fn describe_upload(out: CaptionBuilder, upload: &Upload) -> CaptionBuilder {
+    let out = out.text(&format!(" publishes {} in chunks on ", size(upload.content.size())));
+    out.code(&upload.subject).text(if upload.at_once {
+        ", all at once, then the meta message"
+    } else {
+        ", each after the ack for the one before"
+    })
+}
+
+/// Adds the result of a call, to follow the client's name.
+pub(super) fn ended(
+    out: CaptionBuilder,
+    result: &Result<ObjectResult, ObjectError>,
+) -> CaptionBuilder {
+    match result {
+        Ok(ObjectResult::Downloaded(got)) if !got.chunks.is_empty() => out
+            .class(Class::ControlReply)
+            .text(&format!(
+                " gets {}, and the digest matches: ",
+                size_and_chunks(got.info.size, got.info.chunks)
+            ))
+            .code(got.info.digest.as_deref().unwrap_or_default()),
+        Ok(done) => out.class(Class::ControlReply).text(" gets the answer: ").text(&text(done)),
+        Err(ObjectError::DigestMismatch { expected, found }) => out
+            .fault()
+            .text(" gets the wrong bytes: the digest should be ")
+            .code(expected)
+            .text(", but is ")
+            .code(found),
+        Err(why) => out.fault().text(" gets an error: ").code(&why.to_string()),
+    }
+}
+
+/// Returns the result of a call in a few words.
+pub(crate) fn outcome(result: &Result<ObjectResult, ObjectError>) -> String {
+    match result {
+        Ok(done) => text(done),
+        Err(why) => why.to_string(),
+    }
+}
+
+fn text(done: &ObjectResult) -> String {
+    match done {
+        ObjectResult::Bucket(info) => {
+            format!("the store has {}", count(info.state.messages, "message"))
+        }
+        ObjectResult::Stored(info) => match info.link() {
+            Some(_) => "the link is stored".to_owned(),
+            None => format!("stored: {}", size_and_chunks(info.size, info.chunks)),
+        },
+        ObjectResult::Info(info, _) if info.deleted => "it is deleted".to_owned(),
+        ObjectResult::Info(info, _) => size_and_chunks(info.size, info.chunks),
+        ObjectResult::Downloaded(got) => size_and_chunks(got.info.size, got.info.chunks),
+        ObjectResult::List(metas) => count(metas.len() as u64, "object"),
+        ObjectResult::Gone => "it is gone".to_owned(),
+    }
+}
+
+fn size_and_chunks(bytes: u64, chunks: u64) -> String {
+    format!("{} in {}", size(bytes), count(chunks, "chunk"))
+}

@@ -1,0 +1,198 @@
+//! Messages between clients and consumers: pull requests and acks.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::Delivery;
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::nats::Message;
+
+use crate::base::entity::Entity;
+use crate::base::format::count;
+use crate::base::names::Names;
+use crate::model::caption_builder::CaptionBuilder;
+
+/// A pull request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Pull {
+    pub(crate) stream: Arc<str>,
+    pub(crate) consumer: Arc<str>,
+    /// The number of messages it asks for.
+    pub(crate) batch: u64,
+}
+
+impl Pull {
+    /// Parses a pull request; none if the message is not one.
+    pub(crate) fn of(message: &Message) -> Option<Self> {
+        let (_, rest) = message.subject.split_once(".API.CONSUMER.MSG.NEXT.")?;
+        let (stream, consumer) = rest.split_once('.')?;
+        let text = message.text();
+        // An empty payload asks for one message, a bare number for that many; anything else is JSON.
+        let batch = text.trim().parse().ok().or_else(|| {
+            serde_json::from_str::<serde_json::Value>(&text).ok()?.get("batch")?.as_u64()
+        });
+        Some(Self { stream: stream.into(), consumer: consumer.into(), batch: batch.unwrap_or(1) })
+    }
+
+    /// Adds " asks n2 for 3 messages of consumer work".
+    pub(super) fn describe(
+        &self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+        to: ProcId,
+    ) -> CaptionBuilder {
+        let out = out.text(" asks ").process(names, to).text(" for ");
+        consumer(names, out.text(&count(self.batch, "message")), to, &self.stream, &self.consumer)
+    }
+
+    /// Adds " passes the request for 3 messages of consumer work to n1, its leader".
+    pub(super) fn passed_on(
+        &self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+        to: ProcId,
+    ) -> CaptionBuilder {
+        let out = out.text(" passes the request for ").text(&count(self.batch, "message"));
+        let out = consumer(names, out, to, &self.stream, &self.consumer);
+        mention_leader(names, out.text(" to ").process(names, to), to, &self.stream, &self.consumer)
+    }
+}
+
+/// An ack, NAK, term or progress report for a delivered message.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct AckMessage {
+    /// The delivery it is for.
+    pub(crate) delivery: Delivery,
+    pub(crate) kind: AckKind,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum AckKind {
+    Ack,
+    Nak,
+    Term,
+    InProgress,
+}
+
+impl AckMessage {
+    /// Parses one; none if the message is not one.
+    pub(crate) fn of(message: &Message) -> Option<Self> {
+        let delivery = Delivery::parse(&message.subject)?;
+        let text = message.text();
+        let kind = match text.trim() {
+            text if text.starts_with("-NAK") => AckKind::Nak,
+            text if text.starts_with("+TERM") => AckKind::Term,
+            text if text.starts_with("+WPI") => AckKind::InProgress,
+            _ => AckKind::Ack,
+        };
+        Some(Self { delivery, kind })
+    }
+
+    /// Returns a short label: "ack 3".
+    pub(crate) fn tag(&self) -> String {
+        let word = match self.kind {
+            AckKind::Ack => "ack",
+            AckKind::Nak => "nak",
+            AckKind::Term => "term",
+            AckKind::InProgress => "in progress",
+        };
+        format!("{word} {}", self.delivery.stream_seq)
+    }
+
+    /// Returns its full name: "the ack for sequence 3".
+    pub(super) fn words(&self) -> String {
+        let word = match self.kind {
+            AckKind::Ack => "ack",
+            AckKind::Nak => "NAK",
+            AckKind::Term => "term",
+            AckKind::InProgress => "progress report",
+        };
+        format!("the {word} for sequence {}", self.delivery.stream_seq)
+    }
+
+    /// Adds " sends n2 the ack for sequence 3 of consumer work".
+    pub(super) fn describe(
+        &self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+        to: ProcId,
+    ) -> CaptionBuilder {
+        let out = out.text(" sends ").process(names, to).text(" ").text(&self.words());
+        consumer(names, out, to, &self.delivery.stream, &self.delivery.consumer)
+    }
+
+    /// Adds " passes the ack for sequence 3 of consumer work to n1, its leader".
+    pub(super) fn passed_on(
+        &self,
+        names: Names<'_>,
+        out: CaptionBuilder,
+        to: ProcId,
+    ) -> CaptionBuilder {
+        let Delivery { stream, consumer: name, .. } = &self.delivery;
+        let out = out.text(" passes ").text(&self.words());
+        let out = consumer(names, out, to, stream, name).text(" to ").process(names, to);
+        mention_leader(names, out, to, stream, name)
+    }
+}
+
+/// Adds " of consumer work".
+fn consumer(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    at: ProcId,
+    stream: &Arc<str>,
+    name: &Arc<str>,
+) -> CaptionBuilder {
+    let out = out.text(" of consumer ");
+    match names.world().cluster_of(at) {
+        Some(cluster) => {
+            let stream = Arc::clone(stream);
+            let entity = Arc::clone(name);
+            out.entity(Entity::Consumer { cluster, stream, name: entity }, name)
+        }
+        None => out.code(name),
+    }
+}
+
+fn mention_leader(
+    names: Names<'_>,
+    out: CaptionBuilder,
+    to: ProcId,
+    stream: &str,
+    name: &str,
+) -> CaptionBuilder {
+    let world = names.world();
+    let found = world.cluster_of(to).and_then(|cluster| world.consumer(cluster, stream, name));
+    let leads = found.and_then(|consumer| consumer.leader()) == Some(to);
+    if leads { out.text(", its leader") } else { out }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_request_is_read_in_its_three_forms() {
+        let pull = |text: &'static str| {
+            let subject = "$JS.API.CONSUMER.MSG.NEXT.ORDERS.work";
+            Pull::of(&Message::new(subject, text)).map(|pull| (pull.consumer, pull.batch))
+        };
+        assert_eq!(pull(""), Some(("work".into(), 1)));
+        assert_eq!(pull("5"), Some(("work".into(), 5)));
+        assert_eq!(pull(r#"{"batch":3,"expires":1}"#), Some(("work".into(), 3)));
+        assert_eq!(Pull::of(&Message::new("$JS.API.STREAM.INFO.ORDERS", "")), None);
+    }
+
+    #[test]
+    fn an_answer_is_told_in_a_word() {
+        let tag = |text: &'static str| {
+            let subject = "$JS.ACK.ORDERS.work.2.7.9.1767603601000000000.3";
+            AckMessage::of(&Message::new(subject, text)).map(|answered| answered.tag())
+        };
+        assert_eq!(tag(""), Some("ack 7".to_owned()));
+        assert_eq!(tag("+ACK"), Some("ack 7".to_owned()));
+        assert_eq!(tag("-NAK {\"delay\":5}"), Some("nak 7".to_owned()));
+        assert_eq!(tag("+WPI"), Some("in progress 7".to_owned()));
+        assert_eq!(tag("+TERM no"), Some("term 7".to_owned()));
+        assert_eq!(AckMessage::of(&Message::new("orders.new", "+ACK")), None);
+    }
+}

@@ -1,0 +1,83 @@
+//! Messages to reply inboxes: acknowledgements, errors, answers of the API.
+
+use std::sync::Arc;
+
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::api::{ApiError, PubAck};
+use windtunnel_engine::nats::protocol::ServerOp;
+use windtunnel_engine::server::Frame;
+
+use crate::base::traffic_class::{Class, TRACE, is_error};
+use crate::model::caption_builder::CaptionBuilder;
+
+/// The kind of a message to a reply inbox.
+pub(super) enum Reply {
+    /// A stream has the message.
+    Stored(PubAck),
+    /// A stream rejects the message.
+    Refused,
+    /// No subscriber and no stream has taken the request.
+    NoResponders,
+    /// The JetStream API has done what was asked.
+    Api,
+    /// The JetStream API could not do it.
+    ApiError,
+    /// A consumer sends a status instead of a message: a request ends, or a heartbeat.
+    Status(String),
+    Trace,
+    No,
+}
+
+pub(super) fn kind_of_reply(message: &Message) -> Reply {
+    let frame = Frame::Server(ServerOp::Msg { sid: Arc::from(""), message: message.clone() });
+    match Class::of_frame(&frame) {
+        Class::Rejection => Reply::Refused,
+        Class::Ack => match serde_json::from_slice::<PubAck>(&message.payload) {
+            Ok(ack) if ack.seq > 0 => Reply::Stored(ack),
+            _ => Reply::Refused,
+        },
+        Class::ControlReply if message.status().is_some() => Reply::NoResponders,
+        Class::ControlReply if message.payload.starts_with(TRACE.as_bytes()) => Reply::Trace,
+        Class::ControlReply if is_error(message) => Reply::ApiError,
+        Class::ControlReply => Reply::Api,
+        _ => match message.status() {
+            Some((code, text)) => Reply::Status(format!("{code} {text}")),
+            None => Reply::No,
+        },
+    }
+}
+
+/// Adds the text of an error.
+pub(super) fn error_text(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
+    match ApiError::in_response(&message.payload).filter(|error| !error.description.is_empty()) {
+        Some(error) => out.text(": ").code(&error.description),
+        None => out,
+    }
+}
+
+/// Returns "has", or "already has" for a message that was not stored again.
+pub(super) const fn has_or_already_has(ack: &PubAck) -> &'static str {
+    if ack.duplicate { "already has" } else { "has" }
+}
+
+/// Adds the description of a reply, to follow the name of the client that receives it.
+pub(super) fn reply(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
+    match kind_of_reply(message) {
+        Reply::Stored(ack) => out.text(" gets the ack: ").code(&ack.stream).text(&format!(
+            " {} it as sequence {}",
+            has_or_already_has(&ack),
+            ack.seq
+        )),
+        Reply::Refused => {
+            error_text(out.text(" gets an error: the stream rejected its message"), message)
+        }
+        Reply::NoResponders => out.text(" gets “no responders” at once: no subscriber, no stream"),
+        Reply::Api => out.text(" gets the answer from the JetStream API"),
+        Reply::ApiError => {
+            error_text(out.text(" gets an error from the JetStream API"), message).fault()
+        }
+        Reply::Status(status) => out.text(" gets a status, not a message: ").code(&status),
+        Reply::Trace => out.text(" gets a server's report of the traced message"),
+        Reply::No => out.text(" receives ").message(&message.subject),
+    }
+}

@@ -1,0 +1,360 @@
+//! Stories about the notes of applications: their calls, their work, and the meaning for them.
+
+use windtunnel_console::TRACES;
+use windtunnel_engine::client::app_config::Job;
+use windtunnel_engine::client::{
+    Answer, Behaviour, Call, Delivery, Disconnect, KvAppEvent, Note, Outcome, StepDown, Task, kv,
+    object,
+};
+use windtunnel_engine::kernel::{CloseReason, EventKind, ProcId, Span};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::world::{self, Role};
+
+use super::call::{AppCall, is_routine};
+use super::key_change::KeyChange;
+use super::template::{Template, exact, tell};
+use super::words::Word;
+use super::{Context, call_result, topic};
+use crate::events::routine::is_retry;
+
+pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
+    let me = Word::Me;
+    let by = cx.event.place;
+    match note {
+        Note::OpStarted { op, call } => {
+            let app_call = AppCall::by(cx, by, *op)?;
+            // A call that is refused at once has begun nothing.
+            if let Some(Outcome::Invalid(_)) = app_call.op.outcome.as_deref() {
+                return None;
+            }
+            // The whole call has a story; its steps have none.
+            if app_call.op.part_of.is_some() || app_call.is_routine(cx, None) {
+                return None;
+            }
+            let client = cx.names().world().client(by)?;
+            if let (None, Call::JsPublish { message, .. }) =
+                (client.connection().connected_to(), &**call)
+                // A publisher that has just started is about to connect.
+                && (!app_call.op.own
+                    || has_happened_before(cx, |note| matches!(note, Note::Disconnected { .. })))
+            {
+                return tell!(
+                    topic::NO_CONNECTION,
+                    "{} is not connected to any server, so it cannot publish {} yet",
+                    me,
+                    Word::The(&message.subject)
+                );
+            }
+            if is_retry(cx.names().world(), by, *op) {
+                return retries(call);
+            }
+            // Whatever the user does has a caption, if only its exact sentence.
+            call_started(call).or_else(|| exact(topic::OTHER_REQUEST).filter(|_| !app_call.op.own))
+        }
+        Note::OpEnded { op, outcome } => {
+            let app_call = AppCall::by(cx, by, *op)?;
+            call_result::ended(cx, app_call, outcome)
+                .or_else(|| call_result::other(app_call, outcome))
+        }
+        Note::Retried { op, .. } => retries(&AppCall::by(cx, by, *op)?.op.call),
+        Note::Received { op, subject } => receives(cx, AppCall::by(cx, by, *op)?, subject),
+        // A refused connection is no story: the client tries one server after the other.
+        Note::Disconnected { why: Disconnect::Closed(CloseReason::Refused), .. } => None,
+        Note::Disconnected { server, .. } if is_app(cx) => {
+            tell!(topic::DISCONNECTED, "{} loses its connection to {}", me, Word::Who(*server))
+        }
+        Note::Connected { server } if is_app(cx) => reconnects(cx, *server),
+        Note::KvAppEvent(event) => kv_app_event(cx, event),
+        Note::WorkStarted { task, .. } => {
+            let what = Word::Task(task);
+            match task.deliveries {
+                0 | 1 => tell!(topic::DELIVERY_RECEIVED, "{} gets {}", me, what),
+                2 => {
+                    tell!(
+                        topic::RECEIVED_AGAIN,
+                        "{} gets {}. This is its second delivery",
+                        me,
+                        what
+                    )
+                }
+                3 => {
+                    tell!(topic::RECEIVED_AGAIN, "{} gets {}. This is its third delivery", me, what)
+                }
+                _ => {
+                    tell!(
+                        topic::RECEIVED_AGAIN,
+                        "{} gets {}. This is delivery number {}",
+                        me,
+                        what,
+                        Word::Number(task.deliveries)
+                    )
+                }
+            }
+        }
+        Note::WorkEnded { task, answer } => task_ended(cx, task, answer),
+        Note::StillWorking { task } => {
+            let again = has_happened_before(cx, |note| match note {
+                Note::StillWorking { task: other } => other == task,
+                _ => false,
+            });
+            tell!(
+                if again { topic::KEEPS_WORKING } else { topic::STILL_WORKING },
+                "{} reports that it is still working on {}. The ack wait starts again",
+                me,
+                Word::Task(task)
+            )
+        }
+        Note::WorkerCrashes { tasks } => {
+            tell!(topic::CRASHES, "{} crashes while it works on {}", me, Word::Task(tasks.first()?))
+        }
+        Note::BehaviourChanged { .. } => {
+            match cx.names().world().client(by)?.app().map(|program| &**program.behaviour()) {
+                Some(Behaviour::Kv(app)) if app.job == Job::Counter && app.running && !app.safe => {
+                    tell!(
+                        topic::APP_CHANGES,
+                        "{} writes without a check. It loses an update if another app writes while \
+                 it thinks",
+                        me
+                    )
+                }
+                _ => exact(topic::APP_CHANGES),
+            }
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether the event is about an application, not the person at a console.
+pub(super) fn is_app(cx: &Context<'_>) -> bool {
+    cx.names().spec(cx.event.place).is_some_and(|spec| spec.role != Role::Console)
+}
+
+/// Returns whether any application of the same cluster has had such a note before.
+fn has_happened_before(cx: &Context<'_>, is: impl Fn(&Note) -> bool) -> bool {
+    let is = |event: &world::Event| match &event.kind {
+        EventKind::Note(world::Note::Client(note)) => {
+            is(note) && cx.names().world().cluster_of(event.place) == Some(cx.cluster())
+        }
+        _ => false,
+    };
+    cx.earlier(is).is_some()
+}
+
+/// Returns the story of a worker that finishes or gives up a task.
+fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<Template<'a>> {
+    let me = Word::Me;
+    let what = Word::Task(task);
+    match answer {
+        Answer::Nak { delay: None | Some(Span::ZERO) } => tell!(
+            topic::NAK,
+            "{} cannot do {} now, and sends a NAK: deliver it again at once",
+            me,
+            what
+        ),
+        Answer::Nak { delay: Some(delay) } => {
+            tell!(
+                topic::NAK,
+                "{} cannot do {} now, and sends a NAK: deliver it again in {}",
+                me,
+                what,
+                Word::Wait(*delay)
+            )
+        }
+        Answer::Term { .. } => {
+            tell!(topic::TERM, "{} answers {} with term: do not deliver this again", me, what)
+        }
+        _ if cx.names().world().is_repeated_at(cx.event.at, &task.stream, task.seq) => {
+            tell!(
+                topic::WORK_REPEATED,
+                "{} finishes {}. That was done before the failover, so it is repeated",
+                me,
+                what
+            )
+        }
+        _ if is_done(cx, task) => {
+            tell!(topic::DONE_TWICE, "{} finishes {} as well, so it is done twice", me, what)
+        }
+        _ => tell!(topic::WORK_DONE, "{} finishes {} and sends the ack", me, what),
+    }
+}
+
+/// Returns whether a worker has finished this task before. Another JetStream may have the same names and
+/// numbers for other messages.
+fn is_done(cx: &Context<'_>, task: &Task) -> bool {
+    // The worker may have moved since, so the receiver of its ack tells where it was.
+    let jetstream = |ended: &world::Event| {
+        let next = cx.names().trace().since(ended.id).nth(1);
+        cx.names().world().jetstream_of(match next.map(|next| &next.kind) {
+            Some(EventKind::Sent { to, .. }) => *to,
+            _ => ended.place,
+        })
+    };
+    let found = cx.earlier(|event| match &event.kind {
+        EventKind::Note(world::Note::Client(Note::WorkEnded {
+            task: other,
+            answer: Answer::Ack,
+        })) => {
+            (other.seq, &other.stream, &other.consumer) == (task.seq, &task.stream, &task.consumer)
+                && jetstream(event) == cx.jetstream()
+        }
+        _ => false,
+    });
+    found.is_some()
+}
+
+/// Returns the story of an application that has a connection again.
+fn reconnects<'a>(cx: &Context<'a>, server: ProcId) -> Option<Template<'a>> {
+    let by = cx.event.place;
+    let last = |is: fn(&Note) -> bool| {
+        let found = cx.earlier(|event| match &event.kind {
+            EventKind::Note(world::Note::Client(note)) => event.place == by && is(note),
+            _ => false,
+        });
+        found.map(|event| event.id)
+    };
+    let lost = last(|note| matches!(note, Note::Disconnected { .. }))?;
+    let published = last(
+        |note| matches!(note, Note::OpStarted { call, .. } if matches!(**call, Call::JsPublish { .. })),
+    );
+    let has_waited = published > Some(lost);
+    if !has_waited && last(|_| true) != Some(lost) {
+        return None;
+    }
+    let world = cx.names().world();
+    let to = Word::Who(server);
+    match (world.home_of(server) == world.home_of(by), has_waited) {
+        (false, _) => {
+            tell!(topic::FALLS_BACK, "{} is connected to {} now, in another region", Word::Me, to)
+        }
+        // It weighs as much as the warning that it ends.
+        (true, true) => {
+            tell!(
+                topic::CAN_PUBLISH_AGAIN,
+                "{} is connected to {} now, and can publish",
+                Word::Me,
+                to
+            )
+        }
+        (true, false) => tell!(topic::CONNECTED, "{} is connected to {} now", Word::Me, to),
+    }
+}
+
+/// Returns the story of a message that reaches a subscriber or a reader of its stream.
+fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Option<Template<'a>> {
+    let me = Word::Me;
+    let arrived = cx.step.events().find_map(|event| {
+        let EventKind::Arrived { sent, .. } = &event.kind else { return None };
+        cx.names().sent(*sent)?.frame.message()
+    });
+    let whole = app_call.outermost().op;
+    match &*whole.call {
+        Call::Kv(op) if op.act == kv::OpKind::Watch && !whole.own => return watched(arrived?),
+        Call::Kv(_) | Call::Object(_) => return None,
+        _ if subject.starts_with(TRACES) => return None,
+        _ => {}
+    }
+    if subject.starts_with("$JS.EVENT.") {
+        return match subject.contains("MAX_DELIVERIES") {
+            true => {
+                tell!(
+                    topic::GIVEN_UP_ADVISORY,
+                    "{} gets a message from the server: the consumer has given up on a task",
+                    me
+                )
+            }
+            false => tell!(topic::ADVISORY, "{} gets a message from the server about it", me),
+        };
+    }
+    match arrived.and_then(Delivery::of) {
+        Some(from) => {
+            tell!(topic::RECEIVED, "{} gets {}", me, Word::Item(subject, from.stream_seq))
+        }
+        None => tell!(topic::RECEIVED, "{} gets {}", me, Word::The(subject)),
+    }
+}
+
+/// Returns the story of a publish that is tried again.
+fn retries(call: &Call) -> Option<Template<'_>> {
+    let Call::JsPublish { message, .. } = call else { return None };
+    tell!(
+        topic::RETRY,
+        "{} got no ack, so it publishes {} again",
+        Word::Me,
+        Word::The(&message.subject)
+    )
+}
+
+/// Returns the story of a change of a key that reaches a person who watches it.
+fn watched(message: &Message) -> Option<Template<'_>> {
+    let key = Word::Name(&message.subject);
+    match kv::Operation::of(message) {
+        kv::Operation::Put => tell!(
+            topic::WATCH_REPORTS,
+            "The watch of {} reports: {} is {}",
+            Word::Me,
+            key,
+            Word::Value(&message.payload)
+        ),
+        _ => tell!(topic::WATCH_REPORTS, "The watch of {} reports: {} is gone", Word::Me, key),
+    }
+}
+
+/// Returns the story of a call that begins something.
+fn call_started(call: &Call) -> Option<Template<'_>> {
+    let me = Word::Me;
+    match call {
+        Call::Publish { message, count }
+        | Call::JsPublish { message, count, .. }
+        | Call::JsPublishAll { message, count, .. } => match KeyChange::of_draft(message) {
+            Some(change) => change.begins(),
+            None => {
+                let what = Word::Some(&message.subject, u64::from(*count));
+                tell!(topic::PUBLISH, "{} publishes {}", me, what)
+            }
+        },
+        Call::Object(op) => {
+            let name = Word::Code(&op.name);
+            match op.act {
+                object::OpKind::Put => tell!(topic::UPLOAD, "{} uploads {}", me, name),
+                object::OpKind::Get => tell!(topic::DOWNLOAD, "{} downloads {}", me, name),
+                object::OpKind::Delete => tell!(topic::OBJECT_DELETE, "{} deletes {}", me, name),
+                _ => None,
+            }
+        }
+        Call::Kv(op) if op.act == kv::OpKind::Watch => {
+            let bucket = Word::Code(&op.bucket);
+            match op.keys.first().filter(|keys| *keys != ">") {
+                Some(keys) => {
+                    tell!(topic::WATCH, "{} watches {} in {}", me, Word::Code(keys), bucket)
+                }
+                None => tell!(topic::WATCH, "{} watches every key of {}", me, bucket),
+            }
+        }
+        Call::Kv(op) => KeyChange::of(op).begins(),
+        _ => None,
+    }
+}
+
+/// Returns the story of an event that matters to an application with a bucket.
+fn kv_app_event<'a>(cx: &Context<'a>, event: &'a KvAppEvent) -> Option<Template<'a>> {
+    let me = Word::Me;
+    match event {
+        KvAppEvent::Leads { .. } => tell!(topic::APP_LEADS, "{} is the leader now", me),
+        KvAppEvent::StepsDown(StepDown::Rejected(_)) => {
+            tell!(topic::APP_STEPS_DOWN, "{} was too late, and is no longer the leader", me)
+        }
+        KvAppEvent::StepsDown(_) => exact(topic::APP_STEPS_DOWN),
+        KvAppEvent::Loses(_) => {
+            tell!(topic::COUNTER_TOO_LATE, "{} was too late, and reads the key again", me)
+        }
+        _ if is_routine(cx, Some(true)) => None,
+        KvAppEvent::Loaded { values: 0 } => {
+            tell!(topic::CONFIG_EMPTY, "{} finds no key that matches", me)
+        }
+        KvAppEvent::Loaded { .. } => tell!(topic::CONFIG_LOADED, "{} has the current values", me),
+        KvAppEvent::Changed { key, value } => {
+            let value = value.as_deref().map_or(Word::Said("gone"), Word::Code);
+            tell!(topic::CONFIG_CHANGES, "{} gets the change: {} is {}", me, Word::Code(key), value)
+        }
+    }
+}

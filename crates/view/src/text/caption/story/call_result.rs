@@ -1,0 +1,359 @@
+//! Stories about the results of calls.
+
+use windtunnel_console::TRACES;
+use windtunnel_engine::client::{self, Call, Outcome, kv, object};
+use windtunnel_engine::kernel::{EventKind, Time};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::api::{ApiError, PubAck};
+use windtunnel_engine::server::{self, Removal};
+use windtunnel_engine::world::bucket::SubjectKind;
+use windtunnel_engine::world::{Event, Note};
+
+use super::app::is_app;
+use super::call::AppCall;
+use super::key_change::KeyChange;
+use super::template::{Template, exact, tell};
+use super::words::Word;
+use super::{Context, duplicate, lost, no_responders, topic, unanswered};
+use crate::base::traffic_class::is_error;
+use crate::events::routine::is_retry;
+use crate::query::stream_content::newest;
+use crate::text::caption::reply::{Reply, kind_of_reply};
+
+pub(super) fn ended<'a>(
+    cx: &Context<'a>,
+    app_call: AppCall<'a>,
+    outcome: &'a Outcome,
+) -> Option<Template<'a>> {
+    let me = Word::Me;
+    let op = app_call.op;
+    if let Some(story) = lost::update(cx, app_call) {
+        return Some(story);
+    }
+    if app_call.is_routine(cx, None) {
+        return match (outcome, &*op.call) {
+            (Outcome::Kv(Ok(_)), Call::Kv(call)) => KeyChange::of(call).repeated(),
+            _ => None,
+        };
+    }
+    // The subject, for a publish.
+    let subject = match &*op.call {
+        Call::JsPublish { message, .. } | Call::JsPublishAll { message, .. } => &*message.subject,
+        _ => "",
+    };
+    let is_whole = op.part_of.is_none();
+    if let Some(template) = looked_up(&op.call, outcome).filter(|_| is_whole && !is_app(cx)) {
+        return Some(template);
+    }
+    match (outcome, &*op.call) {
+        (Outcome::Acked { acks, .. }, _) if is_whole => acked(cx, app_call, subject, acks),
+        (Outcome::Replies(replies), Call::Request { .. })
+            if let Some(Reply::Stored(_)) = replies.first().map(kind_of_reply) =>
+        {
+            tell!(topic::ACK, "{} gets an answer: the ack of a stream that has this subject", me)
+        }
+        // A 404 is no error here: the missing thing is about to be created.
+        (Outcome::Replies(replies), _) if is_whole && refusal(replies)? != 404 => {
+            tell!(topic::API_ERROR, "{} gets an error: {}", me, Word::Refusal(replies.last()?))
+        }
+        (Outcome::TimedOut { after, .. }, Call::JsPublish { .. }) => {
+            let wait = Word::Wait(*after);
+            let what = Word::The(subject);
+            let is_retry = |event: &Event| match &event.kind {
+                EventKind::Note(Note::Client(client::Note::OpStarted { op, .. })) => {
+                    is_retry(cx.names().world(), event.place, *op)
+                }
+                _ => false,
+            };
+            match unanswered::stored(cx, op) {
+                _ if cx.step.events().any(is_retry) => {
+                    tell!(
+                        topic::RETRY_AFTER_TIMEOUT,
+                        "{} gets no ack within {}, so it publishes {} again",
+                        me,
+                        wait,
+                        what
+                    )
+                }
+                Some(_) => {
+                    tell!(
+                        topic::PUBLISH_TIMES_OUT,
+                        "{} gives up after {}, and cannot tell whether {} was stored. It was",
+                        me,
+                        wait,
+                        what
+                    )
+                }
+                None => {
+                    tell!(
+                        topic::PUBLISH_TIMES_OUT,
+                        "{} gives up after {}, and cannot tell whether {} was stored",
+                        me,
+                        wait,
+                        what
+                    )
+                }
+            }
+        }
+        (Outcome::TimedOut { after, .. }, _) => {
+            tell!(topic::CALL_TIMES_OUT, "{} gives up after {}", me, Word::Wait(*after))
+        }
+        (Outcome::NoResponders, Call::JsPublish { .. }) => no_responders::publish(cx, subject),
+        (Outcome::ConnectionLost, Call::JsPublish { .. }) => {
+            tell!(
+                topic::PUBLISH_CUT_OFF,
+                "{} loses its connection, and cannot tell whether {} was stored",
+                me,
+                Word::The(subject)
+            )
+        }
+        (Outcome::Fetched { messages, .. }, _) if !op.own && messages.is_empty() => {
+            tell!(topic::NOTHING_FETCHED, "{} gets no message", me)
+        }
+        (Outcome::Fetched { messages, .. }, _) if !op.own => {
+            let got = Word::Some(&messages.first()?.subject, messages.len() as u64);
+            tell!(topic::ANSWER_RECEIVED, "{} gets {}", me, got)
+        }
+        (Outcome::Kv(result), Call::Kv(call)) => bucket(cx, op.started, call, result),
+        (Outcome::Object(result), Call::Object(call)) => store(call, result),
+        _ => None,
+    }
+}
+
+/// Returns the exact sentence for the result of a user's call that has no story.
+pub(super) fn other<'a>(app_call: AppCall<'a>, outcome: &Outcome) -> Option<Template<'a>> {
+    let op = app_call.op;
+    match (outcome, &*op.call) {
+        (Outcome::Sent { .. }, _) => None,
+        _ if op.own || op.part_of.is_some() => None,
+        (_, Call::Subscribe { subject, .. }) if subject.starts_with(TRACES) => {
+            exact(topic::TRACE_DONE)
+        }
+        _ => exact(topic::OTHER_ANSWER),
+    }
+}
+
+/// Returns the story of a stream or consumer that a person looked up at the console.
+fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
+    let (Call::Api { subject, .. }, Outcome::Replies(replies)) = (call, outcome) else {
+        return None;
+    };
+    if refusal(replies).is_some() {
+        return None;
+    }
+    let (what, rest) = subject.strip_prefix("$JS.API.")?.split_once(".INFO.")?;
+    let name = Word::Code(rest.rsplit('.').next()?);
+    match what {
+        "STREAM" => tell!(topic::INFO, "{} looks up the state of {}", Word::Me, name),
+        "CONSUMER" => {
+            tell!(topic::INFO, "{} looks up the state of the consumer {}", Word::Me, name)
+        }
+        _ => None,
+    }
+}
+
+/// Returns the error code of the last answer.
+fn refusal(answers: &[Message]) -> Option<u16> {
+    Some(ApiError::in_response(&answers.last()?.payload)?.code)
+}
+
+/// Returns whether a server has had such a note since a time.
+fn has_server_noted(cx: &Context<'_>, since: Time, is: impl Fn(&server::Note) -> bool) -> bool {
+    let found = cx.earlier(|event| {
+        event.at < since || matches!(&event.kind, EventKind::Note(Note::Server(note)) if is(note))
+    });
+    found.is_some_and(|event| event.at >= since)
+}
+
+/// Returns the story of a publish that the stream has acknowledged or rejected.
+fn acked<'a>(
+    cx: &Context<'a>,
+    app_call: AppCall<'a>,
+    subject: &'a str,
+    acks: &'a [Message],
+) -> Option<Template<'a>> {
+    let op = app_call.op;
+    let me = Word::Me;
+    let last = acks.last()?;
+    let what = Word::The(subject);
+    // Of several, one error matters more than all acks.
+    if let Some(refused) = acks.iter().find(|ack| is_error(ack)) {
+        // The rejection has its own story with the reason.
+        return tell!(
+            topic::REJECTION_RECEIVED,
+            "{} gets the error: {}",
+            me,
+            Word::Refusal(refused)
+        );
+    }
+    let ack = serde_json::from_slice::<PubAck>(&last.payload).ok()?;
+    if ack.duplicate {
+        return tell!(
+            topic::KNOWN_ID_ACKED,
+            "{} gets the ack: the stream had {} already",
+            me,
+            what
+        );
+    }
+    if let Some(story) = duplicate::acked(cx, subject, &ack) {
+        return Some(story);
+    }
+    if let Call::JsPublish { message, .. } = &*op.call
+        && let Some(change) = KeyChange::of_draft(message)
+    {
+        return changed(cx, op.started, change);
+    }
+    let told = |reason: Option<Removal>| {
+        has_server_noted(cx, op.started, |note| match note {
+            server::Note::Removed { stream, reason: why, .. } => {
+                **stream == *ack.stream && Some(*why) == reason
+            }
+            server::Note::Unwanted { .. } => reason.is_none(),
+            _ => false,
+        })
+    };
+    let stream = cx.names().world().stream(cx.cluster(), &ack.stream);
+    let is_replicated = stream.is_some_and(|stream| stream.replicas.len() > 1);
+    match acks.len() as u64 {
+        // The effect on other messages matters more than the ack.
+        _ if told(Some(Removal::Limit)) => None,
+        _ if told(None) => tell!(topic::UNWANTED_ACKED, "{} gets the ack all the same", me),
+        1 if app_call.follows_failure() => {
+            tell!(topic::WORKS_AGAIN, "{} gets an ack: publishing works again", me)
+        }
+        1 if !is_replicated => tell!(topic::ACK, "{} gets the ack. {} is stored", me, what),
+        n if !is_replicated => {
+            tell!(topic::ACKS, "{} gets {} acks. {}s are stored", me, Word::Spelled(n), what)
+        }
+        1 => tell!(topic::ACK, "{} gets the ack. {} is safe", me, what),
+        2 => tell!(topic::ACKS, "{} gets both acks. {}s are safe", me, what),
+        n => tell!(topic::ACKS, "{} gets all {} acks. {}s are safe", me, Word::Spelled(n), what),
+    }
+}
+
+/// Returns the story of a written key.
+fn changed<'a>(cx: &Context<'a>, since: Time, change: KeyChange<'a>) -> Option<Template<'a>> {
+    let is_purge =
+        |note: &server::Note| matches!(note, server::Note::Removed { reason: Removal::Rollup, .. });
+    if change.act == kv::OpKind::Purge && has_server_noted(cx, since, is_purge) {
+        return None;
+    }
+    change.succeeded()
+}
+
+fn bucket<'a>(
+    cx: &Context<'a>,
+    since: Time,
+    op: &'a kv::Op,
+    result: &'a Result<kv::KvResult, kv::KvError>,
+) -> Option<Template<'a>> {
+    let me = Word::Me;
+    let key = Word::Code(&op.key);
+    match result {
+        Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
+            changed(cx, since, KeyChange::of(op))
+        }
+        Ok(kv::KvResult::Bucket(info)) if op.act == kv::OpKind::Add => {
+            let name = Word::Code(&op.bucket);
+            match info.config.max_age() {
+                Some(ttl) => {
+                    tell!(
+                        topic::BUCKET_READY,
+                        "The bucket {} is ready. Each value expires after {}",
+                        name,
+                        Word::Wait(ttl)
+                    )
+                }
+                None => tell!(topic::BUCKET_READY, "The bucket {} is ready", name),
+            }
+        }
+        Ok(kv::KvResult::Entry(entry)) => {
+            let is_newer = |subject: &str| match SubjectKind::of(subject) {
+                Some(SubjectKind::Key { bucket, key }) => bucket == op.bucket && key == op.key,
+                _ => false,
+            };
+            let is_old = cx.names().world().streams().iter().any(|view| {
+                let mut newer = view.best().into_iter().flat_map(|best| newest(best.stream));
+                newer.any(|message| message.seq > entry.revision && is_newer(&message.subject))
+            });
+            match is_old && op.revision.is_none() {
+                true => tell!(
+                    topic::OLD_VALUE,
+                    "{} reads {}: it is {}. That value is out of date",
+                    me,
+                    key,
+                    Word::Value(&entry.value)
+                ),
+                false => tell!(
+                    topic::VALUE,
+                    "{} reads {}: it is {}, at revision {}",
+                    me,
+                    key,
+                    Word::Value(&entry.value),
+                    Word::Number(entry.revision)
+                ),
+            }
+        }
+        Ok(kv::KvResult::Entries(entries)) => match entries.len() {
+            1 => tell!(topic::HISTORY, "{} gets the history of {}: one revision", me, key),
+            _ => tell!(
+                topic::HISTORY,
+                "{} gets the history of {}: {} revisions",
+                me,
+                key,
+                Word::Spelled(entries.len() as u64)
+            ),
+        },
+        Err(kv::KvError::KeyNotFound) => {
+            tell!(topic::NO_VALUE, "{} finds no value for {}", me, key)
+        }
+        // The rejection has its own story with the reason.
+        Ok(_) | Err(kv::KvError::WrongLast(_) | kv::KvError::Exists(_)) => None,
+        Err(why) => tell!(topic::BUCKET_ERROR, "{} gets an error: {}", me, Word::Error(why)),
+    }
+}
+
+fn store<'a>(
+    op: &'a object::Op,
+    result: &'a Result<object::ObjectResult, object::ObjectError>,
+) -> Option<Template<'a>> {
+    let me = Word::Me;
+    let name = Word::Code(&op.name);
+    match result {
+        Ok(object::ObjectResult::Stored(info)) if has_metadata(info) => {
+            tell!(
+                topic::ACK,
+                "{} gets the ack. {} is stored, with its metadata: {}",
+                me,
+                name,
+                Word::Metadata(info)
+            )
+        }
+        Ok(object::ObjectResult::Stored(_)) => {
+            tell!(topic::ACK, "{} gets the ack. {} is stored", me, name)
+        }
+        Ok(object::ObjectResult::Downloaded(_)) => {
+            tell!(topic::OBJECT_COMPLETE, "{} has all of {}, and the digest matches", me, name)
+        }
+        Err(object::ObjectError::DigestMismatch { .. }) => {
+            tell!(
+                topic::WRONG_DIGEST,
+                "{} gets an error: the digest of {} does not match, so a part is missing or \
+                 wrong",
+                me,
+                name
+            )
+        }
+        // The client checks whether the object exists before it puts one.
+        Err(why) if op.act != object::OpKind::Info => {
+            tell!(topic::BUCKET_ERROR, "{} gets an error: {}", me, Word::Error(why))
+        }
+        _ => None,
+    }
+}
+
+fn has_metadata(info: &object::ObjectInfo) -> bool {
+    !info.headers.is_empty()
+        || !info.metadata.is_empty()
+        || info.description.as_ref().is_some_and(|text| !text.is_empty())
+}

@@ -1,0 +1,288 @@
+//! Stories about consumers, mirrors and streams with sources.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::Call;
+use windtunnel_engine::jetstream::sourcing::Kind;
+use windtunnel_engine::kernel::{EventKind, Span};
+use windtunnel_engine::nats::api::{AckPolicy, ApiError};
+use windtunnel_engine::server::{ConsumerNote, Note, Redelivery, SourcingNote};
+use windtunnel_engine::world;
+
+use super::call::{AppCall, is_routine};
+use super::nouns::is_chunk;
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, topic};
+use crate::query::stream_content::last_seq;
+
+pub(super) fn consumer<'a>(
+    cx: &Context<'a>,
+    stream: &'a Arc<str>,
+    consumer: &'a str,
+    what: &'a ConsumerNote,
+) -> Option<Template<'a>> {
+    let names = cx.names();
+    let view = names.world().consumer(cx.cluster(), stream, consumer);
+    let is_leader = view.as_ref().and_then(|view| view.leader()) == Some(cx.event.place);
+    let name = Word::Code(consumer);
+    let of = cx.stream(stream);
+    let task = |seq: u64| Word::Item(cx.subject(stream, seq), seq);
+    match what {
+        // An object is read in chunks: only the end is told.
+        ConsumerNote::Delivered(delivery)
+            if is_chunk(&delivery.subject) || is_routine(cx, Some(true)) =>
+        {
+            None
+        }
+        ConsumerNote::Delivered(delivery) => {
+            let what = Word::Item(&delivery.subject, delivery.seq);
+            let to = Word::Who(names.listener(&delivery.to)?);
+            tell!(topic::DELIVERED, "{} sends {} to {}", of, what, to)
+        }
+        ConsumerNote::Redelivered { delivery, why } => {
+            let what = Word::Item(&delivery.subject, delivery.seq);
+            let to = Word::Who(names.listener(&delivery.to)?);
+            match why {
+                Redelivery::Nak => tell!(
+                    topic::REDELIVERED,
+                    "{} sends {} to {} again, because of the NAK",
+                    of,
+                    what,
+                    to
+                ),
+                _ => tell!(topic::REDELIVERED, "{} sends {} again, to {}", of, what, to),
+            }
+        }
+        ConsumerNote::AckWaitOver { seq } => {
+            // The ack wait may differ between deliveries.
+            let began = cx.earlier(|event| match &event.kind {
+                EventKind::Note(world::Note::Server(Note::Consumer {
+                    consumer: of, what, ..
+                })) => **of == *consumer && is_waited_for(what, *seq),
+                _ => false,
+            });
+            let wait = began.map_or(Span::ZERO, |began| cx.event.at.since(began.at));
+            tell!(
+                topic::ACK_WAIT_OVER,
+                "{} without an ack. {} will be delivered again",
+                Word::Wait(wait),
+                task(*seq)
+            )
+        }
+        ConsumerNote::GaveUp { seq, deliveries } => {
+            if *deliveries == 1 {
+                return tell!(
+                    topic::GIVEN_UP,
+                    "Delivered once, and not acknowledged. The consumer gives up on {}, but the \
+                 stream keeps it",
+                    task(*seq)
+                );
+            }
+            tell!(
+                topic::GIVEN_UP,
+                "Delivered {} times, never acknowledged. The consumer gives up on {}, but \
+                 the stream keeps it",
+                Word::Spelled(*deliveries),
+                task(*seq)
+            )
+        }
+        ConsumerNote::PullWaits { reply, .. } => {
+            let by = names.listener(reply).filter(|by| !names.world().is_removed(*by))?;
+            let stream = cx.view(stream)?;
+            let what = Word::Some(stream.config()?.subjects.first()?, 1);
+            // There may be a message for it a moment later.
+            let delivered = view?.best()?.consumer.delivered().sseq;
+            match delivered < last_seq(stream.best()?.stream) {
+                true => tell!(topic::PULL_WAITS, "{} asks for {}", Word::Who(by), what),
+                false => {
+                    tell!(topic::PULL_WAITS, "{} asks for {}, and has to wait", Word::Who(by), what)
+                }
+            }
+        }
+        ConsumerNote::Stalled { pending: 1 } => {
+            tell!(
+                topic::MAX_ACK_PENDING,
+                "One delivery waits for an ack. That is the limit, so {} sends no more",
+                of
+            )
+        }
+        ConsumerNote::Stalled { pending } => {
+            tell!(
+                topic::MAX_ACK_PENDING,
+                "{} deliveries wait for an ack. That is the limit, so {} sends no more",
+                Word::Spelled(*pending),
+                of
+            )
+        }
+        ConsumerNote::Created => {
+            // A consumer without a durable name belongs to a reader, and is no story.
+            let view = view?;
+            if view.replicas.len() > 1 || view.config()?.durable_name.is_empty() {
+                return None;
+            }
+            tell!(topic::NEW_CONSUMER, "{} has a new consumer: {}", of, name)
+        }
+        ConsumerNote::Updated if is_leader => {
+            tell!(topic::RECONFIGURED, "Consumer {} has a new configuration", name)
+        }
+        // A reader without acks, such as a watch, leaves its consumer to the server on purpose.
+        ConsumerNote::Inactive { threshold }
+            if view
+                .as_ref()
+                .and_then(|view| view.config())
+                .is_none_or(|it| it.ack_policy != AckPolicy::None) =>
+        {
+            tell!(
+                topic::CONSUMER_INACTIVE,
+                "Nothing has used the consumer {} for {}, so the server deletes it",
+                name,
+                Word::Wait(*threshold)
+            )
+        }
+        // Other consumers are deleted with their stream or reader.
+        ConsumerNote::Deleted if view.is_none() && is_asked_for(cx) => {
+            tell!(topic::DELETED, "Consumer {} of {} is deleted", name, of)
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether the ack wait of a message begins with this note.
+fn is_waited_for(what: &ConsumerNote, seq: u64) -> bool {
+    match what {
+        ConsumerNote::Delivered(delivery) | ConsumerNote::Redelivered { delivery, .. } => {
+            delivery.seq == seq
+        }
+        ConsumerNote::InProgress { seq: of } => *of == seq,
+        _ => false,
+    }
+}
+
+fn is_asked_for(cx: &Context<'_>) -> bool {
+    AppCall::of(cx).is_some_and(|app_call| match &*app_call.op.call {
+        Call::Api { subject, .. } => subject.contains(".CONSUMER.DELETE."),
+        _ => false,
+    })
+}
+
+pub(super) fn sourcing<'a>(
+    cx: &Context<'a>,
+    stream: &'a Arc<str>,
+    origin: &'a str,
+    kind: Kind,
+    what: &'a SourcingNote,
+) -> Option<Template<'a>> {
+    let name = cx.stream(stream);
+    let from = Word::Code(origin);
+    match what {
+        SourcingNote::Following { after: 0, .. } => {
+            tell!(topic::COPYING_BEGINS, "{} is connected to {}", name, from)
+        }
+        SourcingNote::Following { after, .. } => {
+            tell!(
+                topic::COPYING_CONTINUES,
+                "{} is connected to {} again, and continues after message {}",
+                name,
+                from,
+                Word::Number(*after)
+            )
+        }
+        SourcingNote::Accepted { seq } => {
+            let (before, now) = subjects(cx)?;
+            let what = Word::The(now);
+            let seq = Word::Number(*seq);
+            // An origin in another domain has that in its name, so only gateways lead to one that is found.
+            let is_afar = cx.view(origin).is_some_and(|view| view.cluster != cx.cluster());
+            match (kind == Kind::Source && before != now, is_afar) {
+                (true, true) => tell!(
+                    topic::COPIED,
+                    "{} copies {} across the gateway: message {} of {}, as {}",
+                    name,
+                    what,
+                    seq,
+                    from,
+                    Word::Code(now)
+                ),
+                (false, true) => tell!(
+                    topic::COPIED,
+                    "{} copies {} across the gateway: message {} of {}",
+                    name,
+                    what,
+                    seq,
+                    from
+                ),
+                (true, false) => tell!(
+                    topic::COPIED,
+                    "{} copies {}: message {} of {}, as {}",
+                    name,
+                    what,
+                    seq,
+                    from,
+                    Word::Code(now)
+                ),
+                (false, false) => {
+                    tell!(topic::COPIED, "{} copies {}: message {} of {}", name, what, seq, from)
+                }
+            }
+        }
+        SourcingNote::Duplicate { seq } => {
+            tell!(
+                topic::COPIED_BEFORE,
+                "{} has message {} of {} already, so it is not stored again",
+                name,
+                Word::Number(*seq),
+                from
+            )
+        }
+        SourcingNote::Refused { err_code, description } => {
+            // The origin is still starting: the server asks again a moment later.
+            let topic = if *err_code == ApiError::CLUSTER_NOT_AVAILABLE.err_code {
+                topic::ORIGIN_STARTING
+            } else {
+                topic::ORIGIN_REFUSES
+            };
+            tell!(topic, "{} cannot copy from {}: {}", name, from, Word::Code(description))
+        }
+        SourcingNote::NotAccepted { seq, description } => {
+            tell!(
+                topic::NOT_COPIED,
+                "{} cannot store message {} of {}: {}",
+                name,
+                Word::Number(*seq),
+                from,
+                Word::Code(description)
+            )
+        }
+        SourcingNote::NoAnswer | SourcingNote::Stalled => {
+            let before = cx.earlier(|event| match &event.kind {
+                EventKind::Note(world::Note::Server(Note::Sourcing {
+                    stream: of, what, ..
+                })) => {
+                    of == stream && matches!(what, SourcingNote::NoAnswer | SourcingNote::Stalled)
+                }
+                _ => false,
+            });
+            if before.is_some() {
+                return None;
+            }
+            tell!(topic::NO_CONTACT, "{} has no contact with {}, and keeps trying", name, from)
+        }
+        SourcingNote::Asked | SourcingNote::Lost | SourcingNote::Ended => None,
+    }
+}
+
+/// Returns the subject of the message that arrived in this step, and the one it is stored under.
+fn subjects<'a>(cx: &Context<'a>) -> Option<(&'a str, &'a str)> {
+    let arrived = cx.step.events().find_map(|event| match &event.kind {
+        EventKind::Arrived { sent, .. } => cx.names().sent(*sent)?.frame.message(),
+        _ => None,
+    });
+    let stored = cx.step.events().find_map(|event| match &event.kind {
+        EventKind::Note(world::Note::Server(Note::Stored { subject, .. })) => Some(&**subject),
+        EventKind::Sent { frame, .. } => frame.copied_subject(),
+        _ => None,
+    });
+    let arrived = &arrived?.subject;
+    Some((arrived, stored.unwrap_or(arrived)))
+}

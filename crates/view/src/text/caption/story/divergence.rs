@@ -1,0 +1,101 @@
+//! Stories about sequences under which a promoted mirror and its former origin have different messages.
+
+use std::sync::Arc;
+
+use super::nouns::noun;
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, topic};
+use crate::query::fence::subjects;
+use crate::query::promotion::Promoted;
+
+/// Returns the story of a stored message, if the other stream has a different one under its sequence.
+pub(super) fn stored<'a>(
+    cx: &Context<'a>,
+    stream: &'a Arc<str>,
+    subject: &'a str,
+    seq: u64,
+) -> Option<Template<'a>> {
+    let all = cx.names().world().divergences();
+    let mut differing = all.iter().filter(|divergence| divergence.differs(seq));
+    let other = differing.find_map(|one| one.other(cx.cluster(), stream))?;
+    let seq = Word::Number(seq);
+    tell!(
+        topic::SEQUENCE_DIFFERS,
+        "{} stores {} as message {}. {} has a different message {}",
+        cx.stream(stream),
+        Word::The(subject),
+        seq,
+        Word::Stream(other.cluster, other.name),
+        seq
+    )
+}
+
+/// Returns the story of a former origin that works again, if it is not fenced or some of its sequences
+/// differ.
+pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Template<'a>> {
+    let world = cx.names().world();
+    world.divergences().iter().find_map(|divergence| {
+        let origin = &divergence.origin;
+        let promoted = &divergence.promoted;
+        if origin.cluster != cx.cluster() || **origin.name != *stream {
+            return None;
+        }
+        let pairs = Promoted::all(world, &world.streams());
+        let mut rivals = pairs.iter().filter_map(|pair| pair.rival(world));
+        let rival =
+            rivals.find(|rival| (rival.cluster, rival.name) == (origin.cluster, origin.name));
+        let taken = rival.and_then(|rival| subjects(rival).first()).map(|it| Word::Said(noun(it)));
+        let [origin, promoted] =
+            [origin, promoted].map(|side| Word::Stream(side.cluster, side.name));
+        let mut seqs = divergence.seqs();
+        let Some(first) = seqs.next() else {
+            return tell!(
+                topic::NOT_FENCED,
+                "{} is back, and not fenced: both it and {} take {}s now",
+                origin,
+                promoted,
+                taken?
+            );
+        };
+        let more = seqs.count() as u64;
+        let number = if more == 0 { Word::Number(first) } else { Word::Spelled(more + 1) };
+        match (more, taken) {
+            (0, None) => tell!(
+                topic::ORIGIN_DIFFERS,
+                "{} is back. Its message {} is not the same as in {}",
+                origin,
+                number,
+                promoted
+            ),
+            (0, Some(taken)) => {
+                tell!(
+                    topic::NOT_FENCED,
+                    "{} is back. Its message {} is not the same as in {}. Both take {}s now",
+                    origin,
+                    number,
+                    promoted,
+                    taken
+                )
+            }
+            (_, None) => tell!(
+                topic::ORIGIN_DIFFERS,
+                "{} is back. {} of its sequence numbers hold other messages than in {}",
+                origin,
+                number,
+                promoted
+            ),
+            (_, Some(taken)) => {
+                tell!(
+                    topic::NOT_FENCED,
+                    "{} is back. {} of its sequence numbers hold other messages than in {}. \
+                 Both take {}s now",
+                    origin,
+                    number,
+                    promoted,
+                    taken
+                )
+            }
+        }
+    })
+}

@@ -1,0 +1,92 @@
+//! Stories about the leader of a stream: its election, and the end of its leadership.
+
+use std::sync::Arc;
+
+use windtunnel_engine::server::{META, Note};
+
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, gateway, lost, topic, unanswered};
+use crate::text::caption::note::has_resigned;
+
+/// Returns the story of an election, or of lost leadership.
+pub(super) fn elects<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
+    if **note.group()? == *META {
+        return gateway::meta_election(cx, note);
+    }
+    let name = stream_of(cx, note.group()?)?;
+    let me = Word::Me;
+    let stream = Word::Plain(cx.cluster(), name);
+    match note {
+        Note::Campaigned { term: 1, .. } => {
+            tell!(topic::FIRST_CAMPAIGN, "{} needs a leader, so {} asks for votes", stream, me)
+        }
+        Note::Campaigned { group, .. } if has_resigned(cx.names(), cx.event, group) => {
+            tell!(topic::CAMPAIGN, "{} needs a new leader, so {} asks for votes", stream, me)
+        }
+        Note::Campaigned { .. } => {
+            tell!(topic::CAMPAIGN, "{} has not heard from the leader, so it asks for votes", me)
+        }
+        Note::Voted { candidate, .. } => {
+            tell!(topic::VOTE, "{} votes for {}", me, Word::Who(*candidate))
+        }
+        Note::Elected { term: 1, .. } => {
+            tell!(topic::FIRST_LEADER, "{} is ready. Its leader is {}", stream, me)
+        }
+        Note::Elected { group, .. } => {
+            lost::messages(cx, group, name, stream).or_else(|| takes_over(cx, stream))
+        }
+        // A server may notice the outage only after its repair.
+        Note::QuorumLost { .. } if cx.names().world().faults().is_empty() => None,
+        Note::LostLeadership { .. } => {
+            tell!(topic::LEADER_STEPS_DOWN, "{} no longer leads {}", me, stream)
+        }
+        _ => {
+            tell!(
+                topic::NO_MAJORITY,
+                "{} cannot reach a majority, so {} takes nothing new",
+                me,
+                stream
+            )
+        }
+    }
+}
+
+/// Returns the story of a new leader, with the fate of a publish that the old one left unanswered.
+fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
+    // After a later publish, "the order" would be taken for that one.
+    let found = unanswered::unanswered(cx);
+    let Some((message, by, has_given_up)) =
+        found.filter(|(message, by, _)| unanswered::is_latest(cx, *by, message))
+    else {
+        return tell!(topic::NEW_LEADER, "{} leads {} now", Word::Me, stream);
+    };
+    match has_given_up {
+        true => tell!(
+            topic::NEW_LEADER,
+            "{} leads {} now. {} is stored, although {} never got an ack",
+            Word::Me,
+            stream,
+            Word::The(&message.subject),
+            Word::Who(by)
+        ),
+        false => tell!(
+            topic::NEW_LEADER,
+            "{} leads {} now. {} is stored, although {} still waits for the ack",
+            Word::Me,
+            stream,
+            Word::The(&message.subject),
+            Word::Who(by)
+        ),
+    }
+}
+
+/// Returns the stream of a Raft group.
+pub(super) fn stream_of<'a>(cx: &Context<'a>, group: &str) -> Option<&'a Arc<str>> {
+    let jetstream = cx.jetstream();
+    let streams = cx.names().world().streams();
+    let found = streams
+        .iter()
+        .find(|view| view.jetstream == jetstream && view.group.is_some_and(|of| **of == *group));
+    Some(found?.name)
+}

@@ -1,0 +1,319 @@
+//! Stories about faults and their ends. The same fault at several places is told once.
+
+use windtunnel_engine::client::{Activity, Call, Client, Note, Outcome};
+use windtunnel_engine::kernel::{EventKind, OneShotFault, ProcId, ProcState};
+use windtunnel_engine::server::Timer;
+use windtunnel_engine::world::{self, Growth, NodeInput, NodeTimer};
+
+use super::call::has_restarted;
+use super::template::{Template, exact, tell};
+use super::words::Word;
+use super::{Context, app_start, divergence, gateway, topic};
+use crate::query::stream_content::newest;
+
+pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
+    let me = Word::Me;
+    let place = cx.event.place;
+    // A stream without replicas is back with its server; the others need an election.
+    if matches!(cx.event.kind, EventKind::Started)
+        && let Some(server) = cx.names().world().server(place)
+        && let Some(story) = server
+            .streams()
+            .filter(|(_, hosted)| hosted.group.is_none())
+            .find_map(|(name, _)| divergence::origin_returns(cx, name))
+    {
+        return Some(story);
+    }
+    match &cx.event.kind {
+        EventKind::Crashed { .. } => match (cx.alike().len(), cx.names().world().client(place)) {
+            (_, None) if cx.names().world().sim().will_start(place) => {
+                tell!(topic::RESTARTS, "{} stops, to start again with its new configuration", me)
+            }
+            (_, None) if is_shut_down(cx) => {
+                tell!(topic::SHUT_DOWN, "{} has shut down in good order", me)
+            }
+            (2.., _) if are_all(cx) => {
+                if let Some(story) = gateway::loses_majority(cx) {
+                    return Some(story);
+                }
+                let cluster = Word::Cluster(cx.cluster());
+                match leaves_apps_behind(cx) {
+                    true => tell!(
+                        topic::CLUSTER_CRASHES,
+                        "All servers of {} crash. Its apps keep running",
+                        cluster
+                    ),
+                    false => tell!(topic::CLUSTER_CRASHES, "All servers of {} crash", cluster),
+                }
+            }
+            (2.., _) => tell!(topic::SEVERAL_CRASH, "{} crash", Word::Alike),
+            (_, Some(client)) => app_crashes(cx, client),
+            (_, None) => server_crashes(cx),
+        },
+        EventKind::Input(NodeInput::Stop) => {
+            tell!(
+                topic::SHUTTING_DOWN,
+                "{} is shutting down, and first hands over what it leads",
+                me
+            )
+        }
+        EventKind::Input(NodeInput::Servers(servers)) => moves(cx, servers),
+        EventKind::Input(NodeInput::LameDuck) => {
+            tell!(
+                topic::LAME_DUCK,
+                "{} is a lame duck: it takes no new clients, and hands over what it leads",
+                me
+            )
+        }
+        // It outweighs the starts of new servers, and the faults that their links inherit.
+        EventKind::Input(NodeInput::Configure(new)) => match new.growth {
+            Growth::AddRegion { .. } => exact(topic::NEW_REGION),
+            Growth::AddServer { .. } => exact(topic::NEW_SERVER),
+            Growth::AddLink { .. } => exact(topic::NEW_LINK),
+            Growth::Deny { .. } => exact(topic::DENIED_SUBJECTS),
+            Growth::Tag { .. } => exact(topic::NEW_TAGS),
+            Growth::Retire { .. } => exact(topic::RETIRED),
+        },
+        EventKind::Started => match cx.alike().len() {
+            2.. if are_all(cx) => {
+                let cluster = Word::Cluster(cx.cluster());
+                tell!(topic::CLUSTER_BACK, "All servers of {} start again", cluster)
+            }
+            2.. => tell!(topic::SEVERAL_BACK, "{} start again", Word::Alike),
+            _ if cx.earlier(|event| event.place == place).is_some() => {
+                tell!(topic::STARTS, "{} starts again", me)
+            }
+            _ => app_start::introduce(cx).or_else(|| tell!(topic::STARTS, "{} starts", me)),
+        },
+        EventKind::Removed => tell!(topic::LEAVES, "{} leaves", me),
+        EventKind::Paused => {
+            tell!(topic::FREEZES, "{} freezes: still connected, but doing nothing", me)
+        }
+        EventKind::Resumed => {
+            tell!(topic::WAKES_UP, "{} runs again, and does not know that any time has passed", me)
+        }
+        EventKind::LinkCut { peer } => match links(cx, *peer) {
+            Links::Gateway(a, b) => {
+                tell!(topic::GATEWAY_CUT, "The gateway between {} and {} is cut", a, b)
+            }
+            Links::One(a, b) => tell!(topic::LINK_CUT, "The link between {} and {} is cut", a, b),
+            Links::Clusters(a, b) => {
+                tell!(topic::LINKS_CUT, "The links between {} and {} are cut", a, b)
+            }
+            Links::Of(count, end) => tell!(topic::LINKS_CUT, "{} links of {} are cut", count, end),
+            Links::Several(count) => tell!(topic::LINKS_CUT, "{} links are cut", count),
+        },
+        EventKind::LinkHealed { peer } => match links(cx, *peer) {
+            Links::Gateway(a, b) => {
+                tell!(topic::GATEWAY_HEALED, "The gateway between {} and {} works again", a, b)
+            }
+            Links::One(a, b) => {
+                tell!(topic::LINK_HEALED, "The link between {} and {} works again", a, b)
+            }
+            Links::Clusters(a, b) => {
+                tell!(topic::LINKS_HEALED, "The links between {} and {} work again", a, b)
+            }
+            Links::Of(count, end) => {
+                tell!(topic::LINKS_HEALED, "{} links of {} work again", count, end)
+            }
+            Links::Several(count) => tell!(topic::LINKS_HEALED, "{} links work again", count),
+        },
+        EventKind::LinkBlocked { peer } => {
+            tell!(
+                topic::LINK_BLOCKED,
+                "Nothing gets from {} to {}, and neither side notices",
+                me,
+                Word::Who(*peer)
+            )
+        }
+        EventKind::Endless => {
+            tell!(topic::ENDLESS_LOOP, "Messages go round in an endless loop at {}", me)
+        }
+        EventKind::OneShotSet { one_shot: OneShotFault::Lose } => {
+            tell!(topic::ACK_LOSS_SET, "The next ack for {} will get lost", me)
+        }
+        EventKind::OneShotSet { .. } => exact(topic::FAULT_SET),
+        EventKind::LinkChanged { .. } | EventKind::Input(NodeInput::Condition(_)) => {
+            exact(topic::CONDITION_CHANGES)
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether a server has ended because it was asked to.
+fn is_shut_down(cx: &Context<'_>) -> bool {
+    let place = cx.event.place;
+    let is_stop = |event: &world::Event| {
+        event.place == place && matches!(event.kind, EventKind::Input(NodeInput::Stop))
+    };
+    let last = || {
+        cx.earlier(|event| {
+            is_stop(event) || event.place == place && matches!(event.kind, EventKind::Started)
+        })
+    };
+    // Lame duck mode may have begun too long ago to be found.
+    let is_exit = |event: &world::Event| {
+        event.place == place
+            && matches!(event.kind, EventKind::Timer(NodeTimer::Server(Timer::Exit)))
+    };
+    let is_asked = cx.step.events().any(|event| is_stop(event) || is_exit(event));
+    // A crash that is injected meanwhile has no cause.
+    cx.event.cause.is_some() && (is_asked || last().is_some_and(is_stop))
+}
+
+/// Returns whether the same happened to all servers of the cluster in this step.
+fn are_all(cx: &Context<'_>) -> bool {
+    let world = cx.names().world();
+    let cluster = cx.cluster();
+    let alike = cx.alike();
+    let mut servers = world.servers();
+    servers.all(|(id, ..)| world.cluster_of(id) != Some(cluster) || alike.contains(&id))
+}
+
+/// Returns whether the cluster has apps that could move to another one.
+fn leaves_apps_behind(cx: &Context<'_>) -> bool {
+    let world = cx.names().world();
+    let mut homes = world.apps().map(|app| world.home_of(app));
+    world.topology().clusters.len() > 1 && homes.any(|home| home == Some(cx.cluster()))
+}
+
+/// Returns the story of an app that gets these servers. It outweighs the faults that its new links inherit.
+fn moves<'a>(cx: &Context<'a>, servers: &[ProcId]) -> Option<Template<'a>> {
+    let cluster = |server: Option<&ProcId>| cx.names().world().home_of(*server?);
+    let home = cluster(servers.first())?;
+    let last = cluster(servers.last())?;
+    match home == last {
+        true => tell!(topic::APP_MOVES, "{} moves to {}", Word::Me, Word::Cluster(home)),
+        false => tell!(
+            topic::FALLBACK_SET,
+            "{} runs in {}, and can fall back on {}",
+            Word::Me,
+            Word::Cluster(home),
+            Word::Cluster(last)
+        ),
+    }
+}
+
+fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>> {
+    let place = cx.event.place;
+    if let Some(Activity::Crashed { tasks }) = client.activity()
+        && let Some(held) = tasks.first()
+    {
+        let began = cx.earlier(|event| match &event.kind {
+            EventKind::Note(world::Note::Client(Note::WorkStarted { task, .. })) => {
+                event.place == place && task == held
+            }
+            _ => false,
+        });
+        if let EventKind::Note(world::Note::Client(Note::WorkStarted { task, .. })) = &began?.kind {
+            return tell!(
+                topic::CRASHES,
+                "{} crashes while it works on {}",
+                Word::Me,
+                Word::Task(task)
+            );
+        }
+    }
+    // The upload that was interrupted.
+    let uploads = |call: &Call| matches!(call, Call::Upload(_));
+    if let Some((_, op)) = client.ops().rev().find(|(_, op)| uploads(&op.call))
+        && let Call::Upload(upload) = &*op.call
+        && matches!(op.outcome.as_deref(), Some(Outcome::ConnectionLost))
+        && !has_restarted(cx, place, op.started)
+    {
+        let streams = cx.names().world().streams();
+        let stored = streams.iter().filter_map(|view| Some(newest(view.best()?.stream))).flatten();
+        let chunks = stored.filter(|message| *message.subject == *upload.subject).count() as u64;
+        let (_, all) = op.upload_progress()?;
+        let all = all - u64::from(upload.then.is_some());
+        return match all {
+            1 => tell!(
+                topic::CRASHES,
+                "{} crashes. The store has {} of {} chunk",
+                Word::Me,
+                Word::Number(chunks),
+                Word::Number(all)
+            ),
+            _ => tell!(
+                topic::CRASHES,
+                "{} crashes. The store has {} of {} chunks",
+                Word::Me,
+                Word::Number(chunks),
+                Word::Number(all)
+            ),
+        };
+    }
+    tell!(topic::CRASHES, "{} crashes", Word::Me)
+}
+
+/// Returns the story of a server crash. If the server led a stream, that has no leader for a while at
+/// least.
+fn server_crashes<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
+    let streams = cx.names().world().streams();
+    let led = streams.iter().find(|view| {
+        let mut copies = view.replicas.iter();
+        copies.any(|copy| copy.server == cx.event.place) && view.leader().is_none()
+    });
+    let Some(led) = led else { return tell!(topic::CRASHES, "{} crashes", Word::Me) };
+    let stream = Word::Plain(led.cluster, led.name);
+    let up = led.replicas.iter().filter(|copy| copy.state != ProcState::Down).count();
+    match up * 2 > led.replicas.len() {
+        true => tell!(topic::CRASHES, "{} crashes. {} has no leader now", Word::Me, stream),
+        false if led.replicas.len() == 1 => {
+            tell!(
+                topic::CRASHES,
+                "{} crashes. It has the only copy of {}, which is offline now",
+                Word::Me,
+                stream
+            )
+        }
+        false => {
+            tell!(
+                topic::CRASHES,
+                "{} crashes. {} has no leader now, and no majority to elect one",
+                Word::Me,
+                stream
+            )
+        }
+    }
+}
+
+/// The links affected by the same event in this step.
+enum Links<'a> {
+    One(Word<'a>, Word<'a>),
+    /// All links between two clusters.
+    Clusters(Word<'a>, Word<'a>),
+    /// All links between two clusters of a super-cluster.
+    Gateway(Word<'a>, Word<'a>),
+    /// A number of links, and the process at which they all end.
+    Of(Word<'a>, Word<'a>),
+    Several(Word<'a>),
+}
+
+fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
+    let here = cx.cluster();
+    let there = cx.names().world().cluster_of(peer).unwrap_or(0);
+    let world = cx.names().world();
+    let pairs = world.processes_of(here).count() * world.processes_of(there).count();
+    if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {
+        return Links::Gateway(Word::Cluster(here), Word::Cluster(there));
+    }
+    let ends_all = |end: &ProcId| {
+        cx.step.events().all(|event| match event.kind {
+            EventKind::LinkCut { peer } | EventKind::LinkHealed { peer } => {
+                [event.place, peer].contains(end)
+            }
+            _ => true,
+        })
+    };
+    let count = cx.alike().len();
+    match [cx.event.place, peer].into_iter().find(ends_all) {
+        _ if count == 1 => Links::One(Word::Me, Word::Who(peer)),
+        // The only server of a cluster stands for that cluster.
+        Some(end) if here == there || count != pairs || world.server(end).is_none() => {
+            Links::Of(Word::Spelled(count as u64), Word::Who(end))
+        }
+        _ if here != there => Links::Clusters(Word::Cluster(here), Word::Cluster(there)),
+        _ => Links::Several(Word::Spelled(count as u64)),
+    }
+}

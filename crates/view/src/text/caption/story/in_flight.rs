@@ -1,0 +1,134 @@
+//! Stories about messages in flight: forwarded between servers, late, or lost.
+
+use windtunnel_engine::client::{self, Outcome};
+use windtunnel_engine::kernel::{EventId, EventKind, ProcState};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::server::{Account, Frame, LeafOp, RouteOp};
+use windtunnel_engine::world::{Event, Note};
+
+use super::call::is_routine;
+use super::nouns::is_chunk;
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, gateway, topic, unanswered};
+use crate::base::entity::Entity;
+use crate::base::names::SentFrame;
+use crate::base::traffic_class::Class;
+use crate::text::caption::reply::{Reply, kind_of_reply};
+
+/// Returns the story of an arrival if the message is forwarded to its stream, or if it has no subscriber.
+pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
+    let frame = cx.names().sent(sent)?.frame;
+    let message = frame.message()?;
+    if let Frame::Server(_) = frame {
+        return comes_late(cx, message);
+    }
+    // Only the progress of an upload is told.
+    if is_chunk(&message.subject) || is_routine(cx, None) {
+        return None;
+    }
+    // Nothing follows from it: it has no subscriber, and its publisher expects no answer.
+    let is_all = cx.step.events().count() == 1;
+    if is_all && message.reply.is_none() && Class::of_frame(frame) == Class::Publish {
+        return tell!(
+            topic::NO_SUBSCRIBER,
+            "No one is subscribed to {}, so {} is gone",
+            Word::Code(&message.subject),
+            Word::The(&message.subject)
+        );
+    }
+    if let Some(story) = gateway::routes(cx, frame) {
+        return Some(story);
+    }
+    cx.step.events().find_map(|event| {
+        let EventKind::Sent { to, frame, .. } = &event.kind else { return None };
+        let (Frame::Route(RouteOp::Message { account: Account::Global, message, .. })
+        | Frame::Leaf(LeafOp::Message { message, .. })) = frame
+        else {
+            return None;
+        };
+        if Class::of_frame(frame) != Class::Publish {
+            return None;
+        }
+        let names = cx.names();
+        let (Entity::Stream { cluster, name }, Some(leader)) =
+            names.stream_for(*to, &message.subject)?
+        else {
+            return None;
+        };
+        let stream = Word::Plain(cluster, names.world().stream(cluster, &name)?.name);
+        let what = Word::The(&message.subject);
+        if cluster != cx.cluster() {
+            return tell!(
+                topic::PASSED_TO_REGION,
+                "{} goes to {}, where {} takes it",
+                what,
+                Word::Cluster(cluster),
+                stream
+            );
+        }
+        if leader != *to {
+            return None;
+        }
+        tell!(
+            topic::PASSED_TO_LEADER,
+            "{} passes {} to {}, the leader of {}",
+            Word::Me,
+            what,
+            Word::Who(*to),
+            stream
+        )
+    })
+}
+
+/// Returns the story of an ack that arrives after its publisher has given up.
+fn comes_late<'a>(cx: &Context<'a>, message: &Message) -> Option<Template<'a>> {
+    let client = cx.names().world().client(cx.event.place)?;
+    let Reply::Stored(ack) = kind_of_reply(message) else { return None };
+    // It may be the answer to the same message, published again.
+    let ends_call = |event: &Event| {
+        matches!(event.kind, EventKind::Note(Note::Client(client::Note::OpEnded { .. })))
+    };
+    if cx.step.events().any(ends_call) {
+        return None;
+    }
+    let is_late = client.ops().rev().any(|(_, op)| {
+        matches!(op.outcome.as_deref(), Some(Outcome::TimedOut { .. }))
+            && unanswered::stored(cx, op).is_some_and(|stored| stored.seq == ack.seq)
+    });
+    if !is_late {
+        return None;
+    }
+    tell!(topic::LATE_ACK, "The ack arrives too late: {} has given up already", Word::Me)
+}
+
+/// Returns the story of a lost message, if a client waits for it.
+pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
+    let SentFrame { to, frame, .. } = cx.names().sent(sent)?;
+    let message = frame.message()?;
+    match Class::of_frame(frame) {
+        Class::Publish => {
+            tell!(topic::PUBLISH_LOST, "{} is lost on its way", Word::The(&message.subject))
+        }
+        Class::Ack if matches!(kind_of_reply(message), Reply::Stored(_)) => {
+            let mut clients = cx.names().world().clients();
+            let waits = clients.any(|(id, state, _)| id == to && state != ProcState::Down);
+            if !waits {
+                return None;
+            }
+            tell!(topic::ACK_LOST, "The ack for {} is lost on its way", Word::Who(to))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the story of a lost packet that TCP sends again.
+pub(super) fn late<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
+    let frame = cx.names().sent(sent)?.frame;
+    let what = match Class::of_frame(frame) {
+        Class::Publish | Class::Deliver => Word::The(&frame.message()?.subject),
+        Class::Ack => Word::Said("the ack"),
+        _ => return None,
+    };
+    tell!(topic::RETRANSMITTED, "A packet is lost. TCP sends it again, so {} arrives late", what)
+}

@@ -1,0 +1,97 @@
+//! Stories about what is lost although it was acknowledged: messages after a crash, and overwritten updates.
+
+use windtunnel_engine::client::kv::{KvError, KvResult, OpKind};
+use windtunnel_engine::client::{Call, Client, OpRecord, Outcome};
+use windtunnel_engine::kernel::EventKind;
+use windtunnel_engine::server::Note;
+use windtunnel_engine::world;
+use windtunnel_engine::world::results::Count;
+
+use super::call::AppCall;
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, topic};
+
+/// The number of a client's latest calls that are searched.
+const RECENT: usize = 20;
+
+/// Returns the story of a new leader that lacks messages which the one before has acknowledged.
+pub(super) fn messages<'a>(
+    cx: &Context<'a>,
+    group: &str,
+    stream: &str,
+    name: Word<'a>,
+) -> Option<Template<'a>> {
+    let before = cx.earlier(|event| match &event.kind {
+        EventKind::Note(world::Note::Server(Note::Elected { group: of, .. })) => **of == *group,
+        _ => false,
+    });
+    let results = cx.names().world().results();
+    let lost = results.entries(Count::Lost).filter(|entry| {
+        let mut streams = entry.message.originals().map(|placement| &placement.stream);
+        before.is_none_or(|before| entry.moment.at >= before.at)
+            && streams.any(|key| key.jetstream == cx.jetstream() && *key.name == *stream)
+    });
+    let count = lost.count() as u64;
+    match count {
+        0 => None,
+        1 => tell!(
+            topic::ACKED_BUT_LOST,
+            "{} leads {} now. {} message is lost, although it was acknowledged",
+            Word::Me,
+            name,
+            Word::Spelled(count)
+        ),
+        _ => tell!(
+            topic::ACKED_BUT_LOST,
+            "{} leads {} now. {} messages are lost, although they were acknowledged",
+            Word::Me,
+            name,
+            Word::Spelled(count)
+        ),
+    }
+}
+
+/// Returns the story of a counter's put, if another client has written the key since the counter read it.
+pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Template<'a>> {
+    let Call::Kv(put) = &*app_call.op.call else { return None };
+    let world = cx.names().world();
+    let counter = world.client(app_call.by).filter(|client| is_counter(client))?;
+    let written = revision(app_call.op).filter(|_| app_call.op.own && put.act == OpKind::Put)?;
+    let read =
+        counter.ops().rev().take(RECENT).find_map(|(_, op)| match op.outcome.as_deref()? {
+            Outcome::Kv(Ok(KvResult::Entry(entry))) => Some(entry.revision),
+            Outcome::Kv(Err(KvError::KeyNotFound)) => Some(0),
+            _ => None,
+        })?;
+    let is_overwritten = |op: &OpRecord| {
+        matches!(&*op.call, Call::Kv(other) if other.bucket == put.bucket && other.key == put.key)
+            && revision(op).is_some_and(|revision| read < revision && revision < written)
+    };
+    let (other, ..) = world.clients().find(|(id, _, client)| {
+        *id != app_call.by && client.ops().rev().take(RECENT).any(|(_, op)| is_overwritten(op))
+    })?;
+    let key = Word::Code(&put.key);
+    let value = Word::Value(put.value.as_bytes());
+    tell!(
+        topic::UPDATE_LOST,
+        "{} puts {} into {}, and overwrites what {} wrote meanwhile. That update is \
+                 lost",
+        Word::Me,
+        value,
+        key,
+        Word::Who(other)
+    )
+}
+
+fn is_counter(client: &Client) -> bool {
+    client.app().is_some_and(|program| program.behaviour().kind() == "counter")
+}
+
+/// Returns the revision that a call has written.
+fn revision(op: &OpRecord) -> Option<u64> {
+    match op.outcome.as_deref()? {
+        Outcome::Kv(Ok(KvResult::Revision(revision))) => Some(*revision),
+        _ => None,
+    }
+}

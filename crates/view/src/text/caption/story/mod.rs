@@ -1,0 +1,170 @@
+//! Stories: the meaning of a step for a reader who follows the order, the task or the key, not the
+//! packets.
+//!
+//! Each kind of event is one match arm that names its [`topic`] and has its sentence: `app` and `call_result`
+//! for applications, `server` for streams and their replicas, `consumer` for consumers and mirrors,
+//! `program`, `faults`, and `in_flight` for messages on their way. [`story`] picks the most important event
+//! of a step, and only that one is put into `words`. Consensus traffic alone has no story, and a repeated
+//! action of an application is told once.
+
+mod app;
+mod app_start;
+mod call;
+mod call_result;
+mod consumer;
+mod divergence;
+mod duplicate;
+mod election;
+mod faults;
+mod gateway;
+mod in_flight;
+mod key_change;
+mod lost;
+mod no_responders;
+mod nouns;
+mod program;
+mod reconfigured;
+mod removed;
+mod server;
+mod stored_twice;
+mod template;
+#[cfg(test)]
+mod tests;
+pub(crate) mod topic;
+mod unanswered;
+mod words;
+
+use std::mem::discriminant;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{EventKind, ProcId};
+use windtunnel_engine::world::{Event, Note, StreamView};
+
+use super::{HopEvents, before};
+use crate::base::names::Names;
+use crate::events::step_index::Hop;
+use crate::model::Caption;
+use crate::query::stream_content::{StoredMessage, get};
+use template::Template;
+use topic::{Label, Topic};
+use words::Word;
+
+/// The meaning of a hop for a reader who follows the order, not the packets.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Story {
+    /// One or two short sentences.
+    pub caption: Caption,
+    /// The importance of the moment, from 1 to 100.
+    pub weight: u8,
+    /// One to three words, for a timeline.
+    pub label: String,
+}
+
+/// Returns the story of a hop; none if the previous one still applies.
+pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
+    let step = HopEvents { names, first: hop.first, end: hop.end };
+    let mut best: Option<(Context<'_>, Template<'_>)> = None;
+    for event in step.events() {
+        let cx = Context { step, event };
+        let found = program::of_event(&cx).or_else(|| match &event.kind {
+            EventKind::Note(Note::Server(note)) => server::of_note(&cx, note),
+            EventKind::Note(Note::Client(note)) => app::of_note(&cx, note),
+            EventKind::Arrived { sent, .. } => in_flight::arrives(&cx, *sent),
+            EventKind::Dropped { sent, .. } => in_flight::lost(&cx, *sent),
+            EventKind::Retransmitted { sent, .. } => in_flight::late(&cx, *sent),
+            _ => faults::of_event(&cx),
+        });
+        if let Some(template) = found
+            // Of equals the first: the later ones follow from it.
+            && best.as_ref().is_none_or(|(_, best)| template.topic.weight > best.topic.weight)
+        {
+            best = Some((cx, template));
+        }
+    }
+    let (cx, template) = best?;
+    let Template { topic: Topic { weight, fault, label }, text, words } = template;
+    let caption = match text {
+        Some(text) => words::write(&cx, text, &words).build(),
+        None => super::event(names, cx.event),
+    };
+    let label = match label {
+        Label::Fixed(label) => label.to_owned(),
+        Label::OfProcess(does) => {
+            let named = words.iter().find_map(|word| word.process(&cx));
+            format!("{} {does}", names.world().short_name(named.unwrap_or(cx.event.place)))
+        }
+    };
+    Some(Story { caption: Caption { class: hop.class, fault, ..caption }, weight, label })
+}
+
+/// An event and its step.
+#[derive(Debug, Clone, Copy)]
+struct Context<'a> {
+    step: HopEvents<'a>,
+    event: &'a Event,
+}
+
+impl<'a> Context<'a> {
+    fn names(&self) -> Names<'a> {
+        self.step.names
+    }
+
+    /// Returns the cluster where it happened.
+    fn cluster(&self) -> usize {
+        self.names().world().cluster_of(self.event.place).unwrap_or(0)
+    }
+
+    /// Returns the JetStream of that cluster.
+    fn jetstream(&self) -> usize {
+        self.names().world().jetstream_of(self.event.place)
+    }
+
+    /// Returns a stream of that cluster.
+    fn view(&self, stream: &str) -> Option<StreamView<'a>> {
+        self.names().world().stream(self.cluster(), stream)
+    }
+
+    /// Returns the name of a stream of that cluster.
+    fn stream(&self, name: &'a Arc<str>) -> Word<'a> {
+        Word::Stream(self.cluster(), name)
+    }
+
+    /// Returns a message of a stream, if any server still has it.
+    fn message(&self, stream: &str, seq: u64) -> Option<&'a Arc<StoredMessage>> {
+        self.view(stream)?.replicas.iter().find_map(|replica| get(replica.stream, seq))
+    }
+
+    /// Returns the subject of a message that is or was in a stream.
+    fn subject(&self, stream: &str, seq: u64) -> &'a str {
+        if let Some(message) = self.message(stream, seq) {
+            return &message.subject;
+        }
+        let stored = self.earlier(|event| match &event.kind {
+            EventKind::Note(Note::Server(windtunnel_engine::server::Note::Stored {
+                stream: of,
+                seq: n,
+                ..
+            })) => **of == *stream && *n == seq,
+            _ => false,
+        });
+        match stored.map(|event| &event.kind) {
+            Some(EventKind::Note(Note::Server(windtunnel_engine::server::Note::Stored {
+                subject,
+                ..
+            }))) => subject,
+            _ => "",
+        }
+    }
+
+    /// Returns the last matching event before this step.
+    fn earlier(&self, is: impl Fn(&'a Event) -> bool) -> Option<&'a Event> {
+        before(self.names(), self.step.first).find(|event| is(event))
+    }
+
+    /// Returns the processes where the same kind of event happened in this step.
+    fn alike(&self) -> Vec<ProcId> {
+        let kind = discriminant(&self.event.kind);
+        let same = self.step.events().filter(|event| discriminant(&event.kind) == kind);
+        same.map(|event| event.place).collect()
+    }
+}

@@ -1,0 +1,215 @@
+//! Stories about a user's program. Its calls are made by a real client library, so they are read from its
+//! frames. The library's own business, such as its inbox and its pings, has no story.
+
+use windtunnel_engine::client::user_program::{ProgramInput, ProgramNote};
+use windtunnel_engine::client::{self, Delivery, kv};
+use windtunnel_engine::kernel::{EventId, EventKind};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
+use windtunnel_engine::server::Frame;
+use windtunnel_engine::world::bucket::SubjectKind;
+use windtunnel_engine::world::{NodeInput, Note};
+
+use super::key_change::KeyChange;
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, topic};
+use crate::base::traffic_class::is_api;
+use crate::model::caption_builder::inbox;
+use crate::query::causes::causes;
+use crate::text::caption::reply::{Reply, kind_of_reply};
+
+/// The most causes of an answer among which its request is searched.
+const CAUSES: usize = 60;
+
+/// Returns the story of an event at a program; none if it has none, or the same as at any application.
+pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
+    let program = cx.names().world().program(cx.event.place)?;
+    let me = Word::Me;
+    match &cx.event.kind {
+        EventKind::Input(NodeInput::Program(input)) => match input {
+            ProgramInput::Run { language, .. } => {
+                tell!(topic::PROGRAM_RUNS, "{} runs your {}", me, Word::Said(language.label()))
+            }
+            ProgramInput::Interrupt => {
+                tell!(topic::INTERRUPTED, "{} is interrupted, as by Ctrl+C", me)
+            }
+            ProgramInput::End { .. } => tell!(topic::PROGRAM_ENDS, "{} ends", me),
+            ProgramInput::Reply(_) => None,
+        },
+        EventKind::Note(Note::Client(client::Note::Program(note))) => match note {
+            ProgramNote::Sends { .. } => None,
+            ProgramNote::Prints(text) => {
+                let line = text.lines().map(str::trim).find(|line| !line.is_empty())?;
+                tell!(topic::PRINTS, "{} prints {}", me, Word::Value(line.as_bytes()))
+            }
+            ProgramNote::Done { failed: true } if !program.is_interrupted() => {
+                tell!(topic::PROGRAM_FAILS, "The code of {} ends with an error", me)
+            }
+            ProgramNote::Done { .. } => {
+                tell!(topic::PROGRAM_DONE, "{} is at the end of its code", me)
+            }
+        },
+        EventKind::Note(Note::Client(client::Note::Connected { server })) => {
+            tell!(topic::CONNECTED, "{} connects to {}", me, Word::Who(*server))
+        }
+        EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => publishes(message),
+        EventKind::Sent { frame: Frame::Client(ClientOp::Sub { subject, .. }), .. } => {
+            tell!(topic::SUBSCRIBE, "{} subscribes to {}", me, Word::Code(subject))
+                .filter(|_| inbox(subject).is_none())
+        }
+        EventKind::Arrived { sent, .. } => match cx.names().sent(*sent)?.frame {
+            Frame::Server(ServerOp::Msg { message, .. }) => receives(cx, *sent, message),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+fn publishes(message: &Message) -> Option<Template<'_>> {
+    let me = Word::Me;
+    let subject = &*message.subject;
+    if let Some(change) = KeyChange::of_message(message) {
+        return change.begins();
+    }
+    if let Some(delivery) = Delivery::parse(subject) {
+        let seq = Word::Number(delivery.stream_seq);
+        return match message.payload.get(..4) {
+            None | Some(b"+ACK") => {
+                tell!(topic::WORK_DONE, "{} sends the ack for message {}", me, seq)
+            }
+            Some(b"-NAK") => tell!(topic::NAK, "{} sends a NAK for message {}", me, seq),
+            Some(b"+TER") => tell!(topic::TERM, "{} answers message {} with term", me, seq),
+            _ => tell!(topic::KEEPS_WORKING, "{} is still working on message {}", me, seq),
+        };
+    }
+    match SubjectKind::of(subject) {
+        Some(SubjectKind::Meta { .. }) => {
+            tell!(topic::UPLOAD, "{} stores the description of {}", me, Word::Name(subject))
+        }
+        Some(_) => tell!(topic::CHUNK_UPLOAD, "{} uploads a chunk", me),
+        None if is_api(subject) => asks(subject),
+        // Flow control.
+        None if subject.starts_with("$JS.") => None,
+        None if inbox(subject).is_some() => tell!(topic::REPLY, "{} answers the request", me),
+        None => tell!(topic::PUBLISH, "{} publishes to {}", me, Word::Code(subject)),
+    }
+}
+
+/// Returns the story of a request to the JetStream API.
+fn asks(subject: &str) -> Option<Template<'_>> {
+    let me = Word::Me;
+    if let Some(at) = subject.find(".$KV.") {
+        return tell!(
+            topic::PROGRAM_READS_KEY,
+            "{} reads {}",
+            me,
+            Word::Name(subject.get(at + 1..)?)
+        );
+    }
+    let topic = if subject.contains(".INFO") || subject.contains(".NAMES") {
+        topic::API_LOOKUP
+    } else {
+        topic::API_REQUEST
+    };
+    match subject.split_once(".CONSUMER.MSG.NEXT.") {
+        Some((_, names)) => {
+            let consumer = Word::Code(names.rsplit('.').next()?);
+            tell!(topic::FETCH, "{} asks the consumer {} for messages", me, consumer)
+        }
+        None => {
+            tell!(topic, "{} asks the JetStream API: {}", me, Word::Api(subject))
+        }
+    }
+}
+
+fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option<Template<'a>> {
+    let me = Word::Me;
+    let subject = &*message.subject;
+    match (SubjectKind::of(subject), Delivery::of(message)) {
+        (Some(SubjectKind::Key { .. }), _) => {
+            let key = Word::Name(subject);
+            return match kv::Operation::of(message) {
+                // A list of keys asks for headers only.
+                kv::Operation::Put if message.header("Nats-Msg-Size").is_some() => {
+                    tell!(topic::PROGRAM_SEES_KEY, "{} sees the key {}", me, key)
+                }
+                kv::Operation::Put => tell!(
+                    topic::PROGRAM_SEES_KEY,
+                    "{} sees that {} is {}",
+                    me,
+                    key,
+                    Word::Value(&message.payload)
+                ),
+                _ => tell!(topic::PROGRAM_SEES_KEY, "{} sees that {} is gone", me, key),
+            };
+        }
+        (Some(_), _) => return None,
+        (None, Some(from)) => {
+            let what = Word::Item(subject, from.stream_seq);
+            return match from.deliveries {
+                0 | 1 => tell!(topic::DELIVERY_RECEIVED, "{} gets {}", me, what),
+                _ => {
+                    tell!(
+                        topic::RECEIVED_AGAIN,
+                        "{} gets {}. This is delivery number {}",
+                        me,
+                        what,
+                        Word::Number(from.deliveries)
+                    )
+                }
+            };
+        }
+        (None, None) if inbox(subject).is_none() => {
+            return tell!(topic::RECEIVED, "{} gets a message on {}", me, Word::Code(subject));
+        }
+        (None, None) => {}
+    }
+    let request = request(cx, sent, subject);
+    match kind_of_reply(message) {
+        Reply::Stored(ack) if ack.duplicate => {
+            tell!(
+                topic::PROGRAM_KNOWN_ID,
+                "{} gets the ack: the stream had the message already",
+                me
+            )
+        }
+        Reply::Stored(ack) => match request.and_then(KeyChange::of_message) {
+            Some(change) => change.succeeded(),
+            None => {
+                tell!(
+                    topic::ACK,
+                    "{} gets the ack: it is stored as message {}",
+                    me,
+                    Word::Number(ack.seq)
+                )
+            }
+        },
+        Reply::Refused => {
+            tell!(topic::PROGRAM_REJECTED, "{} gets an error: {}", me, Word::Refusal(message))
+        }
+        // A library looks things up before it creates them, so this may be no news at all.
+        Reply::ApiError => {
+            tell!(topic::PROGRAM_API_ERROR, "{} gets the answer: {}", me, Word::Refusal(message))
+        }
+        Reply::NoResponders if message.status().is_some_and(|(code, _)| code == 503) => {
+            tell!(topic::PROGRAM_NO_RESPONDERS, "{} gets an error at once: no responders", me)
+        }
+        _ if request.is_some_and(|request| !is_api(&request.subject)) => {
+            tell!(
+                topic::ANSWER_RECEIVED,
+                "{} gets the answer {}",
+                me,
+                Word::Value(&message.payload)
+            )
+        }
+        _ => None,
+    }
+}
+
+/// Returns the program's request that a frame to this inbox answers.
+fn request<'a>(cx: &Context<'a>, sent: EventId, inbox: &str) -> Option<&'a Message> {
+    let own = causes(cx.names(), sent).take(CAUSES).filter(|event| event.place == cx.event.place);
+    let mut messages = own.filter_map(|event| cx.names().sent(event.id)?.frame.message());
+    messages.find(|message| message.reply.as_deref() == Some(inbox))
+}

@@ -1,0 +1,48 @@
+//! Stories about a stream's new configuration: above all, the steps of failing over and back.
+
+use std::sync::Arc;
+
+use windtunnel_engine::nats::api::StreamSource;
+
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, topic};
+use crate::query::fence::are_fenced;
+
+/// Returns the story of a stream that has just been updated.
+pub(super) fn stream<'a>(cx: &Context<'a>, stream: &'a Arc<str>) -> Option<Template<'a>> {
+    let name = cx.stream(stream);
+    change(cx, stream, name)
+        .or_else(|| tell!(topic::RECONFIGURED, "{} has a new configuration", name))
+}
+
+fn change<'a>(cx: &Context<'a>, stream: &str, name: Word<'a>) -> Option<Template<'a>> {
+    let hosted = cx.names().world().server(cx.event.place)?.stream(stream)?;
+    let old = hosted.previous_config.as_ref()?;
+    let new = hosted.stream.config();
+    if old.mirror.is_some() && new.mirror.is_none() {
+        return tell!(
+            topic::PROMOTED,
+            "{} is promoted: it is no longer a mirror, and takes messages itself",
+            name
+        );
+    }
+    if !are_fenced(&old.subjects) && !new.subjects.is_empty() && are_fenced(&new.subjects) {
+        return tell!(
+            topic::FENCED,
+            "{} is fenced: it keeps its messages, but takes no new ones",
+            name
+        );
+    }
+    let only_in = |these: &'a [StreamSource], those: &[StreamSource]| {
+        let found = these.iter().find(|it| !those.contains(it));
+        found.map(|source| Word::Code(&source.name))
+    };
+    match (only_in(&new.sources, &old.sources), only_in(&old.sources, &new.sources)) {
+        (Some(added), None) => tell!(topic::SOURCE_ADDED, "{} now copies from {}", name, added),
+        (None, Some(gone)) => {
+            tell!(topic::SOURCE_REMOVED, "{} no longer copies from {}", name, gone)
+        }
+        _ => None,
+    }
+}

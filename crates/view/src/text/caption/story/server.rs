@@ -1,0 +1,351 @@
+//! Stories about streams: their replicas and leaders, and the messages they store, reject and remove.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::object::ObjectInfo;
+use windtunnel_engine::client::{Call, Dialect};
+use windtunnel_engine::jetstream::raft;
+use windtunnel_engine::kernel::EventKind;
+use windtunnel_engine::server::{META, Note};
+use windtunnel_engine::world::bucket::{Revision, SubjectKind};
+
+use super::call::{AppCall, is_routine};
+use super::election::{elects, stream_of};
+use super::nouns::is_chunk;
+use super::removed::removed;
+use super::template::{Template, exact, tell};
+use super::words::Word;
+use super::{
+    Context, consumer, divergence, duplicate, reconfigured, stored_twice, topic, unanswered,
+};
+use crate::query::bucket::Loss;
+use crate::query::stream_content::newest;
+
+pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
+    let me = Word::Me;
+    match note {
+        Note::Consumer { stream, consumer, what } => consumer::consumer(cx, stream, consumer, what),
+        Note::Sourcing { stream, origin, kind, what } => {
+            consumer::sourcing(cx, stream, origin, *kind, what)
+        }
+        Note::Elected { group, .. } => stream_of(cx, group)
+            .and_then(|stream| divergence::origin_returns(cx, stream))
+            .or_else(|| elects(cx, note)),
+        Note::Campaigned { .. }
+        | Note::Voted { .. }
+        | Note::LostLeadership { .. }
+        | Note::QuorumLost { .. } => elects(cx, note),
+        Note::StreamCreated { stream } if is_only_copy(cx, stream) => {
+            tell!(topic::STREAM_READY, "{} is ready", cx.stream(stream))
+        }
+        Note::StreamUpdated { stream } if is_at_leader(cx, stream) => {
+            reconfigured::stream(cx, stream)
+        }
+        Note::Orphaned { .. } => exact(topic::STREAM_LOST),
+        Note::MembersChanged { group, members } if **group == *META => {
+            cx.names().world().server(cx.event.place)?.meta().filter(|meta| meta.is_leader())?;
+            let [all, most] =
+                [members.len(), members.len() / 2 + 1].map(|n| Word::Spelled(n as u64));
+            tell!(
+                topic::META_GROUP_CHANGES,
+                "The meta group has {} servers now, so a majority is {}",
+                all,
+                most
+            )
+        }
+        Note::MembersChanged { group, members } => {
+            let stream = stream_of(cx, group).filter(|stream| is_at_leader(cx, stream))?;
+            let name = cx.stream(stream);
+            let count = Word::Spelled(members.len() as u64);
+            match members.len() {
+                1 => tell!(
+                    topic::REPLICAS_CHANGE,
+                    "{} has only {} replica now, on {}",
+                    name,
+                    count,
+                    Word::All(members)
+                ),
+                _ => tell!(
+                    topic::REPLICAS_CHANGE,
+                    "{} has {} replicas now, on {}",
+                    name,
+                    count,
+                    Word::All(members)
+                ),
+            }
+        }
+        Note::SnapshotInstalled { group, .. } => {
+            tell!(
+                topic::CATCHES_UP,
+                "{} catches up: it gets a snapshot of {}",
+                me,
+                cx.stream(stream_of(cx, group)?)
+            )
+        }
+        Note::JetStreamStopped { clients: 0 } => tell!(
+            topic::JETSTREAM_STOPS,
+            "{} stops its JetStream, and has no clients to wait for",
+            me
+        ),
+        Note::JetStreamStopped { .. } => {
+            tell!(topic::JETSTREAM_STOPS, "{} stops its JetStream, and warns its clients", me)
+        }
+        Note::Traced { .. } => exact(topic::TRACED),
+        // The last server that had it.
+        Note::StreamDeleted { stream, .. } if cx.view(stream).is_none() => {
+            tell!(topic::DELETED, "{} is deleted", Word::Code(stream))
+        }
+        // Repeated actions of an application.
+        Note::Proposed { .. } | Note::Appended { .. } if is_routine(cx, None) => None,
+        Note::Committed { .. } | Note::Stored { .. } if is_routine(cx, Some(true)) => None,
+        Note::Rejected { .. } if is_routine(cx, Some(false)) => None,
+        Note::Proposed { group, .. } => {
+            let subject = copied(cx)?;
+            let what = Word::The(subject);
+            if cx.names().world().topology().clusters.len() > 1 {
+                return tell!(
+                    topic::TAKEN,
+                    "{} takes {}, and copies it to its other servers",
+                    cx.stream(stream_of(cx, group)?),
+                    what
+                );
+            }
+            tell!(topic::REPLICATES, "{} copies {} to {}", me, what, Word::Receivers)
+        }
+        Note::Appended { .. } => {
+            let (subject, is_old) = arrived(cx)?;
+            match is_old {
+                true => tell!(topic::CATCHES_UP, "{} catches up with the others", me),
+                false => tell!(topic::REPLICATED, "{} has a copy of {}", me, Word::The(subject)),
+            }
+        }
+        Note::Committed { .. } => {
+            let (stream, seq) = cx.step.server_note(|note| match note {
+                Note::Stored { stream, seq, .. } => Some((stream, *seq)),
+                _ => None,
+            })?;
+            is_stored(cx, stream, seq)
+        }
+        Note::Stored { stream, seq, .. } if is_only_copy(cx, stream) => is_stored(cx, stream, *seq),
+        Note::Duplicate { stream, seq } => {
+            tell!(
+                topic::KNOWN_ID,
+                "{} has this message already: it is message {}. It is not stored again",
+                cx.stream(stream),
+                Word::Number(*seq)
+            )
+        }
+        Note::Unwanted { stream, .. } => {
+            tell!(
+                topic::NOT_KEPT,
+                "No consumer wants the message, so {} does not keep it",
+                cx.stream(stream)
+            )
+        }
+        Note::Rejected { stream, description, .. } => match Loss::of(cx.names(), cx.event) {
+            Some(loss) => lost(cx, stream, &loss),
+            None => {
+                tell!(
+                    topic::REJECTED,
+                    "{} rejects the message: {}",
+                    cx.stream(stream),
+                    Word::Code(description)
+                )
+            }
+        },
+        Note::Removed { stream, first_seq, count, reason, .. } if is_at_leader(cx, stream) => {
+            removed(cx, stream, *first_seq, *count, *reason)
+        }
+        _ => None,
+    }
+}
+
+/// Returns the story of a stored message.
+fn is_stored<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<Template<'a>> {
+    let message = cx.message(stream, seq)?;
+    if let Some(story) = divergence::stored(cx, stream, &message.subject, seq) {
+        return Some(story);
+    }
+    let copies = cx.view(stream)?.replicas.len() as u64;
+    let of = cx.stream(stream);
+    let revision = Word::Number(seq);
+    let [most, all] = [copies / 2 + 1, copies].map(Word::Spelled);
+    // If there are several clusters, it is enough that the stream takes it.
+    let is_alone = cx.names().world().topology().clusters.len() == 1;
+    let by_majority = if is_alone { topic::STORED_BY_MAJORITY } else { topic::STORED_AFTER_TAKEN };
+    match SubjectKind::of(&message.subject) {
+        Some(SubjectKind::Key { .. }) if Revision::of(message).reason().is_some() => {
+            tell!(
+                topic::KEY_EXPIRES,
+                "{} has expired, and {} stores a marker in its place",
+                Word::Name(&message.subject),
+                of
+            )
+        }
+        Some(SubjectKind::Key { .. }) if copies == 1 => {
+            tell!(topic::STORED, "{} stores the change as revision {}", of, revision)
+        }
+        Some(SubjectKind::Key { .. }) => {
+            tell!(
+                by_majority,
+                "{} of {} servers have the change, so it is stored as revision {}",
+                most,
+                all,
+                revision
+            )
+        }
+        Some(SubjectKind::Chunk { .. }) => {
+            let view = cx.view(stream)?;
+            let here = newest(view.best()?.stream).filter(|other| other.subject == message.subject);
+            let app_call = AppCall::of(cx)?;
+            let here = here.count() as u64;
+            let (Call::Upload(upload), Call::Object(whole)) =
+                (&*app_call.op.call, &*app_call.outermost().op.call)
+            else {
+                return None;
+            };
+            let all = app_call.op.upload_progress()?.1 - u64::from(upload.then.is_some());
+            let topic = if here == all { topic::LAST_CHUNK_STORED } else { topic::CHUNK_STORED };
+            tell!(
+                topic,
+                "{}: chunk {} of {} is stored",
+                Word::Code(&whole.name),
+                Word::Number(here),
+                Word::Number(all)
+            )
+        }
+        Some(SubjectKind::Meta { .. }) => {
+            let object = Word::Name(&message.subject);
+            match ObjectInfo::read(&message.payload, Dialect::Python).is_ok_and(|it| it.deleted) {
+                true => tell!(topic::OBJECT_DELETED, "{} is deleted", object),
+                false => {
+                    tell!(
+                        topic::OBJECT_COMPLETE,
+                        "The message that describes {} is stored as well, so the object is complete",
+                        object
+                    )
+                }
+            }
+        }
+        None => {
+            let twice = stored_twice::stored(cx, stream, &message.subject);
+            if let Some(story) =
+                twice.or_else(|| duplicate::stored(cx, stream, &message.subject, seq))
+            {
+                return Some(story);
+            }
+            let what = Word::The(&message.subject);
+            if copies == 1 {
+                return tell!(topic::STORED, "{} stores {} as message {}", of, what, revision);
+            }
+            let stored = || {
+                tell!(
+                    by_majority,
+                    "{} of {} servers have {}, so it is stored: message {} of {}",
+                    most,
+                    all,
+                    what,
+                    revision,
+                    of
+                )
+            };
+            unanswered::stored_after_all(cx, of, message).or_else(stored)
+        }
+    }
+}
+
+/// Returns the story of an update that was rejected because another client changed the key first.
+fn lost<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Template<'a>> {
+    let late = Word::Who(loss.by);
+    let found = loss.found.unwrap_or(0);
+    // The subject in the trace lives as long as the world.
+    let key = Word::Name(rejected(cx)?);
+    let [now, last] = [Word::Number(found), Word::Number(loss.expected)];
+    match (unanswered::writer(cx, stream, found), loss.expected) {
+        (None, 0) => {
+            tell!(topic::CREATE_TOO_LATE, "{} already exists, so {} cannot create it", key, late)
+        }
+        (Some(first), 0) => {
+            tell!(
+                topic::CREATE_TOO_LATE,
+                "{} created {} first, so {} is too late",
+                Word::Who(first),
+                key,
+                late
+            )
+        }
+        (Some(first), _) if first == loss.by => {
+            tell!(
+                topic::UPDATE_TOO_LATE,
+                "{} changed {} already: it is at revision {} now. So the update of revision \
+                 {} is rejected",
+                late,
+                key,
+                now,
+                last
+            )
+        }
+        (Some(first), _) => {
+            tell!(
+                topic::UPDATE_TOO_LATE,
+                "{} changed {} first. It is at revision {} now, so {}'s update of revision \
+                 {} is rejected",
+                Word::Who(first),
+                key,
+                now,
+                late,
+                last
+            )
+        }
+        (None, _) => {
+            tell!(
+                topic::UPDATE_TOO_LATE,
+                "{} has changed, so {}'s update of revision {} is rejected",
+                key,
+                late,
+                last
+            )
+        }
+    }
+}
+
+/// Returns the subject of the rejected message.
+fn rejected<'a>(cx: &Context<'a>) -> Option<&'a str> {
+    crate::query::causes::causes(cx.names(), cx.event.id).find_map(|cause| match &cause.kind {
+        EventKind::Sent { frame, .. } => Some(&*frame.message()?.subject),
+        _ => None,
+    })
+}
+
+/// Returns the subject of the message that a leader copies to the others in this step. Chunks are left
+/// out: only the progress of an upload is told.
+fn copied<'a>(cx: &Context<'a>) -> Option<&'a str> {
+    let subject = cx.step.events().find_map(|event| match &event.kind {
+        EventKind::Sent { frame, .. } => frame.copied_subject(),
+        _ => None,
+    });
+    subject.filter(|subject| !is_chunk(subject))
+}
+
+/// Returns the subject of the message that a follower receives in this step, and whether it was committed
+/// before.
+fn arrived<'a>(cx: &Context<'a>) -> Option<(&'a str, bool)> {
+    cx.step.events().find_map(|event| {
+        let EventKind::Arrived { sent, .. } = &event.kind else { return None };
+        let frame = cx.names().sent(*sent)?.frame;
+        let subject = frame.copied_subject().filter(|subject| !is_chunk(subject))?;
+        let raft = frame.raft()?;
+        let raft::Message::Append { entries, commit, .. } = &raft.message else { return None };
+        Some((subject, entries.last()?.index <= *commit))
+    })
+}
+
+/// Returns whether this happened at the leader of a stream: the same event at a follower is no news.
+fn is_at_leader(cx: &Context<'_>, stream: &str) -> bool {
+    cx.view(stream).and_then(|view| view.leader()) == Some(cx.event.place)
+}
+
+fn is_only_copy(cx: &Context<'_>, stream: &str) -> bool {
+    let view = cx.view(stream);
+    view.and_then(|view| view.config()).is_some_and(|config| config.num_replicas <= 1)
+}

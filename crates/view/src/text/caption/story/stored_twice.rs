@@ -1,0 +1,52 @@
+//! The story of one publish that streams in two regions store.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::EventKind;
+use windtunnel_engine::server;
+use windtunnel_engine::world::{Event, Note};
+
+use super::call::AppCall;
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, topic};
+use crate::query::overlap::overlaps_of;
+
+/// Returns the story of a stored message, if it came from another region and a stream elsewhere has stored
+/// it.
+pub(super) fn stored<'a>(
+    cx: &Context<'a>,
+    stream: &'a Arc<str>,
+    subject: &'a str,
+) -> Option<Template<'a>> {
+    let world = cx.names().world();
+    if world.topology().links.is_empty() {
+        return None;
+    }
+    let overlaps = overlaps_of(world, &world.streams(), &cx.view(stream)?);
+    let call = AppCall::of(cx).filter(|_| !overlaps.is_empty())?;
+    if world.cluster_of(call.by)? == cx.cluster() {
+        return None;
+    }
+    let by = |event: &Event| match &event.kind {
+        EventKind::Note(Note::Server(server::Note::Stored { stream, subject: its, .. }))
+            if **its == *subject =>
+        {
+            let place = (world.cluster_of(event.place)?, stream);
+            overlaps.iter().find(|it| (it.other.cluster, it.other.name) == place)
+        }
+        _ => None,
+    };
+    let found = cx.earlier(|event| event.at < call.op.started || by(event).is_some())?;
+    let first = by(found).filter(|_| found.at >= call.op.started)?;
+    let other = Word::Stream(first.other.cluster, first.other.name);
+    tell!(
+        topic::STORED_IN_TWO_REGIONS,
+        "{} stores {} too: it listens to {} like {}, and the leaf link carries that \
+                 subject. Select one of the two to change this",
+        cx.stream(stream),
+        Word::The(subject),
+        Word::Code(first.subject),
+        other
+    )
+}

@@ -1,0 +1,188 @@
+//! Sentence templates: each `{}` is the name of a thing on the page, or a word that depends on the event.
+//! Only the story that is finally told is put into words.
+
+use std::fmt::Display;
+use std::sync::Arc;
+
+use windtunnel_console::capitalized;
+use windtunnel_engine::client::Task;
+use windtunnel_engine::client::object::ObjectInfo;
+use windtunnel_engine::kernel::{EventKind, ProcId, Span};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
+
+use super::Context;
+use super::nouns::{noun, numbered};
+use crate::base::entity::Entity;
+use crate::base::format::{brief, escaped, list, short, spelled};
+use crate::model::caption_builder::CaptionBuilder;
+use crate::text::caption::api_name::api_name;
+
+/// The number of characters shown of a value.
+const VALUE: usize = 24;
+
+/// The replacement for a `{}` in a sentence.
+#[derive(Clone, Copy)]
+pub(super) enum Word<'a> {
+    /// The process where it happened.
+    Me,
+    /// The name of a process.
+    Who(ProcId),
+    /// Several processes.
+    All(&'a [ProcId]),
+    /// All processes where the same happened in this step.
+    Alike,
+    /// The servers to which a leader sends copies in this step.
+    Receivers,
+    /// The name of the cluster with this index.
+    Cluster(usize),
+    /// A stream; with its cluster if another JetStream has a stream of that name.
+    Stream(usize, &'a Arc<str>),
+    /// A stream, if the sentence already names its cluster.
+    Plain(usize, &'a Arc<str>),
+    /// Literal text.
+    Code(&'a str),
+    /// Literal text of any length, shortened if necessary.
+    Value(&'a [u8]),
+    /// The text of an error.
+    Error(&'a dyn Display),
+    /// The error in an API answer.
+    Refusal(&'a Message),
+    /// The readable name of a subject of the JetStream API.
+    Api(&'a str),
+    /// The key or object of a subject.
+    Name(&'a str),
+    /// The names of an object's headers and metadata, and whether it has a description.
+    Metadata(&'a ObjectInfo),
+    /// Quoted words.
+    Said(&'a str),
+    /// "3"
+    Number(u64),
+    /// "three"
+    Spelled(u64),
+    /// "ten seconds"
+    Wait(Span),
+    /// The everyday name of a message with this subject: "the order".
+    The(&'a str),
+    /// A number of messages with this subject: "an order", "four orders".
+    Some(&'a str, u64),
+    /// A message with its number: "task 3".
+    Item(&'a str, u64),
+    /// The same, with its stream.
+    Task(&'a Task),
+}
+
+/// Returns one or more sentences.
+pub(super) fn write(cx: &Context<'_>, text: &str, words: &[Word<'_>]) -> CaptionBuilder {
+    let mut out = CaptionBuilder::about(cx.event.id);
+    let mut words = words.iter();
+    for (n, part) in text.split("{}").enumerate() {
+        if let Some(word) = (n > 0).then(|| words.next()).flatten() {
+            out = word.append_to(cx, out);
+        }
+        out = out.text(part);
+    }
+    out
+}
+
+impl Word<'_> {
+    /// Returns the process that it names, if any.
+    pub(super) fn process(&self, cx: &Context<'_>) -> Option<ProcId> {
+        match self {
+            Self::Me | Self::Alike => Some(cx.event.place),
+            Self::Who(process) => Some(*process),
+            _ => None,
+        }
+    }
+
+    fn append_to(&self, cx: &Context<'_>, out: CaptionBuilder) -> CaptionBuilder {
+        let names = cx.names();
+        let text = match self {
+            Self::Me => return out.process(names, cx.event.place),
+            Self::Who(process) => return out.process(names, *process),
+            Self::All(processes) => return out.processes(names, processes),
+            Self::Alike => return out.processes(names, &cx.alike()),
+            Self::Receivers => return out.processes(names, &receivers(cx)),
+            Self::Plain(cluster, name) | Self::Stream(cluster, name) => {
+                let mut called =
+                    BucketKind::of_name(name).map_or(&***name, BucketKind::name).to_owned();
+                let streams = names.world().streams();
+                let jetstream = names.world().topology().jetstream_of(*cluster);
+                if matches!(self, Self::Stream(..))
+                    && streams.iter().any(|s| s.jetstream != jetstream && s.name == *name)
+                {
+                    called = format!("{called} in {}", names.cluster(*cluster));
+                }
+                let entity = Entity::Stream { cluster: *cluster, name: Arc::clone(name) };
+                return out.entity(names.placed(&entity), &called);
+            }
+            Self::Code(code) => return out.code(code),
+            Self::Api(subject) => return out.code(&api_name(subject)),
+            Self::Value(value) => return out.code(&escaped(value, VALUE)),
+            Self::Error(error) => return out.code(&error.to_string()),
+            Self::Refusal(answer) => {
+                let body = serde_json::from_slice::<serde_json::Value>(&answer.payload)
+                    .unwrap_or_default();
+                return out.code(body["error"]["description"].as_str().unwrap_or_default());
+            }
+            Self::Name(subject) => {
+                return match SubjectKind::of(subject) {
+                    Some(SubjectKind::Key { key, .. }) => out.code(key),
+                    Some(SubjectKind::Meta { object, .. }) => out.code(&short(&object, VALUE)),
+                    _ => out.code(subject),
+                };
+            }
+            Self::Cluster(cluster) => names.cluster(*cluster).to_owned(),
+            Self::Metadata(info) => {
+                let described = info.description.iter().filter(|text| !text.is_empty());
+                let names = info.headers.keys().chain(info.metadata.keys());
+                let names = names.map(|name| short(name, VALUE));
+                list(
+                    &described.map(|_| "a description".to_owned()).chain(names).collect::<Vec<_>>(),
+                )
+            }
+            Self::Said(text) => (*text).to_owned(),
+            Self::Number(number) => number.to_string(),
+            Self::Spelled(number) => spelled(*number),
+            Self::Wait(span) => wait(*span),
+            Self::The(subject) => format!("the {}", noun(subject)),
+            Self::Some(subject, 0 | 1) if noun(subject) == "order" => "an order".to_owned(),
+            Self::Some(subject, 0 | 1) => format!("a {}", noun(subject)),
+            Self::Some(subject, count) => format!("{} {}s", spelled(*count), noun(subject)),
+            Self::Item(subject, seq) => numbered(subject, *seq),
+            Self::Task(task) => {
+                let number = numbered(&task.subject, task.seq);
+                if number.starts_with("task") {
+                    number
+                } else {
+                    format!("{number} of {}", task.stream)
+                }
+            }
+        };
+        if out.begins_sentence() { out.text(&capitalized(&text)) } else { out.text(&text) }
+    }
+}
+
+/// Returns a rounded time in words: "ten seconds".
+fn wait(span: Span) -> String {
+    match (span.as_millis() + 500) / 1_000 {
+        0 => brief(span),
+        1 => "one second".to_owned(),
+        seconds @ 2..60 => format!("{} seconds", spelled(seconds)),
+        seconds => brief(Span::secs(seconds)),
+    }
+}
+
+/// Returns the receivers of the messages that are copied in this step.
+fn receivers(cx: &Context<'_>) -> Vec<ProcId> {
+    let mut found = Vec::new();
+    for event in cx.step.events() {
+        if let EventKind::Sent { to, frame, .. } = &event.kind
+            && frame.copied_subject().is_some()
+            && !found.contains(to)
+        {
+            found.push(*to);
+        }
+    }
+    found
+}

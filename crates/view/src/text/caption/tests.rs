@@ -1,0 +1,118 @@
+//! A sentence is true for each value of what it describes: also if something was rejected, refused, empty or
+//! a duplicate.
+
+use windtunnel_engine::client::Outcome;
+use windtunnel_engine::jetstream::raft::Message as Raft;
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::nats::protocol::ServerOp;
+use windtunnel_engine::nats::{Headers, Message};
+use windtunnel_engine::server::{Frame, META, RaftFrame, RouteOp};
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::scenes::two_regions;
+
+use super::client_note::ended;
+use super::frames::{raft_message, server_op};
+use super::reply::reply;
+use super::traffic::{contents, frame_name};
+use crate::base::names::Names;
+use crate::events::kinds::went_wrong;
+use crate::model::caption_builder::CaptionBuilder;
+
+const ACK: &str = r#"{"stream":"ORDERS","seq":3}"#;
+const AGAIN: &str = r#"{"stream":"ORDERS","seq":3,"duplicate":true}"#;
+const REJECTED: &str = r#"{"error":{"code":400,"err_code":10071,"description":"wrong last sequence: 3"},"stream":"ORDERS","seq":0}"#;
+const INFO: &str = r#"{"type":"io.nats.jetstream.api.v1.stream_info_response","config":{}}"#;
+const NOT_FOUND: &str = r#"{"type":"io.nats.jetstream.api.v1.stream_info_response","error":{"code":404,"err_code":10059,"description":"stream not found"}}"#;
+
+fn answer(text: &'static str) -> Message {
+    Message::new("_INBOX.a.b", text)
+}
+
+fn status(code: u16, text: &str) -> Message {
+    answer("").with_headers(Headers::status_block(code, text, [("", ""); 0]))
+}
+
+/// Returns what is said of a Raft message when it is sent, and when it arrives.
+fn raft(
+    message: Raft<windtunnel_engine::server::GroupEntry, windtunnel_engine::server::GroupState>,
+) -> (String, String) {
+    let world = World::new(two_regions()).unwrap();
+    let raft = RaftFrame { group: META.into(), message };
+    let sent =
+        raft_message(Names::new(&world), CaptionBuilder::default().text("n3"), &raft, ProcId(0));
+    let frame = Frame::Route(RouteOp::Raft(raft.into()));
+    (sent.build().text(), format!("{}{}", frame_name(&frame), contents(&frame)))
+}
+
+#[test]
+fn a_vote_that_is_refused_is_no_vote() {
+    let (yes, comes) = raft(Raft::VoteResponse { term: 2, granted: true, empty: false });
+    assert!(yes.contains(" votes for ") && comes == "the vote", "{yes} {comes}");
+    let (no, comes) = raft(Raft::VoteResponse { term: 2, granted: false, empty: false });
+    assert!(no.contains(" does not vote for ") && comes == "the answer: no vote", "{no} {comes}");
+}
+
+#[test]
+fn a_follower_confirms_or_rejects_an_append() {
+    let (yes, comes) = raft(Raft::AppendResponse { term: 2, index: 5, success: true });
+    assert!(yes.contains("that it has the log of") && comes == "the confirmation", "{yes} {comes}");
+    let (no, comes) = raft(Raft::AppendResponse { term: 2, index: 5, success: false });
+    assert!(no.starts_with("n3 rejects the append of ") && no.ends_with("after entry 5."), "{no}");
+    assert_eq!(comes, "the answer: the append is rejected");
+}
+
+#[test]
+fn an_answer_is_named_by_what_it_says() {
+    let world = World::new(two_regions()).unwrap();
+    let says = |message: &Message| {
+        let op = ServerOp::Msg { sid: "1".into(), message: message.clone() };
+        let sent =
+            server_op(Names::new(&world), CaptionBuilder::default(), &op, ProcId(0)).build().text();
+        (
+            sent,
+            reply(CaptionBuilder::default(), message).build().text(),
+            frame_name(&Frame::Server(op)),
+        )
+    };
+    let cases = [
+        (answer(ACK), "has the message as", "ORDERS has it as sequence 3", "the ack"),
+        (answer(AGAIN), "already has the message as", "ORDERS already has it as", "the ack"),
+        (answer(REJECTED), "rejected the message: wrong last", "gets an error: ", "the error"),
+        (answer(INFO), " answers ", "gets the answer", "the answer"),
+        (answer(NOT_FOUND), "an error: stream not found", "an error from the", "the error"),
+        (
+            status(404, "No Messages"),
+            "not a message: 404 No",
+            "not a message: 404 No",
+            "the answer",
+        ),
+        (status(503, ""), "no responders", "“no responders”", "the answer"),
+    ];
+    for (message, sent, arrives, name) in cases {
+        let (a, b, c) = says(&message);
+        assert!(a.contains(sent) && b.contains(arrives) && c == name, "{a} {b} {c}");
+    }
+}
+
+#[test]
+fn the_result_of_a_call_is_told_as_it_is() {
+    let said = |outcome: &Outcome| ended(CaptionBuilder::default(), outcome).build().text();
+    let acked = |acks: &[&'static str]| {
+        said(&Outcome::Acked { acks: acks.iter().map(|ack| answer(ack)).collect(), retries: 0 })
+    };
+    assert!(acked(&[ACK]).contains("gets the ack: ORDERS has"));
+    assert!(acked(&[AGAIN]).contains("ORDERS already has"));
+    assert!(acked(&[ACK, REJECTED, ACK]).contains("rejected its message: wrong last sequence"));
+    let replies = |texts: &[&'static str]| {
+        said(&Outcome::Replies(texts.iter().map(|text| answer(text)).collect()))
+    };
+    assert_eq!(replies(&[INFO]), " gets its answer.");
+    assert_eq!(replies(&[NOT_FOUND]), " gets an error: stream not found.");
+    assert_eq!(replies(&[]), " gets no answer.");
+    for (text, wrong) in [(INFO, false), (NOT_FOUND, true), (ACK, false), (REJECTED, true)] {
+        assert_eq!(went_wrong(&Outcome::Replies(vec![answer(text)])), wrong, "{text}");
+    }
+    let fetched = |messages| said(&Outcome::Fetched { messages, status: None });
+    assert_eq!(fetched(vec![answer("x")]), " gets 1 message.");
+    assert_eq!(fetched(Vec::new()), " gets no messages.");
+}

@@ -1,0 +1,170 @@
+//! Sentences for frames that are sent, arrive or get lost.
+
+use windtunnel_engine::jetstream::raft;
+use windtunnel_engine::kernel::{DropReason, EventId, EventKind, ProcId, ProcState};
+use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
+use windtunnel_engine::server::{Account, Frame, GatewayOp, LeafOp, RouteOp};
+use windtunnel_engine::world::Event;
+
+use super::HopEvents;
+use super::api_name::api_name;
+use super::frames::{client_op, gateway_op, leaf_op, route_op, server_op};
+use super::pulls_and_acks::AckMessage;
+use super::reply::{Reply, kind_of_reply, reply};
+use crate::base::names::{Names, SentFrame};
+use crate::base::traffic_class::Class;
+use crate::model::Caption;
+use crate::model::caption_builder::CaptionBuilder;
+
+/// Returns the caption for a sent frame: "checkout sends …".
+pub(super) fn sent(names: Names<'_>, event: &Event) -> Caption {
+    let EventKind::Sent { to, frame, .. } = &event.kind else { return Caption::default() };
+    let class = Class::of(names.trace(), event).unwrap_or(Class::Protocol);
+    let from = event.place;
+    let to = *to;
+    let out = CaptionBuilder::about(event.id).class(class).process(names, from);
+    match frame {
+        Frame::Client(op) => client_op(names, out, op, to),
+        Frame::Server(op) => server_op(names, out, op, to),
+        Frame::Route(RouteOp::Relayed(relayed)) => out
+            .text(&format!(" passes {} from ", frame_name(frame)))
+            .process(names, relayed.from)
+            .text(" on to ")
+            .process(names, to)
+            .text(": a gateway ends at only one server of a cluster"),
+        Frame::Route(op) => route_op(names, out, op, to),
+        Frame::Leaf(op) => leaf_op(names, out, op, to),
+        Frame::Gateway(op) => gateway_op(names, out, op, to),
+    }
+    .build()
+}
+
+/// Returns the caption for an arrival by itself: "n2 gets orders.new from n1".
+pub(super) fn arrives(names: Names<'_>, event: &Event, sent: EventId) -> Caption {
+    let out = CaptionBuilder::about(event.id);
+    let Some(SentFrame { event: sending, frame, .. }) = names.sent(sent) else {
+        return out.process(names, event.place).text(" gets something").build();
+    };
+    let class = Class::of(names.trace(), sending).unwrap_or(Class::Protocol);
+    let from = sending.place;
+    let out = out.class(class);
+    if let Frame::Server(ServerOp::Msg { message, .. }) = frame {
+        return reply(out.process(names, event.place), message).build();
+    }
+    let out = out.process(names, event.place).text(" gets ");
+    let out = match subject(frame) {
+        Some(subject) => out.message(&subject),
+        None => out.text(&frame_name(frame)),
+    };
+    out.text(" from ").process(names, from).text(contents(frame)).build()
+}
+
+/// Returns the caption for an arrival and the receiver's next action: "n2 routes it to n1, the leader of
+/// ORDERS".
+pub(super) fn arrived(step: HopEvents<'_>, event: &Event, sent: EventId) -> Caption {
+    let names = step.names;
+    let next = step.events().find(|next| {
+        matches!(&next.kind, EventKind::Sent { frame, .. }
+            if !matches!(frame, Frame::Client(ClientOp::Pong) | Frame::Server(ServerOp::Pong))
+                && Class::of(names.trace(), next).is_some_and(|c| c != Class::Heartbeat))
+    });
+    match next {
+        // The caption is about the frame that is sent next: the arrival itself is visible.
+        Some(next) => Caption { event: Some(event.id), ..self::sent(names, next) },
+        None => arrives(names, event, sent),
+    }
+}
+
+/// Returns the caption for a lost frame: "n2 never gets orders.new from n1: …".
+pub(super) fn lost(names: Names<'_>, event: &Event, sent: EventId, reason: DropReason) -> Caption {
+    let out = CaptionBuilder::about(event.id).fault();
+    let Some(SentFrame { event: sending, frame, .. }) = names.sent(sent) else {
+        return out.text("A message is lost").build();
+    };
+    let out = out.process(names, event.place).text(" never gets ");
+    let out = match subject(frame) {
+        Some(subject) => out.message(&subject),
+        None => out.text(&frame_name(frame)),
+    };
+    out.text(" from ")
+        .process(names, sending.place)
+        .text(match reason {
+            DropReason::LinkCut => ": the link is cut",
+            DropReason::OneShotFault => ": it was chosen to get lost",
+            DropReason::PeerGone if is_down(names, event.place) => ": it is down",
+            DropReason::PeerGone => ": it has closed the connection",
+        })
+        .build()
+}
+
+/// Returns the caption for a retransmission: "A packet is lost and sent again …".
+pub(super) fn retransmission(names: Names<'_>, event: &Event, times: u32) -> Caption {
+    let times = if times == 1 { String::new() } else { format!(" {times} times") };
+    CaptionBuilder::about(event.id)
+        .text("A packet from ")
+        .process(names, event.place)
+        .text(&format!(" is lost{times}. TCP sends it again, so it arrives late"))
+        .build()
+}
+
+fn is_down(names: Names<'_>, process: ProcId) -> bool {
+    let slots = names.world().sim().slots();
+    slots.get(process.0 as usize).is_some_and(|slot| slot.state == ProcState::Down)
+}
+
+/// Returns the subject of a frame that carries a user's message.
+fn subject(frame: &Frame) -> Option<String> {
+    let (Frame::Client(ClientOp::Pub(message))
+    | Frame::Server(ServerOp::Msg { message, .. })
+    | Frame::Route(RouteOp::Message { account: Account::Global, message, .. })
+    | Frame::Gateway(GatewayOp::Message { message, .. })
+    | Frame::Leaf(LeafOp::Message { message, .. })) = frame
+    else {
+        return None;
+    };
+    match kind_of_reply(message) {
+        Reply::No if AckMessage::of(message).is_none() => Some(api_name(&message.subject)),
+        _ => None,
+    }
+}
+
+/// Returns what an answer says, if its name leaves that open.
+pub(super) fn contents(frame: &Frame) -> &'static str {
+    let Some(raft) = frame.raft() else { return "" };
+    match &raft.message {
+        raft::Message::VoteResponse { granted: false, .. } => ": no vote",
+        raft::Message::AppendResponse { success: false, .. } => ": the append is rejected",
+        _ => "",
+    }
+}
+
+/// Returns the name of any other frame.
+pub(super) fn frame_name(frame: &Frame) -> String {
+    let message = frame.message();
+    if let Some(answered) = message.and_then(AckMessage::of) {
+        return answered.words();
+    }
+    let name = match (frame.raft(), frame) {
+        (Some(raft), _) => match &raft.message {
+            raft::Message::Append { entries, .. } if entries.is_empty() => "a heartbeat",
+            raft::Message::Append { .. } => "a log entry",
+            raft::Message::AppendResponse { success: true, .. } => "the confirmation",
+            raft::Message::VoteRequest { .. } => "the request for a vote",
+            raft::Message::VoteResponse { granted: true, .. } => "the vote",
+            raft::Message::AppendResponse { .. } | raft::Message::VoteResponse { .. } => {
+                "the answer"
+            }
+            raft::Message::InstallSnapshot { .. } => "the snapshot",
+        },
+        (_, Frame::Client(op)) if message.is_none() => op.verb(),
+        (_, Frame::Server(op)) if message.is_none() => op.verb(),
+        _ => match message.map(|message| (kind_of_reply(message), &message.subject)) {
+            Some((Reply::Stored(_), _)) => "the ack",
+            Some((Reply::Refused | Reply::ApiError, _)) => "the error",
+            Some((Reply::No, subject)) if subject.contains(".API.") => "the request",
+            Some(_) => "the answer",
+            None => "a message",
+        },
+    };
+    name.to_owned()
+}
