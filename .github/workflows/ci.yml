@@ -29,7 +29,7 @@ jobs:
         with:
           toolchain: ${{ env.RUST_VERSION }}
       - uses: Swatinem/rust-cache@v2
-      - run: cargo test --locked --no-fail-fast
+      - run: cargo test --locked --no-fail-fast -- --include-ignored
 
   # The licences of all crates, and the known vulnerabilities of crates and npm packages.
   dependencies:

@@ -24,6 +24,8 @@ use anyhow::Result;
 use clap::{Parser, Subcommand, value_parser};
 use xshell::{Shell, cmd};
 
+use steps::Suite;
+
 /// The fuzz targets: the tests in `tests/scenarios/fuzz`, and `config` in the bridge.
 const FUZZ_TARGETS: [&str; 8] =
     ["codec", "api", "config", "console", "lesson", "link", "snapshot", "wire"];
@@ -45,13 +47,14 @@ enum Task {
     Build,
     /// Print the sizes of the files in dist/
     Size,
-    /// Test every feature, after installing what the tests need
+    /// Run the native tests, an official client and the main tasks in Chromium, after installing what they need
     Test {
-        /// Run only the unit tests, the recorded cases and the rules for the code
-        #[arg(long, conflicts_with = "only")]
-        quick: bool,
-        /// Also run the long sweeps, confirm the recordings, and test the page as it is published, in dist/
-        #[arg(long, conflicts_with = "quick")]
+        /// Run the slower checks instead: lints, sweeps, the other clients and browser tests. They use the
+        /// page that `cargo xtask test` has built
+        #[arg(long, conflicts_with_all = ["only", "full"])]
+        extended: bool,
+        /// Run all checks with longer sweeps, confirm the recordings, and test the published page, in dist/
+        #[arg(long)]
         full: bool,
         /// Run only this step, or group of steps such as "clients"; may be repeated
         #[arg(long, value_name = "STEP", value_parser = steps::names())]
@@ -124,14 +127,12 @@ fn run(task: Task) -> Result<()> {
         Task::Serve { port, no_open } => page::serve(sh, port, !no_open),
         Task::Build => page::build(sh),
         Task::Size => page::print_sizes(sh),
-        Task::Test { quick: true, .. } => steps::quick(sh),
-        Task::Test { only, full, .. } => {
-            if only.is_empty() {
-                let minutes = if full { 80 } else { 50 };
-                println!("From a clean clone, this takes about {minutes} minutes on two cores.");
-            }
-            runner::run(sh, &steps::select(&only, full), full)
+        Task::Test { only, full, .. } if !only.is_empty() => {
+            runner::run(sh, &steps::named(&only), full)
         }
+        Task::Test { full: true, .. } => test(sh, Suite::Full),
+        Task::Test { extended: true, .. } => test(sh, Suite::Extended),
+        Task::Test { .. } => test(sh, Suite::Main),
         Task::Swarm { seeds, first } => swarm(sh, seeds, first),
         Task::Fuzz { target, minutes, seed } => fuzz(sh, &target, minutes, seed),
         Task::Versus(args) => conformance::versus(sh, &args),
@@ -143,16 +144,20 @@ fn run(task: Task) -> Result<()> {
             Ok(cmd!(sh, "{lesson} check {flag...} {files...}").quiet().run()?)
         }
 
-        Task::Step { name } => {
-            steps::select(&[name], true).iter().try_for_each(|step| (step.run)(sh))
-        }
+        Task::Step { name } => steps::named(&[name]).iter().try_for_each(|step| (step.run)(sh)),
         Task::FinishSite => hook::finish_site(sh),
     }
+}
+
+fn test(sh: &Shell, suite: Suite) -> Result<()> {
+    println!("{}", suite.time_estimate());
+    runner::run(sh, &suite.steps(), suite == Suite::Full)
 }
 
 fn swarm(sh: &Shell, seeds: u64, first: u64) -> Result<()> {
     util::cargo(sh, "test")
         .args(["--quiet", "--test=swarm", "every_world", "--", "--nocapture"])
+        .arg("--include-ignored")
         .env("SWARM_SEEDS", seeds.to_string())
         .env("SWARM_FIRST", first.to_string())
         .run()?;
@@ -166,6 +171,7 @@ fn fuzz(sh: &Shell, target: &str, minutes: u64, seed: u64) -> Result<()> {
     };
     util::cargo(sh, "test")
         .args(["--quiet", program, &format!("{module}::{target}"), "--", "--exact", "--nocapture"])
+        .arg("--include-ignored")
         .env("FUZZ_SEED", seed.to_string())
         .env("FUZZ_MINUTES", minutes.to_string())
         .run()?;

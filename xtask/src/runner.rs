@@ -162,7 +162,7 @@ mod tests {
     use anyhow::anyhow;
 
     use super::*;
-    use crate::steps::select;
+    use crate::steps::named;
 
     /// Runs the named steps, of which one fails, on a machine that lacks something.
     fn run_on(
@@ -175,7 +175,7 @@ mod tests {
         let unmet = BTreeMap::from([(lacking, anyhow!("not installed"))]);
         let execute =
             |step: &Step| if step.name == failing { Err(anyhow!("broken")) } else { Ok(()) };
-        run_lane(select(&names, false).into_iter(), os, &unmet, execute)
+        run_lane(named(&names).into_iter(), os, &unmet, execute)
     }
 
     /// Does that on Linux without linters.

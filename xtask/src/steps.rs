@@ -29,12 +29,25 @@ pub(crate) enum Lane {
     Servers,
 }
 
+/// A set of steps that one command runs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Suite {
+    /// `cargo xtask test`: the tests for daily work.
+    Main,
+    /// `--extended`: the slower checks, which CI runs after the main suite.
+    Extended,
+    /// `--full`: all steps, before publishing.
+    Full,
+}
+
 /// A step of the tests.
 pub(crate) struct Step {
     /// The name for `--only`. The part before a `-` names its group.
     pub(crate) name: &'static str,
     /// The statement that the step checks.
     pub(crate) about: &'static str,
+    /// The smallest suite that has it.
+    suite: Suite,
     pub(crate) lane: Lane,
     pub(crate) requires: &'static [Requirement],
     pub(crate) run: fn(&Shell) -> Result<()>,
@@ -55,6 +68,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "format",
         about: "all Rust code is formatted",
+        suite: Suite::Extended,
         lane: Lane::Engine,
         requires: &[Linters],
         run: |sh| {
@@ -65,6 +79,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "lint-scripts",
         about: "Biome, TypeScript and Ruff accept all JavaScript, CSS and Python",
+        suite: Suite::Extended,
         lane: Lane::Engine,
         requires: &[Node, Python],
         run: lint_scripts,
@@ -72,13 +87,23 @@ const STEPS: &[Step] = &[
     Step {
         name: "native",
         about: "plain `cargo test` passes",
+        suite: Suite::Main,
         lane: Lane::Engine,
         requires: &[],
         run: |sh| Ok(cargo(sh, "test").arg("--quiet").run()?),
     },
     Step {
+        name: "sweeps",
+        about: "the native tests pass that try many worlds, lessons or inputs",
+        suite: Suite::Extended,
+        lane: Lane::Engine,
+        requires: &[],
+        run: |sh| Ok(cargo(sh, "test").args(["--quiet", "--tests", "--", "--ignored"]).run()?),
+    },
+    Step {
         name: "lint-rust",
         about: "Clippy accepts all Rust code",
+        suite: Suite::Extended,
         lane: Lane::Engine,
         requires: &[Linters],
         run: |sh| Ok(cargo(sh, "clippy").args(["--all-targets", "--", "-D", "warnings"]).run()?),
@@ -86,6 +111,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "doc",
         about: "`cargo doc` has no warnings",
+        suite: Suite::Extended,
         lane: Lane::Engine,
         requires: &[],
         run: |sh| Ok(cargo(sh, "doc").arg("--no-deps").env("RUSTDOCFLAGS", "-D warnings").run()?),
@@ -93,6 +119,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "bridge-conformance",
         about: "the recorded cases hold for the bridge",
+        suite: Suite::Extended,
         lane: Lane::Servers,
         requires: &[Python],
         run: conformance::bridge,
@@ -100,6 +127,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "versus",
         about: "in twenty random histories the engine answers as the real nats-server does",
+        suite: Suite::Extended,
         lane: Lane::Servers,
         requires: &[Python],
         run: |sh| {
@@ -111,6 +139,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "clients-python",
         about: "nats-py does the same on the bridge and on the real nats-server",
+        suite: Suite::Main,
         lane: Lane::Servers,
         requires: &[Python],
         run: clients::python,
@@ -118,6 +147,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "clients-node",
         about: "nats.js does the same on the bridge and on the real nats-server",
+        suite: Suite::Extended,
         lane: Lane::Servers,
         requires: &[Python, Node],
         run: clients::node,
@@ -125,6 +155,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "programs",
         about: "Python and JavaScript programs run against the engine, in virtual time",
+        suite: Suite::Extended,
         lane: Lane::Engine,
         requires: &[Python, Node],
         run: programs,
@@ -132,6 +163,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "lessons",
         about: "the code that lessons show does what they say on the real nats-server",
+        suite: Suite::Extended,
         lane: Lane::Servers,
         requires: &[Python, Node, Browser],
         run: samples::check,
@@ -139,6 +171,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "clients-rust",
         about: "async-nats does the same on the bridge and on the real nats-server",
+        suite: Suite::Extended,
         lane: Lane::Servers,
         requires: &[Python],
         run: clients::rust,
@@ -146,13 +179,23 @@ const STEPS: &[Step] = &[
     Step {
         name: BUILD_PAGE,
         about: "Trunk builds the page; with --full, for publishing",
+        suite: Suite::Main,
         lane: Lane::Page,
         requires: &[WasmTarget, Node],
         run: |sh| if is_full(sh) { page::build(sh) } else { page::build_for_tests(sh) },
     },
     Step {
+        name: "main-tasks",
+        about: "a learner, an author and an instructor can do their main tasks in Chromium",
+        suite: Suite::Main,
+        lane: Lane::Page,
+        requires: &[Node, Browser],
+        run: main_tasks,
+    },
+    Step {
         name: "end-to-end",
-        about: "the built page works in Chromium and Firefox: alone, in course pages and as SCORM",
+        about: "the rest of the page works in Chromium and Firefox: alone, in course pages and as SCORM",
+        suite: Suite::Extended,
         lane: Lane::Page,
         requires: &[Node, Browser, Firefox, MkDocs],
         run: end_to_end,
@@ -160,47 +203,51 @@ const STEPS: &[Step] = &[
     Step {
         name: "webkit",
         about: "lessons, links, embeds, SCORM and programs work in WebKitGTK",
+        suite: Suite::Extended,
         lane: Lane::Page,
         requires: &[Node, Python, Browser, WebKit],
         run: webkit,
     },
+    Step {
+        name: "conformance",
+        about: "the recorded cases still hold for the real nats-server",
+        suite: Suite::Full,
+        lane: Lane::Servers,
+        requires: &[Python],
+        run: conformance::real_server,
+    },
 ];
-
-/// The steps that `--full` adds.
-const FULL_STEPS: &[Step] = &[Step {
-    name: "conformance",
-    about: "the recorded cases still hold for the real nats-server",
-    lane: Lane::Servers,
-    requires: &[Python],
-    run: conformance::real_server,
-}];
-
-fn all_steps() -> impl Iterator<Item = &'static Step> {
-    STEPS.iter().chain(FULL_STEPS)
-}
 
 /// Returns the parser for the names of steps and groups.
 pub(crate) fn names() -> PossibleValuesParser {
-    let steps = all_steps().map(|step| PossibleValue::new(step.name).help(step.about));
-    let groups = all_steps().map(|step| PossibleValue::new(step.group()).hide(true));
+    let steps = STEPS.iter().map(|step| PossibleValue::new(step.name).help(step.about));
+    let groups = STEPS.iter().map(|step| PossibleValue::new(step.group()).hide(true));
     PossibleValuesParser::new(steps.chain(groups))
 }
 
-/// Returns the steps with these names or in these groups. Without a name, it returns those of a whole run.
-pub(crate) fn select(names: &[String], is_full: bool) -> Vec<&'static Step> {
+/// Returns the steps with these names or in these groups.
+pub(crate) fn named(names: &[String]) -> Vec<&'static Step> {
     let is_named =
         |step: &&Step| names.iter().any(|name| name == step.name || name == step.group());
-    match names {
-        [] if is_full => all_steps().collect(),
-        [] => STEPS.iter().collect(),
-        _ => all_steps().filter(is_named).collect(),
-    }
+    STEPS.iter().filter(is_named).collect()
 }
 
-/// Runs the tests for daily work.
-pub(crate) fn quick(sh: &Shell) -> Result<()> {
-    let targets = ["--lib", "--test=tidy", "--test=determinism", "--test=conformance"];
-    Ok(cargo(sh, "test").arg("--quiet").args(targets).run()?)
+impl Suite {
+    /// Returns its steps.
+    pub(crate) fn steps(self) -> Vec<&'static Step> {
+        STEPS.iter().filter(|step| self == Self::Full || step.suite == self).collect()
+    }
+
+    /// Returns a sentence that says how long it takes.
+    pub(crate) const fn time_estimate(self) -> &'static str {
+        match self {
+            Self::Main => {
+                "On two cores, the first run takes about 15 minutes after `serve`, and 22 without it."
+            }
+            Self::Extended => "On two cores, this takes about 25 minutes after `cargo xtask test`.",
+            Self::Full => "On two cores, this takes over an hour from a clean clone.",
+        }
+    }
 }
 
 fn lint_scripts(sh: &Shell) -> Result<()> {
@@ -224,8 +271,19 @@ fn programs(sh: &Shell) -> Result<()> {
 /// Returns the folder of the site that the step [`BUILD_PAGE`] has built.
 fn built_site(sh: &Shell) -> Result<PathBuf> {
     let site = root().join(if is_full(sh) { "dist" } else { page::TEST_SITE });
-    ensure!(site.join("index.html").exists(), "there is no page; the step `page` makes it");
+    ensure!(
+        site.join("index.html").exists(),
+        "there is no page; `cargo xtask test --only page` makes it"
+    );
     Ok(site)
+}
+
+fn main_tasks(sh: &Shell) -> Result<()> {
+    playwright(sh, "main-tasks")
+        .env("DIST", built_site(sh)?)
+        .env("CHROMIUM", requirements::browser()?)
+        .run()?;
+    Ok(())
 }
 
 fn end_to_end(sh: &Shell) -> Result<()> {
@@ -254,14 +312,32 @@ mod tests {
     use super::*;
 
     fn selected(name: &str) -> Vec<&'static str> {
-        select(&[name.to_owned()], false).iter().map(|step| step.name).collect()
+        named(&[name.to_owned()]).iter().map(|step| step.name).collect()
     }
 
     #[test]
     fn a_name_selects_one_step_or_a_group() {
         assert_eq!(selected("clients"), ["clients-python", "clients-node", "clients-rust"]);
-        for step in all_steps() {
+        for step in STEPS {
             assert_eq!(selected(step.name), [step.name]);
+        }
+    }
+
+    #[test]
+    fn the_main_suite_needs_one_browser_and_no_site_generator() {
+        for step in Suite::Main.steps() {
+            for requirement in [Firefox, WebKit, MkDocs] {
+                assert!(!step.requires.contains(&requirement), "{}", step.name);
+            }
+        }
+    }
+
+    #[test]
+    fn ci_runs_each_step_once_except_the_confirmation_of_the_recordings() {
+        let in_ci = [Suite::Main.steps(), Suite::Extended.steps()].concat();
+        for step in Suite::Full.steps() {
+            let runs = in_ci.iter().filter(|other| other.name == step.name).count();
+            assert_eq!(runs, usize::from(step.name != "conformance"), "{}", step.name);
         }
     }
 }
