@@ -73,12 +73,12 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
 /// Returns a call of Trunk, with the tools that every build needs.
 fn trunk(sh: &Shell) -> Result<Cmd<'_>> {
     require(sh, &[Requirement::WasmTarget])?;
-    TRUNK.install(sh)?;
-    WASM_BINDGEN.install(sh)?;
     // Trunk refuses the usual NO_COLOR=1.
     if sh.var_os("NO_COLOR").is_some() {
         sh.set_var("NO_COLOR", "true");
     }
+    TRUNK.install(sh)?;
+    WASM_BINDGEN.install(sh)?;
     Ok(cmd!(sh, "trunk --skip-version-check"))
 }
 

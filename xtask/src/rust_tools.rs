@@ -6,7 +6,15 @@ use anyhow::{Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
 use crate::tools::{self, prepend_to_path};
-use crate::util::has_version;
+use crate::util::{has_version, probe};
+
+/// The manifest of a page without code. Stripping removes the list of WebAssembly features, for which
+/// wasm-bindgen's CLI would expect its library in the module.
+const EMPTY_PAGE_MANIFEST: &str = r#"
+package = { name = "empty-page", edition = "2024" }
+profile.dev.strip = true
+[workspace]
+"#;
 
 /// A program from crates.io.
 pub(crate) struct RustTool {
@@ -14,6 +22,10 @@ pub(crate) struct RustTool {
     program: &'static str,
     version: &'static str,
     is_on_conda_forge: bool,
+    /// True if Trunk downloads it when a build needs it.
+    is_known_to_trunk: bool,
+    /// The Cargo features to compile it with, instead of its default ones.
+    features: &'static [&'static str],
     /// The dependencies in which it spends its time. Optimising the others would only delay the first start.
     hot_crates: &'static [&'static str],
     /// The time to compile it on two cores.
@@ -25,6 +37,9 @@ pub(crate) const TRUNK: RustTool = RustTool {
     program: "trunk",
     version: "0.21.14",
     is_on_conda_forge: true,
+    is_known_to_trunk: false,
+    // Without TLS, it cannot download wasm-bindgen.
+    features: &["rustls"],
     hot_crates: &["seahash"],
     minutes: 4,
 };
@@ -34,6 +49,8 @@ pub(crate) const WASM_BINDGEN: RustTool = RustTool {
     program: "wasm-bindgen",
     version: "0.2.130",
     is_on_conda_forge: false,
+    is_known_to_trunk: true,
+    features: &[],
     hot_crates: &[
         "walrus",
         "wasmparser",
@@ -45,11 +62,11 @@ pub(crate) const WASM_BINDGEN: RustTool = RustTool {
 };
 
 pub(crate) const WASM_TEST_RUNNER: RustTool =
-    RustTool { program: "wasm-bindgen-test-runner", ..WASM_BINDGEN };
+    RustTool { program: "wasm-bindgen-test-runner", is_known_to_trunk: false, ..WASM_BINDGEN };
 
 impl RustTool {
-    /// Puts the program on the shell's PATH. Unless it is there already, it is downloaded or, failing that,
-    /// compiled into `target/tools`.
+    /// Puts the program on the shell's PATH, or into Trunk's cache. Unless it is there already, it is
+    /// downloaded or, failing that, compiled into `target/tools`.
     pub(crate) fn install(&self, sh: &Shell) -> Result<()> {
         let is_installed = || has_version(sh, self.program, self.version);
         if is_installed() {
@@ -58,6 +75,9 @@ impl RustTool {
         let folder = tools::folder().join(self.program);
         prepend_to_path(sh, &folder.join("bin"))?;
         if is_installed() {
+            return Ok(());
+        }
+        if self.is_known_to_trunk && self.download_with_trunk(sh)? {
             return Ok(());
         }
         for download in self.downloads(sh, &folder) {
@@ -71,6 +91,29 @@ impl RustTool {
         self.compile(sh, &folder)?;
         ensure!(is_installed(), "{} was compiled, but does not run", self.program);
         Ok(())
+    }
+
+    /// Lets Trunk download the program, unless it has done so before. Returns whether Trunk can now run it.
+    ///
+    /// Trunk downloads only during a build, and `trunk serve` does not exit when that fails. So this builds
+    /// an empty page, which takes a second.
+    fn download_with_trunk(&self, sh: &Shell) -> Result<bool> {
+        let Self { program, version, .. } = self;
+        let _folder = sh.push_dir(sh.create_dir(tools::folder().join("empty-page"))?);
+        sh.write_file("Cargo.toml", EMPTY_PAGE_MANIFEST)?;
+        sh.write_file("Trunk.toml", format!("tools.{} = {version:?}", program.replace('-', "_")))?;
+        sh.write_file("index.html", "<html><head></head><body></body></html>")?;
+        sh.write_file("src/main.rs", "fn main() {}")?;
+        // On Linux, this keeps the download with the other tools. Elsewhere, Trunk's cache has a fixed place.
+        let cache = tools::folder().join("downloads");
+        println!("Asking Trunk for {program} {version}");
+        let build = cmd!(sh, "trunk --skip-version-check build").env("XDG_CACHE_HOME", &cache);
+        if probe(build).is_none() {
+            println!("Trunk could not download {program}, or could not run it");
+            return Ok(false);
+        }
+        prepend_to_path(sh, &cache.join(format!("trunk/{program}-{version}")))?;
+        Ok(true)
     }
 
     /// Returns the commands with which this machine can download the program.
@@ -107,10 +150,10 @@ impl RustTool {
             .iter()
             .map(|name| format!("--config=profile.dev.package.{name}.opt-level=2"));
         let profile: Vec<String> = off.chain(optimised).collect();
-        // The default features are for downloads.
         let install = || {
             cmd!(sh, "cargo install {package}@{version} --bin {program} --root {folder}")
                 .args(["--debug", "--force", "--no-default-features"])
+                .args(self.features.iter().map(|name| format!("--features={name}")))
                 .args(&profile)
         };
         if install().arg("--locked").run().is_err() {
