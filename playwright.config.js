@@ -1,10 +1,18 @@
-// The browser tests. `cargo xtask test` runs those without the tag @full, and `--full` runs all.
-// One file, once the site is built: `npx playwright test --project=page zoom`.
+// The browser tests. `cargo xtask test` runs those with the tag @main, `--extended` the others without the
+// tag @full, and `--full` all. One file, once the site is built: `npx playwright test e2e/zoom`.
 
 import { availableParallelism } from "node:os";
 import { defineConfig } from "@playwright/test";
 import { chromiumOptions, SURROUNDINGS } from "./tests/e2e/support/browser.mjs";
 import { PATIENCE } from "./tests/e2e/support/wait.mjs";
+
+/** The settings of the two projects that share the tests in tests/e2e. */
+const END_TO_END = {
+  testDir: "tests/e2e",
+  fullyParallel: true,
+  // The page then shows the result of an action at once, instead of playing the way there.
+  use: { reducedMotion: "reduce" },
+};
 
 export default defineConfig({
   forbidOnly: Boolean(process.env.CI),
@@ -24,14 +32,9 @@ export default defineConfig({
     trace: { mode: "retain-on-failure", screenshots: false, snapshots: false },
   },
   projects: [
-    {
-      name: "page",
-      testDir: "tests/e2e",
-      outputDir: "target/playwright/page",
-      fullyParallel: true,
-      // The page then shows the result of an action at once, instead of playing the way there.
-      use: { reducedMotion: "reduce" },
-    },
+    // One test for each main task of a learner, an author and an instructor. Chromium is their only browser.
+    { ...END_TO_END, name: "main-tasks", grep: /@main/, outputDir: "target/playwright/main-tasks" },
+    { ...END_TO_END, name: "page", grepInvert: /@main/, outputDir: "target/playwright/page" },
     {
       name: "webkit",
       testDir: "tests/webkit",

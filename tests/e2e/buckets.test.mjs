@@ -33,7 +33,7 @@ async function enterAndLeave(page, line) {
   await leave(page);
 }
 
-test("a key gets a revision; the history stays as a row of cells", async ({ page }) => {
+test("a key gets a revision; the history stays as a row of cells", { tag: "@main" }, async ({ page }) => {
   await open(page, "scene-config-bucket.html");
   await button(page, "admin: publish $KV.config.db.host").click();
   await run(page);

@@ -35,7 +35,9 @@ async function why(page) {
   return page.getByTestId("why").locator("li").allInnerTexts();
 }
 
-test("the leader dies: an election, told step by step, and why it came to that", async ({ page }) => {
+test("the leader dies: an election, told step by step, and why it came to that", { tag: "@main" }, async ({
+  page,
+}) => {
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
   await fault(page, "Kill leader n2 of ORDERS");

@@ -44,7 +44,7 @@ async function download(page, act) {
   return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
 }
 
-test("a chosen file is stored and had back, byte for byte", async ({ page }) => {
+test("a chosen file is stored and had back, byte for byte", { tag: "@main" }, async ({ page }) => {
   await open(page, "scene-object-store.html");
   await store(page);
   const bytes = made(3_000_000, 7);

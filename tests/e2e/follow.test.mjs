@@ -4,7 +4,9 @@ import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, caption, enter, inspector, open, rest, toEnd } from "./support/page.mjs";
 
-test("a message that is published by hand lights up, and is followed by keyboard", async ({ page }) => {
+test("a message that is published by hand lights up, and is followed by keyboard", { tag: "@main" }, async ({
+  page,
+}) => {
   await open(page, "scene-one-order.html");
   await enter(page, "nats stream add COPY --mirror ORDERS --defaults");
   await enter(page, "nats pub -J orders.new tea");

@@ -190,7 +190,9 @@ test("a link is cut and healed", { tag: "@full" }, async ({ page }) => {
   await expect(page.locator(".server.paused")).toHaveCount(0);
 });
 
-test("a pasted block runs in order, and waits for typed and clicked answers", async ({ page }) => {
+test("a pasted block runs in order, and waits for typed and clicked answers", { tag: "@main" }, async ({
+  page,
+}) => {
   await open(page, "scene-one-order.html");
   await type(page, "$ nats stream add \\\n  NOTES\nStream created\n$ echo hi | nats pub -J notes.a # one");
   const question = page.getByTestId("console-question");
@@ -392,7 +394,7 @@ test("with less motion wanted, an order is stored at once, or followed hop by ho
   expect(hops).toBeGreaterThanOrEqual(4);
 });
 
-test("a link brings back the very moment", async ({ page }) => {
+test("a link brings back the very moment", { tag: "@main" }, async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page, "scene-one-order.html");
   await publishAndRest(page);

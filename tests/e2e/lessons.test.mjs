@@ -86,7 +86,9 @@ async function readsOn(page, before) {
   await drawn(page);
 }
 
-test("a lesson is taken from beginning to end with the keyboard alone", async ({ page }) => {
+test("a lesson is taken from beginning to end with the keyboard alone", { tag: "@main" }, async ({
+  page,
+}) => {
   const query = "lesson-everything-is-a-stream.html";
   await open(page, query);
   await expect(next(page)).toBeVisible();

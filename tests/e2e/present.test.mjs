@@ -86,7 +86,9 @@ for (const { width, height, label, caption } of SCREENS) {
   );
 }
 
-test("after the last moment of a demonstration, the same key leads to the next one", async ({ page }) => {
+test("after the last moment of a demonstration, the same key leads to the next one", {
+  tag: "@main",
+}, async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "demo-leader-dies-before-the-ack.html?present=1");
   await expect(page.locator(".step").first()).toBeAttached();

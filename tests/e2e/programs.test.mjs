@@ -72,10 +72,9 @@ test("the programs of an article end as on the real server, and a mistake is cor
   await expect(printed(page)).toHaveText(/512000 B\n/);
 });
 
-test("a sample runs in both languages, and nothing is loaded for programs before that", async ({
-  page,
-  serve,
-}) => {
+test("a sample runs in both languages, and nothing is loaded for programs before that", {
+  tag: "@main",
+}, async ({ page, serve }) => {
   const host = await serve();
   await visit(page, `${host.url}scene-one-order.html`);
   const calls = page.getByTestId("calls");

@@ -21,7 +21,7 @@ async function toTheEnd(page) {
   }
 }
 
-test("a count names its messages, and leads to their moment and back", async ({ page }) => {
+test("a count names its messages, and leads to their moment and back", { tag: "@main" }, async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "demo-duplicate-after-a-timeout.html?present=1");
   await toTheEnd(page);

@@ -173,10 +173,9 @@ test("on a static host, the same files are a site that lists its lessons", async
   await expect(page.getByRole("heading", { name: "Queues and streams" })).toBeVisible();
 });
 
-test("an improvised run becomes a lesson with a question, and a package that is completed", async ({
-  page,
-  serve,
-}) => {
+test("an improvised run becomes a lesson with a question, and a package that is completed", {
+  tag: "@main",
+}, async ({ page, serve }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, `${(await serve()).url}scene-one-order.html`);
   await publishAndRest(page);

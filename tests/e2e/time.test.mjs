@@ -45,7 +45,9 @@ test("a world in a browser is the same as natively, going straight or back and f
   await expect(page.getByText("made with another version")).toHaveCount(0);
 });
 
-test("one step over an operation goes to its end, and steps back undo it one by one", async ({ page }) => {
+test("one step over an operation goes to its end, and steps back undo it one by one", {
+  tag: "@main",
+}, async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publishAndFollow(page);
   await playback(page, "the next request is answered");

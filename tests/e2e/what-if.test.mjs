@@ -14,9 +14,9 @@ async function openWhatIf(page, demo) {
   await page.getByText("What if…", { exact: true }).click();
 }
 
-test("two clicks compare a demonstration with R1; a key switches, and a reload keeps the pair", async ({
-  page,
-}) => {
+test("two clicks compare a demonstration with R1; a key switches, and a reload keeps the pair", {
+  tag: "@main",
+}, async ({ page }) => {
   await openWhatIf(page, "leader-dies-before-the-ack");
   await expect(button(page, "R1")).toBeVisible();
   expect(await accessibilityFindings(page), "the menu").toEqual([]);

@@ -14,7 +14,7 @@ const editor = (page) => page.getByRole("textbox", { name: "Your lesson, in Mark
 const preview = (page) => page.frameLocator("iframe");
 const heading = (place, name) => place.getByRole("heading", { name, exact: true });
 
-test("a draft is checked by line, previewed, and never lost", async ({ page }) => {
+test("a draft is checked by line, previewed, and never lost", { tag: "@main" }, async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await visit(page, "?write");
   await expect(page.getByText("No errors")).toBeVisible();
@@ -59,7 +59,10 @@ test("a draft is checked by line, previewed, and never lost", async ({ page }) =
   await expect(editor(page)).toHaveValue(wrong);
 });
 
-test("the file and the HTML from Publish give a page with a tick", async ({ page, serve }) => {
+test("the file and the HTML from Publish give a page with a tick", { tag: "@main" }, async ({
+  page,
+  serve,
+}) => {
   const pages = {};
   const host = await serve({ pages });
   await visit(page, "?write");
