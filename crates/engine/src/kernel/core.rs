@@ -61,6 +61,8 @@ pub(super) struct ArmedFault {
 #[derive(Debug, Clone)]
 pub(super) struct Core<P: ProcessTypes> {
     pub(super) now: Time,
+    /// The time before which there is no step, because events have caused each other in an endless loop.
+    pub(super) busy_until: Time,
     pub(super) position: u64,
     /// The bytes of all packets so far.
     pub(super) sent_bytes: u64,
@@ -81,6 +83,7 @@ impl<P: ProcessTypes> Core<P> {
     pub(super) fn new(seed: u64, rng: Rng, link: LinkSpec, keep_events: Option<usize>) -> Self {
         Self {
             now: Time::ZERO,
+            busy_until: Time::ZERO,
             position: 0,
             sent_bytes: 0,
             queue: Queue::new(),

@@ -21,6 +21,7 @@ mod process;
 mod queue;
 mod rng;
 mod sim;
+mod stepping;
 mod time;
 mod trace;
 mod work;

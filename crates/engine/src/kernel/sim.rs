@@ -4,15 +4,11 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use super::core::{Core, Exit, QueueEntry};
-use super::net::{Net, Packet};
+use super::net::Packet;
 use super::{
     CloseReason, Conn, ConnId, Context, DropReason, EventId, EventKind, Link, LinkSpec, Loss,
-    OneShotFault, ProcId, ProcState, Process, Rng, Span, Stimulus, Time, TimerId, Trace, Work,
+    OneShotFault, ProcId, ProcState, Process, Rng, Stimulus, Time, TimerId, Trace, Work,
 };
-
-/// The time that passes when events cause each other in an endless loop: as if each had taken a real server
-/// about ten microseconds.
-const CIRCLE: Span = Span::millis(100);
 
 /// A process and what the kernel keeps for it.
 #[derive(Debug, Clone)]
@@ -186,39 +182,6 @@ impl<P: Process> Sim<P> {
         conn.open[1 - conn.side(*from)].then_some(*sent)
     }
 
-    /// Returns the time of the next step, if there is one.
-    pub fn next_at(&mut self) -> Option<Time> {
-        self.discard_stale();
-        let next = self.core.queue.peek()?.0;
-        let now = self.core.now;
-        (next <= Time::END).then_some(next.max(now))
-    }
-
-    /// Takes the next step. Returns false if there is none.
-    pub fn step(&mut self) -> bool {
-        let slots = &self.slots;
-        self.core.clear_queue(|net, due| is_stale(slots, net, due));
-        while self.core.queue.peek().is_some_and(|(at, _)| at <= Time::END) {
-            let Some((at, due)) = self.core.queue.pop() else { break };
-            self.core.now = self.core.now.max(at);
-            if self.take(due) {
-                self.core.position += 1;
-                if let Some((place, event)) = self.core.trace.take_endless() {
-                    self.core.record(place, Some(event), EventKind::Endless);
-                    self.core.now += CIRCLE;
-                }
-                return true;
-            }
-        }
-        false
-    }
-
-    /// Lets time pass up to `at`, but not beyond the next step.
-    pub fn idle_until(&mut self, at: Time) {
-        let limit = self.next_at().unwrap_or(Time::END);
-        self.core.now = self.core.now.max(at.min(limit));
-    }
-
     /// Gives a process an input, now. If the process is down, only [`Process::input_at_once`] gets it.
     pub fn input(&mut self, process: ProcId, input: P::Input) -> EventId {
         self.core.position += 1;
@@ -230,18 +193,8 @@ impl<P: Process> Sim<P> {
         id
     }
 
-    /// Removes void entries from the front of the queue.
-    fn discard_stale(&mut self) {
-        while let Some((_, due)) = self.core.queue.peek() {
-            if !is_stale(&self.slots, &self.core.net, due) {
-                return;
-            }
-            self.core.queue.pop();
-        }
-    }
-
-    /// Handles one entry of the queue. Returns false if it was void.
-    fn take(&mut self, due: QueueEntry<P>) -> bool {
+    /// Handles one entry of the queue. Returns false if it was void or silent, and so no step.
+    pub(super) fn take(&mut self, due: QueueEntry<P>) -> bool {
         match due {
             QueueEntry::Timer { process, id, cause, timer } => {
                 let Some(slot) = self.slots.get_mut(process.0 as usize) else { return false };
@@ -402,21 +355,5 @@ impl<P: Process> Sim<P> {
         let mut cx = Context::new(&mut self.core, process, &mut slot.rng, &mut slot.timers, event);
         Arc::make_mut(&mut slot.process).start(&mut cx);
         Some(event)
-    }
-}
-
-/// Returns whether an entry of the queue has become void.
-fn is_stale<P: Process>(slots: &[Slot<P>], net: &Net<P>, due: &QueueEntry<P>) -> bool {
-    let slot = |process: ProcId| slots.get(process.0 as usize);
-    match due {
-        QueueEntry::Timer { process, id, .. } => {
-            slot(*process).is_none_or(|s| !s.timers.contains(id))
-        }
-        QueueEntry::Packet { conn, .. } => !net.conns.contains_key(conn),
-        QueueEntry::Boot { process, id, .. } => slot(*process).is_none_or(|s| s.boot != Some(*id)),
-        QueueEntry::Backlog { process } => {
-            slot(*process).is_none_or(|s| s.state != ProcState::Up || s.backlog.is_empty())
-        }
-        QueueEntry::Losses(_) => false,
     }
 }

@@ -1,6 +1,7 @@
 //! Tests of the kernel with the simplest processes: one talks, the other notes what it receives.
 
 mod endless;
+mod silent;
 
 use super::*;
 
@@ -129,6 +130,11 @@ fn run(sim: &mut Sim<Talker>) {
         }
     }
     panic!("it never ends");
+}
+
+fn run_until<P: Process>(sim: &mut Sim<P>, end: Time) {
+    while sim.next_at().is_some_and(|at| at <= end) && sim.step() {}
+    sim.idle_until(end);
 }
 
 fn say(sim: &mut Sim<Talker>, numbers: std::ops::Range<u64>) {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::client::user_program::UserProgram;
 use crate::client::{Behaviour, Client, ClientConfig, Wire};
-use crate::kernel::{EventId, LinkSpec, Meter, ProcId, Sim, Span, Time, Work, block_on};
+use crate::kernel::{EventId, LinkSpec, Machine, Meter, ProcId, Sim, Span, Time, Work, block_on};
 use crate::server::Server;
 
 use super::{
@@ -134,7 +134,7 @@ impl World {
     async fn settle(&mut self, span: Span, limit: Work) -> Result<(), TopologyError> {
         let end = self.now() + span;
         while self.step_before(end, limit).await? {}
-        self.sim.idle_until(end);
+        self.idle_until(end);
         Ok(())
     }
 

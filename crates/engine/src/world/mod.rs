@@ -259,7 +259,7 @@ impl World {
     /// Executes all steps up to and including `at`, and sets the time to it.
     pub fn run_until(&mut self, at: Time) {
         while self.next_at().is_some_and(|next| next <= at) && self.step() {}
-        self.sim.idle_until(at);
+        self.idle_until(at);
     }
     /// Runs until all client operations are finished, for at most `limit`. Returns whether they are.
     pub fn run_idle(&mut self, limit: Span) -> bool {
@@ -316,7 +316,10 @@ impl Machine for World {
         Self::step(self)
     }
     fn idle_until(&mut self, at: Time) {
+        // A connection may end meanwhile, and its frames are recorded as lost.
+        let before = self.sim.work();
         self.sim.idle_until(at);
+        self.count_since(before);
     }
     fn apply_input(&mut self, input: &Input) {
         let before = self.position();

@@ -87,6 +87,16 @@ fn what_goes_round_for_ever_takes_time() {
 }
 
 #[test]
+fn a_circle_does_not_pass_the_time_that_was_asked_for() {
+    let mut sim = echoes(None);
+    sim.input(A, 1);
+    let end = Time::ZERO + Span::millis(30);
+    run_until(&mut sim, end);
+    assert_eq!((sim.now(), circles(&sim)), (end, 1));
+    assert_eq!(sim.next_at(), Some(Time::ZERO + Span::millis(100)));
+}
+
+#[test]
 fn much_at_once_is_no_circle() {
     let mut sim = echoes(None);
     sim.input(A, 0);
