@@ -14,6 +14,7 @@ mod cluster;
 mod connections;
 mod consumers;
 mod damaged_disk;
+mod deadlines;
 mod fuzz;
 mod gateways;
 mod growth;

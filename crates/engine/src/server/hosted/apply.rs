@@ -278,8 +278,12 @@ impl HostedStream {
             self.rolled_up(&message.subject, message.header(ROLLUP), effects);
             effects.push(self.notify(StoreEvent::Stored(Arc::clone(message))));
         }
-        let expires = all.iter().any(|stored| stored.message.ttl != Ttl::Unset);
-        if expires || self.needs_expiry() {
+        // As on the real server, only a message with a deadline of its own makes the timer follow a clock
+        // that was changed.
+        let has_deadline = |Stored { message, .. }: &Stored| {
+            message.ttl != Ttl::Unset || self.stream.is_schedule(message)
+        };
+        if all.iter().any(has_deadline) || self.needs_expiry() {
             effects.push(Effect::ArmExpiry(Arc::clone(&self.name)));
         }
     }

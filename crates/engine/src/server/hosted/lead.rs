@@ -29,7 +29,10 @@ impl HostedStream {
     pub(crate) fn stop_leading(&mut self, cx: &mut Context<'_>, effects: &mut Effects) {
         self.leading = false;
         self.leader = Leader::default();
-        self.expiring = None;
+        // No timer is set while proposals are awaited, and a follower needs one to remove old messages.
+        if self.expiring.take().is_some() {
+            effects.push(Effect::ArmExpiry(Arc::clone(&self.name)));
+        }
         self.waiting.clear();
         let had = std::mem::take(&mut self.subscribed);
         effects.push(Effect::Interest(resubscribe(&had, &[], None, &self.target())));

@@ -64,6 +64,8 @@ pub struct HostedStream {
     pub(super) created_for: Option<Requester>,
     /// The timer for the next message that expires or is due by a schedule.
     expiry: DeadlineTimer,
+    /// The nanoseconds by which the server's clock was ahead when that timer was set.
+    expiry_ahead: i64,
     /// The last entry that was proposed for such messages, until it is applied.
     expiring: Option<u64>,
     /// The timer for the next batch that is abandoned.
@@ -110,6 +112,7 @@ impl HostedStream {
             waiting: BTreeMap::new(),
             created_for: None,
             expiry: None,
+            expiry_ahead: 0,
             expiring: None,
             abandoning: None,
             subscribed: Vec::new(),

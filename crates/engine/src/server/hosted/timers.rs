@@ -23,9 +23,13 @@ impl HostedStream {
         self.stream.next_expiry().into_iter().chain(schedule).min()
     }
 
-    /// Returns whether messages can expire, and no timer is set for that.
+    /// Returns whether a message expires or is due by a schedule, and no timer is set for then or earlier.
     pub(super) fn needs_expiry(&self) -> bool {
-        self.expiry.is_none() && self.expiring.is_none() && self.next_due().is_some()
+        if self.expiring.is_some() {
+            return false;
+        }
+        let Some(due) = self.next_due() else { return false };
+        self.expiry.is_none_or(|(set, _)| due < set)
     }
 
     /// Sets the timer for the next message that expires or is due by a schedule.
@@ -34,6 +38,12 @@ impl HostedStream {
             return;
         }
         let Some(due) = self.next_due() else { return };
+        // A timer that was set before the clock changed does not end at its deadline any more.
+        if std::mem::replace(&mut self.expiry_ahead, cluster.ahead) != cluster.ahead
+            && let Some((_, timer)) = self.expiry.take()
+        {
+            cx.cancel_timer(timer);
+        }
         let now = cluster.wall(cx.now());
         arm(cx, &mut self.expiry, now, due, || Timer::Expire(Arc::clone(&self.name)));
     }

@@ -136,8 +136,13 @@ pub(super) fn rolled_up(message: Message, known: &KnownHeaders<'_>) -> Message {
 
 impl Stream {
     /// Returns the time at which the next scheduled message is due.
-    pub(crate) fn next_schedule(&self) -> Option<Time> {
+    pub fn next_schedule(&self) -> Option<Time> {
         self.schedules.due.first().map(|((at, _), _)| *at)
+    }
+
+    /// Returns whether a message of this stream is a schedule.
+    pub(crate) fn is_schedule(&self, message: &StoredMessage) -> bool {
+        self.config.allow_msg_schedules && message.header(SCHEDULE).is_some()
     }
 
     /// Removes and returns the messages of a schedule that ends with the message `seq`. A copy that allows
