@@ -196,6 +196,23 @@ impl MessageStore {
         self.repair();
     }
 
+    /// Gives every message without a time to live the one that `ttl_of` returns.
+    pub(crate) fn set_ttls(&mut self, ttl_of: impl Fn(&StoredMessage) -> Ttl) {
+        let mut changed = Vec::new();
+        for message in self.iter_from(0).filter(|message| message.ttl == Ttl::Unset) {
+            let ttl = ttl_of(message);
+            if ttl != Ttl::Unset {
+                changed.push(StoredMessage { ttl, ..StoredMessage::clone(message) });
+            }
+        }
+        for message in changed {
+            if let Some(end) = message.expires() {
+                self.ttls.insert((end, message.seq), ());
+            }
+            self.messages.insert(message.seq, Arc::new(message));
+        }
+    }
+
     /// Removes a message.
     pub fn remove(&mut self, seq: u64) -> Option<Arc<StoredMessage>> {
         let message = self.messages.remove(&seq)?;

@@ -265,8 +265,12 @@ impl Stream {
     /// removed messages.
     pub(crate) fn reconfigure(&mut self, config: Arc<StreamConfig>) -> Removed {
         self.note_promotion(&config);
-        self.config = config;
+        let before = std::mem::replace(&mut self.config, config);
         self.prepare();
+        // A mirror or a stream with sources may have copied messages whose TTL it has ignored so far.
+        if self.config.allow_msg_ttl && !before.allow_msg_ttl {
+            self.store.set_ttls(|message| ttl::of(message.headers.as_ref(), &self.config));
+        }
         self.enforce_limits()
     }
 
