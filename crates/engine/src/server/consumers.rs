@@ -8,8 +8,8 @@ use bytes::Bytes;
 use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
 use crate::kernel::Span;
 use crate::nats::Message;
-use crate::nats::api::ConsumerResetResponse;
 use crate::nats::api::response::Response;
+use crate::nats::api::{ConsumerAdvisory, ConsumerResetResponse};
 
 use super::hosted::{ConsumerId, Effect, LocalConsumer, RemovalReason};
 use super::meta::MetaCommand;
@@ -125,7 +125,8 @@ impl Server {
                         led.released(cx, cluster, &id.name, first, last, effects);
                     });
                 }
-                Output::Advise(_) if hosted.is_hidden() => {}
+                Output::Advise(advisory)
+                    if hosted.is_hidden() && !matches!(advisory, ConsumerAdvisory::Deleted) => {}
                 Output::Advise(advisory) => {
                     self.execute(cx, vec![Effect::AdviseConsumer(id.clone(), advisory)]);
                 }

@@ -244,6 +244,10 @@ impl Server {
         let mut effects = Effects::new();
         if let Some(requester) = requester.filter(|_| leading) {
             effects.push(local.hosted.answer_created(cx.now(), &self.cluster, info, requester));
+            // A single server handles an update like a creation.
+            if !self.cluster.config.is_clustered() {
+                local.hosted.advise_if_paused(cx.now(), &mut effects);
+            }
         }
         effects.push(Effect::Outputs(id.clone(), out));
         let subscriptions = leading.then(|| local.hosted.subscribe(&self.cluster));

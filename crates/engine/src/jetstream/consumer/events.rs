@@ -86,6 +86,17 @@ impl Consumer {
         self.with_leader(cx, |leader| leader.purged(filter));
     }
 
+    /// Handles the only message that a purge has removed, before [`Self::purged`]. The real server announces
+    /// it like a deleted one.
+    pub(crate) fn purged_alone(&mut self, cx: &mut ConsumerContext<'_>, message: &StoredMessage) {
+        self.with_leader(cx, |leader| leader.purged_alone(message));
+    }
+
+    /// Returns the advisory about its pause, if it is paused.
+    pub(crate) fn pause_advisory(&self, now: Time) -> Option<ConsumerAdvisory> {
+        self.settings.is_paused(now).then(|| self.settings.pause_advisory(now))
+    }
+
     /// Returns the time of the next [`Consumer::tick`]. Only a leader has deadlines.
     pub(crate) fn next_deadline(&self) -> Option<Time> {
         self.lead.as_ref()?.next_deadline()

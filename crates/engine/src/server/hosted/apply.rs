@@ -196,8 +196,12 @@ impl HostedStream {
             }
             Applied::Purged(messages) => {
                 let purged = messages.len() as u64;
-                self.removed(messages, Removal::Purged, effects);
+                self.removed(messages.clone(), Removal::Purged, effects);
                 if let StreamCommand::Purge(purge) = command {
+                    // Otherwise the real server cuts off the stream's beginning without looking at messages.
+                    if purge.keep > 0 || !matches!(&*purge.filter, "" | ">") {
+                        self.notify_if_alone(&messages, effects);
+                    }
                     effects.push(self.notify(StoreEvent::Purged(purge.filter.clone())));
                 }
                 if let Some(requester) = requester {
@@ -213,6 +217,13 @@ impl HostedStream {
 
     fn notify(&self, event: StoreEvent) -> Effect {
         Effect::NotifyConsumers(Arc::clone(&self.name), event)
+    }
+
+    /// Tells consumers which message a purge has removed, if it was only one.
+    fn notify_if_alone(&self, purged: &Removed, effects: &mut Effects) {
+        if let [message] = purged.as_slice() {
+            effects.push(self.notify(StoreEvent::PurgedAlone(Arc::clone(message))));
+        }
     }
 
     /// Records in the trace that a message was stored and which ones it replaced, and republishes it if the
@@ -252,6 +263,7 @@ impl HostedStream {
     /// that it has ended, and for consumers that is a purge, too.
     fn replaced(&self, replaced: &Removed, rollup: Option<&str>, effects: &mut Effects) {
         self.removed(replaced.clone(), Removal::Rollup, effects);
+        self.notify_if_alone(replaced, effects);
         if let (None, Some(schedule)) = (rollup, replaced.first()) {
             effects.push(self.notify(StoreEvent::Purged(schedule.subject.to_string())));
         }

@@ -122,6 +122,13 @@ impl HostedConsumer {
         }
     }
 
+    /// Publishes that the consumer is paused, if it is.
+    pub(crate) fn advise_if_paused(&self, now: Time, effects: &mut Effects) {
+        if let Some(advisory) = self.consumer.pause_advisory(now) {
+            self.advise(advisory, effects);
+        }
+    }
+
     /// Subscribes to the subjects that the consumer's leader needs, and unsubscribes from those it no longer
     /// needs.
     pub(crate) fn subscribe(&mut self, cluster: &Cluster) -> Vec<Change> {
@@ -309,11 +316,15 @@ impl LocalConsumer<'_> {
             self.call(cx, cluster, |consumer, cx| consumer.lead(cx, replicated, false));
         // Nothing is delivered before the answer to the request that created the consumer.
         if let Some(requester) = self.hosted.created_for.take() {
-            self.hosted.advise(ConsumerAdvisory::Created, effects);
+            // A cluster announces only the consumers that its meta group has assigned.
+            if !self.hosted.is_hidden() || !cluster.config.is_clustered() {
+                effects.push(Effect::AdviseConsumer(self.hosted.id(), ConsumerAdvisory::Created));
+            }
             // The consumer becomes leader before it learns of its subscribers.
             let push_bound = has_subscribers(cluster, self.hosted.consumer.config());
             let info = ConsumerInfo { push_bound, ..info };
             effects.push(self.hosted.answer_created(cx.now(), cluster, info, &requester));
+            self.hosted.advise_if_paused(cx.now(), effects);
         }
         effects.push(Effect::Outputs(self.hosted.id(), out));
     }

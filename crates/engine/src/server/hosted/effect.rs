@@ -120,6 +120,8 @@ pub(crate) enum StoreEvent {
     Removed(Vec<Arc<StoredMessage>>),
     /// The messages that match this filter were purged.
     Purged(String),
+    /// A purge has removed only this message. [`Self::Purged`] follows.
+    PurgedAlone(Arc<StoredMessage>),
     /// The replica of the stream was replaced by another one.
     Replaced,
 }
@@ -131,6 +133,7 @@ impl StoreEvent {
             Self::Stored(message) => consumer.stored(cx, message),
             Self::Removed(messages) => consumer.removed(cx, messages),
             Self::Purged(filter) => consumer.purged(cx, filter),
+            Self::PurgedAlone(message) => consumer.purged_alone(cx, message),
             Self::Replaced => {
                 consumer.purged(cx, "");
                 if let Some(last) = cx.store.last() {

@@ -146,6 +146,14 @@ impl Leader<'_, '_> {
         true
     }
 
+    /// Publishes the advisory of [`Self::terminate_deleted`], and changes nothing.
+    pub(super) fn advise_deleted(&mut self, sseq: u64, deliveries: u64) {
+        let Some(pending) = self.state.acks.pending().get(&sseq) else { return };
+        let dseq = pending.dseq;
+        let reason = DELETED.into();
+        self.cx.advise(ConsumerAdvisory::Terminated { dseq, sseq, deliveries, reason });
+    }
+
     /// Gives up a message that was delivered `max_deliver` times or, after the limit was lowered, more often.
     pub(super) fn give_up(&mut self, sseq: u64, deliveries: u64) {
         if deliveries == self.settings.max_deliver() {

@@ -48,6 +48,15 @@ impl Leader<'_, '_> {
         self.deliver();
     }
 
+    /// Announces the end of a pending message that is the only one that a purge has removed. The state is
+    /// left to the purge: the real server terminates the message only after that.
+    pub(crate) fn purged_alone(&mut self, message: &StoredMessage) {
+        if self.settings.matches(&message.subject) {
+            let deliveries = self.state.acks.redeliveries(message.seq).max(1);
+            self.advise_deleted(message.seq, deliveries);
+        }
+    }
+
     pub(crate) fn purged(&mut self, filter: &str) {
         let store = self.cx.store;
         let filters = &self.settings.filters;
