@@ -132,7 +132,7 @@ impl Storm {
     }
 
     /// Crashes all servers of a cluster.
-    fn crash_cluster(&mut self) {
+    pub(crate) fn crash_cluster(&mut self) {
         let server = self.server();
         let prefix = server.split_once('/').map_or("", |(cluster, _)| cluster).to_owned() + "/";
         for process in self.servers.clone().into_iter().filter(|name| name.starts_with(&prefix)) {

@@ -4,7 +4,7 @@
 //!
 //! Every world follows from its seed. `cargo xtask swarm --seeds N --first S` runs N of them from S on; a
 //! seed that fails is printed, with the command that runs it again. The other modules have their own plans
-//! for a [`Storm`]: super-clusters, changing replicas, mirrors, a consumer, writers of a bucket.
+//! for a [`Storm`]: super-clusters, changing replicas, mirrors, a consumer, writers of a bucket, deadlines.
 #![allow(
     clippy::unwrap_used,
     clippy::indexing_slicing,
@@ -16,6 +16,7 @@ mod buckets;
 #[path = "../scenarios/cluster/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "the scenarios need more of it")]
 mod cluster;
+mod deadlines;
 mod fault_counts;
 mod faults;
 mod gateways;

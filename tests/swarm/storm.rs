@@ -10,8 +10,8 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, LOSE_DISK, POWER_CUT};
 use windtunnel_testing::check::{
     DeniedSubjects, Tasks, Violation, all_is_mirrored, has_converged, has_recovered,
-    mirrored_before_removal, mirrors_agree, mirrors_are_complete, nothing_is_lost, sources_agree,
-    sources_are_complete, sourcings_have_caught_up,
+    mirrored_before_removal, mirrors_agree, mirrors_are_complete, nothing_is_lost,
+    nothing_is_overdue, sources_agree, sources_are_complete, sourcings_have_caught_up,
 };
 
 use crate::cluster::{Cluster, api};
@@ -184,6 +184,7 @@ impl Storm {
         self.faults.watch(&self.cluster.world);
         self.tasks.watch(&self.cluster.world);
         self.home.watch(&self.cluster.world);
+        nothing_is_overdue(&self.cluster.world)?;
         mirrors_agree(&self.cluster.world)?;
         sources_agree(&self.cluster.world)?;
         self.home.none_crossed_a_link(&self.cluster.world)?;

@@ -12,7 +12,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{StreamConfig, to_json_text};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, LOSE_DISK, PAUSE, POWER_CUT, STOP};
-use windtunnel_testing::check::Violation;
+use windtunnel_testing::check::{Violation, time_has_not_overshot};
 
 use crate::storm::Storm;
 
@@ -20,7 +20,7 @@ impl Storm {
     /// Runs random faults, then heals everything.
     pub(crate) fn run_unrestrained(&mut self) -> Result<(), Violation> {
         self.publish();
-        self.pass_unchecked(Span::secs(2));
+        self.pass_unchecked(Span::secs(2))?;
         let moves = self.rng.below(2) == 0;
         for _ in 0..self.plan.actions {
             match self.rng.below(3) {
@@ -29,22 +29,21 @@ impl Storm {
                 _ => self.act(),
             }
             let span = self.some_time();
-            self.pass_unchecked(span);
+            self.pass_unchecked(span)?;
         }
         self.apply_input(Input::HealAll);
         // Sometimes links stay slow and lossy.
         if self.rng.below(4) > 0 {
             self.restore_links();
         }
-        self.recover(|storm, span| {
-            storm.pass_unchecked(span);
-            Ok(())
-        })
+        self.recover(Self::pass_unchecked)
     }
 
     /// Lets time pass without checking the properties of data.
-    fn pass_unchecked(&mut self, span: Span) {
-        self.cluster.world.run_until(self.cluster.world.now() + span);
+    fn pass_unchecked(&mut self, span: Span) -> Result<(), Violation> {
+        let end = self.cluster.world.now() + span;
+        self.cluster.world.run_until(end);
+        time_has_not_overshot(end, self.cluster.world.now())
     }
 
     /// Injects a fault into a server or a whole cluster.

@@ -21,7 +21,9 @@ use windtunnel_engine::server::{ConsumerNote, Note as ServerNote};
 use windtunnel_engine::world::{
     self, ClientSpec, Event, Fault, Input, Note, Role, Topology, World,
 };
-use windtunnel_testing::check::{ConfirmedAcks, Leaders, Violation, logs_match, replicas_agree};
+use windtunnel_testing::check::{
+    ConfirmedAcks, Leaders, Violation, logs_match, replicas_agree, time_has_not_overshot,
+};
 
 pub(crate) use client::{App, Operation, body};
 pub(crate) use connection::{HELLO, Received, Wire};
@@ -114,7 +116,9 @@ impl Cluster {
 
     /// Lets time pass; the error is a property that does not hold.
     pub(crate) fn try_pass(&mut self, span: Span) -> Result<(), Violation> {
-        self.world.run_until(self.world.now() + span);
+        let end = self.world.now() + span;
+        self.world.run_until(end);
+        time_has_not_overshot(end, self.world.now())?;
         self.leaders.watch(&self.world)?;
         self.settled.watch(&self.world)?;
         logs_match(&self.world)?;

@@ -15,6 +15,8 @@
 //! | an origin removes only what its mirror has | always | [`mirrored_before_removal`] |
 //! | the mirror gets all of it | once caught up | [`all_is_mirrored`] |
 //! | subjects that links deny stay in their cluster | always | [`DeniedSubjects`] |
+//! | no schedule or expiry stays overdue | with a running leader and a quorum | [`nothing_is_overdue`] |
+//! | time never passes the moment that was asked for | always | [`time_has_not_overshot`] |
 //! | acknowledged messages are stored | once converged | [`nothing_is_lost`] |
 //! | all servers run, everything has a leader | 90 s after the last fault | [`has_recovered`] |
 //! | one leader, the same state everywhere | some time after the last fault | [`has_converged`] |
@@ -32,6 +34,8 @@ mod leaders;
 mod logs;
 mod mirrored;
 mod mirrored_queues;
+mod overdue;
+mod overshoot;
 mod recovered;
 mod replicas;
 mod sourced;
@@ -39,7 +43,7 @@ mod tasks;
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{ProcId, Span, Time};
 
 pub use acknowledged::nothing_is_lost;
 pub use caught_up::sourcings_have_caught_up;
@@ -50,6 +54,8 @@ pub use leaders::Leaders;
 pub use logs::logs_match;
 pub use mirrored::{mirrors_agree, mirrors_are_complete};
 pub use mirrored_queues::{all_is_mirrored, mirrored_before_removal};
+pub use overdue::nothing_is_overdue;
+pub use overshoot::time_has_not_overshot;
 pub use recovered::has_recovered;
 pub use replicas::replicas_agree;
 pub use sourced::{sources_agree, sources_are_complete};
@@ -156,6 +162,19 @@ pub enum Violation {
         server: ProcId,
         seq: u64,
     },
+    /// A scheduled message was not published, or an expired one not removed.
+    #[error("stream {stream} on {server:?}: {what} is overdue by {by}")]
+    Overdue {
+        stream: Arc<str>,
+        /// The server with that replica.
+        server: ProcId,
+        /// The kind of deadline.
+        what: &'static str,
+        by: Span,
+    },
+    /// A world ran further than it was asked to.
+    #[error("the world was to run until {asked:?}, and ran until {reached:?}")]
+    Overshot { asked: Time, reached: Time },
     /// A group has not converged.
     #[error("{group} has not converged: {what}")]
     NotConverged {
