@@ -2,8 +2,8 @@
 
 use super::*;
 
-/// Returns two talkers that have crashed at once, so that each closes its connection to a dead one. The second
-/// is up again, and has a timer for a second later.
+/// Returns two talkers that have crashed at once, so that each closes its connection to a dead one. The
+/// second is up again, and has a timer for a second later.
 fn crashed_at_once() -> Sim<Talker> {
     let mut sim = pair(plain());
     sim.crash(A, Loss::Memory);
