@@ -81,3 +81,18 @@ def _(c):
             mask={"json.state": {"$any": True}, "json.mirror": {"$any": True}},
         )
         c.poll_api(f"STREAM.INFO.{name}", until={"json.state.messages": 2}, within=5000)
+
+
+@case("schedule-without-interest", "streams", "stream")
+def _(c):
+    """A repeating schedule stops when its message is not stored because no consumer wants it. It goes on
+    when it is published again."""
+    c.connect()
+    c.stream("S", ["s.*"], allow_msg_schedules=True, retention="interest")
+    c.consumer("S", "C", ack_policy="explicit", filter_subject="s.timer")
+    schedule(c, "s.timer", "@every 1s", "s.target")
+    await_last_seq(c, "S", 2)
+    c.sleep(1500)
+    c.api("STREAM.INFO.S")
+    schedule(c, "s.timer", "@every 1s", "s.target")
+    await_last_seq(c, "S", 4)

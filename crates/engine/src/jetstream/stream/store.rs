@@ -33,6 +33,7 @@ impl Stream {
         if !wanted {
             self.store.skip_to(seq.saturating_sub(1));
             self.store.skip(*at);
+            self.stop_schedule(message);
             // Its roll-up applies nevertheless.
             return Applied::Skipped { seq, replaced: self.roll_up(message, seq) };
         }

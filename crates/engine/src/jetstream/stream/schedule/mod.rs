@@ -157,6 +157,14 @@ impl Stream {
         self.store.purge(&PurgeRequest { seq, filter: scheduler.to_owned(), keep: 0 })
     }
 
+    /// Stops the schedule of a message that is not stored. The real server takes the next time from the stored
+    /// message, so it does not publish another.
+    pub(super) fn stop_schedule(&mut self, message: &Message) {
+        if let Some(scheduler) = message.header("Nats-Scheduler") {
+            self.schedules.set(&scheduler.into(), 0, None);
+        }
+    }
+
     /// Updates the schedules after a message was stored.
     pub(super) fn note_schedule(&mut self, stored: &StoredMessage) {
         if !self.config.allow_msg_schedules {
