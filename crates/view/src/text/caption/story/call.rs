@@ -1,7 +1,7 @@
 //! Calls of applications: the call that caused an event, and whether it only repeats another.
 
 use windtunnel_engine::client::kv::OpKind;
-use windtunnel_engine::client::{Call, Client, Note, OpId, OpRecord, Outcome};
+use windtunnel_engine::client::{Behaviour, Call, Client, Note, OpId, OpRecord, Outcome};
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
 use windtunnel_engine::world;
 
@@ -74,7 +74,15 @@ impl<'a> AppCall<'a> {
 
 /// Returns whether the event was caused by a repeated call.
 pub(super) fn is_routine(cx: &Context<'_>, goes_well: Option<bool>) -> bool {
+    // In a burst, each event has thousands of causes, so the search for its call is slow.
+    if !cx.names().world().clients().any(|(_, _, client)| has_bucket_behaviour(client)) {
+        return false;
+    }
     AppCall::of(cx).is_some_and(|app_call| app_call.is_routine(cx, goes_well))
+}
+
+fn has_bucket_behaviour(client: &Client) -> bool {
+    client.app().is_some_and(|app| matches!(**app.behaviour(), Behaviour::Kv(_)))
 }
 
 /// Returns whether a process has restarted since a time.
