@@ -11,6 +11,7 @@ import {
   inspector,
   open,
   rest,
+  restart,
   run,
   select,
   stepUntil,
@@ -33,35 +34,43 @@ async function enterAndLeave(page, line) {
   await leave(page);
 }
 
-test("a key gets a revision; the history stays as a row of cells", { tag: "@main" }, async ({ page }) => {
+test("a bucket shows its keys, their history and its watchers", { tag: "@main" }, async ({ page }) => {
   await open(page, "scene-config-bucket.html");
-  await button(page, "admin: publish $KV.config.db.host").click();
-  await run(page);
-  const row = await page.locator(".tape").first().textContent();
-  expect(row).toMatch(/db\.host/);
-  await expect(page.locator(".cell.live"), "one value a key").toHaveCount(3);
-  await expect(page.locator(".cell.old"), "db.host was something before").toHaveCount(2);
-  await expect(page.locator(".tape__row")).toHaveAttribute("aria-label", /db\.host: db-\d+\.internal/);
-  expect(await accessibilityFindings(page)).toEqual([]);
-});
 
-test("the switch shows the same bucket as a stream, by keyboard as well", async ({ page }) => {
-  await open(page, "scene-config-bucket.html");
-  const toStream = page.getByRole("button", { name: "KV_config: show the plain stream" });
-  await toStream.focus();
-  await page.keyboard.press("Enter");
-  const toBucket = page.getByRole("button", { name: "KV_config: show the bucket" });
-  await expect(toBucket).toBeVisible();
-  await expect(page.locator(".cell.live"), "a cell for each message").toHaveCount(4);
-  await select(page, ".tape__row", "KV_config");
-  await expect(inspector(page).getByRole("tabpanel")).toHaveText(/\$KV\.config\.db\.port/, AS_SHOWN);
-  const shown = inspector(page).getByRole("group", { name: "Shown as" });
-  await expect(shown.getByRole("button", { name: "Stream" })).toHaveAttribute("aria-pressed", "true");
-  await shown.getByRole("button", { name: "Bucket" }).press("Enter");
-  await expect(toStream).toBeVisible();
-  await expect(inspector(page).getByTestId("holdings")).toBeVisible();
-  await expect(page.locator(".cell.live")).toHaveCount(3);
-  expect(await accessibilityFindings(page)).toEqual([]);
+  await test.step("the switch shows the same bucket as a stream, by keyboard as well", async () => {
+    const toStream = page.getByRole("button", { name: "KV_config: show the plain stream" });
+    await toStream.focus();
+    await page.keyboard.press("Enter");
+    const toBucket = page.getByRole("button", { name: "KV_config: show the bucket" });
+    await expect(toBucket).toBeVisible();
+    await expect(page.locator(".cell.live"), "a cell for each message").toHaveCount(4);
+    await select(page, ".tape__row", "KV_config");
+    await expect(inspector(page).getByRole("tabpanel")).toHaveText(/\$KV\.config\.db\.port/, AS_SHOWN);
+    const shown = inspector(page).getByRole("group", { name: "Shown as" });
+    await expect(shown.getByRole("button", { name: "Stream" })).toHaveAttribute("aria-pressed", "true");
+    await shown.getByRole("button", { name: "Bucket" }).press("Enter");
+    await expect(toStream).toBeVisible();
+    await expect(inspector(page).getByTestId("holdings")).toBeVisible();
+    await expect(page.locator(".cell.live")).toHaveCount(3);
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
+
+  await test.step("who watches a bucket is seen below it and in the inspector", async () => {
+    await expect(page.locator(".consumer text").first()).toHaveText(/api watches db\.>/);
+    await select(page, ".tape__row", "config");
+    await expect(await tab(page, "Keys")).toHaveText(/api\s+db\.>/, AS_SHOWN);
+  });
+
+  await test.step("a key gets a revision; the history stays as a row of cells", async () => {
+    await button(page, "admin: publish $KV.config.db.host").click();
+    await run(page);
+    const row = await page.locator(".tape").first().textContent();
+    expect(row).toMatch(/db\.host/);
+    await expect(page.locator(".cell.live"), "one value a key").toHaveCount(3);
+    await expect(page.locator(".cell.old"), "db.host was something before").toHaveCount(2);
+    await expect(page.locator(".tape__row")).toHaveAttribute("aria-label", /db\.host: db-\d+\.internal/);
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
 });
 
 test("deleting leaves a marker and the history, purging leaves a marker only", { tag: "@full" }, async ({
@@ -86,63 +95,62 @@ test("deleting leaves a marker and the history, purging leaves a marker only", {
   await expect(told).toHaveText(/key\s+db\.host[\s\S]*operation\s+purged/, AS_SHOWN);
 });
 
-test("who is late with an update loses, and is named", async ({ page }) => {
+test("a bucket marks a late update and an expired key", async ({ page }) => {
   await open(page, "scene-config-bucket.html");
-  await typeAndFollow(page, "kv update config db.host mine 1");
-  const said = await stepUntil(page, /cli is too late/);
-  const wanted = /It wants to update revision 1 of config\/db\.host, but the key is at revision 3/;
-  expect(said.at(-1)).toMatch(wanted);
-  expect(said.at(-1)).toMatch(/wrong last sequence: 3 \(error 10071\)/);
-  await expect(page.locator(".lost")).toBeVisible();
-  await select(page, ".tape__row", "config");
-  await expect(await tab(page, "Keys")).toHaveText(/cli\s+db\.host\s+1\s+3/, AS_SHOWN);
-  await run(page);
-  await enterAndLeave(page, "kv put config db.host db-2.internal");
-  await expect(page.locator(".lost"), "the key has changed since").toHaveCount(0);
+
+  await test.step("who is late with an update loses, and is named", async () => {
+    await typeAndFollow(page, "kv update config db.host mine 1");
+    const said = await stepUntil(page, /cli is too late/);
+    const wanted = /It wants to update revision 1 of config\/db\.host, but the key is at revision 3/;
+    expect(said.at(-1)).toMatch(wanted);
+    expect(said.at(-1)).toMatch(/wrong last sequence: 3 \(error 10071\)/);
+    await expect(page.locator(".lost")).toBeVisible();
+    await select(page, ".tape__row", "config");
+    await expect(await tab(page, "Keys")).toHaveText(/cli\s+db\.host\s+1\s+3/, AS_SHOWN);
+    await run(page);
+    await enterAndLeave(page, "kv put config db.host db-2.internal");
+    await expect(page.locator(".lost"), "the key has changed since").toHaveCount(0);
+  });
+
+  await test.step("what runs out has a bar, then a marker with its word", async () => {
+    await restart(page);
+    await enterAndLeave(page, "kv create config lease me --ttl 8s");
+    await expect(page.locator(".expiry")).toBeVisible();
+    await select(page, ".tape__row", "config");
+    await expect(await tab(page, "Keys")).toHaveText(/lease[\s\S]*of 8 s left/, AS_SHOWN);
+    await stepUntil(page, /lease has expired/);
+    expect((await written(page, "tombstone"))[0]).toMatch(/TTL/);
+  });
 });
 
-test("what runs out has a bar, then a marker with its word", async ({ page }) => {
-  await open(page, "scene-config-bucket.html");
-  await enterAndLeave(page, "kv create config lease me --ttl 8s");
-  await expect(page.locator(".expiry")).toBeVisible();
-  await select(page, ".tape__row", "config");
-  await expect(await tab(page, "Keys")).toHaveText(/lease[\s\S]*of 8 s left/, AS_SHOWN);
-  await stepUntil(page, /lease has expired/);
-  expect((await written(page, "tombstone"))[0]).toMatch(/TTL/);
-});
-
-test("who watches a bucket is seen below it and in the inspector", async ({ page }) => {
-  await open(page, "scene-config-bucket.html");
-  await expect(page.locator(".consumer text").first()).toHaveText(/api watches db\.>/);
-  await select(page, ".tape__row", "config");
-  await expect(await tab(page, "Keys")).toHaveText(/api\s+db\.>/, AS_SHOWN);
-});
-
-test("objects are rows of chunks; what belongs to none is marked", async ({ page }) => {
+test("an object store shows its chunks, and which servers have them", async ({ page }) => {
   await open(page, "scene-object-store.html");
-  await expect(page.locator(".cell.live"), "three chunks and one").toHaveCount(4);
-  await expect(page.locator(".cell.orphan")).toHaveCount(2);
-  await select(page, ".tape__row", "assets");
-  const objects = await tab(page, "Objects");
-  await expect(objects).toHaveText(/logo\.svg[\s\S]*n1\s+4 of 4/, AS_SHOWN);
-  await expect(objects).toHaveText(/SHA-256=/, AS_SHOWN);
-  await expect(objects).toHaveText(/orphaned/, AS_SHOWN);
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await button(page, "OBJ_assets: show the plain stream").focus();
-  await page.keyboard.press("Enter");
-  await expect(page.getByRole("button", { name: "OBJ_assets: show the object store" })).toBeVisible();
-  await expect(page.locator(".cell.live")).toHaveCount(8);
-});
 
-test("a server that was away lacks chunks until it has caught up", async ({ page }) => {
-  await open(page, "scene-object-store.html");
-  await select(page, '.server [aria-label*="server n3"]');
-  await button(page, "Kill n3").click();
-  await rest(page);
-  await enterAndLeave(page, "pub '$O.assets.C.Zz9' more");
-  await select(page, ".tape__row", "assets");
-  await expect(await tab(page, "Objects")).toHaveText(/n3\s+0 of 1/, AS_SHOWN);
-  expect((await caption(page).innerText()).length).toBeGreaterThan(0);
+  await test.step("a server that was away lacks chunks until it has caught up", async () => {
+    await select(page, '.server [aria-label*="server n3"]');
+    await button(page, "Kill n3").click();
+    await rest(page);
+    await enterAndLeave(page, "pub '$O.assets.C.Zz9' more");
+    await select(page, ".tape__row", "assets");
+    await expect(await tab(page, "Objects")).toHaveText(/n3\s+0 of 1/, AS_SHOWN);
+    expect((await caption(page).innerText()).length).toBeGreaterThan(0);
+  });
+
+  await test.step("objects are rows of chunks; what belongs to none is marked", async () => {
+    await restart(page);
+    await expect(page.locator(".cell.live"), "three chunks and one").toHaveCount(4);
+    await expect(page.locator(".cell.orphan")).toHaveCount(2);
+    await select(page, ".tape__row", "assets");
+    const objects = await tab(page, "Objects");
+    await expect(objects).toHaveText(/logo\.svg[\s\S]*n1\s+4 of 4/, AS_SHOWN);
+    await expect(objects).toHaveText(/SHA-256=/, AS_SHOWN);
+    await expect(objects).toHaveText(/orphaned/, AS_SHOWN);
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await button(page, "OBJ_assets: show the plain stream").focus();
+    await page.keyboard.press("Enter");
+    await expect(page.getByRole("button", { name: "OBJ_assets: show the object store" })).toBeVisible();
+    await expect(page.locator(".cell.live")).toHaveCount(8);
+  });
 });
 
 test("an application that watches knows what it has read", { tag: "@full" }, async ({ page }) => {

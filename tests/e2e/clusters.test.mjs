@@ -6,6 +6,7 @@ import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
   add,
   button,
+  closeDrawer,
   enter,
   inspector,
   open,
@@ -13,6 +14,7 @@ import {
   output,
   publish,
   rest,
+  restart,
   select,
   stepUntil,
   tab,
@@ -40,31 +42,6 @@ async function raftLines(page) {
   return lines.filter({ hasText: "$NRG" }).count();
 }
 
-test("a mirror is a labelled flow: keys select it, and it tells of its consumer", async ({ page }) => {
-  await open(page, "scene-two-regions.html");
-  await mirrored(page);
-  await expect(badge(page)).toHaveText("up to date");
-  const flow = page.locator(".flow__hit").first();
-  await expect(flow).toHaveAttribute(
-    "aria-label",
-    "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date",
-  );
-  await expect(page.locator(".flow__plate text").first()).toHaveText(/^mirror/);
-  await select(page, ".flow__hit", "ORDERS → ORDERS_MIRROR");
-  const told = await tab(page, "Status");
-  await expect(told).toHaveText(/JS_MIRROR_/, AS_SHOWN);
-  await expect(told).toHaveText(/internal push consumer/, AS_SHOWN);
-  await expect(told).toHaveText(/Only messages are copied, not deletes/, AS_SHOWN);
-  await expect(page.locator(".flow.selected")).toHaveCount(1);
-  // Its origin tells of it too, and leads there.
-  await select(page, '.tape [aria-label^="stream ORDERS,"]', "ORDERS");
-  await inspector(page).getByRole("button", { name: "eu-west ORDERS_MIRROR", exact: true }).click();
-  await expect(inspector(page).locator("h2", { hasText: "ORDERS → ORDERS_MIRROR" })).toBeVisible();
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await undo(page);
-  await stepUntil(page, /leader of ORDERS_MIRROR, adds orders\.new to its log/);
-});
-
 test("what is deleted at the origin stays in the mirror, and both are seen to differ", {
   tag: "@full",
 }, async ({ page }) => {
@@ -81,88 +58,114 @@ test("what is deleted at the origin stays in the mirror, and both are seen to di
   );
 });
 
-test("a leaf link is tuned by its sliders: each turn is an input that undo takes back", async ({ page }) => {
+test("a link between regions is tuned in the inspector and on the stage", async ({ page }) => {
   await open(page, "scene-two-regions.html");
-  await select(page, ".link.leaf .link__hit", "us-east");
-  const tuner = page.getByTestId("tuner");
-  const latency = tuner.getByRole("slider", { name: "Latency" });
-  await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
-  for (const name of ["Jitter", "Loss", "Bandwidth"]) {
-    await expect(tuner.getByRole("slider", { name }), name).toHaveCount(1);
-  }
-  await latency.focus();
-  await latency.press("ArrowRight");
-  await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
-  await tuner.getByRole("slider", { name: "Loss" }).press("ArrowRight");
-  await expect(tuner.getByRole("slider", { name: "Loss" })).toHaveAttribute("aria-valuetext", "1 %");
-  const plate = page.locator(".link__pill.leaf text").first();
-  await expect(plate).toHaveText(/1 % lost/);
-  // What was done is written into the console, as the line that does the same.
-  await openTab(page, "Console");
-  await expect(output(page)).toHaveText(/link .*--latency 50ms/, AS_SHOWN);
-  await tuner.getByRole("button", { name: "Reset" }).click();
-  await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
-  await undo(page);
-  await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
-  expect(await accessibilityFindings(page)).toEqual([]);
+
+  await test.step("a leaf link is tuned by its sliders: each turn is an input that undo takes back", async () => {
+    await select(page, ".link.leaf .link__hit", "us-east");
+    const tuner = page.getByTestId("tuner");
+    const latency = tuner.getByRole("slider", { name: "Latency" });
+    await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
+    for (const name of ["Jitter", "Loss", "Bandwidth"]) {
+      await expect(tuner.getByRole("slider", { name }), name).toHaveCount(1);
+    }
+    await latency.focus();
+    await latency.press("ArrowRight");
+    await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
+    await tuner.getByRole("slider", { name: "Loss" }).press("ArrowRight");
+    await expect(tuner.getByRole("slider", { name: "Loss" })).toHaveAttribute("aria-valuetext", "1 %");
+    const plate = page.locator(".link__pill.leaf text").first();
+    await expect(plate).toHaveText(/1 % lost/);
+    // What was done is written into the console, as the line that does the same.
+    await openTab(page, "Console");
+    await expect(output(page)).toHaveText(/link .*--latency 50ms/, AS_SHOWN);
+    await tuner.getByRole("button", { name: "Reset" }).click();
+    await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
+    await undo(page);
+    await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
+
+  await test.step("a link is tuned on the stage as well, by the slider beside it and by keys", async () => {
+    await restart(page);
+    const link = page.locator(".link.leaf .link__hit").first();
+    await select(page, ".link.leaf .link__hit", "us-east");
+    const tuner = page.getByTestId("stage-tuner");
+    const latency = tuner.getByRole("slider", { name: "Latency" });
+    await link.press("+");
+    await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
+    await link.press("-");
+    await link.press("-");
+    await expect(latency).toHaveAttribute("aria-valuetext", "20 ms");
+    await latency.press("ArrowRight");
+    await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
+    await tuner.getByText("More").click();
+    await drawn(page);
+    await tuner.getByRole("slider", { name: "Bandwidth" }).press("ArrowLeft");
+    await expect(tuner.getByRole("slider", { name: "Bandwidth" })).toHaveAttribute(
+      "aria-valuetext",
+      "100.0 MiB/s",
+    );
+    await drawn(page);
+    // The link stays selected while it is tuned.
+    await expect(page.locator(".link.selected")).toHaveCount(1);
+  });
 });
 
-test("a link is tuned on the stage as well, by the slider beside it and by keys", async ({ page }) => {
-  await open(page, "scene-two-regions.html");
-  const link = page.locator(".link.leaf .link__hit").first();
-  await select(page, ".link.leaf .link__hit", "us-east");
-  const tuner = page.getByTestId("stage-tuner");
-  const latency = tuner.getByRole("slider", { name: "Latency" });
-  await link.press("+");
-  await expect(latency).toHaveAttribute("aria-valuetext", "50 ms");
-  await link.press("-");
-  await link.press("-");
-  await expect(latency).toHaveAttribute("aria-valuetext", "20 ms");
-  await latency.press("ArrowRight");
-  await expect(latency).toHaveAttribute("aria-valuetext", "45 ms");
-  await tuner.getByText("More").click();
-  await drawn(page);
-  await tuner.getByRole("slider", { name: "Bandwidth" }).press("ArrowLeft");
-  await expect(tuner.getByRole("slider", { name: "Bandwidth" })).toHaveAttribute(
-    "aria-valuetext",
-    "100.0 MiB/s",
-  );
-  await drawn(page);
-  // The link stays selected while it is tuned.
-  await expect(page.locator(".link.selected")).toHaveCount(1);
-});
-
-test("the lanes of a cluster fold into one, by keyboard", async ({ page }) => {
+test("a mirrored order is shown on the stage, in the diagram and on the wire", async ({ page }) => {
   await open(page, "scene-two-regions.html");
   await mirrored(page);
-  await openTab(page, "Sequence");
-  await expect(page.locator(".diagram__lane").first()).toBeAttached();
-  const lanes = page.locator(".diagram__lane");
-  const before = await lanes.count();
-  const head = page.getByTestId("folds").getByRole("button", { name: "5 lanes of us-east" });
-  await expect(head).toHaveAttribute("aria-expanded", "true");
-  await head.focus();
-  await head.press("Enter");
-  await expect(lanes).toHaveCount(before - 4);
-  await expect(head).toHaveAttribute("aria-expanded", "false");
-  await expect(page.getByRole("img", { name: /Sequence diagram: 6 lanes/ })).toBeVisible();
-  await head.press(" ");
-  await expect(lanes).toHaveCount(before);
-});
 
-test("Raft and heartbeats are hidden where clusters are several, and one key shows them", async ({
-  page,
-}) => {
-  await open(page, "scene-two-regions.html");
-  await mirrored(page);
-  await expect.poll(() => raftLines(page)).toBe(0);
-  await expect(await innerSwitch(page)).not.toBeChecked();
-  await page.keyboard.press("h");
-  expect(await raftLines(page)).toBeGreaterThan(0);
-  const shown = await innerSwitch(page);
-  await expect(shown).toBeChecked();
-  await shown.uncheck();
-  await expect.poll(() => raftLines(page)).toBe(0);
+  await test.step("the lanes of a cluster fold into one, by keyboard", async () => {
+    await openTab(page, "Sequence");
+    await expect(page.locator(".diagram__lane").first()).toBeAttached();
+    const lanes = page.locator(".diagram__lane");
+    const before = await lanes.count();
+    const head = page.getByTestId("folds").getByRole("button", { name: "5 lanes of us-east" });
+    await expect(head).toHaveAttribute("aria-expanded", "true");
+    await head.focus();
+    await head.press("Enter");
+    await expect(lanes).toHaveCount(before - 4);
+    await expect(head).toHaveAttribute("aria-expanded", "false");
+    await expect(page.getByRole("img", { name: /Sequence diagram: 6 lanes/ })).toBeVisible();
+    await head.press(" ");
+    await expect(lanes).toHaveCount(before);
+  });
+
+  await test.step("Raft and heartbeats are hidden where clusters are several, and one key shows them", async () => {
+    await expect.poll(() => raftLines(page)).toBe(0);
+    await expect(await innerSwitch(page)).not.toBeChecked();
+    await page.keyboard.press("h");
+    expect(await raftLines(page)).toBeGreaterThan(0);
+    const shown = await innerSwitch(page);
+    await expect(shown).toBeChecked();
+    await shown.uncheck();
+    await expect.poll(() => raftLines(page)).toBe(0);
+  });
+
+  await test.step("a mirror is a labelled flow: keys select it, and it tells of its consumer", async () => {
+    await closeDrawer(page);
+    await expect(badge(page)).toHaveText("up to date");
+    const flow = page.locator(".flow__hit").first();
+    await expect(flow).toHaveAttribute(
+      "aria-label",
+      "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date",
+    );
+    await expect(page.locator(".flow__plate text").first()).toHaveText(/^mirror/);
+    await select(page, ".flow__hit", "ORDERS → ORDERS_MIRROR");
+    const told = await tab(page, "Status");
+    await expect(told).toHaveText(/JS_MIRROR_/, AS_SHOWN);
+    await expect(told).toHaveText(/internal push consumer/, AS_SHOWN);
+    await expect(told).toHaveText(/Only messages are copied, not deletes/, AS_SHOWN);
+    await expect(page.locator(".flow.selected")).toHaveCount(1);
+    // Its origin tells of it too, and leads there.
+    await select(page, '.tape [aria-label^="stream ORDERS,"]', "ORDERS");
+    await inspector(page).getByRole("button", { name: "eu-west ORDERS_MIRROR", exact: true }).click();
+    await expect(inspector(page).locator("h2", { hasText: "ORDERS → ORDERS_MIRROR" })).toBeVisible();
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await undo(page);
+    await stepUntil(page, /leader of ORDERS_MIRROR, adds orders\.new to its log/);
+  });
 });
 
 test("a single cluster shows its Raft traffic, and the switch adds the heartbeats", async ({ page }) => {

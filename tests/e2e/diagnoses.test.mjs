@@ -3,33 +3,48 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, enter, inspector, open, output, rest, select, undo, visit } from "./support/page.mjs";
+import {
+  button,
+  enter,
+  inspector,
+  open,
+  openTab,
+  output,
+  rest,
+  restart,
+  select,
+  undo,
+  visit,
+} from "./support/page.mjs";
 import { control, ends, printed, runCode, state } from "./support/program.mjs";
 
 const why = (area) => area.getByTestId("diagnosis");
 
-test("the console and the inspector name the same cause, until its remedy has worked", async ({ page }) => {
+test("a failed command is explained, with a remedy or a lesson", async ({ page }) => {
   await open(page, "scene-one-order.html");
-  await enter(page, "nats stream add COPY --mirror ORDER --defaults");
-  const cause = "The stream ORDER does not exist. The stream ORDERS has a similar name.";
-  await expect(why(output(page))).toContainText(cause);
-  await select(page, '.tape__row[aria-label*="COPY"]', "COPY");
-  await expect(why(inspector(page))).toContainText(cause);
-  expect(await accessibilityFindings(page)).toEqual([]);
 
-  await button(output(page), "Create the stream ORDER").click();
-  await rest(page);
-  await expect(why(output(page))).toContainText("the stream ORDER is empty");
-  await undo(page);
-  await expect(why(inspector(page))).toContainText(cause);
-});
+  await test.step("the console and the inspector name the same cause, until its remedy has worked", async () => {
+    await enter(page, "nats stream add COPY --mirror ORDER --defaults");
+    const cause = "The stream ORDER does not exist. The stream ORDERS has a similar name.";
+    await expect(why(output(page))).toContainText(cause);
+    await select(page, '.tape__row[aria-label*="COPY"]', "COPY");
+    await expect(why(inspector(page))).toContainText(cause);
+    expect(await accessibilityFindings(page)).toEqual([]);
 
-test("a diagnosis links to the lesson that explains it", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await enter(page, "nats pub orders.new a --count 2");
-  await enter(page, "nats consumer add ORDERS c --pull --max-pending 1 --defaults");
-  for (let n = 0; n < 2; n++) await enter(page, "nats consumer next ORDERS c --no-ack");
-  await expect(why(output(page)).getByRole("link")).toHaveAttribute("href", "lesson-delivery-stops.html");
+    await button(output(page), "Create the stream ORDER").click();
+    await rest(page);
+    await expect(why(output(page))).toContainText("the stream ORDER is empty");
+    await undo(page);
+    await expect(why(inspector(page))).toContainText(cause);
+  });
+
+  await test.step("a diagnosis links to the lesson that explains it", async () => {
+    await restart(page);
+    await enter(page, "nats pub orders.new a --count 2");
+    await enter(page, "nats consumer add ORDERS c --pull --max-pending 1 --defaults");
+    for (let n = 0; n < 2; n++) await enter(page, "nats consumer next ORDERS c --no-ack");
+    await expect(why(output(page)).getByRole("link")).toHaveAttribute("href", "lesson-delivery-stops.html");
+  });
 });
 
 const MISTAKES = {
@@ -63,26 +78,30 @@ await jsm.streams.add({ name: "S", subjects: ["s.*"] });`,
   ],
 };
 
-for (const [language, mistakes] of Object.entries(MISTAKES)) {
-  test(`a program in ${language} ends with the true cause of each mistake`, async ({ page }) => {
-    await visit(page, "scene-empty.html?tab=program");
-    for (const [code, cause] of mistakes) {
-      await runCode(page, code);
-      await expect(why(page.locator(".program"))).toContainText(cause.replaceAll("`", ""));
-      await ends(page, "has failed");
-    }
-  });
-}
-
-test("a program that waits for a change is offered one", async ({ page }) => {
+test("a program that fails or waits is told why", async ({ page }) => {
   await visit(page, "scene-empty.html?tab=program");
-  await runCode(
-    page,
-    `const kv = await new Kvm(nc).create("flags");
+
+  for (const [language, mistakes] of Object.entries(MISTAKES)) {
+    await test.step(`a program in ${language} ends with the true cause of each mistake`, async () => {
+      for (const [code, cause] of mistakes) {
+        await runCode(page, code);
+        await expect(why(page.locator(".program"))).toContainText(cause.replaceAll("`", ""));
+        await ends(page, "has failed");
+      }
+    });
+    await restart(page);
+    await openTab(page, "Program");
+  }
+
+  await test.step("a program that waits for a change is offered one", async () => {
+    await runCode(
+      page,
+      `const kv = await new Kvm(nc).create("flags");
 for await (const entry of await kv.watch({ key: "dark" })) console.log(entry.string());`,
-  );
-  await expect(why(page.locator(".program"))).toContainText("The bucket flags is empty.");
-  await expect(state(page)).toHaveText("js-1 is waiting.");
-  await control(page, "Put a value into dark").click();
-  await expect(printed(page)).toContainText("sample");
+    );
+    await expect(why(page.locator(".program"))).toContainText("The bucket flags is empty.");
+    await expect(state(page)).toHaveText("js-1 is waiting.");
+    await control(page, "Put a value into dark").click();
+    await expect(printed(page)).toContainText("sample");
+  });
 });

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
-import { button, enter, inspector, open, openTab, output, type } from "./support/page.mjs";
+import { button, enter, inspector, open, openTab, output, restart, type } from "./support/page.mjs";
 import { appears } from "./support/wait.mjs";
 
 const digest = (bytes) => createHash("sha256").update(bytes).digest("hex");
@@ -44,91 +44,127 @@ async function download(page, act) {
   return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
 }
 
-test("a chosen file is stored and had back, byte for byte", { tag: "@main" }, async ({ page }) => {
+test("an object store takes a file up to its limit, and gives it back", { tag: "@main" }, async ({
+  page,
+}) => {
   await open(page, "scene-object-store.html");
   await store(page);
-  const bytes = made(3_000_000, 7);
-  await page.getByLabel("Choose a file for assets").setInputFiles({
-    name: "photo.png",
-    mimeType: "image/png",
-    buffer: bytes,
+
+  await test.step("a chosen file is stored and had back, byte for byte", async () => {
+    const bytes = made(3_000_000, 7);
+    await page.getByLabel("Choose a file for assets").setInputFiles({
+      name: "photo.png",
+      mimeType: "image/png",
+      buffer: bytes,
+    });
+    const wanted = page.getByRole("button", { name: /^Download photo\.png/ });
+    await expect(wanted).toBeVisible();
+    const file = await download(page, () => wanted.click());
+    expect(file.name).toBe("photo.png");
+    expect(digest(file.bytes)).toBe(digest(bytes));
+    // The console shows the digest that the client computed.
+    await type(page, "object info assets photo.png");
+    await expect(output(page).getByText(digest(bytes))).toBeVisible();
   });
-  const wanted = page.getByRole("button", { name: /^Download photo\.png/ });
-  await expect(wanted).toBeVisible();
-  const file = await download(page, () => wanted.click());
-  expect(file.name).toBe("photo.png");
-  expect(digest(file.bytes)).toBe(digest(bytes));
-  // The console shows the digest that the client computed.
-  await type(page, "object info assets photo.png");
-  await expect(output(page).getByText(digest(bytes))).toBeVisible();
+
+  await test.step("a file that is too large is refused in words", async () => {
+    await page.getByLabel("Choose a file for assets").evaluate((input) => {
+      const transfer = new DataTransfer();
+      transfer.items.add(new File([new Uint8Array(65 * 1024 * 1024)], "film.mkv"));
+      input.files = transfer.files;
+      input.dispatchEvent(new Event("change", { bubbles: true }));
+    });
+    await expect(page.getByText("film.mkv is too large (65.0 MiB)")).toBeVisible();
+  });
 });
 
-test("a dropped file goes the same way, and the console has it as well", async ({ page }) => {
+test("dropped files go into an object store, but not into a sealed one or into a link", async ({ page }) => {
   await open(page, "scene-object-store.html");
-  await store(page);
-  const bytes = made(50_000, 3);
-  const data = await dragged(page, "notes.bin", bytes);
-  const drop = page.getByTestId("drop");
-  await drop.dispatchEvent("dragover", { dataTransfer: data });
-  await drop.dispatchEvent("drop", { dataTransfer: data });
-  await expect(page.getByRole("button", { name: /^Download notes\.bin/ }).first()).toBeVisible();
-  await expect(await openTab(page, "Console")).toHaveText(/object put assets notes\.bin/, AS_SHOWN);
-  await type(page, "object get assets notes.bin");
-  const save = page.getByTestId("console-save");
-  await expect(save).toBeVisible();
-  const file = await download(page, () => save.click());
-  expect(digest(file.bytes)).toBe(digest(bytes));
-  expect(await accessibilityFindings(page)).toEqual([]);
-});
 
-test("while a file is dragged the stage shows where it can be dropped, and takes it", async ({ page }) => {
-  await open(page, "scene-object-store.html");
-  // Nothing is selected: the place in the inspector is not there.
-  await expect(page.getByTestId("drop")).toHaveCount(0);
-  const bytes = made(70_000, 5);
-  const data = await dragged(page, "card.bin", bytes);
-  const card = page.locator(".tape[data-takes]");
-  const edge = card.locator(".takes");
-  await expect(card).toHaveCount(1);
-  await expect(edge).toBeHidden();
-  const over = (target) => target.dispatchEvent("dragover", { dataTransfer: data });
-  const refused = (target) =>
-    target.evaluate((element, dataTransfer) => {
-      const event = new DragEvent("dragover", { dataTransfer, bubbles: true, cancelable: true });
-      element.dispatchEvent(event);
-      return [event.defaultPrevented, event.dataTransfer.dropEffect];
-    }, data);
-  // Elsewhere it is not taken, and the browser does not leave the page for it either.
-  expect(await refused(page.locator(".stage__grid"))).toEqual([true, "none"]);
-  await expect(page.getByText("Drop a file here")).toBeVisible();
-  await expect(page.locator(".tape.over")).toHaveCount(0);
-  await over(card.locator(".tape__row"));
-  await expect(page.locator(".tape.over[data-takes]")).toBeVisible();
-  await page.locator("body").dispatchEvent("dragleave", { dataTransfer: data });
-  await expect(edge).toBeHidden();
-  await over(card.locator(".tape__row"));
-  await card.locator(".tape__row").dispatchEvent("drop", { dataTransfer: data });
-  await expect(edge).toBeHidden();
-  // The store is selected now, and the keyboard's way to the same is there, with a name.
-  const wanted = page.getByRole("button", { name: /^Download card\.bin/ });
-  await expect(wanted).toBeVisible();
-  await expect(page.getByLabel("Choose a file for assets")).toBeAttached();
-  const file = await download(page, () => wanted.click());
-  expect(digest(file.bytes)).toBe(digest(bytes));
-  // The same on the plain tape.
-  await button(inspector(page).getByRole("group", { name: "Shown as" }), "Stream").click();
-  await expect(button(page, "OBJ_assets: show the object store")).toBeVisible();
-  const other = await dragged(page, "tape.bin", made(2_000, 6));
-  await card.locator(".tape__row").dispatchEvent("drop", { dataTransfer: other });
-  await expect(page.getByRole("button", { name: /^Download tape\.bin/ })).toBeVisible();
-});
+  await test.step("a dropped file goes the same way, and the console has it as well", async () => {
+    await store(page);
+    const bytes = made(50_000, 3);
+    const data = await dragged(page, "notes.bin", bytes);
+    const drop = page.getByTestId("drop");
+    await drop.dispatchEvent("dragover", { dataTransfer: data });
+    await drop.dispatchEvent("drop", { dataTransfer: data });
+    await expect(page.getByRole("button", { name: /^Download notes\.bin/ }).first()).toBeVisible();
+    await expect(await openTab(page, "Console")).toHaveText(/object put assets notes\.bin/, AS_SHOWN);
+    await type(page, "object get assets notes.bin");
+    const save = page.getByTestId("console-save");
+    await expect(save).toBeVisible();
+    const file = await download(page, () => save.click());
+    expect(digest(file.bytes)).toBe(digest(bytes));
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
 
-test("a sealed store takes no file, and says so", async ({ page }) => {
-  await open(page, "scene-object-store.html");
-  await enter(page, "object seal assets -f");
-  await expect(page.locator(".tape:not([data-takes])")).toBeVisible();
-  await page.locator('[data-entity^="t:"]').first().click();
-  await expect(page.getByText("This store is sealed: you cannot add files.")).toBeVisible();
+  await test.step("while a file is dragged the stage shows where it can be dropped, and takes it", async () => {
+    await restart(page);
+    // Nothing is selected: the place in the inspector is not there.
+    await expect(page.getByTestId("drop")).toHaveCount(0);
+    const bytes = made(70_000, 5);
+    const data = await dragged(page, "card.bin", bytes);
+    const card = page.locator(".tape[data-takes]");
+    const edge = card.locator(".takes");
+    await expect(card).toHaveCount(1);
+    await expect(edge).toBeHidden();
+    const over = (target) => target.dispatchEvent("dragover", { dataTransfer: data });
+    const refused = (target) =>
+      target.evaluate((element, dataTransfer) => {
+        const event = new DragEvent("dragover", { dataTransfer, bubbles: true, cancelable: true });
+        element.dispatchEvent(event);
+        return [event.defaultPrevented, event.dataTransfer.dropEffect];
+      }, data);
+    // Elsewhere it is not taken, and the browser does not leave the page for it either.
+    expect(await refused(page.locator(".stage__grid"))).toEqual([true, "none"]);
+    await expect(page.getByText("Drop a file here")).toBeVisible();
+    await expect(page.locator(".tape.over")).toHaveCount(0);
+    await over(card.locator(".tape__row"));
+    await expect(page.locator(".tape.over[data-takes]")).toBeVisible();
+    await page.locator("body").dispatchEvent("dragleave", { dataTransfer: data });
+    await expect(edge).toBeHidden();
+    await over(card.locator(".tape__row"));
+    await card.locator(".tape__row").dispatchEvent("drop", { dataTransfer: data });
+    await expect(edge).toBeHidden();
+    // The store is selected now, and the keyboard's way to the same is there, with a name.
+    const wanted = page.getByRole("button", { name: /^Download card\.bin/ });
+    await expect(wanted).toBeVisible();
+    await expect(page.getByLabel("Choose a file for assets")).toBeAttached();
+    const file = await download(page, () => wanted.click());
+    expect(digest(file.bytes)).toBe(digest(bytes));
+    // The same on the plain tape.
+    await button(inspector(page).getByRole("group", { name: "Shown as" }), "Stream").click();
+    await expect(button(page, "OBJ_assets: show the object store")).toBeVisible();
+    const other = await dragged(page, "tape.bin", made(2_000, 6));
+    await card.locator(".tape__row").dispatchEvent("drop", { dataTransfer: other });
+    await expect(page.getByRole("button", { name: /^Download tape\.bin/ })).toBeVisible();
+  });
+
+  await test.step("a sealed store takes no file, and says so", async () => {
+    await restart(page);
+    await enter(page, "object seal assets -f");
+    await expect(page.locator(".tape:not([data-takes])")).toBeVisible();
+    await page.locator('[data-entity^="t:"]').first().click();
+    await expect(page.getByText("This store is sealed: you cannot add files.")).toBeVisible();
+  });
+
+  await test.step("a link holds a file by its name only, and says so", async () => {
+    await restart(page);
+    await store(page);
+    await page.getByLabel("Choose a file for assets").setInputFiles({
+      name: "photo.png",
+      mimeType: "image/png",
+      buffer: made(300_000, 1),
+    });
+    await expect(page.getByRole("button", { name: /^Download photo\.png/ })).toBeVisible();
+    await page.getByRole("button", { name: /share/i }).first().click();
+    const link = await page.getByTestId("share-link").inputValue();
+    expect(link.length).toBeLessThan(2_000);
+    await page.goto("about:blank");
+    await page.goto(link);
+    const told = /Links cannot contain files\. The content of photo\.png .* was replaced/;
+    await expect(page.getByText(told).first()).toBeVisible();
+  });
 });
 
 test("64 MiB go in and out in slices, with a bar that moves and a button that ends it", async ({ page }) => {
@@ -183,34 +219,4 @@ test("64 MiB go in and out in slices, with a bar that moves and a button that en
   await appears(page, 'button[aria-label^="Cancel: Downloading"]', () => wanted.click(), { click: true });
   await expect(page.getByTestId("upload")).toHaveCount(0);
   await rm(path);
-});
-
-test("a link holds a file by its name only, and says so", async ({ page }) => {
-  await open(page, "scene-object-store.html");
-  await store(page);
-  await page.getByLabel("Choose a file for assets").setInputFiles({
-    name: "photo.png",
-    mimeType: "image/png",
-    buffer: made(300_000, 1),
-  });
-  await expect(page.getByRole("button", { name: /^Download photo\.png/ })).toBeVisible();
-  await page.getByRole("button", { name: /share/i }).first().click();
-  const link = await page.getByTestId("share-link").inputValue();
-  expect(link.length).toBeLessThan(2_000);
-  await page.goto("about:blank");
-  await page.goto(link);
-  const told = /Links cannot contain files\. The content of photo\.png .* was replaced/;
-  await expect(page.getByText(told).first()).toBeVisible();
-});
-
-test("a file that is too large is refused in words", async ({ page }) => {
-  await open(page, "scene-object-store.html");
-  await store(page);
-  await page.getByLabel("Choose a file for assets").evaluate((input) => {
-    const transfer = new DataTransfer();
-    transfer.items.add(new File([new Uint8Array(65 * 1024 * 1024)], "film.mkv"));
-    input.files = transfer.files;
-    input.dispatchEvent(new Event("change", { bubbles: true }));
-  });
-  await expect(page.getByText("film.mkv is too large (65.0 MiB)")).toBeVisible();
 });

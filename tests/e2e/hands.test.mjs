@@ -3,7 +3,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
-import { add, inspector, open, openTab, rest, type } from "./support/page.mjs";
+import { add, inspector, open, openTab, rest, restart, type } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
 const SIZES = { "a large screen": { width: 1440, height: 900 }, "a phone": { width: 390, height: 844 } };
@@ -251,54 +251,57 @@ for (const [size, viewport] of Object.entries(SIZES)) {
   });
 }
 
-test("a number is dragged back to where it was, and the button released outside", async ({ page }) => {
+test("the controls of forms and of the inspector keep their values and the focus", async ({ page }) => {
   await open(page, "scene-one-order.html");
-  await add(page, "Key-value bucket");
-  const field = form(page).getByLabel("History", { exact: true });
-  const { x, y, width, height } = await field.boundingBox();
-  const to = (by) => page.mouse.move(x + width / 2 + by, y + height / 2);
-  await to(0);
-  await page.mouse.down();
-  await to(40);
-  await expect(field).toHaveValue("8");
-  await to(0);
-  await page.mouse.up();
-  await drawn(page);
-  await expect(field).toHaveValue("5");
-  await to(60);
-  await expect(field).toHaveValue("5");
-  await form(page)
-    .getByLabel("Max value size", { exact: true })
-    .evaluate((input) => {
-      input.value = "much";
-      input.dispatchEvent(new Event("input", { bubbles: true }));
-    });
-  await form(page).getByRole("button", { name: "Run" }).click();
-  const wrong = form(page).getByLabel("Max value size", { exact: true });
-  await drawn(page);
-  await expect(wrong, "the wrong field is shown").toBeFocused();
-  await expect(wrong).toHaveAttribute("aria-invalid", "true");
-});
 
-test("a button says what it does now, and the stage has the focus after a menu", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  const lines = ["pub orders.new a -J", "pub orders.new b -J", "consumer add ORDERS workers --defaults"];
-  for (const line of lines) {
-    await type(page, line);
-    await rest(page);
-  }
-  await pick(page, /consumer workers/);
-  await act(page, "Receive a message");
-  await expect(inspector(page).getByRole("button", { name: "Ack message 1" })).toBeVisible();
-  await act(page, "Receive a message");
-  await act(page, "Ack message 2");
-  await expect(inspector(page).getByRole("button", { name: "Ack message 1" })).toBeVisible();
-  await press(page, "Pause");
-  await send(page);
-  await act(page, "Resume");
-  await uncover(page);
-  await onStage(page, /consumer workers/).click({ button: "right" });
-  await page.getByRole("menuitem", { name: "Receive a message" }).click();
-  await drawn(page);
-  await expect(page.locator(".stage__svg:focus-within")).toBeAttached();
+  await test.step("a button says what it does now, and the stage has the focus after a menu", async () => {
+    const lines = ["pub orders.new a -J", "pub orders.new b -J", "consumer add ORDERS workers --defaults"];
+    for (const line of lines) {
+      await type(page, line);
+      await rest(page);
+    }
+    await pick(page, /consumer workers/);
+    await act(page, "Receive a message");
+    await expect(inspector(page).getByRole("button", { name: "Ack message 1" })).toBeVisible();
+    await act(page, "Receive a message");
+    await act(page, "Ack message 2");
+    await expect(inspector(page).getByRole("button", { name: "Ack message 1" })).toBeVisible();
+    await press(page, "Pause");
+    await send(page);
+    await act(page, "Resume");
+    await uncover(page);
+    await onStage(page, /consumer workers/).click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Receive a message" }).click();
+    await drawn(page);
+    await expect(page.locator(".stage__svg:focus-within")).toBeAttached();
+  });
+
+  await test.step("a number is dragged back to where it was, and the button released outside", async () => {
+    await restart(page);
+    await add(page, "Key-value bucket");
+    const field = form(page).getByLabel("History", { exact: true });
+    const { x, y, width, height } = await field.boundingBox();
+    const to = (by) => page.mouse.move(x + width / 2 + by, y + height / 2);
+    await to(0);
+    await page.mouse.down();
+    await to(40);
+    await expect(field).toHaveValue("8");
+    await to(0);
+    await page.mouse.up();
+    await drawn(page);
+    await expect(field).toHaveValue("5");
+    await to(60);
+    await expect(field).toHaveValue("5");
+    await form(page)
+      .getByLabel("Max value size", { exact: true })
+      .evaluate((input) => {
+        input.value = "much";
+        input.dispatchEvent(new Event("input", { bubbles: true }));
+      });
+    await form(page).getByRole("button", { name: "Run" }).click();
+    const wrong = form(page).getByLabel("Max value size", { exact: true });
+    await drawn(page);
+    await expect(wrong, "the wrong field is shown").toBeFocused();
+    await expect(wrong).toHaveAttribute("aria-invalid", "true");
+  });
 });

@@ -1,7 +1,7 @@
 // Big numbers and large messages: the page goes on answering, and a reload brings the work back.
 
 import { expect, test } from "./support/fixtures.mjs";
-import { enter, open, openTab, rest, status, type } from "./support/page.mjs";
+import { enter, open, openTab, rest, restart, status, type } from "./support/page.mjs";
 import { control, runCode, state } from "./support/program.mjs";
 import { appears, started } from "./support/wait.mjs";
 
@@ -12,20 +12,23 @@ async function expectSameAfterReload(page) {
   expect(await status(page)).toEqual(before);
 }
 
-test("a burst shows its progress, Ctrl+C ends it, and a reload brings back what it did", async ({ page }) => {
+test("a reload brings back a burst and a large message", async ({ page }) => {
   await open(page, "scene-one-order.html");
-  const burst = () => type(page, "nats pub orders.new hi --count 10000");
-  await appears(page, ".busy", burst, { text: "publishes 10,000 messages" });
-  await page.locator("#console-input").press("Control+c");
-  await rest(page);
-  await expectSameAfterReload(page);
-});
 
-test("a message of 1 MB is saved with the work before it", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await enter(page, "nats kv add mine");
-  await enter(page, "nats bench pub orders.new --msgs 1 --size 1MB");
-  await expectSameAfterReload(page);
+  await test.step("a burst shows its progress, Ctrl+C ends it, and a reload brings back what it did", async () => {
+    const burst = () => type(page, "nats pub orders.new hi --count 10000");
+    await appears(page, ".busy", burst, { text: "publishes 10,000 messages" });
+    await page.locator("#console-input").press("Control+c");
+    await rest(page);
+    await expectSameAfterReload(page);
+  });
+
+  await test.step("a message of 1 MB is saved with the work before it", async () => {
+    await restart(page);
+    await enter(page, "nats kv add mine");
+    await enter(page, "nats bench pub orders.new --msgs 1 --size 1MB");
+    await expectSameAfterReload(page);
+  });
 });
 
 test("with full storage, the page says at once that an action is not saved", async ({ page }) => {

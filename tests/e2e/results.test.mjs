@@ -21,34 +21,37 @@ async function toTheEnd(page) {
   }
 }
 
-test("a count names its messages, and leads to their moment and back", { tag: "@main" }, async ({ page }) => {
+test("the results of a demonstration lead to its messages and its moments", { tag: "@main" }, async ({
+  page,
+}) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "demo-duplicate-after-a-timeout.html?present=1");
   await toTheEnd(page);
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await button(page, "Stored twice: 1").click();
-  const list = page.getByRole("region", { name: "Stored twice" });
-  await expect(list).toHaveText(/sent it 2 times and got an ack\. ORDERS stored it as 1 and 2/, AS_SHOWN);
-  await list.getByRole("button", { name: /^Go to/ }).click();
-  await expect(button(page, "Acknowledged: 0")).toBeVisible();
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await page.getByRole("button", { name: /^Back to \d/ }).click();
-  await expect(button(page, "Acknowledged: 2")).toBeVisible();
-});
 
-test("a chart has a table and a CSV file, and a click on it moves the cursor", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "demo-duplicate-after-a-timeout.html?present=1");
-  await toTheEnd(page);
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    button(page, "Download CSV: Acknowledged").click(),
-  ]);
-  const csv = await readFile(await download.path(), "utf8");
-  expect(csv).toMatch(/^Time \(s\),"Acknowledged \(per second\)",Faults/);
-  await button(page, "Table: Acknowledged").click();
-  await expect(page.getByRole("columnheader", { name: "Acknowledged (per second)" })).toBeVisible();
-  await button(page, "Close the list").click();
-  await page.getByRole("img", { name: /^Acknowledged over time/ }).click({ position: { x: 8, y: 20 } });
-  await expect(button(page, "Stored twice: 0")).toBeVisible();
+  await test.step("a count names its messages, and leads to their moment and back", async () => {
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await button(page, "Stored twice: 1").click();
+    const list = page.getByRole("region", { name: "Stored twice" });
+    await expect(list).toHaveText(/sent it 2 times and got an ack\. ORDERS stored it as 1 and 2/, AS_SHOWN);
+    await list.getByRole("button", { name: /^Go to/ }).click();
+    await expect(button(page, "Acknowledged: 0")).toBeVisible();
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await page.getByRole("button", { name: /^Back to \d/ }).click();
+    await expect(button(page, "Acknowledged: 2")).toBeVisible();
+  });
+
+  await test.step("a chart has a table and a CSV file, and a click on it moves the cursor", async () => {
+    await button(page, "Close the list").click();
+    const [download] = await Promise.all([
+      page.waitForEvent("download"),
+      button(page, "Download CSV: Acknowledged").click(),
+    ]);
+    const csv = await readFile(await download.path(), "utf8");
+    expect(csv).toMatch(/^Time \(s\),"Acknowledged \(per second\)",Faults/);
+    await button(page, "Table: Acknowledged").click();
+    await expect(page.getByRole("columnheader", { name: "Acknowledged (per second)" })).toBeVisible();
+    await button(page, "Close the list").click();
+    await page.getByRole("img", { name: /^Acknowledged over time/ }).click({ position: { x: 8, y: 20 } });
+    await expect(button(page, "Stored twice: 0")).toBeVisible();
+  });
 });

@@ -57,9 +57,41 @@ for (const [name, test] of Object.entries(BROWSERS)) {
       });
     });
 
-    test("a program reads dates in UTC, and has its own locale and clock", async ({ page }) => {
-      await begin(page, "javascript");
-      expect(await run(page, PROBE)).toBe(EXPECTED);
+    test("JavaScript runs in the same way in each browser, and cannot speak for its worker", async ({
+      page,
+    }) => {
+      await test.step("a program reads dates in UTC, and has its own locale and clock", async () => {
+        await begin(page, "javascript");
+        expect(await run(page, PROBE)).toBe(EXPECTED);
+      });
+
+      await test.step("JavaScript's errors have the user's lines, and come in the turn in which they happen", async () => {
+        await begin(page, "javascript");
+        const code =
+          "function fail() {\n  throw new Error('no');\n}\n(async () => fail())();\nconsole.log(1);";
+        const trace = "    at line 2 of fragment 1\n    at line 4 of fragment 1\n";
+        expect(await run(page, code)).toBe(`1\nError: no\n${trace}`);
+        const seeded = await run(page, "console.log(Math.random(), new Date())");
+        expect(seeded).toBe("0.6270739405881613 1970-01-01T00:00:02.000Z\n");
+      });
+
+      await test.step("streams take the same microtasks in each browser, so that acts have the same order", async () => {
+        await begin(page, "javascript");
+        const code = `let ticks = 0;
+        (async () => { while (++ticks < 999) await null })();
+        const pull = (stream) => (ticks < 20 ? stream.enqueue(ticks) : stream.close());
+        for await (const tick of new ReadableStream({ pull })) process.stdout.write(tick + " ");`;
+        expect(await run(page, code)).toBe("2 3 4 7 10 13 16 19 ");
+      });
+
+      await test.step("a program that takes over the worker's port is ended", async () => {
+        await begin(page, "javascript");
+        const code = `const { postMessage } = MessagePort.prototype;
+        MessagePort.prototype.postMessage = function (data) {
+          postMessage.call(this, data && { ready: true });
+        };`;
+        await expect(run(page, code).then(() => run(page, "1"))).rejects.toThrow(/out of turn/);
+      });
     });
 
     for (const [language, code] of Object.entries(LANGUAGES)) {
@@ -92,37 +124,6 @@ for (const [name, test] of Object.entries(BROWSERS)) {
         if (name === "Chromium") await expect.poll(() => page.workers()).toHaveLength(0);
       });
     }
-
-    test("JavaScript's errors have the user's lines, and come in the turn in which they happen", async ({
-      page,
-    }) => {
-      await begin(page, "javascript");
-      const code = "function fail() {\n  throw new Error('no');\n}\n(async () => fail())();\nconsole.log(1);";
-      const trace = "    at line 2 of fragment 1\n    at line 4 of fragment 1\n";
-      expect(await run(page, code)).toBe(`1\nError: no\n${trace}`);
-      const seeded = await run(page, "console.log(Math.random(), new Date())");
-      expect(seeded).toBe("0.6270739405881613 1970-01-01T00:00:02.000Z\n");
-    });
-
-    test("streams take the same microtasks in each browser, so that acts have the same order", async ({
-      page,
-    }) => {
-      await begin(page, "javascript");
-      const code = `let ticks = 0;
-        (async () => { while (++ticks < 999) await null })();
-        const pull = (stream) => (ticks < 20 ? stream.enqueue(ticks) : stream.close());
-        for await (const tick of new ReadableStream({ pull })) process.stdout.write(tick + " ");`;
-      expect(await run(page, code)).toBe("2 3 4 7 10 13 16 19 ");
-    });
-
-    test("a program that takes over the worker's port is ended", async ({ page }) => {
-      await begin(page, "javascript");
-      const code = `const { postMessage } = MessagePort.prototype;
-        MessagePort.prototype.postMessage = function (data) {
-          postMessage.call(this, data && { ready: true });
-        };`;
-      await expect(run(page, code).then(() => run(page, "1"))).rejects.toThrow(/out of turn/);
-    });
   });
 }
 

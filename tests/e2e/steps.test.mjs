@@ -18,6 +18,7 @@ import {
   publish,
   publishAndRest,
   rest,
+  restart,
   seconds,
   select,
   timeline,
@@ -66,93 +67,99 @@ test("the keys step from the worker's death to the redelivery", async ({ page })
   expect(await seconds(page)).toBeLessThanOrEqual(dead);
 });
 
-test("the keys step wherever the focus is", async ({ page }) => {
+test("keys and labels lead through the timeline", async ({ page }) => {
   await open(page, "scene-one-order.html");
-  for (let n = 0; n < 3; n += 1) await publishAndRest(page);
-  const moves = async (key, what) => {
-    const before = await timeline(page).inputValue();
-    await press(page, key);
-    await expect(timeline(page), what).not.toHaveValue(before);
-  };
-  await timeline(page).click();
-  await drawn(page);
-  await press(page, "End");
-  await moves("PageUp", "after a click on the timeline");
-  await moves("ArrowLeft", "after a click on the timeline");
-  const speed = page.getByLabel("Speed");
-  await speed.selectOption("speed-2");
-  await drawn(page);
-  await speed.focus();
-  await moves("PageDown", "in the list of speeds");
-  await expect(speed).toHaveValue("speed-2");
-  await openTab(page, "Console");
-  await page.locator("#console-input").fill("stream ls");
-  await moves("PageUp", "while typing");
-  await expect(page.locator("#console-input")).toHaveValue("stream ls");
-  // After a click with the mouse, single keys work as well.
-  await button(page, "One moment forward").click();
-  await rest(page);
-  await expect(page.locator("#stage")).toBeFocused();
-  await moves("ArrowLeft", "after a click on a button");
-  // For keyboard users, the focus stays.
-  await button(page, "One moment forward").focus();
-  await moves("Enter", "on a button");
-  await expect(button(page, "One moment forward")).toBeFocused();
-  await timeline(page).focus();
-  await moves("ArrowLeft", "on the timeline");
-  await expect(timeline(page)).toBeFocused();
+
+  await test.step("labels on the timeline tell what happened, and lead there", async () => {
+    await publishAndRest(page);
+    const labels = page.locator(".timeline__label");
+    await expect.poll(() => labels.count()).toBeGreaterThanOrEqual(3);
+    const times = [];
+    for (const label of [labels.first(), labels.last()]) {
+      const told = await label.getAttribute("title");
+      expect(told.length).toBeGreaterThan(10);
+      await label.click();
+      await expect(caption(page)).toHaveText(told, AS_SHOWN);
+      times.push(await seconds(page));
+    }
+    expect(times[0]).toBeLessThan(times[1]);
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
+
+  await test.step("the keys step wherever the focus is", async () => {
+    await restart(page);
+    for (let n = 0; n < 3; n += 1) await publishAndRest(page);
+    const moves = async (key, what) => {
+      const before = await timeline(page).inputValue();
+      await press(page, key);
+      await expect(timeline(page), what).not.toHaveValue(before);
+    };
+    await timeline(page).click();
+    await drawn(page);
+    await press(page, "End");
+    await moves("PageUp", "after a click on the timeline");
+    await moves("ArrowLeft", "after a click on the timeline");
+    const speed = page.getByLabel("Speed");
+    await speed.selectOption("speed-2");
+    await drawn(page);
+    await speed.focus();
+    await moves("PageDown", "in the list of speeds");
+    await expect(speed).toHaveValue("speed-2");
+    await openTab(page, "Console");
+    await page.locator("#console-input").fill("stream ls");
+    await moves("PageUp", "while typing");
+    await expect(page.locator("#console-input")).toHaveValue("stream ls");
+    // After a click with the mouse, single keys work as well.
+    await button(page, "One moment forward").click();
+    await rest(page);
+    await expect(page.locator("#stage")).toBeFocused();
+    await moves("ArrowLeft", "after a click on a button");
+    // For keyboard users, the focus stays.
+    await button(page, "One moment forward").focus();
+    await moves("Enter", "on a button");
+    await expect(button(page, "One moment forward")).toBeFocused();
+    await timeline(page).focus();
+    await moves("ArrowLeft", "on the timeline");
+    await expect(timeline(page)).toBeFocused();
+  });
 });
 
-test("labels on the timeline tell what happened, and lead there", async ({ page }) => {
+test("a run stops or breaks at a moment that is chosen in advance", async ({ page }) => {
   await open(page, "scene-one-order.html");
-  await publishAndRest(page);
-  const labels = page.locator(".timeline__label");
-  await expect.poll(() => labels.count()).toBeGreaterThanOrEqual(3);
-  const times = [];
-  for (const label of [labels.first(), labels.last()]) {
-    const told = await label.getAttribute("title");
-    expect(told.length).toBeGreaterThan(10);
-    await label.click();
-    await expect(caption(page)).toHaveText(told, AS_SHOWN);
-    times.push(await seconds(page));
-  }
-  expect(times[0]).toBeLessThan(times[1]);
-  expect(await accessibilityFindings(page)).toEqual([]);
-});
 
-test("it runs until what was chosen or typed happens", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  // Going hop by hop keeps the election from being played at once.
-  await hopForward(page);
-  await fault(page, /^Kill leader/);
-  await select(page, ".tape [data-stop]", "ORDERS");
-  await expect(page.locator(".server.crowned:not(.down)")).toHaveCount(0);
-  const list = (await openMenu(page, "Playback")).getByRole("group", { name: "Run until" });
-  await expect(list).toBeVisible();
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await list.getByRole("button", { name: "ORDERS has a leader" }).click();
-  await rest(page);
-  await expect(page.locator(".server.crowned:not(.down)").first()).toBeVisible();
-  await type(page, "until event nonsense");
-  await expect(page.getByTestId("console-output").getByText(/event "nonsense" is not known/)).toBeVisible();
-});
+  await test.step("it runs until what was chosen or typed happens", async () => {
+    // Going hop by hop keeps the election from being played at once.
+    await hopForward(page);
+    await fault(page, /^Kill leader/);
+    await select(page, ".tape [data-stop]", "ORDERS");
+    await expect(page.locator(".server.crowned:not(.down)")).toHaveCount(0);
+    const list = (await openMenu(page, "Playback")).getByRole("group", { name: "Run until" });
+    await expect(list).toBeVisible();
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await list.getByRole("button", { name: "ORDERS has a leader" }).click();
+    await rest(page);
+    await expect(page.locator(".server.crowned:not(.down)").first()).toBeVisible();
+    await type(page, "until event nonsense");
+    await expect(page.getByTestId("console-output").getByText(/event "nonsense" is not known/)).toBeVisible();
+  });
 
-test("a leader is killed between append and reply, as set in advance", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  const leader = page.locator(".server.crowned").first();
-  await leader.locator(".server__hex").click({ button: "right" });
-  await page.getByRole("menuitem", { name: "Kill after it appends, before it replies" }).click();
-  await publish(page);
-  await rest(page);
-  // On a part of the stage, the arrows would move the focus.
-  await toBeginning(page);
-  const said = await pressUntil(page, /crashes/, { key: "ArrowRight" });
-  expect(said.length, said.join("\n")).toBeLessThanOrEqual(3);
-  await expect(cells(page)).toHaveCount(0);
-  await pressUntil(page, /asks for votes/, { key: "ArrowRight" });
-  await pressUntil(page, /is stored, although checkout never got an ack/, { key: "ArrowRight", most: 2 });
-  await expect(page.locator(".server.crowned:not(.down)")).toHaveCount(1);
-  await expect(cells(page), "the order is stored, although there was no ack").toHaveCount(1);
+  await test.step("a leader is killed between append and reply, as set in advance", async () => {
+    await restart(page);
+    const leader = page.locator(".server.crowned").first();
+    await leader.locator(".server__hex").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Kill after it appends, before it replies" }).click();
+    await publish(page);
+    await rest(page);
+    // On a part of the stage, the arrows would move the focus.
+    await toBeginning(page);
+    const said = await pressUntil(page, /crashes/, { key: "ArrowRight" });
+    expect(said.length, said.join("\n")).toBeLessThanOrEqual(3);
+    await expect(cells(page)).toHaveCount(0);
+    await pressUntil(page, /asks for votes/, { key: "ArrowRight" });
+    await pressUntil(page, /is stored, although checkout never got an ack/, { key: "ArrowRight", most: 2 });
+    await expect(page.locator(".server.crowned:not(.down)")).toHaveCount(1);
+    await expect(cells(page), "the order is stored, although there was no ack").toHaveCount(1);
+  });
 });
 
 test("a reload keeps the session, and another day it can be continued", async ({ page }) => {

@@ -2,7 +2,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { open, select } from "./support/page.mjs";
+import { open, restart, select } from "./support/page.mjs";
 import { drawn } from "./support/wait.mjs";
 
 const stage = (page) => page.getByRole("group", { name: "Play area" });
@@ -17,57 +17,60 @@ async function box(page, name = /^server n2/) {
   return part(page, name).evaluate((element) => element.getBoundingClientRect().toJSON());
 }
 
-test("keys zoom and pan, the focus comes into view, and fit shows everything again", async ({ page }) => {
+test("keys and the mouse zoom and pan the stage", async ({ page }) => {
   await open(page, "scene-one-order.html");
-  const first = await box(page);
-  await part(page, /^server n2/).focus();
-  for (let n = 0; n < 4; n++) await page.keyboard.press("+");
-  const closer = await box(page);
-  expect(closer.width).toBeGreaterThan(2 * first.width);
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await page.keyboard.press("Shift+ArrowRight");
-  expect((await box(page)).x).toBeLessThan(closer.x - 50);
-  expect((await box(page, /^app checkout/)).right).toBeLessThan(0);
-  await part(page, /^app checkout/).focus();
-  expect((await box(page, /^app checkout/)).x).toBeGreaterThanOrEqual(0);
-  await control(page, "Zoom to fit").click();
-  expect(await box(page)).toEqual(first);
-});
 
-test("the mouse zooms at the pointer and pans, and a click moves nothing", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  // The first selection opens the inspector, for which the stage gives way.
-  await select(page, '[aria-label^="stream ORDERS"]');
-  const first = await box(page);
-  const at = middle(first);
-  await page.mouse.move(at.x, at.y);
-  await page.keyboard.down("Control");
-  for (let n = 0; n < 2; n++) await page.mouse.wheel(0, -100);
-  await page.keyboard.up("Control");
-  const closer = await box(page);
-  expect(closer.width).toBeGreaterThan(1.2 * first.width);
-  near(middle(closer).x, at.x);
-  await page.mouse.down();
-  await page.mouse.move(at.x + 90, at.y + 30, { steps: 3 });
-  await page.mouse.up();
-  const moved = await box(page);
-  near(moved.x, closer.x + 90);
-  await expect(page.locator(".server.selected"), "a drag selects nothing").toHaveCount(0);
-  await page.mouse.click(at.x + 90, at.y + 30);
-  await expect(page.locator(".server.selected")).toBeVisible();
-  near((await box(page)).x, moved.x);
-});
+  await test.step("keys zoom and pan, the focus comes into view, and fit shows everything again", async () => {
+    const first = await box(page);
+    await part(page, /^server n2/).focus();
+    for (let n = 0; n < 4; n++) await page.keyboard.press("+");
+    const closer = await box(page);
+    expect(closer.width).toBeGreaterThan(2 * first.width);
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await page.keyboard.press("Shift+ArrowRight");
+    expect((await box(page)).x).toBeLessThan(closer.x - 50);
+    expect((await box(page, /^app checkout/)).right).toBeLessThan(0);
+    await part(page, /^app checkout/).focus();
+    expect((await box(page, /^app checkout/)).x).toBeGreaterThanOrEqual(0);
+    await control(page, "Zoom to fit").click();
+    expect(await box(page)).toEqual(first);
+  });
 
-test("a line dragged from a stream follows the pointer at any zoom", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await control(page, "Zoom in").click();
-  const from = middle(await box(page, /^stream ORDERS/));
-  await page.mouse.move(from.x, from.y);
-  await page.mouse.down();
-  await page.mouse.move(from.x + 120, from.y - 40, { steps: 3 });
-  const line = await page.locator(".stage__cut").evaluate((path) => path.getBoundingClientRect().toJSON());
-  near(line.x, from.x);
-  near(line.width, 120);
+  await test.step("the mouse zooms at the pointer and pans, and a click moves nothing", async () => {
+    // The first selection opens the inspector, for which the stage gives way.
+    await select(page, '[aria-label^="stream ORDERS"]');
+    const first = await box(page);
+    const at = middle(first);
+    await page.mouse.move(at.x, at.y);
+    await page.keyboard.down("Control");
+    for (let n = 0; n < 2; n++) await page.mouse.wheel(0, -100);
+    await page.keyboard.up("Control");
+    const closer = await box(page);
+    expect(closer.width).toBeGreaterThan(1.2 * first.width);
+    near(middle(closer).x, at.x);
+    await page.mouse.down();
+    await page.mouse.move(at.x + 90, at.y + 30, { steps: 3 });
+    await page.mouse.up();
+    const moved = await box(page);
+    near(moved.x, closer.x + 90);
+    await expect(page.locator(".server.selected"), "a drag selects nothing").toHaveCount(0);
+    await page.mouse.click(at.x + 90, at.y + 30);
+    await expect(page.locator(".server.selected")).toBeVisible();
+    near((await box(page)).x, moved.x);
+  });
+
+  await test.step("a line dragged from a stream follows the pointer at any zoom", async () => {
+    await restart(page);
+    await control(page, "Zoom to fit").click();
+    await control(page, "Zoom in").click();
+    const from = middle(await box(page, /^stream ORDERS/));
+    await page.mouse.move(from.x, from.y);
+    await page.mouse.down();
+    await page.mouse.move(from.x + 120, from.y - 40, { steps: 3 });
+    const line = await page.locator(".stage__cut").evaluate((path) => path.getBoundingClientRect().toJSON());
+    near(line.x, from.x);
+    near(line.width, 120);
+  });
 });
 
 test.describe(() => {

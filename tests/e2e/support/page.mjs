@@ -112,6 +112,20 @@ export async function openTab(page, name) {
   return drawer.getByRole("tabpanel", { name, exact: true });
 }
 
+/** Closes the drawer if it is open. */
+export async function closeDrawer(page) {
+  const tab = page.getByRole("region", { name: "Drawer" }).getByRole("tab", { selected: true });
+  if ((await tab.count()) > 0) await tab.click();
+  await drawn(page);
+}
+
+/** Starts the scene again, with the drawer closed. This takes a fraction of the time of a new page. */
+export async function restart(page) {
+  await closeDrawer(page);
+  await more(page, "Restart this scene");
+  await rest(page);
+}
+
 /** Presses a key on the timeline, and rests. */
 async function seek(page, key) {
   await drawn(page);
