@@ -27,6 +27,7 @@ import {
   publishAndFollow,
   publishAndRest,
   rest,
+  restart,
   select,
   status,
   timeline,
@@ -40,44 +41,111 @@ import { appears, drawn, started } from "./support/wait.mjs";
 /** Waits until the console has printed something. */
 const printed = (page, pattern) => expect(output(page).filter({ hasText: pattern })).toBeAttached();
 
-test("shows a cluster of three, a stream with three copies and its applications", async ({ page }) => {
+test("the first scene rests, can be inspected, and shows an order on its way", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page, "scene-one-order.html");
-  await expect(page.locator(".server")).toHaveCount(3);
-  for (const name of ["n1", "n2", "n3"]) {
-    await expect(page.locator(`.server:has-text("${name}")`)).toHaveCount(1);
-  }
-  await expect(page.locator(".tape")).toHaveText(/ORDERS/);
-  await expect(page.locator(".tape")).toHaveText(/R3/);
-  for (const app of ["checkout", "audit"]) {
-    await expect(page.locator(`.app:has-text("${app}")`)).toHaveCount(1);
-  }
-  await expect(page.locator(".server__crown[d^=M]"), "one leader wears the crown").toHaveCount(1);
-  await rest(page);
+
+  await test.step("shows a cluster of three, a stream with three copies and its applications", async () => {
+    await expect(page.locator(".server")).toHaveCount(3);
+    for (const name of ["n1", "n2", "n3"]) {
+      await expect(page.locator(`.server:has-text("${name}")`)).toHaveCount(1);
+    }
+    await expect(page.locator(".tape")).toHaveText(/ORDERS/);
+    await expect(page.locator(".tape")).toHaveText(/R3/);
+    for (const app of ["checkout", "audit"]) {
+      await expect(page.locator(`.app:has-text("${app}")`)).toHaveCount(1);
+    }
+    await expect(page.locator(".server__crown[d^=M]"), "one leader wears the crown").toHaveCount(1);
+    await rest(page);
+  });
+
+  await test.step("asks for no animation frame while it rests", async () => {
+    const asked = () =>
+      page.evaluate(async () => {
+        let count = 0;
+        const original = window.requestAnimationFrame;
+        window.requestAnimationFrame = (callback) => {
+          count += 1;
+          return original.call(window, callback);
+        };
+        await new Promise((resolve) => setTimeout(resolve, 600));
+        window.requestAnimationFrame = original;
+        return count;
+      });
+    // The caption is still to be announced, which takes some frames.
+    await expect.poll(asked).toBe(0);
+  });
+
+  await test.step("everything on the stage can be inspected", async () => {
+    for (const selector of [".server", ".app", ".tape", ".link"]) {
+      await select(page, `${selector} [data-stop]`);
+      await expect(page.getByTestId("inspector")).toBeVisible();
+      await expect.poll(() => inspector(page).getByRole("tab").count(), selector).toBeGreaterThanOrEqual(1);
+      await page.keyboard.press("Escape");
+      await expect(inspector(page)).toHaveCount(0);
+    }
+  });
+
+  await test.step("an order is seen on its whole way", async () => {
+    await appears(page, ".packet", () => publish(page));
+    await expect(page.locator(".cell.live").first()).toBeVisible();
+    await rest(page);
+    await expect(caption(page)).toHaveText(/checkout gets/, AS_SHOWN);
+    const wire = await openTab(page, "Wire");
+    await expect(wire).toHaveText(/PUB\s+orders\.new/, AS_SHOWN);
+    await expect(wire).toHaveText(/"id":101/, AS_SHOWN);
+    await expect(wire).toHaveText(/"stream":"ORDERS","seq":1/, AS_SHOWN);
+    await openTab(page, "Sequence");
+    await expect.poll(() => page.locator(".diagram__arrow").count()).toBeGreaterThanOrEqual(6);
+  });
 });
 
-test("an order is seen on its whole way", async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: "no-preference" });
+test("the console runs the real CLI's commands, typed or pasted", { tag: "@main" }, async ({ page }) => {
   await open(page, "scene-one-order.html");
-  await appears(page, ".packet", () => publish(page));
-  await expect(page.locator(".cell.live").first()).toBeVisible();
-  await rest(page);
-  await expect(caption(page)).toHaveText(/checkout gets/, AS_SHOWN);
-  const wire = await openTab(page, "Wire");
-  await expect(wire).toHaveText(/PUB\s+orders\.new/, AS_SHOWN);
-  await expect(wire).toHaveText(/"id":101/, AS_SHOWN);
-  await expect(wire).toHaveText(/"stream":"ORDERS","seq":1/, AS_SHOWN);
-  await openTab(page, "Sequence");
-  await expect.poll(() => page.locator(".diagram__arrow").count()).toBeGreaterThanOrEqual(6);
-});
 
-test("the same by typing, with the real CLI's words", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await type(page, `nats pub -J orders.new '{"id":101}'`);
-  await printed(page, /Sequence: 1/);
-  const text = output(page);
-  await expect(text).toHaveText(/Published 10 bytes to "orders\.new"/, AS_SHOWN);
-  await expect(text).toHaveText(/Stored in Stream: ORDERS/, AS_SHOWN);
+  await test.step("an order is published by typing", async () => {
+    await type(page, `nats pub -J orders.new '{"id":101}'`);
+    await printed(page, /Sequence: 1/);
+    const text = output(page);
+    await expect(text).toHaveText(/Published 10 bytes to "orders\.new"/, AS_SHOWN);
+    await expect(text).toHaveText(/Stored in Stream: ORDERS/, AS_SHOWN);
+  });
+
+  await test.step("the console completes, remembers and corrects", async () => {
+    await restart(page);
+    await openTab(page, "Console");
+    const input = page.locator("#console-input");
+    await input.fill("stre");
+    await input.press("Tab");
+    await expect(input).toHaveValue("stream ");
+    await type(page, "stream lss");
+    await printed(page, /error/);
+    await expect(output(page)).toHaveText(/ls/, AS_SHOWN);
+    await input.press("ArrowUp");
+    await expect(input).toHaveValue("stream lss");
+    await type(page, "help");
+    await printed(page, /stream/);
+    await type(page, "stream ls");
+    await printed(page, /ORDERS/);
+    await input.press("Escape");
+    await drawn(page);
+    await expect(page.locator("#console-input")).not.toBeFocused();
+  });
+
+  await test.step("a pasted block runs in order, and waits for typed and clicked answers", async () => {
+    await restart(page);
+    await type(page, "$ nats stream add \\\n  NOTES\nStream created\n$ echo hi | nats pub -J notes.a # one");
+    const question = page.getByTestId("console-question");
+    await expect(question.getByText("Subjects")).toBeVisible();
+    await type(page, "notes.*");
+    await question.getByRole("button", { name: "Yes" }).click();
+    await printed(page, /Stored in Stream: NOTES Sequence: 1/);
+    await type(page, "nats stream rm NOTES");
+    await expect(question.getByText("Really delete Stream NOTES")).toBeVisible();
+    await drawn(page);
+    await page.locator("#console-input").press("Escape");
+    await printed(page, /Cancelled/);
+  });
 });
 
 test("steps back and forth land on the same moments", { tag: "@full" }, async ({ page }) => {
@@ -100,18 +168,6 @@ test("steps back and forth land on the same moments", { tag: "@full" }, async ({
     await hopForward(page);
     expect(await moment()).toEqual(expected);
   }
-});
-
-test("scrubs to the beginning and the end", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await publishAndRest(page);
-  const [end, result] = [await clock(page).innerText(), await caption(page).innerText()];
-  await timeline(page).fill("0");
-  await expect(cells(page)).toHaveCount(0);
-  await expect(clock(page)).not.toHaveText(end, AS_SHOWN);
-  await timeline(page).fill("1000");
-  await expect(cells(page)).toHaveCount(1);
-  await expect(timeline(page)).toHaveAttribute("aria-valuetext", result);
 });
 
 test("acting in the past keeps both futures", { tag: "@full" }, async ({ page }) => {
@@ -148,18 +204,6 @@ test("the inspector shows a stream as it is", { tag: "@full" }, async ({ page })
   await expect(json).toHaveText(/"num_replicas":\s*3/, AS_SHOWN);
 });
 
-test("everything on the stage can be inspected", async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: "no-preference" });
-  await open(page, "scene-one-order.html");
-  for (const selector of [".server", ".app", ".tape", ".link"]) {
-    await select(page, `${selector} [data-stop]`);
-    await expect(page.getByTestId("inspector")).toBeVisible();
-    await expect.poll(() => inspector(page).getByRole("tab").count(), selector).toBeGreaterThanOrEqual(1);
-    await page.keyboard.press("Escape");
-    await expect(inspector(page)).toHaveCount(0);
-  }
-});
-
 test("a killed leader is replaced, and why is told", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publishAndRest(page);
@@ -188,44 +232,6 @@ test("a link is cut and healed", { tag: "@full" }, async ({ page }) => {
   await expect(page.locator(".server.paused")).toBeVisible();
   await fault(page, /^Heal: .*paused/);
   await expect(page.locator(".server.paused")).toHaveCount(0);
-});
-
-test("a pasted block runs in order, and waits for typed and clicked answers", { tag: "@main" }, async ({
-  page,
-}) => {
-  await open(page, "scene-one-order.html");
-  await type(page, "$ nats stream add \\\n  NOTES\nStream created\n$ echo hi | nats pub -J notes.a # one");
-  const question = page.getByTestId("console-question");
-  await expect(question.getByText("Subjects")).toBeVisible();
-  await type(page, "notes.*");
-  await question.getByRole("button", { name: "Yes" }).click();
-  await printed(page, /Stored in Stream: NOTES Sequence: 1/);
-  await type(page, "nats stream rm NOTES");
-  await expect(question.getByText("Really delete Stream NOTES")).toBeVisible();
-  await drawn(page);
-  await page.locator("#console-input").press("Escape");
-  await printed(page, /Cancelled/);
-});
-
-test("the console completes, remembers and corrects", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await openTab(page, "Console");
-  const input = page.locator("#console-input");
-  await input.fill("stre");
-  await input.press("Tab");
-  await expect(input).toHaveValue("stream ");
-  await type(page, "stream lss");
-  await printed(page, /error/);
-  await expect(output(page)).toHaveText(/ls/, AS_SHOWN);
-  await input.press("ArrowUp");
-  await expect(input).toHaveValue("stream lss");
-  await type(page, "help");
-  await printed(page, /stream/);
-  await type(page, "stream ls");
-  await printed(page, /ORDERS/);
-  await input.press("Escape");
-  await drawn(page);
-  await expect(page.locator("#console-input")).not.toBeFocused();
 });
 
 test("the keyboard alone is enough", async ({ page }) => {
@@ -339,6 +345,8 @@ test("embedded, it shows the stage, the caption and the playback bar, and rests"
   await page.setViewportSize({ width: 820, height: 560 });
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page, "?embed=1&start=auto");
+  await expect(page.getByTestId("play")).toBeVisible();
+  await expect(page.locator(".start")).toHaveCount(0);
   for (const selector of [".brand", ".popover.more", ".header__share", "#console-input"]) {
     await expect(page.locator(selector), selector).toHaveCount(0);
   }
@@ -358,26 +366,6 @@ test("embedded, it shows the stage, the caption and the playback bar, and rests"
     await clock(page).innerText(),
     await status(page),
   ]);
-});
-
-test("asks for no animation frame while it rests", async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: "no-preference" });
-  await open(page, "scene-one-order.html");
-  await rest(page);
-  const asked = () =>
-    page.evaluate(async () => {
-      let count = 0;
-      const original = window.requestAnimationFrame;
-      window.requestAnimationFrame = (callback) => {
-        count += 1;
-        return original.call(window, callback);
-      };
-      await new Promise((resolve) => setTimeout(resolve, 600));
-      window.requestAnimationFrame = original;
-      return count;
-    });
-  // The caption is still to be announced, which takes some frames.
-  await expect.poll(asked).toBe(0);
 });
 
 test("with less motion wanted, an order is stored at once, or followed hop by hop", { tag: "@full" }, async ({
@@ -420,6 +408,8 @@ test("a link brings back the very moment", { tag: "@main" }, async ({ page }) =>
 test("a link of another version says so, and the page works", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page, "#s=99.AAAA");
+  await expect(page.getByTestId("play")).toBeVisible();
+  await expect(page.locator(".start")).toHaveCount(0);
   await expect(page.getByTestId("notice")).toHaveText(/made by a newer version/, AS_SHOWN);
   await page.getByRole("button", { name: "Dismiss" }).click();
   await expect(page.locator(".notice")).toHaveCount(0);

@@ -17,18 +17,15 @@ function course(attributes) {
       src="${PREFIX}"></iframe></html>`;
 }
 
-test("starts below any path, breaks no rule and asks nobody else", async ({ page }) => {
-  await visit(page, "./");
-});
-
 for (const [kind, attributes] of [
   ["framed", ""],
   ["sandboxed without an origin of its own", 'sandbox="allow-scripts"'],
 ]) {
-  test(`starts ${kind}`, async ({ page, serve }) => {
+  test(`starts with a scene when ${kind}`, async ({ page, serve }) => {
     const host = await serve({ pages: { "/course.html": course(attributes) } });
     await page.goto(`${host.origin}/course.html`);
     await started(page.frame("ours"));
+    await expect(page.frame("ours").getByTestId("play")).toBeVisible();
   });
 }
 
@@ -53,22 +50,38 @@ test("its content security policy lets in nothing but its own files", async () =
   expect(html, "no inline script").not.toMatch(/<script(?![^>]*\ssrc=)/);
 });
 
-test("the policy is in force: an inline script does not run, a foreign request does not leave", async ({
-  page,
-  problems,
-}) => {
-  problems.allow(/CSP violation|Content Security Policy/);
+/** Checks that this is the page's only heading of level one, and that axe objects to nothing. */
+async function expectAccessible(page, heading) {
+  await expect(page.locator("h1").filter({ hasText: heading })).toBeAttached();
+  await expect(page.locator("h1")).toHaveCount(1);
+  expect(await accessibilityFindings(page)).toEqual([]);
+}
+
+test("the start page is accessible, and keeps its policy", async ({ page, problems }) => {
   await visit(page, "./");
-  await page.evaluate(() => {
-    const script = document.createElement("script");
-    script.textContent = "document.documentElement.dataset.breached = 'yes'";
-    document.head.append(script);
-    return fetch("http://127.0.0.2:9/").catch(() => null);
-  });
-  expect(await page.evaluate(() => document.documentElement.dataset.breached)).toBe(undefined);
-  for (const directive of ["script-src", "connect-src"]) {
-    await expect.poll(() => problems.lines.join("\n")).toContain(`error: CSP violation: ${directive}`);
+
+  for (const colorScheme of ["light", "dark"]) {
+    await test.step(`axe accepts it (${colorScheme})`, async () => {
+      await page.emulateMedia({ colorScheme });
+      await expect(page.locator(".card").first()).toBeVisible();
+      await expectAccessible(page, /See JetStream flow/);
+    });
   }
+
+  await test.step("the policy is in force: an inline script does not run, a foreign request does not leave", async () => {
+    expect(problems.lines, "so far it has broken no rule, and asked no one else").toEqual([]);
+    problems.allow(/CSP violation|Content Security Policy/);
+    await page.evaluate(() => {
+      const script = document.createElement("script");
+      script.textContent = "document.documentElement.dataset.breached = 'yes'";
+      document.head.append(script);
+      return fetch("http://127.0.0.2:9/").catch(() => null);
+    });
+    expect(await page.evaluate(() => document.documentElement.dataset.breached)).toBe(undefined);
+    for (const directive of ["script-src", "connect-src"]) {
+      await expect.poll(() => problems.lines.join("\n")).toContain(`error: CSP violation: ${directive}`);
+    }
+  });
 });
 
 test.describe(() => {
@@ -80,9 +93,8 @@ test.describe(() => {
   });
 });
 
-// The start page, a scene, a lesson, and both as a frame shows them: each has one heading of level one.
+// A scene, a lesson, and both as a frame shows them.
 const HEADINGS = [
-  ["", /See JetStream flow/],
   ["scene-one-order.html", /One order, made visible/],
   ["lesson-work-queue.html", /Work queue/],
   ["scene-one-order.html?embed=1&start=auto", /^One order, made visible$/],
@@ -90,18 +102,12 @@ const HEADINGS = [
 ];
 for (const [query, heading] of HEADINGS) {
   for (const colorScheme of ["light", "dark"]) {
-    test(
-      `axe accepts /${query} (${colorScheme})`,
-      fullUnless(colorScheme === "light" || !query),
-      async ({ page }) => {
-        await page.emulateMedia({ colorScheme });
-        await visit(page, `./${query}`);
-        await expect(page.locator(query ? ".server" : ".card").first()).toBeVisible();
-        await expect(page.locator("h1").filter({ hasText: heading })).toBeAttached();
-        await expect(page.locator("h1"), query).toHaveCount(1);
-        expect(await accessibilityFindings(page), query).toEqual([]);
-      },
-    );
+    test(`axe accepts /${query} (${colorScheme})`, fullUnless(colorScheme === "light"), async ({ page }) => {
+      await page.emulateMedia({ colorScheme });
+      await visit(page, `./${query}`);
+      await expect(page.locator(".server").first()).toBeVisible();
+      await expectAccessible(page, heading);
+    });
   }
 }
 

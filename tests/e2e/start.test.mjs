@@ -1,7 +1,7 @@
 // The start page as somebody meets it who comes without a link: a scene that is alive, and the ways on.
 
 import { readFileSync } from "node:fs";
-import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { caption, visit } from "./support/page.mjs";
 import { appears, drawn, started } from "./support/wait.mjs";
 
@@ -9,29 +9,52 @@ const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", impo
 
 test.use({ reducedMotion: "no-preference" });
 
-test("the header fits at every width, and leads to writing a lesson", async ({ page }) => {
+test("the start page shows an order on its way, and fits every window", async ({ page }) => {
   await visit(page, "./");
-  for (const width of [360, 700, 701, 960, 961]) {
-    await page.setViewportSize({ width, height: 720 });
-    await drawn(page);
-    expect(await page.locator(".header").evaluate((header) => header.scrollWidth)).toBe(width);
-  }
-  await page.getByRole("navigation").getByRole("link", { name: "Write a lesson" }).click();
-  await expect(page.getByRole("heading", { name: "Write a lesson" })).toBeVisible();
-});
 
-test("an order is published on the start page, and seen on its way", async ({ page }) => {
-  await visit(page, "./");
-  await expect(page.getByRole("heading", { name: "See JetStream flow." })).toBeVisible();
-  for (const name of ["us-east", "ORDERS", "checkout", "audit"]) {
-    await expect(page.locator(".stage__svg text", { hasText: name }).first(), name).toBeVisible();
+  await test.step("an order is published on the start page, and seen on its way", async () => {
+    await expect(page.getByRole("heading", { name: "See JetStream flow." })).toBeVisible();
+    for (const name of ["us-east", "ORDERS", "checkout", "audit"]) {
+      await expect(page.locator(".stage__svg text", { hasText: name }).first(), name).toBeVisible();
+    }
+    await expect(caption(page)).toHaveText(/at rest/, AS_SHOWN);
+    const publish = () => page.getByRole("button", { name: "Publish an order, and watch it" }).click();
+    await appears(page, 'body:has(.packet) #hero-play[aria-label="Pause"]', publish);
+    await expect(page.locator(".cell.live")).toBeVisible();
+    await expect(page.getByRole("button", { name: "Publish an order, and watch it" })).toBeVisible();
+    await expect(page.locator(".cell.live")).toHaveCount(1);
+  });
+
+  for (const [width, height] of [
+    [1440, 900],
+    [820, 560],
+    [390, 844],
+    [320, 568],
+  ]) {
+    await test.step(`the start page fits ${width}x${height}`, async () => {
+      await page.setViewportSize({ width, height });
+      await drawn(page);
+      await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
+      const wider = await page.evaluate(() => {
+        const start = document.querySelector(".start");
+        return [...start.querySelectorAll("main *")]
+          .filter((part) => !part.closest("svg, pre"))
+          .filter((part) => part.getBoundingClientRect().right > start.clientWidth + 1)
+          .map((part) => part.className || part.tagName);
+      });
+      expect(wider, `${width} px`).toEqual([]);
+    });
   }
-  await expect(caption(page)).toHaveText(/at rest/, AS_SHOWN);
-  const publish = () => page.getByRole("button", { name: "Publish an order, and watch it" }).click();
-  await appears(page, 'body:has(.packet) #hero-play[aria-label="Pause"]', publish);
-  await expect(page.locator(".cell.live")).toBeVisible();
-  await expect(page.getByRole("button", { name: "Publish an order, and watch it" })).toBeVisible();
-  await expect(page.locator(".cell.live")).toHaveCount(1);
+
+  await test.step("the header fits at every width, and leads to writing a lesson", async () => {
+    for (const width of [360, 700, 701, 960, 961]) {
+      await page.setViewportSize({ width, height: 720 });
+      await drawn(page);
+      expect(await page.locator(".header").evaluate((header) => header.scrollWidth)).toBe(width);
+    }
+    await page.getByRole("navigation").getByRole("link", { name: "Write a lesson" }).click();
+    await expect(page.getByRole("heading", { name: "Write a lesson" })).toBeVisible();
+  });
 });
 
 test("lessons and scenes are a key away, and the name leads back", async ({ page }) => {
@@ -68,39 +91,8 @@ test("lessons and scenes are a key away, and the name leads back", async ({ page
   await expect(page.locator("h1").last()).toHaveText("One order, made visible");
 });
 
-for (const address of ["?embed=1&start=auto", "#s=99.AAAA", "?s=99.AAAA"]) {
-  test(`whoever comes with the link ${address} comes to a scene`, async ({ page }) => {
-    await visit(page, address);
-    await expect(page.getByTestId("play")).toBeVisible();
-    await expect(page.locator(".start")).toHaveCount(0);
-  });
-}
-
-test("whoever comes in a frame comes to a scene", async ({ page, serve }) => {
-  const course = `<!doctype html><html lang="en"><title>A course</title><link rel="icon" href="data:,">
-    <iframe name="ours" title="Windtunnel" width="820" height="560" src="/"></iframe></html>`;
-  const host = await serve({ prefix: "/", pages: { "/course.html": course } });
-  await page.goto(`${host.origin}/course.html`);
-  await expect(page.frameLocator("iframe").getByTestId("play")).toBeVisible();
+test("whoever comes with a link in the query comes to a scene", async ({ page }) => {
+  await visit(page, "?s=99.AAAA");
+  await expect(page.getByTestId("play")).toBeVisible();
+  await expect(page.locator(".start")).toHaveCount(0);
 });
-
-for (const [width, height] of [
-  [1440, 900],
-  [820, 560],
-  [390, 844],
-  [320, 568],
-]) {
-  test(`the start page fits ${width}x${height}`, fullUnless(width === 320), async ({ page }) => {
-    await page.setViewportSize({ width, height });
-    await visit(page, "./");
-    await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
-    const wider = await page.evaluate(() => {
-      const start = document.querySelector(".start");
-      return [...start.querySelectorAll("main *")]
-        .filter((part) => !part.closest("svg, pre"))
-        .filter((part) => part.getBoundingClientRect().right > start.clientWidth + 1)
-        .map((part) => part.className || part.tagName);
-    });
-    expect(wider, `${width} px`).toEqual([]);
-  });
-}

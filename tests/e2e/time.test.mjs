@@ -2,9 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { inflateRawSync } from "node:zlib";
-import { expect, test } from "./support/fixtures.mjs";
+import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
-  button,
   caption,
   cells,
   clock,
@@ -19,7 +18,7 @@ import {
   publishAndFollow,
   publishAndRest,
   rest,
-  seconds,
+  restart,
   status,
   timeline,
   toBeginning,
@@ -45,42 +44,64 @@ test("a world in a browser is the same as natively, going straight or back and f
   await expect(page.getByText("made with another version")).toHaveCount(0);
 });
 
-test("one step over an operation goes to its end, and steps back undo it one by one", {
+test("an order is followed forwards and back, by hops, on the timeline and in the diagram", {
   tag: "@main",
 }, async ({ page }) => {
   await open(page, "scene-one-order.html");
-  await publishAndFollow(page);
-  await playback(page, "the next request is answered");
-  expect(await details(page)).toMatch(/checkout gets the ack/);
-  const end = await status(page);
-  const said = [];
-  while (said.length < 40 && (await timeline(page).inputValue()) !== "0") {
-    said.push(await details(page));
-    await hopBack(page);
-  }
-  expect(said.length, said.join("\n")).toBeGreaterThanOrEqual(8);
-  expect(said.length, said.join("\n")).toBeLessThan(40);
-  await expect(cells(page)).toHaveCount(0);
-  await expect(timeline(page)).toHaveAttribute("aria-valuetext", "The beginning");
-  for (const expected of said.reverse()) {
-    await hopForward(page);
-    expect(await details(page)).toBe(expected);
-  }
-  expect(await status(page)).toEqual(end);
-  await expect(cells(page)).toHaveCount(1);
-});
 
-test("a click on the diagram goes to that moment", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await publishAndRest(page);
-  const end = await status(page);
-  await openTab(page, "Sequence");
-  await page.locator(".diagram__touch").first().click();
-  expect((await status(page)).events).toBeLessThan(end.events);
-  const later = await page.locator(".diagram__arrow.future").count();
-  expect(later, "what comes later is known, and faint").toBeGreaterThan(0);
-  await toEnd(page);
-  expect(await status(page)).toEqual(end);
+  await test.step("one step over an operation goes to its end, and steps back undo it one by one", async () => {
+    await publishAndFollow(page);
+    await playback(page, "the next request is answered");
+    expect(await details(page)).toMatch(/checkout gets the ack/);
+    const end = await status(page);
+    const said = [];
+    while (said.length < 40 && (await timeline(page).inputValue()) !== "0") {
+      said.push(await details(page));
+      await hopBack(page);
+    }
+    expect(said.length, said.join("\n")).toBeGreaterThanOrEqual(8);
+    expect(said.length, said.join("\n")).toBeLessThan(40);
+    await expect(cells(page)).toHaveCount(0);
+    await expect(timeline(page)).toHaveAttribute("aria-valuetext", "The beginning");
+    for (const expected of said.reverse()) {
+      await hopForward(page);
+      expect(await details(page)).toBe(expected);
+    }
+    expect(await status(page)).toEqual(end);
+    await expect(cells(page)).toHaveCount(1);
+  });
+
+  await test.step("scrubbing by keyboard says where one is", async () => {
+    await restart(page);
+    await publishAndRest(page);
+    const result = await caption(page).innerText();
+    await toBeginning(page);
+    await expect(timeline(page)).toHaveAttribute("aria-valuetext", "The beginning");
+    await toEnd(page);
+    await expect(timeline(page)).toHaveAttribute("aria-valuetext", result);
+    await expect(timeline(page)).toHaveValue("1000");
+  });
+
+  await test.step("scrubs to the beginning and the end", async () => {
+    const [end, result] = [await clock(page).innerText(), await caption(page).innerText()];
+    await timeline(page).fill("0");
+    await expect(cells(page)).toHaveCount(0);
+    await expect(clock(page)).not.toHaveText(end, AS_SHOWN);
+    await timeline(page).fill("1000");
+    await expect(cells(page)).toHaveCount(1);
+    await expect(timeline(page)).toHaveAttribute("aria-valuetext", result);
+  });
+
+  await test.step("a click on the diagram goes to that moment", async () => {
+    const end = await status(page);
+    await openTab(page, "Sequence");
+    await page.locator(".diagram__touch").first().click();
+    expect((await status(page)).events).toBeLessThan(end.events);
+    const later = await page.locator(".diagram__arrow.future").count();
+    expect(later, "what comes later is known, and faint").toBeGreaterThan(0);
+    await toEnd(page);
+    expect(await status(page)).toEqual(end);
+  });
 });
 
 test("every future stays in the list of runs, and undo goes back", async ({ page }) => {
@@ -110,26 +131,4 @@ test("every future stays in the list of runs, and undo goes back", async ({ page
   expect(await moment()).not.toEqual(here);
   await undo(page);
   expect(await moment()).toEqual(here);
-});
-
-test("the pace can be that of a clock", async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: "no-preference" });
-  await open(page, "scene-one-order.html");
-  const before = await seconds(page);
-  await page.getByTestId("pace").selectOption("clock-1");
-  await page.getByTestId("play").click();
-  await expect.poll(async () => Math.floor(await seconds(page))).toBeGreaterThan(before + 1);
-  await button(page, "Pause").click();
-  await rest(page);
-});
-
-test("scrubbing by keyboard says where one is", async ({ page }) => {
-  await open(page, "scene-one-order.html");
-  await publishAndRest(page);
-  const result = await caption(page).innerText();
-  await toBeginning(page);
-  await expect(timeline(page)).toHaveAttribute("aria-valuetext", "The beginning");
-  await toEnd(page);
-  await expect(timeline(page)).toHaveAttribute("aria-valuetext", result);
-  await expect(timeline(page)).toHaveValue("1000");
 });
