@@ -13,9 +13,10 @@ import {
   openTab,
   pause,
   rest,
+  restart,
   select,
 } from "./support/page.mjs";
-import { drawn, started } from "./support/wait.mjs";
+import { drawn } from "./support/wait.mjs";
 
 const SIZES = [
   [1440, 900],
@@ -100,75 +101,96 @@ for (const [width, height] of SIZES) {
   );
 }
 
-test("with the drawer open, the inspector shows data without scrolling, and code last", async ({ page }) => {
+test("the inspector leaves the data and the selection in sight, at every size", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "scene-config-bucket.html");
-  await openTab(page, "Wire");
-  await select(page, stream("KV_config"), "config");
-  const panel = await inspector(page).boundingBox();
-  const value = await inspector(page).getByText("db-1.internal", { exact: true }).first().boundingBox();
-  expect(value.y + value.height, "the first value is in sight").toBeLessThan(panel.y + panel.height);
-  expect((await inspector(page).getByRole("region", { name: "Code" }).boundingBox()).y).toBeGreaterThan(
-    value.y,
-  );
-  expect(await accessibilityFindings(page)).toEqual([]);
-});
 
-test("on a phone, the inspector leaves the selection in sight", async ({ page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
-  await open(page, "scene-config-bucket.html");
-  for (const thing of [stream("KV_config"), '[aria-label^="server n1,"]', '[aria-label^="app api,"]']) {
-    await select(page, thing);
-    const boxes = [await inspector(page).boundingBox(), await page.locator(thing).boundingBox()];
-    expect(overlap(...boxes), thing).toBe(false);
-  }
-});
+  await test.step("with the drawer open, the inspector shows data without scrolling, and code last", async () => {
+    await openTab(page, "Wire");
+    await select(page, stream("KV_config"), "config");
+    const panel = await inspector(page).boundingBox();
+    const value = await inspector(page).getByText("db-1.internal", { exact: true }).first().boundingBox();
+    expect(value.y + value.height, "the first value is in sight").toBeLessThan(panel.y + panel.height);
+    expect((await inspector(page).getByRole("region", { name: "Code" }).boundingBox()).y).toBeGreaterThan(
+      value.y,
+    );
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
 
-for (const [width, height] of SIZES.slice(1, 3)) {
-  test(`at ${width}x${height}, the inspector leaves the selection and Publish in reach`, async ({ page }) => {
-    await page.setViewportSize({ width, height });
-    await open(page, "scene-config-bucket.html");
-    for (const name of ["server n1", "server n2", "server n3", "app api", "stream KV_config"]) {
-      const thing = `.stage__svg [aria-label^="${name},"]`;
-      await select(page, thing);
-      const panel = await inspector(page).boundingBox();
-      for (const part of [name.startsWith("stream") ? ".switch" : thing, ".press"]) {
-        expect(overlap(panel, await page.locator(part).first().boundingBox()), `${name}: ${part}`).toBe(
-          false,
-        );
+  for (const [width, height] of SIZES.slice(1, 3)) {
+    await test.step(`at ${width}x${height}, the inspector leaves the selection and Publish in reach`, async () => {
+      await page.setViewportSize({ width, height });
+      await restart(page);
+      for (const name of ["server n1", "server n2", "server n3", "app api", "stream KV_config"]) {
+        const thing = `.stage__svg [aria-label^="${name},"]`;
+        await select(page, thing);
+        const panel = await inspector(page).boundingBox();
+        for (const part of [name.startsWith("stream") ? ".switch" : thing, ".press"]) {
+          expect(overlap(panel, await page.locator(part).first().boundingBox()), `${name}: ${part}`).toBe(
+            false,
+          );
+        }
       }
+    });
+  }
+
+  await test.step("on a phone, the inspector leaves the selection in sight", async () => {
+    await page.setViewportSize({ width: 390, height: 844 });
+    await restart(page);
+    for (const thing of [stream("KV_config"), '[aria-label^="server n1,"]', '[aria-label^="app api,"]']) {
+      await select(page, thing);
+      const boxes = [await inspector(page).boundingBox(), await page.locator(thing).boundingBox()];
+      expect(overlap(...boxes), thing).toBe(false);
     }
   });
-}
-
-test("inspector and drawer share one side of a wide, low window, and cover nothing", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "scene-one-order.html");
-  const stage = page.locator("#stage");
-  const whole = await stage.boundingBox();
-  await select(page, '[aria-label^="server n1,"]');
-  expect(overlap(await stage.boundingBox(), await inspector(page).boundingBox())).toBe(false);
-  const drawer = await openTab(page, "Results");
-  const beside = await stage.boundingBox();
-  expect(beside.height).toBe(whole.height);
-  for (const panel of [drawer, inspector(page)])
-    expect(overlap(beside, await panel.boundingBox())).toBe(false);
-  await button(inspector(page), "Close").click();
-  await drawn(page);
-  expect(await stage.boundingBox()).toEqual(beside);
-  await page.getByRole("separator", { name: "Width of the drawer" }).press("ArrowLeft");
-  await drawn(page);
-  expect((await stage.boundingBox()).width).toBeLessThan(beside.width);
 });
 
-test("the menu Faults restarts a server that it has killed", async ({ page }) => {
+test("inspector, drawer and faults are within reach in a wide, low window", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "scene-one-order.html");
-  for (const action of ["Kill n1", "Restart n1"]) {
-    await fault(page, action, "us-east/n1");
-    await rest(page);
-  }
-  await expect(page.locator(".fault-list__count")).toHaveCount(0);
+
+  await test.step("inspector and drawer share one side of a wide, low window, and cover nothing", async () => {
+    const stage = page.locator("#stage");
+    const whole = await stage.boundingBox();
+    await select(page, '[aria-label^="server n1,"]');
+    expect(overlap(await stage.boundingBox(), await inspector(page).boundingBox())).toBe(false);
+    const drawer = await openTab(page, "Results");
+    const beside = await stage.boundingBox();
+    expect(beside.height).toBe(whole.height);
+    for (const panel of [drawer, inspector(page)])
+      expect(overlap(beside, await panel.boundingBox())).toBe(false);
+    await button(inspector(page), "Close").click();
+    await drawn(page);
+    expect(await stage.boundingBox()).toEqual(beside);
+    await page.getByRole("separator", { name: "Width of the drawer" }).press("ArrowLeft");
+    await drawn(page);
+    expect((await stage.boundingBox()).width).toBeLessThan(beside.width);
+  });
+
+  await test.step("the menu Faults restarts a server that it has killed", async () => {
+    await restart(page);
+    for (const action of ["Kill n1", "Restart n1"]) {
+      await fault(page, action, "us-east/n1");
+      await rest(page);
+    }
+    await expect(page.locator(".fault-list__count")).toHaveCount(0);
+  });
+
+  await test.step("a refused setting is explained below its field, and Faults can lose an ack", async () => {
+    await restart(page);
+    await add(page, "Publisher");
+    await pause(page);
+    const field = inspector(page).locator(".knob", { hasText: "One every" }).getByRole("textbox");
+    await field.fill("often");
+    await field.press("Enter");
+    await drawn(page);
+    const error = await inspector(page).getByRole("alert").boundingBox();
+    const { y, height } = await field.boundingBox();
+    expect(error.y).toBeGreaterThanOrEqual(y + height - 1);
+    expect(error.y).toBeLessThan(y + height + 30);
+    await fault(page, "Lose its next ack", "checkout");
+    await expect(page.locator(".fault-list > summary", { hasText: "1 active" })).toBeVisible();
+  });
 });
 
 test.describe(() => {
@@ -229,10 +251,6 @@ test("a newcomer watches a bucket, loses an update, stores an object and kills a
 }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "scene-one-order.html");
-  await page.getByRole("link", { name: "Windtunnel" }).click();
-  await page.getByRole("link", { name: "Open the sandbox" }).click();
-  await page.waitForURL(/scene-one-order\.html/);
-  await started(page);
   const press = (name) => button(inspector(page), name).click();
 
   await add(page, "Key-value bucket");
@@ -279,49 +297,4 @@ test("a newcomer watches a bucket, loses an update, stores an object and kills a
   await press(/^Kill/);
   await expectTold(page, /second delivery/);
   expect(await accessibilityFindings(page)).toEqual([]);
-});
-
-test("a refused setting is explained below its field, and Faults can lose an ack", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "scene-one-order.html");
-  await add(page, "Publisher");
-  await pause(page);
-  const field = inspector(page).locator(".knob", { hasText: "One every" }).getByRole("textbox");
-  await field.fill("often");
-  await field.press("Enter");
-  await drawn(page);
-  const error = await inspector(page).getByRole("alert").boundingBox();
-  const { y, height } = await field.boundingBox();
-  expect(error.y).toBeGreaterThanOrEqual(y + height - 1);
-  expect(error.y).toBeLessThan(y + height + 30);
-  await fault(page, "Lose its next ack", "checkout");
-  await expect(page.locator(".fault-list > summary", { hasText: "1 active" })).toBeVisible();
-});
-
-test("an answer given with Enter leaves the focus in the lesson's text", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "lesson-everything-is-a-stream.html");
-  const choice = page.locator(".ask.open .choice").first();
-  await rest(page);
-  for (let n = 0; n < 10 && (await choice.count()) === 0; n += 1) {
-    await page.getByTestId("lesson-next").click();
-    await rest(page);
-  }
-  await choice.press("Enter");
-  await rest(page);
-  await expect(page.locator(".column:focus-within")).toBeAttached();
-});
-
-test("the screen stays filled from one demonstration to the next", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "demo-full-stream.html?present=1");
-  const title = () => page.locator("h1").textContent();
-  await expect(page.locator(".column .part").first()).toBeAttached();
-  const first = await title();
-  for (let n = 0; n < 40 && [first, "Lesson"].includes(await title()); n += 1) {
-    await page.keyboard.press("PageDown");
-    await rest(page);
-  }
-  expect(await title()).not.toBe(first);
-  await page.waitForFunction(() => document.fullscreenElement);
 });

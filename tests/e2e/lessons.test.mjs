@@ -4,7 +4,18 @@
 import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
-import { button, caption, more, open, openMenu, rest, status, visit } from "./support/page.mjs";
+import {
+  button,
+  caption,
+  closeMenu,
+  more,
+  open,
+  openMenu,
+  rest,
+  status,
+  toEnd,
+  visit,
+} from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
@@ -110,6 +121,10 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
     }
     await page.keyboard.press("Enter");
     await readsOn(page, before);
+    if (what === "answer") {
+      await rest(page);
+      await expect(page.locator(".column:focus-within"), "the focus stays in the text").toBeAttached();
+    }
   }
   const count = await page.locator(".step").count();
   expect(headings.size, "every step was read").toBe(count);
@@ -131,37 +146,65 @@ test("a lesson is taken from beginning to end with the keyboard alone", { tag: "
   await expect(page.locator(".card.done")).toHaveCount(0);
 });
 
-test("the moments of a step can be seen again, and the text stays", async ({ page }) => {
+test("a learner looks back in a step, tries something out, and shares it", async ({ page, newVisitor }) => {
   await open(page, "lesson-work-queue.html");
-  await readStep(page);
-  const told = await caption(page).innerText();
-  const parts = await page.locator(".part").count();
-  const labels = page.locator(".timeline__label");
-  await labels.first().click();
-  await expect(page.locator(".timeline__mark:not(.past, .now)").first()).toBeVisible();
-  await expect(caption(page)).not.toHaveText(told, AS_SHOWN);
-  await drawn(page);
-  await expect(page.locator(".part"), "what was read stays").toHaveCount(parts);
-  await expect(page.locator(".part.here"), "the part of this moment is marked").toHaveCount(1);
-  await labels.last().click();
-  await expect(page.locator(".timeline__mark:not(.past, .now)")).toHaveCount(0);
-  await expect(caption(page)).toHaveText(told, AS_SHOWN);
-  await openMenu(page, "Playback");
-  await page.getByLabel(/^Details/).check();
-  const exact = await page.getByTestId("details").innerText();
-  await button(page, "One hop back").click();
-  await expect(page.getByTestId("details").filter({ hasNotText: exact })).toBeVisible();
-  await drawn(page);
-  await expect(page.locator(".part"), "a hop back takes no text away").toHaveCount(parts);
-});
 
-test("a learner tries something out, and comes back to the same world", async ({ page }) => {
-  await open(page, "lesson-a-worker-dies.html");
-  await expect(next(page)).toBeVisible();
-  const before = await leave(page);
-  await page.getByRole("button", { name: "Back to the lesson" }).click();
-  await expect(page.getByText("You are trying something out")).toHaveCount(0);
-  expect(await status(page)).toEqual(before);
+  await test.step("the moments of a step can be seen again, and the text stays", async () => {
+    await readStep(page);
+    const told = await caption(page).innerText();
+    const parts = await page.locator(".part").count();
+    const labels = page.locator(".timeline__label");
+    await labels.first().click();
+    await expect(page.locator(".timeline__mark:not(.past, .now)").first()).toBeVisible();
+    await expect(caption(page)).not.toHaveText(told, AS_SHOWN);
+    await drawn(page);
+    await expect(page.locator(".part"), "what was read stays").toHaveCount(parts);
+    await expect(page.locator(".part.here"), "the part of this moment is marked").toHaveCount(1);
+    await labels.last().click();
+    await expect(page.locator(".timeline__mark:not(.past, .now)")).toHaveCount(0);
+    await expect(caption(page)).toHaveText(told, AS_SHOWN);
+    await openMenu(page, "Playback");
+    await page.getByLabel(/^Details/).check();
+    const exact = await page.getByTestId("details").innerText();
+    await button(page, "One hop back").click();
+    await expect(page.getByTestId("details").filter({ hasNotText: exact })).toBeVisible();
+    await drawn(page);
+    await expect(page.locator(".part"), "a hop back takes no text away").toHaveCount(parts);
+  });
+
+  await test.step("a link that is made in a lesson leads back into it, or beside it with the way back", async () => {
+    await closeMenu(page, "Playback");
+    await toEnd(page);
+    await expect(next(page)).toBeVisible();
+    const before = await leave(page);
+    await page.getByRole("button", { name: "Back to the lesson" }).click();
+    await expect(page.getByText("You are trying something out")).toHaveCount(0);
+    expect(await status(page)).toEqual(before);
+    await expect(next(page)).toBeVisible();
+    const title = await heading(page);
+    const within = await link(page);
+    const there = await leave(page);
+    const beside = await link(page);
+    const elsewhere = await status(page);
+
+    for (const [address, free, state] of [
+      [within, 0, there],
+      [beside, 1, elsewhere],
+    ]) {
+      expect(address.length).toBeLessThanOrEqual(2000);
+      const again = await newVisitor();
+      await open(again, address.slice(address.indexOf("#")));
+      const back = again.getByRole("button", { name: "Back to the lesson" });
+      await expect(free ? back : next(again)).toBeVisible();
+      expect(await heading(again)).toBe(title);
+      expect(await status(again)).toEqual(state);
+      if (free) {
+        await back.click();
+        await expect(next(again)).toBeVisible();
+        expect(await heading(again)).toBe(title);
+      }
+    }
+  });
 });
 
 /** Goes to where the lesson waits for its reader, and types something there; the state before that. */
@@ -176,40 +219,6 @@ async function leave(page) {
   expect(await status(page)).not.toEqual(before);
   return before;
 }
-
-test("a link that is made in a lesson leads back into it, or beside it with the way back", async ({
-  page,
-  newVisitor,
-}) => {
-  await open(page, "lesson-work-queue.html");
-  await expect(next(page)).toBeVisible();
-  await leave(page);
-  await page.getByRole("button", { name: "Back to the lesson" }).click();
-  await expect(next(page)).toBeVisible();
-  const title = await heading(page);
-  const within = await link(page);
-  const there = await leave(page);
-  const beside = await link(page);
-  const elsewhere = await status(page);
-
-  for (const [address, free, state] of [
-    [within, 0, there],
-    [beside, 1, elsewhere],
-  ]) {
-    expect(address.length).toBeLessThanOrEqual(2000);
-    const again = await newVisitor();
-    await open(again, address.slice(address.indexOf("#")));
-    const back = again.getByRole("button", { name: "Back to the lesson" });
-    await expect(free ? back : next(again)).toBeVisible();
-    expect(await heading(again)).toBe(title);
-    expect(await status(again)).toEqual(state);
-    if (free) {
-      await back.click();
-      await expect(next(again)).toBeVisible();
-      expect(await heading(again)).toBe(title);
-    }
-  }
-});
 
 test("each link opens its own moment, also in a tab with another one", { tag: "@full" }, async ({ page }) => {
   await open(page, "lesson-work-queue.html");

@@ -113,6 +113,8 @@ test("after the last moment of a demonstration, the same key leads to the next o
   await page.keyboard.press("PageDown");
   await page.waitForURL(/quorum-lost/);
   await expect(page.locator(".page.present")).toHaveCount(1);
+  // The screen stays filled from one demonstration to the next.
+  await page.waitForFunction(() => document.fullscreenElement);
   // One press too many is taken back with the other key.
   await started(page);
   await expect(page.locator(".step").first()).toBeAttached();
@@ -123,10 +125,12 @@ test("after the last moment of a demonstration, the same key leads to the next o
 });
 
 for (const query of ["demo-worker-dies.html?present=1", "scene-one-order.html?present=1"]) {
-  test(`one key opens the list of faults, and it closes after use: ${query}`, async ({ page }) => {
-    await page.setViewportSize({ width: 1280, height: 720 });
+  test(`a talk is accessible, and one key opens its list of faults: ${query}`, async ({ page }) => {
     await page.emulateMedia({ reducedMotion: "no-preference" });
     await open(page, query);
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await drawn(page);
     const panel = page.locator(".fault-list .popover__panel");
     await page.keyboard.press("f");
     await panel.getByRole("button", { name: /^Kill leader/ }).click();
@@ -174,46 +178,47 @@ test("a key for each panel shows it, covering neither caption nor bar, and hides
   }
 });
 
-test("one key or one button begins a talk anywhere, and ends it", async ({ page }) => {
-  await page.emulateMedia({ reducedMotion: "no-preference" });
-  await open(page, "scene-one-order.html");
-  const presents = () => page.locator(".page.present").count();
-  /** Does something that fills the screen or leaves it, and waits until the browser has told the page. */
-  async function change(act, isFull) {
-    await act();
-    await page.waitForFunction((isFull) => Boolean(document.fullscreenElement) === isFull, isFull);
-    await drawn(page);
-    return presents();
-  }
-  const key = () => page.keyboard.press("p");
-  expect(await change(key, true)).toBe(1);
-  await page.reload();
-  await started(page);
-  expect(await presents(), "a reload does not end it").toBe(1);
-  expect(await change(key, true), "the first key only fills the screen again").toBe(1);
-  expect(await change(key, false)).toBe(0);
-  expect(await change(() => button(page, "Present").click(), true)).toBe(1);
-  expect(await change(() => button(page, /Stop presenting/).click(), false)).toBe(0);
-});
-
-test("the faults stay in the window, begin with the leader, and close after use", async ({ page }) => {
+test("the sandbox has the keys for faults and for a talk", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await open(page, "scene-one-order.html");
-  await page.keyboard.press("f");
-  const panel = page.locator(".fault-list .popover__panel");
-  const first = panel.getByRole("button").first();
-  await expect(first).toBeVisible();
-  await drawn(page);
-  const { top, bottom, right } = await panel.evaluate((part) => part.getBoundingClientRect().toJSON());
-  expect(top).toBeGreaterThanOrEqual(0);
-  expect(bottom).toBeLessThanOrEqual(720);
-  expect(right).toBeLessThanOrEqual(1280);
-  await expect(first).toHaveText(/^Kill leader n\d of ORDERS$/, AS_SHOWN);
-  await first.click();
-  await drawn(page);
-  expect(await panel.isVisible()).toBe(false);
-  await expect(page.locator(".server.down")).toBeVisible();
+
+  await test.step("the faults stay in the window, begin with the leader, and close after use", async () => {
+    await page.keyboard.press("f");
+    const panel = page.locator(".fault-list .popover__panel");
+    const first = panel.getByRole("button").first();
+    await expect(first).toBeVisible();
+    await drawn(page);
+    const { top, bottom, right } = await panel.evaluate((part) => part.getBoundingClientRect().toJSON());
+    expect(top).toBeGreaterThanOrEqual(0);
+    expect(bottom).toBeLessThanOrEqual(720);
+    expect(right).toBeLessThanOrEqual(1280);
+    await expect(first).toHaveText(/^Kill leader n\d of ORDERS$/, AS_SHOWN);
+    await first.click();
+    await drawn(page);
+    expect(await panel.isVisible()).toBe(false);
+    await expect(page.locator(".server.down")).toBeVisible();
+  });
+
+  await test.step("one key or one button begins a talk anywhere, and ends it", async () => {
+    const presents = () => page.locator(".page.present").count();
+    /** Does something that fills the screen or leaves it, and waits until the browser has told the page. */
+    async function change(act, isFull) {
+      await act();
+      await page.waitForFunction((isFull) => Boolean(document.fullscreenElement) === isFull, isFull);
+      await drawn(page);
+      return presents();
+    }
+    const key = () => page.keyboard.press("p");
+    expect(await change(key, true)).toBe(1);
+    await page.reload();
+    await started(page);
+    expect(await presents(), "a reload does not end it").toBe(1);
+    expect(await change(key, true), "the first key only fills the screen again").toBe(1);
+    expect(await change(key, false)).toBe(0);
+    expect(await change(() => button(page, "Present").click(), true)).toBe(1);
+    expect(await change(() => button(page, /Stop presenting/).click(), false)).toBe(0);
+  });
 });
 
 test("a link from the beginning plays everything that was done", async ({ page }) => {
@@ -239,11 +244,3 @@ test("a link from the beginning plays everything that was done", async ({ page }
   }
   await expect(page.locator(".cell.live"), "a few presses later, the order is stored").toHaveCount(1);
 });
-
-for (const query of ["demo-power-cut.html?present=1", "scene-one-order.html?present=1"]) {
-  test(`the mode for talks has no accessibility problems: ${query}`, async ({ page }) => {
-    await page.emulateMedia({ reducedMotion: "no-preference" });
-    await open(page, query);
-    expect(await accessibilityFindings(page), query).toEqual([]);
-  });
-}
