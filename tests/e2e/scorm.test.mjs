@@ -10,8 +10,6 @@ import { button, enter, fault, open, publishAndRest, rest, visit } from "./suppo
 import { control, editor } from "./support/program.mjs";
 import { downloadInto, PLATFORM_FILES, pack } from "./support/scorm.mjs";
 
-// In one worker, so that the package is made only once.
-test.describe.configure({ mode: "default" });
 test.use({
   viewport: COURSE_WINDOW,
   hasServiceWorker: true,
@@ -23,9 +21,8 @@ test.use({
 
 let folder;
 
-test.beforeAll(async () => {
+test.beforeAll(() => {
   folder = folderWith(PLATFORM_FILES);
-  await pack(folder, "course", ["A worker dies before its ack", "My first lesson"], "Queues and streams");
 });
 
 /** Opens the platform, and returns what it reads in the manifest. */
@@ -74,68 +71,98 @@ function kept({ suspend_data, core: { lesson_status, lesson_location } }) {
 
 const completed = (page) => page.waitForFunction(() => committed?.core.lesson_status === "completed");
 
-test("the manifest lists the lessons and every file, and none is there without need", async ({ page }) => {
-  const { title, items, files } = await enrol(page);
-  expect(title).toBe("Queues and streams");
-  expect(items.map((item) => item.title)).toEqual(["A worker dies before its ack", "My first lesson"]);
-  const packed = readdirSync(join(folder, "course"), { recursive: true })
-    .filter((path) => statSync(join(folder, "course", path)).isFile())
-    .map((path) => path.replaceAll("\\", "/"));
-  expect([...files, "imsmanifest.xml"].sort()).toEqual(packed.sort());
-  const needless = /service-worker|stills|demo|scene|guide|lesson-(?!a-worker-dies)|programs/;
-  expect(packed.filter((path) => needless.test(path))).toEqual([]);
-});
+test.describe("a package with two lessons", () => {
+  // In one worker, so that the package is made only once.
+  test.describe.configure({ mode: "default" });
 
-test("a learner leaves, comes back at the same step, and is scored for both sessions", async ({ page }) => {
-  const [lesson] = (await enrol(page)).items;
-  let frame = await begin(page, lesson);
-  await start(frame);
-  await learn(frame, { until: "The worker dies" });
-  await frame.getByRole("button", { name: "Next", exact: true }).click();
-  await page.waitForFunction(() => committed.core.lesson_location === "3");
-  const first = await leave(page);
-  expect([first.core.lesson_status, first.core.exit]).toEqual(["incomplete", "suspend"]);
-  expect(first.core.score.raw).toBe("");
-  expect(first.core.session_time).not.toBe("00:00:00");
-  expect(first.suspend_data).toMatch(/^[!-~]{1,4096}$/);
+  test.beforeAll(() =>
+    pack(folder, "course", ["A worker dies before its ack", "My first lesson"], "Queues and streams"),
+  );
 
-  // Another learner at the same computer begins at the beginning.
-  frame = await begin(page, lesson);
-  await start(frame);
-  await atStep(frame, "A worker takes a task");
-  await leave(page);
+  test("the manifest lists the lessons and every file, and none is there without need", async ({ page }) => {
+    const { title, items, files } = await enrol(page);
+    expect(title).toBe("Queues and streams");
+    expect(items.map((item) => item.title)).toEqual(["A worker dies before its ack", "My first lesson"]);
+    const packed = readdirSync(join(folder, "course"), { recursive: true })
+      .filter((path) => statSync(join(folder, "course", path)).isFile())
+      .map((path) => path.replaceAll("\\", "/"));
+    expect([...files, "imsmanifest.xml"].sort()).toEqual(packed.sort());
+    const needless = /service-worker|stills|demo|scene|guide|lesson-(?!a-worker-dies)|programs/;
+    expect(packed.filter((path) => needless.test(path))).toEqual([]);
+  });
 
-  frame = await begin(page, lesson, kept(first));
-  await atStep(frame, "Ten seconds later");
-  await learn(frame);
-  await completed(page);
-  const { core } = await leave(page);
-  // The first choice is right in the first two of three questions.
-  expect([core.score.raw, core.score.min, core.score.max]).toEqual(["67", "0", "100"]);
-  expect([core.lesson_location, core.exit]).toEqual(["5", ""]);
-  expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
-});
+  test("a learner leaves, comes back at the same step, and is scored for both sessions", async ({ page }) => {
+    const [lesson] = (await enrol(page)).items;
+    let frame = await begin(page, lesson);
+    await start(frame);
+    await learn(frame, { until: "The worker dies" });
+    await frame.getByRole("button", { name: "Next", exact: true }).click();
+    await page.waitForFunction(() => committed.core.lesson_location === "3");
+    const first = await leave(page);
+    expect([first.core.lesson_status, first.core.exit]).toEqual(["incomplete", "suspend"]);
+    expect(first.core.score.raw).toBe("");
+    expect(first.core.session_time).not.toBe("00:00:00");
+    expect(first.suspend_data).toMatch(/^[!-~]{1,4096}$/);
 
-test("an author's lesson keeps its step when its state no longer fits, and stays completed", async ({
-  page,
-}) => {
-  const [, lesson] = (await enrol(page)).items;
-  const old = { suspend_data: "of-another-version", core: { lesson_location: "2" } };
-  let frame = await begin(page, lesson, old);
-  await atStep(frame, "A server dies");
-  await learn(frame, { choice: 2 });
-  await completed(page);
-  const done = await leave(page);
-  expect(done.core.score.raw).toBe("100");
+    // Another learner at the same computer begins at the beginning.
+    frame = await begin(page, lesson);
+    await start(frame);
+    await atStep(frame, "A worker takes a task");
+    await leave(page);
 
-  frame = await begin(page, lesson, kept(done));
-  await expect(frame.getByText("No order was lost")).toBeVisible();
-  expect((await leave(page)).core.lesson_status).toBe("completed");
+    frame = await begin(page, lesson, kept(first));
+    await atStep(frame, "Ten seconds later");
+    await learn(frame);
+    await completed(page);
+    const { core } = await leave(page);
+    // The first choice is right in the first two of three questions.
+    expect([core.score.raw, core.score.min, core.score.max]).toEqual(["67", "0", "100"]);
+    expect([core.lesson_location, core.exit]).toEqual(["5", ""]);
+    expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
+  });
 
-  frame = await begin(page, lesson, { core: { lesson_mode: "browse" } });
-  await expect(frame.getByRole("heading", { name: "My first lesson" })).toBeVisible();
-  await frame.waitForLoadState();
-  expect(await leave(page), "a preview records nothing").toBe(undefined);
+  test("an author's lesson keeps its step when its state no longer fits, and stays completed", async ({
+    page,
+  }) => {
+    const [, lesson] = (await enrol(page)).items;
+    const old = { suspend_data: "of-another-version", core: { lesson_location: "2" } };
+    let frame = await begin(page, lesson, old);
+    await atStep(frame, "A server dies");
+    await learn(frame, { choice: 2 });
+    await completed(page);
+    const done = await leave(page);
+    expect(done.core.score.raw).toBe("100");
+
+    frame = await begin(page, lesson, kept(done));
+    await expect(frame.getByText("No order was lost")).toBeVisible();
+    expect((await leave(page)).core.lesson_status).toBe("completed");
+
+    frame = await begin(page, lesson, { core: { lesson_mode: "browse" } });
+    await expect(frame.getByRole("heading", { name: "My first lesson" })).toBeVisible();
+    await frame.waitForLoadState();
+    expect(await leave(page), "a preview records nothing").toBe(undefined);
+  });
+
+  test("without a platform, the lesson plays and says that nothing is saved", async ({ page }) => {
+    await page.goto(`course/launch-2.html`);
+    await expect(page.getByRole("alert").getByText("your progress is not saved")).toBeVisible();
+    expect(await accessibilityFindings(page)).toEqual([]);
+    const frame = page.frames()[1];
+    await start(frame);
+    await atStep(frame, "Store an order");
+  });
+
+  test("on a static host, the same files are a site that lists its lessons", async ({ page }) => {
+    await page.goto("course/");
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await page.getByRole("link", { name: "My first lesson" }).click();
+    const frame = await frameOf(page);
+    await start(frame);
+    await atStep(frame, "Store an order");
+    await expect(page.getByRole("alert")).toHaveCount(0);
+    await page.getByRole("link", { name: "All lessons" }).click();
+    await expect(page.getByRole("heading", { name: "Queues and streams" })).toBeVisible();
+  });
 });
 
 test("a lesson with a program brings Python, and runs it", async ({ page, serve }) => {
@@ -150,27 +177,6 @@ test("a lesson with a program brings Python, and runs it", async ({ page, serve 
   await expect(editor(frame).getByText("print the ticket")).toBeVisible();
   await control(frame, "Run").click();
   await expect(frame.getByTestId("test-result").getByText("The two sellers sell 20 tickets")).toBeVisible();
-});
-
-test("without a platform, the lesson plays and says that nothing is saved", async ({ page }) => {
-  await page.goto(`course/launch-2.html`);
-  await expect(page.getByRole("alert").getByText("your progress is not saved")).toBeVisible();
-  expect(await accessibilityFindings(page)).toEqual([]);
-  const frame = page.frames()[1];
-  await start(frame);
-  await atStep(frame, "Store an order");
-});
-
-test("on a static host, the same files are a site that lists its lessons", async ({ page }) => {
-  await page.goto("course/");
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await page.getByRole("link", { name: "My first lesson" }).click();
-  const frame = await frameOf(page);
-  await start(frame);
-  await atStep(frame, "Store an order");
-  await expect(page.getByRole("alert")).toHaveCount(0);
-  await page.getByRole("link", { name: "All lessons" }).click();
-  await expect(page.getByRole("heading", { name: "Queues and streams" })).toBeVisible();
 });
 
 test("an improvised run becomes a lesson with a question, and a package that is completed", {
