@@ -3,6 +3,7 @@
 
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { test as base, expect, fullUnless, PREFIX } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
@@ -179,7 +180,13 @@ test.describe(() => {
       const engine = gate();
       const { host, ours } = await load(address, {
         frame: `width="${width}" height="${height}" ${sandbox}`,
-        host: { gzip: true, halfway: () => engine.reached, headers: { "Cache-Control": "max-age=600" } },
+        host: {
+          // The option `gzip` would compress the whole site, which takes seconds.
+          read: async (file) =>
+            gzipSync(await readFile(join(DIST, file)), { level: file.endsWith(".wasm") ? 1 : 6 }),
+          halfway: () => engine.reached,
+          headers: { "Cache-Control": "max-age=600", "Content-Encoding": "gzip" },
+        },
       });
       const start = ours.getByRole("button", { name: "Start the lesson" });
       for (const part of [start, ours.getByRole("heading", { name: TITLE }), picture(ours)]) {
