@@ -3,7 +3,7 @@
 
 import { expect, test } from "./support/fixtures.mjs";
 import { button, inspector, rest, select, visit } from "./support/page.mjs";
-import { control, printed, runCode, state } from "./support/program.mjs";
+import { control, printed, runCode, speedUp, state } from "./support/program.mjs";
 
 const stream = (name) => `.stage__svg [aria-label^="stream ${name},"]`;
 
@@ -30,6 +30,7 @@ async function has(page, selector, subject) {
 
 test("fragments about buckets, objects and a work queue show their effects", async ({ page }) => {
   await visit(page, "scene-empty.html?tab=program");
+  await speedUp(page);
   await runCode(
     page,
     `flags = await js.create_key_value(bucket="flags", history=3)
@@ -69,6 +70,7 @@ await js.subscribe("mails.>", queue="senders")`,
 
 test("fragments about mirrors and sources show their effects", async ({ page }) => {
   await visit(page, "scene-empty.html?tab=program");
+  await speedUp(page);
   await runCode(page, `await js.add_stream(name="LOGS", mirror=StreamSource(name="LOGS"))`);
   await accept(page, /^Create the stream LOGS/, "Add the region eu-west", "Mirror it in eu-west");
   await accept(page, "Publish on logs.sample");

@@ -16,7 +16,7 @@ import {
   undo,
   visit,
 } from "./support/page.mjs";
-import { control, ends, printed, runCode, state } from "./support/program.mjs";
+import { control, ends, printed, runCode, speedUp, state } from "./support/program.mjs";
 
 const why = (area) => area.getByTestId("diagnosis");
 
@@ -80,6 +80,7 @@ await jsm.streams.add({ name: "S", subjects: ["s.*"] });`,
 
 test("a program that fails or waits is told why", async ({ page }) => {
   await visit(page, "scene-empty.html?tab=program");
+  await speedUp(page);
 
   for (const [language, mistakes] of Object.entries(MISTAKES)) {
     await test.step(`a program in ${language} ends with the true cause of each mistake`, async () => {
@@ -90,6 +91,7 @@ test("a program that fails or waits is told why", async ({ page }) => {
       }
     });
     await restart(page);
+    await speedUp(page);
     await openTab(page, "Program");
   }
 

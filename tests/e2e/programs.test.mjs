@@ -6,7 +6,7 @@ import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
 import { button, hopBack, openTab, pause, rest, select, status, toEnd, visit } from "./support/page.mjs";
-import { code, control, editor, ends, printed, runCode, state } from "./support/program.mjs";
+import { code, control, editor, ends, printed, runCode, speedUp, state } from "./support/program.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const EMPTY = "scene-empty.html?tab=program";
@@ -35,6 +35,7 @@ for word in ["one", "two"]:
 
 test("the programs of an article end as on the real server, and a mistake is corrected", async ({ page }) => {
   await visit(page, "scene-empty-regions.html?tab=program");
+  await speedUp(page);
   await page.getByLabel("Runs in").selectOption("eu-west");
   // All in one program, because Python takes seconds to start.
   for (const [name, end] of Object.entries({

@@ -29,6 +29,9 @@ export async function runCode(page, text) {
   await control(page, "Run").click();
 }
 
+/** Chooses the highest speed. A program that waits is played in real time, also with reduced motion. */
+export const speedUp = (page) => page.getByTestId("pace").selectOption("speed-4");
+
 /** Waits until the program has come to this state. */
 export async function ends(page, text) {
   await state(page).getByText(text).waitFor();
