@@ -65,12 +65,12 @@ fn style_sheet(line: &str) -> Option<&str> {
 /// Writes the static pages and their pictures. If `SITE_URL` is set, it is the address at which the site
 /// will be published.
 fn write_pages(sh: &Shell, folder: &Path, is_whole: bool) -> Result<()> {
+    // With the profile of the tests, these need not compile the same crates again.
+    let site = build_binary(sh, "site", "test")?;
     if !is_whole {
         // `cargo xtask serve` waits for this after every change.
-        let site = build_binary(sh, "site", "dev")?;
         return Ok(cmd!(sh, "{site} {folder} --draft").quiet().run()?);
     }
-    let site = build_binary(sh, "site", "test")?;
     let url = sh.var("SITE_URL").ok().filter(|url| !url.is_empty());
     if let Some(url) = &url {
         let index = folder.join("index.html");
