@@ -11,7 +11,6 @@ mod requirements;
 mod runner;
 mod rust_tools;
 mod samples;
-
 mod server;
 mod steps;
 mod tools;
@@ -47,7 +46,7 @@ enum Task {
     Build,
     /// Print the sizes of the files in dist/
     Size,
-    /// Run the native tests, an official client and the main tasks in Chromium, after installing what they need
+    /// Run the native tests, an official client and the main tasks in Chromium; installs what they need
     Test {
         /// Run the slower checks instead: lints, sweeps, the other clients and browser tests. They use the
         /// page that `cargo xtask test` has built
@@ -143,7 +142,6 @@ fn run(task: Task) -> Result<()> {
             let flag = wrong_answers.then_some("--wrong-answers");
             Ok(cmd!(sh, "{lesson} check {flag...} {files...}").quiet().run()?)
         }
-
         Task::Step { name } => steps::named(&[name]).iter().try_for_each(|step| (step.run)(sh)),
         Task::FinishSite => hook::finish_site(sh),
     }
@@ -157,7 +155,6 @@ fn test(sh: &Shell, suite: Suite) -> Result<()> {
 fn swarm(sh: &Shell, seeds: u64, first: u64) -> Result<()> {
     util::cargo(sh, "test")
         .args(["--quiet", "--test=swarm", "every_world", "--", "--nocapture"])
-        .arg("--include-ignored")
         .env("SWARM_SEEDS", seeds.to_string())
         .env("SWARM_FIRST", first.to_string())
         .run()?;
@@ -171,7 +168,6 @@ fn fuzz(sh: &Shell, target: &str, minutes: u64, seed: u64) -> Result<()> {
     };
     util::cargo(sh, "test")
         .args(["--quiet", program, &format!("{module}::{target}"), "--", "--exact", "--nocapture"])
-        .arg("--include-ignored")
         .env("FUZZ_SEED", seed.to_string())
         .env("FUZZ_MINUTES", minutes.to_string())
         .run()?;

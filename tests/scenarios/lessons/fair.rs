@@ -79,6 +79,7 @@ fn every_task_explains_its_likely_misses() {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn no_destructive_or_lazy_way_gets_a_tick() {
     let mut wrong = Vec::new();
     for lesson in published() {

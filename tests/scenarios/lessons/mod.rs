@@ -104,6 +104,7 @@ fn every_lesson_is_short_and_has_predictions_something_broken_and_something_to_d
 const SEEDS: u64 = 3;
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn a_lesson_comes_to_its_end_whatever_its_learner_does() {
     let seeds = std::env::var("LESSON_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
     let first = std::env::var("LESSON_FIRST").ok().and_then(|first| first.parse().ok());
@@ -138,6 +139,7 @@ fn tasks() -> Vec<ways::Task> {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn every_task_can_be_done_in_three_ways_and_the_lesson_goes_on() {
     let tasks = tasks();
     let mut wrong = Vec::new();
@@ -257,6 +259,7 @@ fn fails(name: &str, what: &str, text: &str) {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn a_lesson_with_an_altered_check_fails() {
     for (name, text) in lessons() {
         for (n, block, line) in blocks(&text) {
@@ -269,6 +272,7 @@ fn a_lesson_with_an_altered_check_fails() {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn a_lesson_with_an_altered_answer_fails() {
     for (name, text) in lessons() {
         let marks = blocks(&text);
@@ -287,6 +291,7 @@ fn a_lesson_with_an_altered_answer_fails() {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn a_lesson_with_an_altered_goal_fails() {
     for (name, text) in lessons() {
         for (n, block, line) in blocks(&text) {

@@ -81,6 +81,7 @@ fn line(rng: &mut Rng, path: &str, command: &Command, flags: &[&'static Flag]) -
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn whatever_is_typed_comes_to_an_end() {
     let mut rng = Rng::new(7);
     let commands = leaves(&NATS, "", &[]);
@@ -127,6 +128,7 @@ const fn extremes(kind: Kind) -> &'static [&'static str] {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn any_number_can_be_typed() {
     let mut rng = Rng::new(11);
     let mut console = TestConsole::new();

@@ -166,6 +166,7 @@ impl Page {
 }
 
 #[test]
+#[ignore = "a sweep: run it with --ignored"]
 fn whatever_is_thrown_at_the_sandbox_or_a_lesson_stays_within_budget_and_can_be_restored() {
     for seed in 0..3 {
         let mut rng = Rng::new(seed);
