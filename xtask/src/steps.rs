@@ -189,7 +189,7 @@ const STEPS: &[Step] = &[
         about: "a learner, an author and an instructor can do their main tasks in Chromium",
         suite: Suite::Main,
         lane: Lane::Page,
-        requires: &[Node, Browser],
+        requires: &[Node, Python, Browser],
         run: main_tasks,
     },
     Step {
@@ -282,6 +282,7 @@ fn main_tasks(sh: &Shell) -> Result<()> {
     playwright(sh, "main-tasks")
         .env("DIST", built_site(sh)?)
         .env("CHROMIUM", requirements::browser()?)
+        .env("PYTHON", tools::python(sh)?)
         .run()?;
     Ok(())
 }
