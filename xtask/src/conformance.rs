@@ -62,7 +62,7 @@ pub(crate) struct VersusArgs {
     no_shrink: bool,
 }
 
-/// The histories of `cargo xtask test`. They contain a shutdown and a crash of a single server, a shutdown in
+/// The histories of the step `versus`. They contain a shutdown and a crash of a single server, a shutdown in
 /// a cluster, mirrors and sources, and take half a minute on an idle machine.
 pub(crate) fn fixed_histories() -> VersusArgs {
     let only = Some("everyday".to_owned());
