@@ -11,7 +11,11 @@ def created_paused(c, replicas):
     c.stream("S", ["s.*"], num_replicas=replicas)
     c.sub("pause", f"{CONSUMER}.PAUSE.>")
     c.consumer("S", "OVER", ack_policy="explicit", pause_until="2020-01-01T00:00:00Z")
-    paused = {"ack_policy": "explicit", "pause_until": FUTURE, "mask": {"json.pause_remaining": {"$int": True}}}
+    paused = {
+        "ack_policy": "explicit",
+        "pause_until": FUTURE,
+        "mask": {"json.pause_remaining": {"$int": True}},
+    }
     c.consumer("S", "C", **paused)
     c.expect("pause")
     c.consumer("S", "C", **paused)
@@ -35,8 +39,8 @@ def _(c):
 
 @case("advisory-purged-one", "consumers", "consumer")
 def _(c):
-    """A roll-up, or a purge with a filter or a number to keep, terminates a pending message if it removes only
-    this one. Other purges terminate nothing."""
+    """A roll-up, or a purge with a filter or a number to keep, terminates a pending message if it removes
+    only this one. Other purges terminate nothing."""
     c.connect()
     c.stream("S", ["s.*"], allow_rollup_hdrs=True)
     c.consumer("S", "C", ack_policy="explicit")

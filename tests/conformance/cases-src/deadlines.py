@@ -59,8 +59,8 @@ def _(c):
 
 @case("mirror-allows-ttl-later", "mirrors", "mirror")
 def _(c):
-    """A mirror ignores the TTLs of its copies until it allows TTLs. Then they count from the time at which the
-    messages were stored, in files and in memory."""
+    """A mirror ignores the TTLs of its copies until it allows TTLs. Then they count from the time at which
+    the messages were stored, in files and in memory."""
     c.connect()
     c.stream("S", ["s.*"], allow_msg_ttl=True)
     mirrors = {"F": "file", "M": "memory"}
