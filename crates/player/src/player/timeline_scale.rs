@@ -14,6 +14,8 @@ const LATEST: usize = 5;
 const EARLIER: f64 = 0.4;
 /// The most marks for the earlier ones.
 const MOST_MARKS: usize = 24;
+/// The least distance between two marks, in pixels.
+const MARK_DISTANCE: f64 = 22.0;
 /// The distance from a moment within which a press goes to that moment.
 const SNAP: f64 = 0.015;
 /// The width of a letter in a label, and the gap between two labels, in pixels.
@@ -116,10 +118,13 @@ impl<'a> Scale<'a> {
         marked.sort_by_key(|index| Reverse(rank(index)));
         let width = if width > NARROW { width - CONTROLS } else { width - 2.0 * GAP };
         let mut taken: Vec<(f64, f64)> = Vec::new();
-        let mut events = Vec::new();
+        let mut events: Vec<TimelineEvent> = Vec::new();
         for index in marked {
             let moment = &self.moments[index];
             let (position, place) = self.stop(index + 1);
+            let Some(place) = free_place(&events, moment, place, MARK_DISTANCE / width) else {
+                continue;
+            };
             let story = moment.story.as_ref().filter(|_| self.is_journey || position <= seen);
             let half =
                 (moment.label().chars().count() as f64 * LETTER + GAP) / 2.0 / width.max(1.0);
@@ -143,6 +148,21 @@ impl<'a> Scale<'a> {
         events.sort_by_key(|event| event.position);
         events
     }
+}
+
+/// Returns the place for a moment's mark, at least `distance` from the other marks; none if there is no room.
+/// The mark of a user's action moves aside rather than being left out.
+fn free_place(marks: &[TimelineEvent], moment: &Moment, place: f64, distance: f64) -> Option<f64> {
+    let mark_near = |place: f64| marks.iter().find(|mark| (mark.place - place).abs() < distance);
+    let Some(near) = mark_near(place) else { return Some(place) };
+    if !moment.wanted {
+        return None;
+    }
+    let side = if moment.cursor.position < near.position { -1.0 } else { 1.0 };
+    // A little more, so that rounding does not leave it too close.
+    let aside = near.place + side * distance * 1.01;
+    let is_free = (0.0..=1.0).contains(&aside) && mark_near(aside).is_none();
+    is_free.then_some(aside)
 }
 
 #[cfg(test)]
@@ -169,6 +189,23 @@ mod tests {
             assert_eq!((scale.position(0.0), scale.position(1.0)), (scale.start, scale.end));
             for position in moments.iter().map(|moment| moment.cursor.position) {
                 assert_eq!(scale.position(scale.fraction(position)), position);
+            }
+        }
+    }
+
+    #[test]
+    fn marks_do_not_touch_after_many_actions() {
+        let mut moments = moments(100);
+        for action in moments.iter_mut().step_by(5) {
+            action.wanted = true;
+        }
+        let scale = Scale { moments: &moments, start: 0, end: 20_000, is_journey: false };
+        for (page, timeline) in [(1_280.0, 850.0), (700.0, 270.0), (390.0, 362.0)] {
+            let events = scale.events(100, u64::MAX, page);
+            assert!(events.len() > LATEST, "{page}");
+            for pair in events.windows(2) {
+                // A mark has 13 pixels, and the current one 19.
+                assert!((pair[1].place - pair[0].place) * timeline > 16.0, "{page}: {pair:?}");
             }
         }
     }
