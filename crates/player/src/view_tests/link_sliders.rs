@@ -18,7 +18,7 @@ fn sliders(player: &mut Player, a: &str, b: &str) -> LinkSliders {
 fn every_slider_has_steps_in_order_with_what_is_and_what_was_among_them() {
     let mut player = Player::new(World::new(two_regions()).unwrap());
     let before = sliders(&mut player, "eu-west/n1", "us-east/n1");
-    assert_eq!(before.title, "All links eu-west–us-east");
+    assert_eq!(before.title, "Leaf link eu-west–us-east");
     assert_eq!(before.reset(), None);
     for property in LinkProperty::ALL {
         let steps = before.steps(property);

@@ -1,13 +1,12 @@
 //! Faults for the page: the active ones, the possible ones for the selected thing, and the words on a faulty
 //! thing. All of it comes from the table of faults.
 
-use std::collections::BTreeSet;
-
 use windtunnel_engine::kernel::{ProcId, ProcState};
-use windtunnel_engine::world::faults::{CUT, FAULTS, MenuEntry, MenuTarget, Target};
+use windtunnel_engine::world::faults::{FAULTS, MenuEntry, MenuTarget, Target};
 use windtunnel_engine::world::{Fault, FaultKind, Input, Node, World};
 
 use super::fault_levels;
+use super::growth::leaf_link;
 use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::model::{Action, ActionKind, ActiveFault, Faults};
@@ -17,42 +16,6 @@ use crate::query::partition::partitions;
 pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
     let names = Names::new(world);
     let faults = world.faults();
-    let apart = clusters_apart(names, &faults);
-    let between = |fault: &Fault| cut_between(names, fault).filter(|pair| apart.contains(pair));
-    // The links between two clusters are one fault anyway.
-    let inside = |n: &usize| faults.get(*n).is_some_and(|fault| between(fault).is_none());
-    let partitions = partitions(names, &faults, (0..faults.len()).filter(inside).collect());
-    let active = faults.iter().enumerate().filter_map(|(n, fault)| {
-        let clusters = between(fault);
-        if let Some(part) = partitions.iter().find(|part| part.links.contains(&n)) {
-            let heals = part.links.iter().filter_map(|link| faults.get(*link)?.heal());
-            let text = part.text.clone();
-            let is_first = part.links.iter().all(|link| n <= *link);
-            let entity = entity(names, fault).filter(|_| is_first)?;
-            return Some(ActiveFault { text, entity, heal_inputs: heals.collect() });
-        }
-        let alike = |other: &&Fault| clusters.is_some() && between(other) == clusters;
-        if faults.iter().take(n).any(|other| alike(&other)) {
-            return None;
-        }
-        let entity = entity(names, fault)?;
-        // A cable between two clusters is one fault, however many links use it.
-        Some(match (clusters, faults.iter().filter(alike).count()) {
-            (Some((a, b)), 2..) => ActiveFault {
-                text: format!("{} – {}: all links are cut", names.cluster(a), names.cluster(b)),
-                entity,
-                heal_inputs: vec![Input::Heal {
-                    a: names.cluster(a).to_owned(),
-                    b: names.cluster(b).to_owned(),
-                }],
-            },
-            _ => ActiveFault {
-                text: fault.state(),
-                entity,
-                heal_inputs: fault.heal().into_iter().collect(),
-            },
-        })
-    });
     let processes = world.sim().slots().iter().enumerate();
     let parties = processes.filter_map(|(n, slot)| {
         let process = ProcId(n as u32);
@@ -65,30 +28,61 @@ pub fn build(world: &World, selection: Option<&Entity>) -> Faults {
     let mut more = selection.map_or_else(Vec::new, |entity| more_actions(names, entity));
     more.retain(|action| world.check(&action.input).is_ok());
     let levels = selection.map_or_else(Vec::new, |entity| fault_levels::levels(world, entity));
-    Faults { active: active.collect(), more, levels, parties: parties.collect() }
+    Faults { active: active(names, &faults), more, levels, parties: parties.collect() }
 }
 
-/// Returns the pairs of clusters between whose servers all links are cut.
-fn clusters_apart(names: Names<'_>, faults: &[Fault]) -> BTreeSet<(usize, usize)> {
+/// Returns the faults as they are listed and counted. A link between two clusters is one fault, however many
+/// servers use it, and so is a partition.
+fn active(names: Names<'_>, faults: &[Fault]) -> Vec<ActiveFault> {
+    let of_clusters: Vec<Option<Fault>> =
+        faults.iter().map(|fault| between_clusters(names, faults, fault)).collect();
+    let others = (0..faults.len()).filter(|n| of_clusters[*n].is_none());
+    let partitions = partitions(names, faults, others.collect());
+    let mut active = Vec::new();
+    for (n, fault) in faults.iter().enumerate() {
+        let Some(entity) = entity(names, fault) else { continue };
+        if let Some(part) = partitions.iter().find(|part| part.links.contains(&n)) {
+            if part.links.iter().all(|link| n <= *link) {
+                let heals = part.links.iter().filter_map(|link| faults.get(*link)?.heal());
+                let text = part.text.clone();
+                active.push(ActiveFault { text, entity, heal_inputs: heals.collect() });
+            }
+            continue;
+        }
+        let whole = &of_clusters[n];
+        if whole.is_some() && of_clusters[..n].contains(whole) {
+            continue;
+        }
+        let fault = whole.as_ref().unwrap_or(fault);
+        let heal_inputs = fault.heal().into_iter().collect();
+        active.push(ActiveFault { text: fault.state(), entity, heal_inputs });
+    }
+    active
+}
+
+/// Returns the fault of a link as one between two clusters, if all links between their servers have it.
+fn between_clusters(names: Names<'_>, faults: &[Fault], fault: &Fault) -> Option<Fault> {
     let world = names.world();
-    let cuts = || faults.iter().filter(|fault| *fault.kind == CUT);
-    let cut: Vec<Entity> = cuts().filter_map(|fault| entity(names, fault)).collect();
-    let servers = |cluster| world.processes_of(cluster).filter(|id| !world.is_removed(*id));
-    let mut pairs: BTreeSet<_> = cuts().filter_map(|fault| cut_between(names, fault)).collect();
-    pairs.retain(|(one, other)| {
-        servers(*one).all(|a| servers(*other).all(|b| cut.contains(&Entity::link(a, b))))
-    });
-    pairs
-}
-
-/// Returns the two clusters between which a link is cut.
-fn cut_between(names: Names<'_>, fault: &Fault) -> Option<(usize, usize)> {
-    let Entity::Link(a, b) = entity(names, fault).filter(|_| *fault.kind == CUT)? else {
+    let [a, b] = fault.at.as_slice() else { return None };
+    let mut clusters = [world.home_of(world.process(a)?)?, world.home_of(world.process(b)?)?];
+    if clusters[0] == clusters[1] {
         return None;
+    }
+    let has_direction = matches!(fault.kind.target, Target::Direction);
+    if !has_direction {
+        clusters.sort_unstable();
+    }
+    let has_fault = |a: ProcId, b: ProcId| {
+        let [a, b] = [world.name(a), world.name(b)];
+        let mut alike = faults.iter().filter(|other| *other.kind == *fault.kind);
+        alike.any(|other| other.at == [a, b] || (!has_direction && other.at == [b, a]))
     };
-    let a = names.world().home_of(a)?;
-    let b = names.world().home_of(b)?;
-    (a != b).then_some((a.min(b), a.max(b)))
+    let servers = |cluster| world.processes_of(cluster).filter(|id| !world.is_removed(*id));
+    if !servers(clusters[0]).all(|a| servers(clusters[1]).all(|b| has_fault(a, b))) {
+        return None;
+    }
+    let at = clusters.map(|cluster| names.cluster(cluster).to_owned());
+    Some(Fault { at: at.to_vec(), ..fault.clone() })
 }
 
 /// Returns the thing that a fault affects.
@@ -142,9 +136,11 @@ fn more_actions(names: Names<'_>, entity: &Entity) -> Vec<Action> {
         }
         Entity::Cluster(cluster) => of_cluster(names, *cluster),
         Entity::Link(a, b) => {
+            let leaf_ends =
+                leaf_link(world, entity).map(|link| [link.from.clone(), link.to.clone()]);
             let [low, high] = match world.gateway_between(*a, *b) {
                 Some(clusters) => clusters.map(|cluster| names.cluster(cluster).to_owned()),
-                None => [name(a), name(b)],
+                None => leaf_ends.unwrap_or_else(|| [name(a), name(b)]),
             };
             let mut all =
                 offered_faults(&[(MenuTarget::Link, true)], &[low.clone(), high.clone()], None);
@@ -208,7 +204,7 @@ fn of_cluster(names: Names<'_>, cluster: usize) -> Vec<Action> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_engine::world::faults::{STOP, partition};
+    use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, STOP, partition};
     use windtunnel_engine::world::scenes;
 
     /// Every fault that is offered is possible, and can be healed.
@@ -232,6 +228,24 @@ mod tests {
                 after.try_apply_input(&Input::HealAll).unwrap();
                 assert_eq!(build(&after, None).active, [], "{}", action.label);
             }
+        }
+    }
+
+    #[test]
+    fn a_link_between_clusters_is_one_fault_of_any_kind() {
+        let sound = World::new(scenes::two_regions()).unwrap();
+        for (kind, text) in [
+            (&CUT, "the link us-east – eu-west is cut"),
+            (&BLOCK, "the link from eu-west to us-east is blocked"),
+            (&BLACK_HOLE, "the link us-east – eu-west is blocked both ways"),
+        ] {
+            let mut world = sound.clone();
+            world.try_apply_input(&kind.between("eu-west", "us-east")).unwrap();
+            let active = build(&world, None).active;
+            let texts: Vec<&str> = active.iter().map(|fault| fault.text.as_str()).collect();
+            assert_eq!(texts, [text]);
+            world.try_apply_input(&active[0].heal_inputs[0]).unwrap();
+            assert_eq!(build(&world, None).active, []);
         }
     }
 

@@ -19,7 +19,7 @@ pub fn build(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<LinkS
         Some(joined) => (
             match world.gateway_between(a, b) {
                 Some(_) => format!("Gateway {}–{}", joined.from, joined.to),
-                None => format!("All links {}–{}", joined.from, joined.to),
+                None => format!("Leaf link {}–{}", joined.from, joined.to),
             },
             [joined.from.clone(), joined.to.clone()],
             joined.link,

@@ -120,7 +120,7 @@ fn time(span: Span) -> String {
 /// The sliders of a link.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LinkSliders {
-    /// The name of the tuned link: "n1 – n2", "All links eu-west–us-east".
+    /// The name of the tuned link: "n1 – n2", "Leaf link eu-west–us-east".
     pub title: String,
     /// The names of its ends in inputs.
     pub(crate) ends: [String; 2],

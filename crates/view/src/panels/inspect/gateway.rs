@@ -1,17 +1,15 @@
 //! Gateways: all connections between two clusters of a super-cluster, those of one server, and the meta group
 //! that they share.
 
-use windtunnel_engine::kernel::{Link, ProcId, ProcState};
-use windtunnel_engine::world::Input;
-use windtunnel_engine::world::faults::CUT;
+use windtunnel_engine::kernel::{ProcId, ProcState};
 
+use super::cluster_link::ClusterPair;
 use super::link::flights;
-use super::parts::{badge, fact, fact_of, facts, row, stat, table};
+use super::parts::{fact, fact_of, facts, row, stat, table};
 use crate::base::entity::Entity;
 use crate::base::format::loss;
 use crate::base::names::Names;
-use crate::base::palette::Token;
-use crate::model::{Action, ActionKind, Inspection, Row, Section, Tab};
+use crate::model::{Inspection, Row, Section, Tab};
 
 /// Inspects the gateway between the clusters of two servers; none if these have none.
 pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspection> {
@@ -19,30 +17,18 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
     let clusters = world.gateway_between(a, b)?;
     let spec = world.sim().link(a, b)?.spec;
     let [one, other] = clusters.map(|cluster| names.cluster(cluster));
-    let is_part = |a: ProcId, b: ProcId| {
-        world
-            .gateway_between(a, b)
-            .is_some_and(|ends| ends.iter().all(|end| clusters.contains(end)))
-    };
-    let links: Vec<&Link> =
-        world.sim().links().filter(|((a, b), _)| is_part(*a, *b)).map(|(_, link)| link).collect();
-    let state = match links.iter().filter(|link| link.is_faulty()).count() {
-        0 => badge("open", Token::Ack),
-        _ if links.iter().all(|link| link.cut) => badge("cut", Token::Fault),
-        broken if broken == links.len() => badge("blocked", Token::Fault),
-        _ => badge("partly broken", Token::Fault),
-    };
+    let pair = ClusterPair { names, clusters };
     let running = world.servers().filter(|(_, state, _)| *state != ProcState::Down);
     let connections = running.flat_map(|(id, _, server)| {
         let dialled =
-            server.router().gateways().filter(move |to| to.is_outbound && is_part(id, to.peer));
+            server.router().gateways().filter(move |to| to.is_outbound && pair.joins(id, to.peer));
         dialled.map(move |to| Row {
             entity: Some(names.entity(id)),
             ..row(vec![names.name(id), names.name(to.peer), to.wanted.to_string()])
         })
     });
     let connections: Vec<Row> = connections.collect();
-    let flights = flights(names, is_part);
+    let flights = flights(names, |from, to| pair.joins(from, to));
     let stats = vec![
         stat("latency", spec.latency),
         stat("connections", connections.len()),
@@ -66,31 +52,17 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
                 .to_owned(),
         ),
     ];
-    let action = match links.iter().any(|link| link.is_faulty()) {
-        true => Action {
-            label: "Heal".to_owned(),
-            fault: false,
-            kind: ActionKind::Heal,
-            input: Input::Heal { a: one.to_owned(), b: other.to_owned() },
-        },
-        false => Action {
-            label: "Cut".to_owned(),
-            fault: true,
-            kind: ActionKind::Fault(&CUT),
-            input: CUT.between(one, other),
-        },
-    };
     Some(Inspection {
         entity: Entity::link(a, b),
         kind: "gateway",
-        title: format!("{one} – {other}"),
+        title: pair.title(),
         place: String::new(),
-        badges: vec![state],
+        badges: vec![pair.state()],
         shown_as: None,
         stats,
         tabs: vec![Tab { name: "Gateway", sections }],
         knobs: None,
-        actions: vec![action],
+        actions: pair.actions(),
     })
 }
 

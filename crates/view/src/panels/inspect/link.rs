@@ -1,6 +1,6 @@
-//! A link: its properties, its state, and the frames in flight.
+//! A link between two processes: its properties, its state, and the frames in flight.
 
-use windtunnel_engine::kernel::{EventKind, ProcId, Time};
+use windtunnel_engine::kernel::{EventKind, LinkSpec, ProcId, Time};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{BLOCK, CUT};
 
@@ -10,7 +10,7 @@ use crate::base::format::loss;
 use crate::base::names::Names;
 use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
-use crate::model::{Action, ActionKind, Inspection, LinkProperty, Row, Section, Tab};
+use crate::model::{Action, ActionKind, Fact, Inspection, LinkProperty, Row, Section, Tab};
 use crate::text::caption;
 
 pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspection> {
@@ -30,13 +30,9 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
     let mut list = vec![
         fact_of("one end", names.name(low), names.entity(low)),
         fact_of("other end", names.name(high), names.entity(high)),
-        fact("latency", spec.latency),
-        fact("jitter", LinkProperty::Jitter.text(&spec)),
-        fact("loss", loss(&spec)),
-        fact("bandwidth", LinkProperty::Bandwidth.text(&spec)),
-        way(low, high, link.blocked[0]),
-        way(high, low, link.blocked[1]),
     ];
+    list.extend(properties(&spec));
+    list.extend([way(low, high, link.blocked[0]), way(high, low, link.blocked[1])]);
     let flights = flights(names, |from, to| (from.min(to), from.max(to)) == (low, high));
     let mut badges = Vec::new();
     if link.cut {
@@ -50,23 +46,7 @@ pub(super) fn inspect(names: Names<'_>, a: ProcId, b: ProcId) -> Option<Inspecti
         badges.push(badge("lossy", Token::Fault));
     }
     let in_flight = flights.len();
-    let mut actions = actions(world.name(low), world.name(high), link.is_faulty());
-    let joined = world.cluster_link(low, high);
-    if let Some(joined) = joined {
-        list.insert(2, fact("leaf link", format!("{} is a leaf of {}", joined.from, joined.to)));
-        let denied = |patterns: &[String], from: &str, to: &str| {
-            (!patterns.is_empty())
-                .then(|| fact(&format!("not sent from {from} to {to}"), patterns.join(", ")))
-        };
-        // Denied imports are not exported either.
-        let mut out = joined.deny_exports.clone();
-        out.extend(
-            joined.deny_imports.iter().filter(|d| !joined.deny_exports.contains(d)).cloned(),
-        );
-        list.extend(denied(&out, &joined.from, &joined.to));
-        list.extend(denied(&joined.deny_imports, &joined.to, &joined.from));
-        actions.push(cut_or_heal(&joined.from, &joined.to, link.cut));
-    }
+    let actions = actions(world.name(low), world.name(high), link.is_faulty());
     Some(Inspection {
         entity: Entity::link(a, b),
         kind: "link",
@@ -123,16 +103,14 @@ pub(super) fn flights(names: Names<'_>, is_between: impl Fn(ProcId, ProcId) -> b
     flights.collect()
 }
 
-/// Returns the action for all links between two clusters: if only one is cut, the leaf node uses another.
-fn cut_or_heal(leaf: &str, hub: &str, cut: bool) -> Action {
-    let a = leaf.to_owned();
-    let b = hub.to_owned();
-    Action {
-        label: format!("{} all links {leaf}–{hub}", if cut { "Heal" } else { "Cut" }),
-        fault: !cut,
-        kind: if cut { ActionKind::Heal } else { ActionKind::Fault(&CUT) },
-        input: if cut { Input::Heal { a, b } } else { CUT.between(a, b) },
-    }
+/// Returns the properties that a link's sliders change.
+pub(super) fn properties(spec: &LinkSpec) -> [Fact; 4] {
+    [
+        fact("latency", spec.latency),
+        fact("jitter", LinkProperty::Jitter.text(spec)),
+        fact("loss", loss(spec)),
+        fact("bandwidth", LinkProperty::Bandwidth.text(spec)),
+    ]
 }
 
 fn actions(a: &str, b: &str, faulty: bool) -> Vec<Action> {

@@ -5,12 +5,14 @@
 mod app;
 mod bucket;
 mod cluster;
+mod cluster_link;
 mod consumer;
 mod divergence;
 mod entries;
 mod event;
 mod flow;
 mod gateway;
+mod leaf_link;
 mod link;
 mod message;
 mod objects;
@@ -57,9 +59,9 @@ pub fn inspect(
             consumer::inspect(names, *cluster, stream, name, rows)
         }
         Entity::Flow { .. } => flow::inspect(names, entity),
-        Entity::Link(a, b) => {
-            gateway::inspect(names, *a, *b).or_else(|| link::inspect(names, *a, *b))
-        }
+        Entity::Link(a, b) => gateway::inspect(names, *a, *b)
+            .or_else(|| leaf_link::inspect(names, *a, *b))
+            .or_else(|| link::inspect(names, *a, *b)),
         Entity::Event(event) => event::inspect(names, *event),
     }
 }

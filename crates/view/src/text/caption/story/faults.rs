@@ -98,7 +98,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             }
             Links::One(a, b) => tell!(topic::LINK_CUT, "The link between {} and {} is cut", a, b),
             Links::Clusters(a, b) => {
-                tell!(topic::LINKS_CUT, "The links between {} and {} are cut", a, b)
+                tell!(topic::LINKS_CUT, "The link between {} and {} is cut", a, b)
             }
             Links::Of(count, end) => tell!(topic::LINKS_CUT, "{} links of {} are cut", count, end),
             Links::Several(count) => tell!(topic::LINKS_CUT, "{} links are cut", count),
@@ -111,7 +111,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                 tell!(topic::LINK_HEALED, "The link between {} and {} works again", a, b)
             }
             Links::Clusters(a, b) => {
-                tell!(topic::LINKS_HEALED, "The links between {} and {} work again", a, b)
+                tell!(topic::LINKS_HEALED, "The link between {} and {} works again", a, b)
             }
             Links::Of(count, end) => {
                 tell!(topic::LINKS_HEALED, "{} links of {} work again", count, end)
@@ -119,11 +119,15 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Links::Several(count) => tell!(topic::LINKS_HEALED, "{} links work again", count),
         },
         EventKind::LinkBlocked { peer } => {
+            let (from, to) = match links(cx, *peer) {
+                Links::Clusters(from, to) | Links::Gateway(from, to) => (from, to),
+                _ => (me, Word::Who(*peer)),
+            };
             tell!(
                 topic::LINK_BLOCKED,
                 "Nothing gets from {} to {}, and neither side notices",
-                me,
-                Word::Who(*peer)
+                from,
+                to
             )
         }
         EventKind::Endless => {
