@@ -1,10 +1,17 @@
 //! Moments: the steps of a branch that have a caption. They are kept in parts, each of which tells of one
 //! action, or of a stretch in which the user only watches.
 
-use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
+use windtunnel_engine::world::Event;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::query::causes::causes;
 use windtunnel_view::text::caption::{MATTERS, Story};
+
+/// The least latency of a link whose crossing is shown although it has no caption.
+const SLOW_LINK: Span = Span::millis(5);
+/// The number of a step's causes that are searched for such a crossing: a few hops.
+const RECENT_CAUSES: usize = 16;
 
 /// A place on a branch: a position, and a time at or after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,7 +38,7 @@ pub(crate) enum Reason {
 pub(crate) struct Moment {
     /// The place just after it.
     pub(super) cursor: Cursor,
-    /// The time at which the frame that arrives in this step was sent; the step's own time if none does.
+    /// The time at which the flight to this step began; the step's own time if there is none.
     pub(super) leaves: Time,
     /// Its story; none if it is shown without words.
     pub(super) story: Option<Story>,
@@ -74,13 +81,21 @@ impl Moment {
     }
 }
 
-/// Returns the time at which the frame that arrives in a step was sent; the step's own time if none does.
+/// Returns the time at which the flight to a step began. If one of its recent causes has crossed a slow link,
+/// that crossing is part of the flight. Without a frame, it is the step's own time.
 pub(super) fn leaves(names: Names<'_>, step: Hop) -> Time {
-    let sent = step.events(names.world()).filter_map(|event| match event.kind {
-        EventKind::Arrived { sent, .. } => names.event(sent),
+    let sent_at = |event: &Event| match event.kind {
+        EventKind::Arrived { sent, .. } => Some(names.event(sent)?.at),
         _ => None,
-    });
-    sent.map(|event| event.at).min().unwrap_or(step.at)
+    };
+    for cause in causes(names, step.first).take(RECENT_CAUSES) {
+        if let Some(sent) = sent_at(cause)
+            && cause.at.since(sent) >= SLOW_LINK
+        {
+            return sent;
+        }
+    }
+    step.events(names.world()).filter_map(sent_at).min().unwrap_or(step.at)
 }
 
 /// A stretch of a branch with at least one moment.

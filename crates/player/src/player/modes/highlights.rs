@@ -12,7 +12,10 @@ use crate::player::playback::Playback;
 use crate::player::timeline::{Cursor, Destination, Timeline};
 
 /// The shortest and the longest duration of the flight that leads to a moment, in screen milliseconds.
-const FLIGHT_MS: (f64, f64) = (400.0, 700.0);
+const MIN_FLIGHT_MS: f64 = 400.0;
+const MAX_FLIGHT_MS: f64 = 2_100.0;
+/// The latency whose flight is halfway between these.
+const HALFWAY_LATENCY: Span = Span::millis(550);
 /// The duration of a stretch that passes quickly, in screen milliseconds.
 const FAST_MS: f64 = 300.0;
 /// The shortest and the longest time to see and read a moment, in screen milliseconds …
@@ -84,6 +87,16 @@ impl Timing {
 /// Returns the time to read a story, in screen milliseconds.
 pub(crate) fn reading_ms(story: &Story) -> f64 {
     (story.caption.text().len() as f64 * LETTER_MS).clamp(READ_MS.0, READ_MS.1)
+}
+
+/// Returns the duration of a flight with this latency, in screen milliseconds: about 500 for 45 ms, and 1,500
+/// for a second.
+fn flight_ms(latency: Span) -> f64 {
+    if latency == Span::ZERO {
+        return 0.0;
+    }
+    let share = latency.0 as f64 / (latency.0 as f64 + HALFWAY_LATENCY.0 as f64);
+    MIN_FLIGHT_MS + (MAX_FLIGHT_MS - MIN_FLIGHT_MS) * share
 }
 
 /// A corner of the line that leads from screen time to virtual time.
@@ -166,8 +179,9 @@ impl Highlights {
         let leaves = moment.leaves.max(last.at).min(at);
         let fast_ms = if leaves > last.at { FAST_MS } else { 0.0 };
         let spare_ms = earliest_ms - last.ms - fast_ms;
-        let flight_ms = if leaves < at { spare_ms.clamp(FLIGHT_MS.0, FLIGHT_MS.1) } else { 0.0 };
-        self.add(spare_ms - flight_ms, last.at, false);
+        let flight_ms = flight_ms(at.since(leaves));
+        // Only the shortest flight overlaps the reading, so a longer latency always means a longer wait.
+        self.add(spare_ms - flight_ms.min(MIN_FLIGHT_MS), last.at, false);
         self.add(fast_ms, leaves, true);
         self.add(flight_ms, at, false);
         self.landings.push((self.last().ms, moment.cursor.position));

@@ -10,6 +10,7 @@ mod gateways;
 mod grown;
 mod growth;
 mod labels;
+mod latency;
 pub(crate) mod legibility;
 mod lessons;
 mod long_run;

@@ -14,6 +14,7 @@ use super::nouns::is_chunk;
 use super::template::{Template, tell};
 use super::words::Word;
 use super::{Context, topic};
+use crate::query::causes::causes;
 use crate::query::stream_content::last_seq;
 
 pub(super) fn consumer<'a>(
@@ -192,37 +193,49 @@ pub(super) fn sourcing<'a>(
             let (before, now) = subjects(cx)?;
             let what = Word::The(now);
             let seq = Word::Number(*seq);
+            let took = Word::Took(travel_time(cx));
             // An origin in another domain has that in its name, so only gateways lead to one that is found.
             let is_afar = cx.view(origin).is_some_and(|view| view.cluster != cx.cluster());
             match (kind == Kind::Source && before != now, is_afar) {
                 (true, true) => tell!(
                     topic::COPIED,
-                    "{} copies {} across the gateway: message {} of {}, as {}",
+                    "{} copies {} across the gateway{}: message {} of {}, as {}",
                     name,
                     what,
+                    took,
                     seq,
                     from,
                     Word::Code(now)
                 ),
                 (false, true) => tell!(
                     topic::COPIED,
-                    "{} copies {} across the gateway: message {} of {}",
+                    "{} copies {} across the gateway{}: message {} of {}",
                     name,
                     what,
+                    took,
                     seq,
                     from
                 ),
                 (true, false) => tell!(
                     topic::COPIED,
-                    "{} copies {}: message {} of {}, as {}",
+                    "{} copies {}{}: message {} of {}, as {}",
                     name,
                     what,
+                    took,
                     seq,
                     from,
                     Word::Code(now)
                 ),
                 (false, false) => {
-                    tell!(topic::COPIED, "{} copies {}: message {} of {}", name, what, seq, from)
+                    tell!(
+                        topic::COPIED,
+                        "{} copies {}{}: message {} of {}",
+                        name,
+                        what,
+                        took,
+                        seq,
+                        from
+                    )
                 }
             }
         }
@@ -285,4 +298,20 @@ fn subjects<'a>(cx: &Context<'a>) -> Option<(&'a str, &'a str)> {
     });
     let arrived = &arrived?.subject;
     Some((arrived, stored.unwrap_or(arrived)))
+}
+
+/// Returns the time since its origin sent the message that arrives in this step; none if that was in the same
+/// cluster.
+fn travel_time(cx: &Context<'_>) -> Option<Span> {
+    let mut hops = causes(cx.names(), cx.event.id).filter_map(|cause| match &cause.kind {
+        EventKind::Sent { frame, .. } => Some((cause, frame.message().map(|it| &it.subject))),
+        _ => None,
+    });
+    let (last, subject) = hops.next()?;
+    let earlier = hops.take_while(|(_, other)| *other == subject);
+    let first = earlier.last().map_or(last, |(sent, _)| sent);
+    if cx.names().world().cluster_of(first.place) == Some(cx.cluster()) {
+        return None;
+    }
+    Some(cx.event.at.since(first.at))
 }

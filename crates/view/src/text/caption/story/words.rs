@@ -62,6 +62,8 @@ pub(super) enum Word<'a> {
     Spelled(u64),
     /// "ten seconds"
     Wait(Span),
+    /// " in 46 ms", with its leading space; nothing without a time.
+    Took(Option<Span>),
     /// The everyday name of a message with this subject: "the order".
     The(&'a str),
     /// A number of messages with this subject: "an order", "four orders".
@@ -145,6 +147,8 @@ impl Word<'_> {
             Self::Number(number) => number.to_string(),
             Self::Spelled(number) => spelled(*number),
             Self::Wait(span) => wait(*span),
+            Self::Took(None) => return out,
+            Self::Took(Some(span)) => format!(" in {}", brief(*span)),
             Self::The(subject) => format!("the {}", noun(subject)),
             Self::Some(subject, 0 | 1) if noun(subject) == "order" => "an order".to_owned(),
             Self::Some(subject, 0 | 1) => format!("a {}", noun(subject)),
