@@ -308,6 +308,24 @@ fn servers_show_their_copies_until_the_message_is_stored() {
 }
 
 #[test]
+fn a_message_equals_another_only_where_a_lesson_repeats_it_on_purpose() {
+    let mut found = Vec::new();
+    for file in legibility::lesson_files() {
+        let mut has_equal = false;
+        legibility::play(&file, |player| {
+            let model = player.view_model();
+            let labels = legibility::labels(&model);
+            has_equal |= labels.iter().any(|(label, _)| label.text.contains("(equals #"));
+        });
+        if has_equal {
+            found.push(file);
+        }
+    }
+    let repeating = ["collision-and-transform", "a-stream-answers", "repair-a-worker"];
+    assert_eq!(found, repeating.map(|name| format!("lessons/{name}.md")));
+}
+
+#[test]
 fn the_cells_and_arrows_of_lessons_say_what_happened() {
     for (file, words) in [
         ("collision-and-transform", &["orders.new", "us.orders.new", "orders.> → eu.orders.>"][..]),
