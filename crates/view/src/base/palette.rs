@@ -32,7 +32,7 @@ pub enum Token {
     Replicate,
     /// Deliveries; also work queues and crowns.
     Deliver,
-    /// Mirrors and sources.
+    /// Mirrors and sources. It is far from red, so that a healthy one does not look broken.
     Mirror,
     /// API requests and replies.
     Control,
@@ -106,7 +106,7 @@ impl Token {
             Self::Ack => Definition::new("--ack", 0x3d_dc97, 0x07_734a),
             Self::Replicate => Definition::new("--replicate", 0xb4_8cff, 0x74_3fd0),
             Self::Deliver => Definition::new("--deliver", 0xff_c857, 0x8a_5700),
-            Self::Mirror => Definition::new("--mirror", 0xff_8fb1, 0xc2_275a),
+            Self::Mirror => Definition::new("--mirror", 0x4f_d6e8, 0x0b_6e80),
             Self::Control => Definition::new("--control", 0x8f_a3c7, 0x52_6287),
             Self::Fault => Definition::new("--fault", 0xff_6b6b, 0xc6_2424),
             Self::OnMark => Definition::new("--on-mark", 0x06_0c18, 0xff_ffff),

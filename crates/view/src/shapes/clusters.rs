@@ -6,8 +6,9 @@ use crate::model::{ClusterPanel, Health, Point, Rect};
 
 use super::shape::{Shape, classes};
 
-fn marks(cluster: &ClusterPanel) -> [(&'static str, bool); 2] {
-    [("selected", cluster.selected), ("folded", cluster.fold.folded)]
+fn marks(cluster: &ClusterPanel) -> [(&'static str, bool); 3] {
+    let is_dark = cluster.health == Health::Dark;
+    [("selected", cluster.selected), ("folded", cluster.fold.folded), ("dark", is_dark)]
 }
 
 /// Draws the background of a cluster, which selects nothing.
