@@ -242,10 +242,10 @@ impl Suite {
     pub(crate) const fn time_estimate(self) -> &'static str {
         match self {
             Self::Main => {
-                "On two cores, the first run takes about 15 minutes after `serve`, and 22 without it."
+                "On two cores, the first run takes 7 to 15 minutes after `serve`, and twice that without it."
             }
-            Self::Extended => "On two cores, this takes about 25 minutes after `cargo xtask test`.",
-            Self::Full => "On two cores, this takes over an hour from a clean clone.",
+            Self::Extended => "On two cores, this takes 15 to 30 minutes after `cargo xtask test`.",
+            Self::Full => "On two cores, this takes about an hour from a clean clone.",
         }
     }
 }
