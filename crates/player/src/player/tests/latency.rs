@@ -5,7 +5,7 @@ use windtunnel_engine::world::scenes;
 use windtunnel_view::Entity;
 use windtunnel_view::model::{LinkKind, LinkState};
 
-use super::actions::watch;
+use super::actions::{run, watch};
 use super::*;
 
 const TICK_MS: f64 = 10.0;
@@ -55,12 +55,34 @@ fn a_longer_latency_looks_longer_but_never_takes_much_over_two_seconds() {
 #[test]
 fn the_caption_says_how_long_a_copy_took() {
     let near = copy_with(Span::millis(45)).caption;
-    assert!(
-        near.starts_with("ORDERS_MIRROR copies the order in 4") && near.contains(" ms: "),
-        "{near}"
+    assert!(near.starts_with("ORDERS_MIRROR copies the order 45"), "{near}");
+    assert_eq!(
+        copy_with(Span::secs(1)).caption,
+        "ORDERS_MIRROR copies the order 1 s after it was stored: message 1 of ORDERS in us-east."
     );
-    let far = copy_with(Span::secs(1)).caption;
-    assert_eq!(far, "ORDERS_MIRROR copies the order in 1 s: message 1 of ORDERS in us-east.");
+}
+
+#[test]
+fn the_time_of_a_copy_includes_its_wait_for_a_cut_link() {
+    let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
+    run(&mut player, &["fault cut eu-west us-east", "nats pub -J orders.new 1"]);
+    let told = run(&mut player, &["fault heal all"]);
+    let (copied, _) = told.iter().find(|(text, _)| text.contains("copies the order")).unwrap();
+    assert!(copied.contains(" s after it was stored"), "{copied}");
+}
+
+#[test]
+fn captions_name_the_regions_when_their_whole_link_changes() {
+    for (line, caption) in [
+        ("fault block us-east eu-west", "Nothing gets from us-east to eu-west,"),
+        ("fault black-hole us-east eu-west", "Nothing gets through between us-east and eu-west,"),
+        ("link us-east eu-west --latency 1s", "The link between us-east and eu-west now takes 1 s"),
+        ("fault block us-east/n1 eu-west/n2", "Nothing gets from us-east n1 to eu-west n2,"),
+    ] {
+        let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
+        let told = run(&mut player, &[line]);
+        assert!(told[0].0.starts_with(caption), "{line}: {told:#?}");
+    }
 }
 
 /// Selects the line between the regions, presses its only button, and returns the first caption.

@@ -12,7 +12,8 @@ fn a_source_needs_only_a_name_crosses_the_gateway_and_takes_no_detour() {
     let form = user.opens(&stream(US, "ORDERS"), "Use as source", &[(REGION, "eu-west")]);
     says(&form.line(), "--source ORDERS --cluster");
     let (_, told) = user.enters(&form.line());
-    says(&format!("{told:?}"), "across the gateway in 20 ms: message 1 of ORDERS");
+    says(&format!("{told:?}"), "copies the order across the gateway");
+    says(&format!("{told:?}"), "after it was stored: message 1 of ORDERS");
 
     user.enters("fault cut us-east eu-west");
     user.waits(30);

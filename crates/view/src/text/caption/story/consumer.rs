@@ -5,9 +5,11 @@ use std::sync::Arc;
 use windtunnel_engine::client::Call;
 use windtunnel_engine::jetstream::sourcing::Kind;
 use windtunnel_engine::kernel::{EventKind, Span};
+use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::nats::api::{AckPolicy, ApiError};
 use windtunnel_engine::server::{ConsumerNote, Note, Redelivery, SourcingNote};
 use windtunnel_engine::world;
+use windtunnel_engine::world::results::StreamKey;
 
 use super::call::{AppCall, is_routine};
 use super::nouns::is_chunk;
@@ -193,7 +195,7 @@ pub(super) fn sourcing<'a>(
             let (before, now) = subjects(cx)?;
             let what = Word::The(now);
             let seq = Word::Number(*seq);
-            let took = Word::Took(travel_time(cx));
+            let delay = Word::AfterStored(copy_delay(cx));
             // An origin in another domain has that in its name, so only gateways lead to one that is found.
             let is_afar = cx.view(origin).is_some_and(|view| view.cluster != cx.cluster());
             match (kind == Kind::Source && before != now, is_afar) {
@@ -202,7 +204,7 @@ pub(super) fn sourcing<'a>(
                     "{} copies {} across the gateway{}: message {} of {}, as {}",
                     name,
                     what,
-                    took,
+                    delay,
                     seq,
                     from,
                     Word::Code(now)
@@ -212,7 +214,7 @@ pub(super) fn sourcing<'a>(
                     "{} copies {} across the gateway{}: message {} of {}",
                     name,
                     what,
-                    took,
+                    delay,
                     seq,
                     from
                 ),
@@ -221,7 +223,7 @@ pub(super) fn sourcing<'a>(
                     "{} copies {}{}: message {} of {}, as {}",
                     name,
                     what,
-                    took,
+                    delay,
                     seq,
                     from,
                     Word::Code(now)
@@ -232,7 +234,7 @@ pub(super) fn sourcing<'a>(
                         "{} copies {}{}: message {} of {}",
                         name,
                         what,
-                        took,
+                        delay,
                         seq,
                         from
                     )
@@ -300,18 +302,29 @@ fn subjects<'a>(cx: &Context<'a>) -> Option<(&'a str, &'a str)> {
     Some((arrived, stored.unwrap_or(arrived)))
 }
 
-/// Returns the time since its origin sent the message that arrives in this step; none if that was in the same
-/// cluster.
-fn travel_time(cx: &Context<'_>) -> Option<Span> {
+/// Returns the time since its origin stored the message that arrives in this step; none if the origin is in
+/// the same cluster, or the message is too old to be tracked.
+fn copy_delay(cx: &Context<'_>) -> Option<Span> {
+    let world = cx.names().world();
     let mut hops = causes(cx.names(), cx.event.id).filter_map(|cause| match &cause.kind {
-        EventKind::Sent { frame, .. } => Some((cause, frame.message().map(|it| &it.subject))),
+        EventKind::Sent { frame, .. } => Some((cause.place, frame.message())),
         _ => None,
     });
-    let (last, subject) = hops.next()?;
-    let earlier = hops.take_while(|(_, other)| *other == subject);
-    let first = earlier.last().map_or(last, |(sent, _)| sent);
-    if cx.names().world().cluster_of(first.place) == Some(cx.cluster()) {
+    let (mut sender, message) = hops.next()?;
+    let delivery = Delivery::of(message?)?;
+    // The origin's server has sent the first hop of this delivery.
+    for (place, earlier) in hops {
+        if earlier.and_then(Delivery::of).as_ref() != Some(&delivery) {
+            break;
+        }
+        sender = place;
+    }
+    if world.cluster_of(sender) == Some(cx.cluster()) {
         return None;
     }
-    Some(cx.event.at.since(first.at))
+    // The delivery's own timestamp is from the origin's clock, which may be wrong.
+    let origin = StreamKey { jetstream: world.jetstream_of(sender), name: delivery.stream };
+    let (id, tracked) = world.tracked_at(&origin, delivery.stream_seq, delivery.stored)?;
+    let stored = tracked.placements.iter().find(|it| it.stream == origin && it.id == id)?;
+    Some(cx.event.at.since(stored.moment.at))
 }

@@ -96,9 +96,8 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Links::Gateway(a, b) => {
                 tell!(topic::GATEWAY_CUT, "The gateway between {} and {} is cut", a, b)
             }
-            Links::One(a, b) => tell!(topic::LINK_CUT, "The link between {} and {} is cut", a, b),
-            Links::Clusters(a, b) => {
-                tell!(topic::LINKS_CUT, "The link between {} and {} is cut", a, b)
+            Links::One(a, b) | Links::Clusters(a, b) => {
+                tell!(topic::LINK_CUT, "The link between {} and {} is cut", a, b)
             }
             Links::Of(count, end) => tell!(topic::LINKS_CUT, "{} links of {} are cut", count, end),
             Links::Several(count) => tell!(topic::LINKS_CUT, "{} links are cut", count),
@@ -107,29 +106,15 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Links::Gateway(a, b) => {
                 tell!(topic::GATEWAY_HEALED, "The gateway between {} and {} works again", a, b)
             }
-            Links::One(a, b) => {
+            Links::One(a, b) | Links::Clusters(a, b) => {
                 tell!(topic::LINK_HEALED, "The link between {} and {} works again", a, b)
-            }
-            Links::Clusters(a, b) => {
-                tell!(topic::LINKS_HEALED, "The link between {} and {} works again", a, b)
             }
             Links::Of(count, end) => {
                 tell!(topic::LINKS_HEALED, "{} links of {} work again", count, end)
             }
             Links::Several(count) => tell!(topic::LINKS_HEALED, "{} links work again", count),
         },
-        EventKind::LinkBlocked { peer } => {
-            let (from, to) = match links(cx, *peer) {
-                Links::Clusters(from, to) | Links::Gateway(from, to) => (from, to),
-                _ => (me, Word::Who(*peer)),
-            };
-            tell!(
-                topic::LINK_BLOCKED,
-                "Nothing gets from {} to {}, and neither side notices",
-                from,
-                to
-            )
-        }
+        EventKind::LinkBlocked { peer } => blocked(cx, *peer),
         EventKind::Endless => {
             tell!(topic::ENDLESS_LOOP, "Messages go round in an endless loop at {}", me)
         }
@@ -137,9 +122,18 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             tell!(topic::ACK_LOSS_SET, "The next ack for {} will get lost", me)
         }
         EventKind::OneShotSet { .. } => exact(topic::FAULT_SET),
-        EventKind::LinkChanged { .. } | EventKind::Input(NodeInput::Condition(_)) => {
-            exact(topic::CONDITION_CHANGES)
+        EventKind::LinkChanged { peer, spec } => {
+            let [a, b] = ends(cx, *peer);
+            let properties = Word::Properties(spec);
+            tell!(
+                topic::CONDITION_CHANGES,
+                "The link between {} and {} now takes {}",
+                a,
+                b,
+                properties
+            )
         }
+        EventKind::Input(NodeInput::Condition(_)) => exact(topic::CONDITION_CHANGES),
         _ => None,
     }
 }
@@ -320,4 +314,32 @@ fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
         _ if here != there => Links::Clusters(Word::Cluster(here), Word::Cluster(there)),
         _ => Links::Several(Word::Spelled(count as u64)),
     }
+}
+
+/// Returns the story of a link that is blocked in one direction, or in both.
+fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
+    let [from, to] = ends(cx, peer);
+    let link = cx.names().world().sim().link(cx.event.place, peer);
+    if link.is_some_and(|link| link.blocked == [true; 2]) {
+        return tell!(
+            topic::LINK_BLOCKED,
+            "Nothing gets through between {} and {}, and neither side notices",
+            from,
+            to
+        );
+    }
+    tell!(topic::LINK_BLOCKED, "Nothing gets from {} to {}, and neither side notices", from, to)
+}
+
+/// Returns the ends of the link to a peer: their clusters, if the same happens to all links between these.
+fn ends<'a>(cx: &Context<'a>, peer: ProcId) -> [Word<'a>; 2] {
+    let world = cx.names().world();
+    let here = cx.cluster();
+    let there = world.cluster_of(peer).unwrap_or(here);
+    let joins_servers = world.server(cx.event.place).is_some() && world.server(peer).is_some();
+    let pairs = world.processes_of(here).count() * world.processes_of(there).count();
+    if joins_servers && here != there && cx.alike().len() >= pairs {
+        return [Word::Cluster(here), Word::Cluster(there)];
+    }
+    [Word::Me, Word::Who(peer)]
 }

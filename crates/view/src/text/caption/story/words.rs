@@ -7,14 +7,14 @@ use std::sync::Arc;
 use windtunnel_console::capitalized;
 use windtunnel_engine::client::Task;
 use windtunnel_engine::client::object::ObjectInfo;
-use windtunnel_engine::kernel::{EventKind, ProcId, Span};
+use windtunnel_engine::kernel::{EventKind, LinkSpec, ProcId, Span};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 
 use super::Context;
 use super::nouns::{noun, numbered};
 use crate::base::entity::Entity;
-use crate::base::format::{brief, escaped, list, short, spelled};
+use crate::base::format::{brief, escaped, link_properties, list, short, spelled};
 use crate::model::caption_builder::CaptionBuilder;
 use crate::text::caption::api_name::api_name;
 
@@ -62,8 +62,10 @@ pub(super) enum Word<'a> {
     Spelled(u64),
     /// "ten seconds"
     Wait(Span),
-    /// " in 46 ms", with its leading space; nothing without a time.
-    Took(Option<Span>),
+    /// " 46 ms after it was stored", with its leading space; nothing without a time.
+    AfterStored(Option<Span>),
+    /// The latency of a link, and its other properties if it has any.
+    Properties(&'a LinkSpec),
     /// The everyday name of a message with this subject: "the order".
     The(&'a str),
     /// A number of messages with this subject: "an order", "four orders".
@@ -147,8 +149,9 @@ impl Word<'_> {
             Self::Number(number) => number.to_string(),
             Self::Spelled(number) => spelled(*number),
             Self::Wait(span) => wait(*span),
-            Self::Took(None) => return out,
-            Self::Took(Some(span)) => format!(" in {}", brief(*span)),
+            Self::AfterStored(None) => return out,
+            Self::AfterStored(Some(span)) => format!(" {} after it was stored", brief(*span)),
+            Self::Properties(spec) => link_properties(spec),
             Self::The(subject) => format!("the {}", noun(subject)),
             Self::Some(subject, 0 | 1) if noun(subject) == "order" => "an order".to_owned(),
             Self::Some(subject, 0 | 1) => format!("a {}", noun(subject)),
