@@ -10,7 +10,7 @@ use super::*;
 
 const TICK_MS: f64 = 10.0;
 
-/// What a user sees of an order on its way to the mirror.
+/// The copying of an order to the mirror, as it is shown.
 struct SeenCopy {
     /// The screen time for which it is on the link, in milliseconds.
     crossing_ms: f64,
@@ -72,11 +72,16 @@ fn the_time_of_a_copy_includes_its_wait_for_a_cut_link() {
 }
 
 #[test]
-fn captions_name_the_regions_when_their_whole_link_changes() {
+fn captions_name_the_regions_only_when_their_whole_link_changes() {
     for (line, caption) in [
         ("fault block us-east eu-west", "Nothing gets from us-east to eu-west,"),
         ("fault black-hole us-east eu-west", "Nothing gets through between us-east and eu-west,"),
         ("link us-east eu-west --latency 1s", "The link between us-east and eu-west now takes 1 s"),
+        ("fault partition us-east/n1,us-east/n2 eu-west/n1,eu-west/n2", "Four links are cut"),
+        (
+            "fault partition us-east/n1,us-east/n2 eu-west --silent",
+            "Nothing gets through between us-east n1 and eu-west n1,",
+        ),
         ("fault block us-east/n1 eu-west/n2", "Nothing gets from us-east n1 to eu-west n2,"),
     ] {
         let mut player = Player::new(World::new(scenes::two_regions()).unwrap());

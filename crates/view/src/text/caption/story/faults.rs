@@ -311,7 +311,9 @@ fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
         Some(end) if here == there || count != pairs || world.server(end).is_none() => {
             Links::Of(Word::Spelled(count as u64), Word::Who(end))
         }
-        _ if here != there => Links::Clusters(Word::Cluster(here), Word::Cluster(there)),
+        _ if affects_all_links(cx, here, there) => {
+            Links::Clusters(Word::Cluster(here), Word::Cluster(there))
+        }
         _ => Links::Several(Word::Spelled(count as u64)),
     }
 }
@@ -333,13 +335,28 @@ fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
 
 /// Returns the ends of the link to a peer: their clusters, if the same happens to all links between these.
 fn ends<'a>(cx: &Context<'a>, peer: ProcId) -> [Word<'a>; 2] {
-    let world = cx.names().world();
     let here = cx.cluster();
-    let there = world.cluster_of(peer).unwrap_or(here);
-    let joins_servers = world.server(cx.event.place).is_some() && world.server(peer).is_some();
-    let pairs = world.processes_of(here).count() * world.processes_of(there).count();
-    if joins_servers && here != there && cx.alike().len() >= pairs {
+    let there = cx.names().world().cluster_of(peer).unwrap_or(here);
+    if affects_all_links(cx, here, there) {
         return [Word::Cluster(here), Word::Cluster(there)];
     }
     [Word::Me, Word::Who(peer)]
+}
+
+/// Returns whether this step changes every link between the servers of two different clusters.
+fn affects_all_links(cx: &Context<'_>, one: usize, other: usize) -> bool {
+    let world = cx.names().world();
+    let is_affected = |a: ProcId, b: ProcId| {
+        cx.step.events().any(|event| match event.kind {
+            EventKind::LinkCut { peer }
+            | EventKind::LinkHealed { peer }
+            | EventKind::LinkBlocked { peer }
+            | EventKind::LinkChanged { peer, .. } => {
+                [[a, b], [b, a]].contains(&[event.place, peer])
+            }
+            _ => false,
+        })
+    };
+    let servers = |cluster| world.processes_of(cluster).filter(|id| !world.is_removed(*id));
+    one != other && servers(one).all(|a| servers(other).all(|b| is_affected(a, b)))
 }
