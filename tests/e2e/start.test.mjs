@@ -91,7 +91,7 @@ test("lessons and scenes are a key away, and the name leads back", async ({ page
   await expect(page.locator("h1").last()).toHaveText("One order, made visible");
 });
 
-test("whoever comes with a link in the query comes to a scene", async ({ page }) => {
+test("a link in the query of the start page opens a scene", async ({ page }) => {
   await visit(page, "?s=99.AAAA");
   await expect(page.getByTestId("play")).toBeVisible();
   await expect(page.locator(".start")).toHaveCount(0);

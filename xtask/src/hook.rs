@@ -65,7 +65,7 @@ fn style_sheet(line: &str) -> Option<&str> {
 /// Writes the static pages and their pictures. If `SITE_URL` is set, it is the address at which the site
 /// will be published.
 fn write_pages(sh: &Shell, folder: &Path, is_whole: bool) -> Result<()> {
-    // With the profile of the tests, these need not compile the same crates again.
+    // The tests use the same profile, so they reuse the crates that are compiled here.
     let site = build_binary(sh, "site", "test")?;
     if !is_whole {
         // `cargo xtask serve` waits for this after every change.

@@ -1,5 +1,5 @@
 //! Time never passes the moment that was asked for. The bridge relies on that: a world that is ahead of the
-//! wall clock answers nobody until the clock has caught up.
+//! wall clock does not answer until the clock has caught up.
 
 use super::Violation;
 use windtunnel_engine::kernel::Time;

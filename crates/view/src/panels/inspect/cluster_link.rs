@@ -1,5 +1,5 @@
-//! What leaf links and gateways have in common: the many links between the servers of two clusters have one
-//! name and one state, and are cut and healed together.
+//! The common part of leaf links and gateways. The links between the servers of two clusters have one name
+//! and one state, and are cut and healed together.
 
 use windtunnel_engine::kernel::{Link, ProcId};
 use windtunnel_engine::world::Input;

@@ -322,7 +322,7 @@ fn copy_delay(cx: &Context<'_>) -> Option<Span> {
     if world.cluster_of(sender) == Some(cx.cluster()) {
         return None;
     }
-    // The delivery's own timestamp is from the origin's clock, which may be wrong.
+    // The delivery's timestamp only identifies the message, because the origin's clock may be wrong.
     let origin = StreamKey { jetstream: world.jetstream_of(sender), name: delivery.stream };
     let (id, tracked) = world.tracked_at(&origin, delivery.stream_seq, delivery.stored)?;
     let stored = tracked.placements.iter().find(|it| it.stream == origin && it.id == id)?;
