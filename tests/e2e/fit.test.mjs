@@ -99,10 +99,14 @@ async function toPress(page) {
 
 /** Presses it, and waits for the text that follows. */
 async function press(page, selector) {
-  // After a resize the layout may still change, and a button that moves under the pointer gets no click.
+  const target = page.locator(selector).first();
+  // After a resize or a scroll the layout may still change, and a button that moves under the pointer gets
+  // no click. So this scrolls first, and waits before it clicks.
+  await drawn(page);
+  await target.scrollIntoViewIfNeeded();
   await drawn(page);
   const before = await page.getByTestId("beat").innerHTML();
-  await page.locator(selector).first().click();
+  await target.click();
   await page.waitForFunction((before) => document.querySelector(".read").innerHTML !== before, before);
 }
 
