@@ -23,6 +23,7 @@ mod lame_duck;
 mod leaf_links;
 mod lessons;
 mod machine_faults;
+mod message_status;
 mod mirrors;
 mod objects;
 mod placement;

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::client::template;
-use crate::kernel::Span;
+use crate::kernel::{Rng, Span};
 use crate::nats::go_json::is_default;
 use crate::nats::subject::is_valid_subject;
 
@@ -56,6 +56,14 @@ impl Publisher {
     pub(crate) const SIZE_MAX: u32 = 1024 * 1024;
     /// The most bytes per second: every message is kept in memory.
     pub(crate) const RATE_MAX: u32 = 16 * 1024 * 1024;
+
+    /// Returns the subjects of an application's first messages, with the placeholders filled in.
+    pub fn first_subjects(&self, name: &str, messages: u64) -> impl Iterator<Item = String> {
+        (1..=messages).filter_map(move |count| {
+            template::fill(&self.subject, &template::Values { count, name }, &mut Rng::new(count))
+                .ok()
+        })
+    }
 
     pub(super) fn check(&self) -> Result<(), String> {
         let example = template::example(&self.subject)?;

@@ -1,11 +1,12 @@
 //! Read-only views of a consumer, for its host, the page and tests.
 
+use crate::jetstream::cow::CowMap;
 use crate::kernel::Time;
 use crate::nats::api::AckPolicy;
 use crate::nats::{Subject, hash8};
 
 use super::pull_request::PullRequest;
-use super::sequence::SequencePair;
+use super::sequence::{Pending, SequencePair};
 use super::settings::Settings;
 use super::{Consumer, Hold};
 
@@ -45,10 +46,8 @@ impl Consumer {
     /// Returns the sequences that were delivered more than once and are not acknowledged, each with the
     /// number of its deliveries. Those given up after `max_deliver` are among them.
     pub fn redelivered(&self) -> impl Iterator<Item = (u64, u64)> {
-        let again =
-            self.lead.as_ref().map_or(self.record.redelivered(), |lead| lead.acks().redelivered());
         let most = u64::try_from(self.settings.config.max_deliver).ok().filter(|most| *most > 0);
-        again
+        self.redelivery_counts()
             .iter()
             .map(move |(sseq, times)| (*sseq, (times + 1).min(most.unwrap_or(u64::MAX))))
             .filter(|(_, times)| *times > 1)
@@ -152,22 +151,37 @@ impl Consumer {
 
     /// Returns the messages pending acknowledgement, in stream order.
     pub fn pending(&self) -> impl Iterator<Item = PendingView> {
-        let (pending, redelivered, queue) = match &self.lead {
-            Some(lead) => {
-                (lead.acks().pending(), lead.acks().redelivered(), Some(lead.acks().queue()))
-            }
-            None => (self.record.pending(), self.record.redelivered(), None),
-        };
-        pending.iter().map(move |(sseq, pending)| {
-            let redeliveries = redelivered.get(sseq).copied().unwrap_or(0);
-            PendingView {
-                sseq: *sseq,
-                dseq: pending.dseq,
-                deliveries: redeliveries.saturating_add(1),
-                since: Time(u64::try_from(pending.at).unwrap_or(0)),
-                deadline: self.settings.deadline(*pending, redeliveries),
-                queued: queue.is_some_and(|queue| queue.contains(*sseq)),
-            }
-        })
+        self.pending_map().iter().map(|(sseq, pending)| self.pending_view(*sseq, *pending))
+    }
+
+    /// Returns the message with a stream sequence, if it is pending acknowledgement.
+    pub fn pending_ack(&self, sseq: u64) -> Option<PendingView> {
+        self.pending_map().get(&sseq).map(|pending| self.pending_view(sseq, *pending))
+    }
+
+    /// Returns whether it has stopped delivering a message because of `max_deliver`.
+    pub fn has_given_up(&self, sseq: u64) -> bool {
+        self.redelivery_counts().get(&sseq).is_some() && self.pending_map().get(&sseq).is_none()
+    }
+
+    /// Returns the pending messages: the leader's own, which are ahead of the record.
+    fn pending_map(&self) -> &CowMap<u64, Pending> {
+        self.lead.as_ref().map_or(self.record.pending(), |lead| lead.acks().pending())
+    }
+
+    fn redelivery_counts(&self) -> &CowMap<u64, u64> {
+        self.lead.as_ref().map_or(self.record.redelivered(), |lead| lead.acks().redelivered())
+    }
+
+    fn pending_view(&self, sseq: u64, pending: Pending) -> PendingView {
+        let redeliveries = self.redelivery_counts().get(&sseq).copied().unwrap_or(0);
+        PendingView {
+            sseq,
+            dseq: pending.dseq,
+            deliveries: redeliveries.saturating_add(1),
+            since: Time(u64::try_from(pending.at).unwrap_or(0)),
+            deadline: self.settings.deadline(pending, redeliveries),
+            queued: self.lead.as_ref().is_some_and(|lead| lead.acks().queue().contains(sseq)),
+        }
     }
 }

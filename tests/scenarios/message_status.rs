@@ -1,0 +1,105 @@
+//! The status of stored messages for consumers, mirrors and sources.
+
+use windtunnel_engine::client::Activity;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::{Holder, MessageStatus, StreamReader, World, scenes};
+
+use crate::cluster::{Cluster, R3};
+
+/// Returns the status of each message of a stream for a reader.
+fn statuses(world: &World, stream: &str, reader: StreamReader<'_>) -> Vec<MessageStatus> {
+    let view = world.stream(0, stream).unwrap();
+    let stream = view.best().unwrap().stream;
+    let query = world.statuses();
+    stream.store().iter_from(0).map(|message| query.of(stream, message, reader)).collect()
+}
+
+fn for_consumer(world: &World, stream: &str, name: &str) -> Vec<MessageStatus> {
+    statuses(world, stream, StreamReader::Consumer(&world.consumer(0, stream, name).unwrap()))
+}
+
+fn add_consumer(cluster: &mut Cluster, name: &str, more: &str) {
+    let config = format!(r#"{{"durable_name":"{name}","ack_policy":"explicit",{more}}}"#);
+    let body = format!(r#"{{"stream_name":"S","config":{config}}}"#);
+    cluster.client("app").api(&format!("CONSUMER.CREATE.S.{name}"), &body);
+}
+
+#[test]
+fn a_consumer_leaves_out_waits_for_finishes_and_gives_up_messages() {
+    use MessageStatus::{AckPending, BeforeStart, Done, FilteredOut, GivenUp, Waiting};
+    let mut cluster = Cluster::of(3).stream("S", R3);
+    cluster.client("app").publish_to("s.mine", 1, &[]);
+    let settings = r#""deliver_policy":"new","filter_subject":"s.mine","max_deliver":1"#;
+    add_consumer(&mut cluster, "c", settings);
+    cluster.client("app").publish_to("s.other", 1, &[]);
+    cluster.client("app").publish_to("s.mine", 3, &[]);
+    let wire = cluster.connect("n1");
+    cluster.wire(wire).subscribe("in", None);
+    cluster.wire(wire).pull("S.c", 2, Span::secs(1), "in");
+    cluster.pass(Span::secs(1));
+    let first = cluster.wire(wire).received().remove(0);
+    cluster.wire(wire).answer(&first, "+ACK");
+    cluster.pass(Span::secs(1));
+    let found = for_consumer(&cluster.world, "S", "c");
+    let [BeforeStart, FilteredOut, Done, AckPending { is_last_delivery: true, .. }, Waiting] =
+        found[..]
+    else {
+        panic!("{found:?}")
+    };
+    cluster.pass(Span::secs(40));
+    cluster.wire(wire).pull("S.c", 1, Span::secs(1), "in");
+    cluster.pass(Span::secs(1));
+    assert_eq!(for_consumer(&cluster.world, "S", "c")[3], GivenUp);
+}
+
+#[test]
+fn a_consumer_of_last_messages_starts_after_the_earlier_ones() {
+    use MessageStatus::{BeforeStart, Waiting};
+    let mut cluster = Cluster::of(3).stream("S", R3);
+    cluster.client("app").publish_to("s.a", 2, &[]);
+    cluster.client("app").publish_to("s.b", 1, &[]);
+    add_consumer(&mut cluster, "last", r#""deliver_policy":"last""#);
+    add_consumer(&mut cluster, "each", r#""deliver_policy":"last_per_subject","filter_subject":"s.*""#);
+    assert_eq!(for_consumer(&cluster.world, "S", "last"), [BeforeStart, BeforeStart, Waiting]);
+    assert_eq!(for_consumer(&cluster.world, "S", "each"), [BeforeStart, Waiting, Waiting]);
+}
+
+#[test]
+fn a_task_is_with_its_worker_also_when_that_has_crashed() {
+    let mut world = World::new(scenes::work_queue()).unwrap();
+    let busy = |world: &World| {
+        let mut clients = world.clients();
+        let found = clients.find(|(.., it)| matches!(it.activity(), Some(Activity::Working { .. })));
+        found.map(|(app, ..)| app)
+    };
+    while busy(&world).is_none() {
+        world.run_until(world.now() + Span::millis(50));
+    }
+    let worker = busy(&world).unwrap();
+    let holder = |world: &World| match for_consumer(world, "TASKS", "workers")[0] {
+        MessageStatus::AckPending { holder, .. } => holder,
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(holder(&world), Some(Holder::Holding(worker)));
+    world.try_apply_input(&CRASH.at(world.name(worker).to_owned())).unwrap();
+    assert_eq!(holder(&world), Some(Holder::Crashed(worker)));
+}
+
+#[test]
+fn a_source_leaves_out_what_its_filter_and_its_start_exclude() {
+    use MessageStatus::{BeforeStart, Copied, FilteredOut, Waiting};
+    let mut cluster = Cluster::of(3).stream("S", R3);
+    cluster.client("app").publish_to("s.mine", 2, &[]);
+    cluster.client("app").publish_to("s.other", 1, &[]);
+    let source = r#"{"name":"S","filter_subject":"s.mine","opt_start_seq":2}"#;
+    cluster.client("app").create_stream(&format!(r#"{{"name":"COPY","sources":[{source}]}}"#));
+    let for_copy = |world: &World| {
+        let view = world.stream(0, "COPY").unwrap();
+        let stream = view.best().unwrap().stream;
+        statuses(world, "S", StreamReader::Copy { stream, source: &stream.config().sources[0] })
+    };
+    assert_eq!(for_copy(&cluster.world), [BeforeStart, Waiting, FilteredOut]);
+    cluster.pass(Span::secs(3));
+    assert_eq!(for_copy(&cluster.world), [BeforeStart, Copied, FilteredOut]);
+}
