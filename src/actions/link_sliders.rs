@@ -1,5 +1,5 @@
-//! The sliders of the selected link: all four in the inspector; on the stage, the latency beside the link,
-//! and the others on request.
+//! The sliders of the selected link: all four in the inspector. A talk has no inspector, so there the
+//! latency stands beside the link, and the others on request.
 //!
 //! Their elements stay while the world goes on, so that a slider can be held.
 

@@ -1,36 +1,15 @@
-//! The panel with the inspector or the form of an action. In a wide window it stands beside the stage. In a
-//! narrow one it lies over the stage, and keeps away from the selected thing.
+//! The panel with the inspector or the form of an action. The style sheet puts it beside or below the stage.
 
 use leptos::prelude::*;
-use windtunnel_view::Entity;
-use windtunnel_view::model::{Rect, Stage};
-use windtunnel_view::panels::side_panel::Place;
 
 use super::Inspector;
 use crate::actions::form::ActionForm;
-use crate::browser::dom::{closest, query};
+use crate::browser::dom::closest;
 use crate::browser::screen::Screen;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::{Overlays, focus_stage};
 use crate::state::panels::Panels;
 use crate::widgets::icon::{Icon, IconView};
-
-/// Measures the stage, and returns the place away from a thing on it.
-fn away_from(entity: &Entity, picture: &Stage) -> Option<Place> {
-    let stage = query::<web_sys::Element>("#stage")?.get_bounding_client_rect();
-    let measure = |selector: String| {
-        let part = query::<web_sys::Element>(&selector)?.get_bounding_client_rect();
-        Some(Rect::new(part.x() - stage.x(), part.y() - stage.y(), part.width(), part.height()))
-    };
-    let part = |entity: &Entity| measure(format!(".stage__svg [data-entity=\"{}\"]", entity.id()));
-    let publishers = picture.apps.iter().filter(|app| app.button.is_some());
-    let buttons: Vec<Rect> = publishers.filter_map(|app| part(&app.entity)).collect();
-    Some(Place::away_from(
-        part(entity)?,
-        &buttons,
-        Rect::new(0.0, 0.0, stage.width(), stage.height()),
-    ))
-}
 
 /// The inspector while something is selected, and the form while one is open.
 #[component]
@@ -47,7 +26,6 @@ pub(crate) fn SidePanel(
         player.model.read().inspection.is_some()
             && (!player.presenting.get() || panels.inspector.get())
     });
-    let place = RwSignal::new(Place::default());
     Effect::new(move |_| {
         // A form would hide the inspector of the new selection.
         if selection.with(Option::is_some) {
@@ -55,20 +33,6 @@ pub(crate) fn SidePanel(
         }
     });
     let in_lesson = move || player.model.with_untracked(|model| model.lesson.is_some());
-    let window = Memo::new(move |_| player.model.read().stage.window);
-    Effect::new(move |_| {
-        // On a stage of another size, things have other places.
-        window.track();
-        let Some(entity) = selection.get() else { return place.set(Place::default()) };
-        // The stage is drawn first.
-        let look = move || {
-            let found = player.model.try_with_untracked(|model| away_from(&entity, &model.stage));
-            if let Some(found) = found.flatten() {
-                place.try_set(found);
-            }
-        };
-        request_animation_frame(move || request_animation_frame(look));
-    });
     // Beside a lesson, the panel would hide what the text says about an action.
     let on_click = move |event: web_sys::MouseEvent| {
         if closest(&event, "[data-acts]").is_some() && in_lesson() {
@@ -88,7 +52,6 @@ pub(crate) fn SidePanel(
         player.select(None);
         focus_stage();
     };
-    let free = move || place.get().width.map_or_else(|| "100%".to_owned(), |w| format!("{w}px"));
     let inspector = move || {
         view! {
             <aside class="inspector" aria-label="Inspector" on:click=on_click>
@@ -100,14 +63,7 @@ pub(crate) fn SidePanel(
         }
     };
     view! {
-        <div
-            class="side"
-            class:left=move || place.get().left
-            class:top=move || place.get().top
-            style=("--room", move || format!("{}px", place.get().room))
-            style=("--below", move || format!("{}px", place.get().below))
-            style=("--free", free)
-        >
+        <div class="side">
             {children()}
             {move || is_shown.get().then(inspector)}
             <ActionForm/>

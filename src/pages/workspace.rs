@@ -38,7 +38,7 @@ pub(super) fn Workspace(
             .then(|| lesson.with(|view| view.as_ref().map(|view| view.file.clone())))
     });
     let is_loading = move || column.get() == Some(None);
-    // The place for a new stream suggests a command, which would distract from most steps.
+    // The place for a new stream would distract from most steps.
     let is_guided = Memo::new(move |_| {
         lesson.with(|view| view.as_ref().is_some_and(|view| !view.panels.console))
     });

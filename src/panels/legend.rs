@@ -74,7 +74,7 @@ fn subjects(words: &LegendModel) -> impl IntoView + use<> {
         view! { <p class="check mono">{square}{subjects.clone()}</p> }
     });
     view! {
-        <p class="kick">"Messages in streams, by subject"</p>
+        <p class="kick">"Colours of messages"</p>
         {rows.collect_view()}
     }
 }

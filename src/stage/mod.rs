@@ -243,7 +243,8 @@ pub(crate) fn Stage(
                 <g aria-hidden="true">
                     <Drawing class="motion" shapes=move || player.model.with(|model| motion(&model.motion))/>
                 </g>
-                <StageLinkSliders/>
+                // The inspector has the same sliders, and covers nothing.
+                <Show when=move || !files || player.presenting.get()><StageLinkSliders/></Show>
             </g>
         </svg>
     }

@@ -21,7 +21,7 @@ pub fn quick_faults(stage: &Stage) -> Vec<Action> {
     {
         let process = leader.full_name.to_string();
         let name = if several { process.replace('/', " ") } else { short(&process).to_owned() };
-        let name = format!("{name} of {}", tape.name.text);
+        let name = format!("{name} of {}", tape.stream_name());
         quick.push(fault(format!("Kill leader {name}"), &CRASH, CRASH.at(process.clone())));
         quick.push(fault(format!("Pause leader {name}"), &PAUSE, PAUSE.at(process)));
     }

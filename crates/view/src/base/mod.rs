@@ -6,4 +6,5 @@ pub mod format;
 pub mod names;
 pub(crate) mod pace;
 pub(crate) mod palette;
+pub(crate) mod tints;
 pub mod traffic_class;

@@ -40,11 +40,13 @@ pub enum Token {
     Fault,
     /// Text on a filled mark of any of the kinds above, or on a tint.
     OnMark,
-    /// A subject's tint in a tape, 0 to 5.
+    /// The third colour of the logo and of charts.
+    Pink,
+    /// The colour of a message, 0 to 5.
     Tint(u8),
 }
 
-/// The number of tints for subjects.
+/// The number of tints for messages.
 pub(crate) const TINTS: u8 = 6;
 
 /// A row of the palette.
@@ -62,7 +64,7 @@ impl Definition {
 
 impl Token {
     /// All tokens.
-    pub const ALL: [Self; 24] = [
+    pub const ALL: [Self; 25] = [
         Self::Bg,
         Self::Panel,
         Self::Panel2,
@@ -81,6 +83,7 @@ impl Token {
         Self::Control,
         Self::Fault,
         Self::OnMark,
+        Self::Pink,
         Self::Tint(0),
         Self::Tint(1),
         Self::Tint(2),
@@ -110,13 +113,14 @@ impl Token {
             Self::Control => Definition::new("--control", 0x8f_a3c7, 0x52_6287),
             Self::Fault => Definition::new("--fault", 0xff_6b6b, 0xc6_2424),
             Self::OnMark => Definition::new("--on-mark", 0x06_0c18, 0xff_ffff),
+            Self::Pink => Definition::new("--pink", 0xff_8fb1, 0xc2_275a),
             Self::Tint(0) => Definition::new("--tint-0", 0x5a_a9ff, 0x15_62c9),
-            // No tint is green: a green message would look acknowledged.
-            Self::Tint(1) => Definition::new("--tint-1", 0xc9_d3f0, 0x2e_3a66),
-            Self::Tint(2) => Definition::new("--tint-2", 0xff_c857, 0x8a_5700),
-            Self::Tint(3) => Definition::new("--tint-3", 0xff_8fb1, 0xc2_275a),
-            Self::Tint(4) => Definition::new("--tint-4", 0xb4_8cff, 0x74_3fd0),
-            Self::Tint(_) => Definition::new("--tint-5", 0x4f_d6e8, 0x0b_6e80),
+            // No tint looks like a fault, a warning or an ack.
+            Self::Tint(1) => Definition::new("--tint-1", 0x4f_d6e8, 0x0b_6e80),
+            Self::Tint(2) => Definition::new("--tint-2", 0xb4_8cff, 0x74_3fd0),
+            Self::Tint(3) => Definition::new("--tint-3", 0xc9_d3f0, 0x2e_3a66),
+            Self::Tint(4) => Definition::new("--tint-4", 0xf0_9bf0, 0x9c_1f9e),
+            Self::Tint(_) => Definition::new("--tint-5", 0xc8_d66a, 0x59_6410),
         }
     }
 
@@ -138,18 +142,6 @@ impl Token {
     /// Returns a reference to it in CSS or SVG: `var(--publish)`.
     pub fn var(self) -> String {
         format!("var({})", self.css())
-    }
-
-    /// Returns the tint of a subject: always the same for the same subject.
-    pub(crate) fn of_subject(subject: &str) -> Self {
-        // FNV-1a, folded once more because its low bits are weak for short texts. Among many good hashes,
-        // this one gives different tints to subjects that scenes and lessons show together; a test names
-        // them.
-        let hash = subject.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |h, b| {
-            (h ^ u64::from(b)).wrapping_mul(0x100_0000_01b3)
-        });
-        let folded = (hash ^ (hash >> 29)).wrapping_mul(0xbf58_476d_1ce4_e5b9) >> 20;
-        Self::Tint(u8::try_from(folded % u64::from(TINTS)).unwrap_or(0))
     }
 }
 
@@ -192,7 +184,7 @@ mod tests {
         match token {
             Token::Bg | Token::Panel | Token::Panel2 | Token::Raise => MinContrast::Surface,
             Token::Line | Token::Line2 => MinContrast::Decoration,
-            Token::Edge | Token::Tint(_) => MinContrast::Mark,
+            Token::Edge | Token::Pink | Token::Tint(_) => MinContrast::Mark,
             Token::Text
             | Token::Muted
             | Token::Faint
@@ -252,20 +244,18 @@ mod tests {
         }
     }
 
+    /// A cell's number has its tint, on a ground that is a little of that tint.
     #[test]
-    fn a_subject_keeps_its_tint_and_subjects_spread_over_all() {
-        let tints: std::collections::BTreeSet<_> =
-            (0..40).map(|n| Token::of_subject(&format!("orders.{n}"))).collect();
-        assert_eq!(tints.len(), usize::from(TINTS));
-        for together in [
-            ["orders.standard.new", "orders.premium.new", "orders.gold.new"],
-            ["us.orders.new", "eu.orders.new", "ap.orders.new"],
-            ["limits.order", "interest.order", "work.order"],
-            ["orders.new", "partner.order", "tasks.mail"],
-            ["orders.new", "orders.paid", "orders.urgent"],
-        ] {
-            let [a, b, c] = together.map(Token::of_subject);
-            assert!(a != b && b != c && a != c, "{together:?}");
+    fn numbers_on_pale_cells_are_readable() {
+        for theme in [Token::dark, Token::light] {
+            for tint in (0..TINTS).map(Token::Tint).map(theme) {
+                let channel = |colour: u32, shift: u32| colour >> shift & 0xff;
+                let mixed = |shift| (12 * channel(tint, shift) + 88 * channel(theme(Token::Panel), shift)) / 100;
+                let pale = mixed(16) << 16 | mixed(8) << 8 | mixed(0);
+                for text in [tint, theme(Token::Muted)] {
+                    assert!(contrast(text, pale) >= 4.5, "{text:06x} on {pale:06x}");
+                }
+            }
         }
     }
 }

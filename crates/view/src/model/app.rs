@@ -1,11 +1,12 @@
-//! Applications as they are drawn: pills with a button and with the work on a message.
+//! Applications as they are drawn: cards with a button and with what they have.
 
 use crate::base::entity::Entity;
-use crate::base::palette::Token;
 use windtunnel_engine::kernel::ProcId;
 
+use super::chip::Chip;
 use super::geometry::{Label, Pill, Point, Rect};
 use super::stage::UpState;
+use super::timer::Timer;
 
 /// The icon of an application.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,17 +35,19 @@ pub enum AppIcon {
     Counter,
 }
 
-/// An application: a pill with an icon, its name and what it does.
+/// An application: a card with an icon, its name, what it does and what it has.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AppPill {
     /// What a click on it selects.
     pub entity: Entity,
     /// Its ID in the simulation.
     pub process: ProcId,
-    /// The pill; its corners have a radius of 10. The icon (16 by 16) is at its left, 10 px in.
+    /// The card.
     pub rect: Rect,
     /// Shows what kind of application it is.
     pub icon: AppIcon,
+    /// The centre of the icon, if there is room for it.
+    pub icon_at: Option<Point>,
     /// True if it is the leader, as far as it knows: its crown is filled.
     pub leads: bool,
     /// Its name.
@@ -61,8 +64,12 @@ pub struct AppPill {
     pub button: Option<AppButton>,
     /// Its problem in a word or two, on a plate.
     pub mark: Option<Pill>,
-    /// The message it works on, if it does.
-    pub work: Option<WorkRing>,
+    /// The words at the right of its name, and the values that it watches.
+    pub words: Vec<Label>,
+    /// Its tasks, or the chunks of its object.
+    pub chips: Vec<Chip>,
+    /// The work on its first task.
+    pub timer: Option<Timer>,
     /// The number of messages it received, if it subscribes to something.
     pub received: Option<u64>,
     /// True if it is selected.
@@ -73,27 +80,11 @@ pub struct AppPill {
     pub a11y: String,
 }
 
-/// The progress of the work on a message: a ring at the right of the pill, radius 9, with the message's
-/// sequence in it.
-#[derive(Debug, Clone, PartialEq)]
-pub struct WorkRing {
-    /// The centre, in stage coordinates.
-    pub centre: Point,
-    /// The closed part of the ring, clockwise from the top, 0 to 1.
-    pub fraction: f64,
-    /// The sequence, where there is room.
-    pub label: Label,
-    /// Its colour.
-    pub tone: Token,
-}
-
 /// The button that triggers an application's action.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AppButton {
-    /// Its box, on the pill's lower edge. At least 24 by 24.
+    /// Its box, at the card's right end. At least 24 by 24.
     pub rect: Rect,
-    /// Its text: "Publish".
-    pub label: String,
     /// Its accessible name: "checkout: publish orders.new".
     pub a11y: String,
     /// True if it can be pressed: the application runs.

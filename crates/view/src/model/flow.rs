@@ -1,10 +1,13 @@
 //! The arrows along which messages travel: between streams, and between a stream and an app.
 
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::ProcId;
+
 use crate::base::entity::Entity;
-use crate::base::palette::Token;
 use crate::query::flow::FlowState;
 
-use super::geometry::Pill;
+use super::geometry::{Label, Pill};
 use super::way::Way;
 
 /// The line from a stream to its mirror, or to a stream that has it as a source: right angles and a tip.
@@ -14,12 +17,18 @@ pub struct FlowLine {
     pub entity: Entity,
     /// The stream at its start; none if that does not exist.
     pub origin: Option<Entity>,
+    /// The name of the origin's consumer that delivers the copies, if there is one.
+    pub consumer: Option<Arc<str>>,
+    /// True if a stream at one of its ends is only a line.
+    pub joins_lines: bool,
     /// Its course.
     pub way: Way,
     /// Its state.
     pub state: FlowState,
-    /// Its filter or transform, or else its kind if there is room.
+    /// Its filter or transform.
     pub plate: Option<Pill>,
+    /// The numbers of messages that its filter takes and leaves out.
+    pub count: Option<Label>,
     /// True if it is selected.
     pub selected: bool,
     /// True if it is related to the thing that is selected or under the pointer.
@@ -28,13 +37,18 @@ pub struct FlowLine {
     pub a11y: String,
 }
 
-/// The arrow from an app to a stream that it writes, or from a stream to an app that reads it.
+/// The arrow from an app to a stream that it writes, or from a stream to a consumer or an app that
+/// reads it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AppArrow {
     /// The stream at one of its ends.
     pub stream: Entity,
-    /// Its course.
+    /// The app at the other; none if it leads to a consumer.
+    pub app: Option<ProcId>,
+    /// The arrow itself.
     pub way: Way,
-    /// The colour of publishes or of deliveries.
-    pub tone: Token,
+    /// The whole way of a message from the app to the stream, through a consumer if there is one.
+    pub course: Way,
+    /// True if the app is down or switched off: the arrow is dotted.
+    pub is_idle: bool,
 }

@@ -40,10 +40,12 @@ pub enum Anchor {
 pub enum TextStyle {
     /// A cluster's name: 13 px, bold.
     Title,
-    /// An app's name: 12 px, semi-bold.
+    /// The name of an app, a stream or a consumer: 12 px, semi-bold.
     Name,
-    /// A server's, stream's or sequence's name: 11 px, fixed width, semi-bold.
+    /// A server's or key's name, or a sequence: 11 px, fixed width, semi-bold.
     Mono,
+    /// A state, or a revision: 11 px, semi-bold.
+    Strong,
     /// A remark: 11 px.
     Small,
     /// A remark in fixed width: 11 px.
@@ -72,6 +74,13 @@ pub struct Pill {
     pub rect: Rect,
     /// The words on it.
     pub label: Label,
+}
+
+impl Pill {
+    /// Returns it moved by this much.
+    pub(crate) fn moved(&self, by: Point) -> Self {
+        Self { rect: self.rect.moved(by), label: self.label.moved(by) }
+    }
 }
 
 impl Point {
@@ -116,6 +125,11 @@ impl Rect {
     /// Creates a square that reaches this far from a point.
     pub fn around(at: Point, by: f64) -> Self {
         Self::new(at.x, at.y, 0.0, 0.0).grow(by)
+    }
+
+    /// Creates the box that has these two corners.
+    pub fn between(a: Point, b: Point) -> Self {
+        Self::around(a, 0.0).union(&Self::around(b, 0.0))
     }
 
     /// Returns the box moved by this much.
@@ -173,7 +187,7 @@ impl TextStyle {
         match self {
             Self::Title => 13.0,
             Self::Name => 12.0,
-            Self::Mono | Self::Small | Self::SmallMono => 11.0,
+            Self::Mono | Self::Strong | Self::Small | Self::SmallMono => 11.0,
         }
     }
 
@@ -181,7 +195,7 @@ impl TextStyle {
     pub(crate) const fn weight(self) -> u16 {
         match self {
             Self::Title => 650,
-            Self::Name | Self::Mono => 600,
+            Self::Name | Self::Mono | Self::Strong => 600,
             Self::Small | Self::SmallMono => 450,
         }
     }
@@ -193,16 +207,34 @@ impl TextStyle {
 
     /// Returns the estimated width of a text; rather too wide than too narrow.
     pub fn width(self, text: &str) -> f64 {
-        let em = match self {
-            Self::Mono | Self::SmallMono => 0.61,
-            Self::Name => 0.65,
-            Self::Title | Self::Small => 0.57,
+        let ems = match self {
+            Self::Mono | Self::SmallMono => 0.61 * text.chars().count() as f64,
+            Self::Small => text.chars().map(letter_width).sum(),
+            Self::Title | Self::Name | Self::Strong => 1.05 * text.chars().map(letter_width).sum::<f64>(),
         };
-        text.chars().count() as f64 * self.size() * em
+        ems * self.size()
+    }
+}
+
+/// Returns the width of a letter of the proportional face, as a part of its size.
+const fn letter_width(letter: char) -> f64 {
+    match letter {
+        'i' | 'j' | 'l' | 'I' | ' ' | '.' | ',' | ':' | '\'' | '·' => 0.3,
+        'f' | 'r' | 't' | '/' => 0.4,
+        '-' | '_' | '1' => 0.48,
+        'm' | 'w' | 'M' | 'W' | '%' | '…' | '→' => 0.93,
+        'a'..='z' => 0.6,
+        'A'..='Z' => 0.72,
+        _ => 0.66,
     }
 }
 
 impl Label {
+    /// Returns it moved by this much.
+    pub(crate) fn moved(&self, by: Point) -> Self {
+        Self { at: Point::new(self.at.x + by.x, self.at.y + by.y), ..self.clone() }
+    }
+
     /// Returns the box the text fills.
     pub fn rect(&self) -> Rect {
         let w = self.style.width(&self.text);

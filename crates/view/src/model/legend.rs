@@ -3,7 +3,7 @@
 
 use crate::base::palette::Token;
 
-use super::{CellKind, LinkKind, LinkState, Stage, UpState};
+use super::{CellKind, ConsumerForm, LinkKind, LinkState, Stage, TimerKind, UpState};
 
 /// The number of subjects that are named for a colour.
 const SUBJECTS: usize = 3;
@@ -27,9 +27,11 @@ pub enum Sign {
     Dead,
     /// The hatching of a server.
     Paused,
+    /// A solid cell.
+    Solid,
     /// The triangle under a stream.
     Consumer,
-    /// The outline of a message with a pending ack.
+    /// The bar below a message with a pending ack.
     AckPending,
     /// The line under acknowledged messages.
     Acknowledged,
@@ -41,15 +43,15 @@ pub enum Sign {
     Retained,
     /// A dashed outline: a message that is only in a log.
     Appended,
-    /// A pale message: it is on no disk yet.
+    /// A dotted outline: the message is on no disk yet.
     Unflushed,
     /// A hatched message: only servers that are down have it.
     Unreachable,
-    /// A message that is struck out: it was acknowledged, and no server has it.
+    /// A red message: it was acknowledged, and no server has it.
     LostMessage,
     /// The gap left by a removed message.
     Removed,
-    /// A pale cell of a key: an old value.
+    /// A grey cell of a key: an old value.
     Old,
     /// A hollow cell of a key: a marker.
     Marker,
@@ -65,7 +67,7 @@ pub enum Sign {
 
 impl Sign {
     /// All signs, the most informative first.
-    pub const ALL: [Self; 25] = [
+    pub const ALL: [Self; 26] = [
         Self::Leader,
         Self::ClusterLeader,
         Self::MetaLeader,
@@ -74,6 +76,7 @@ impl Sign {
         Self::Copy,
         Self::Dead,
         Self::Paused,
+        Self::Solid,
         Self::Consumer,
         Self::AckPending,
         Self::Acknowledged,
@@ -106,6 +109,7 @@ impl Sign {
             Self::Copy => ("copy", "how much of the stream this server has"),
             Self::Dead => ("down", ""),
             Self::Paused => ("paused", ""),
+            Self::Solid => ("solid message", "the selected one, or the one in the caption"),
             Self::Consumer => ("consumer", "points at its next message"),
             Self::AckPending => ("ack pending", "runs out with the ack wait"),
             Self::Acknowledged => ("acknowledged", "up to here"),
@@ -128,7 +132,7 @@ impl Sign {
 
     fn is_on(self, stage: &Stage) -> bool {
         let cell = |kind: CellKind| {
-            stage.tapes.iter().any(|tape| tape.cells.iter().any(|cell| cell.kind == kind))
+            stage.tapes.iter().any(|tape| tape.all_cells().any(|cell| cell.kind == kind))
         };
         let link = |kind: LinkKind| stage.links.iter().any(|link| link.kind == kind);
         let mut servers = stage.servers.iter();
@@ -144,11 +148,12 @@ impl Sign {
             Self::Copy => servers.any(|server| !server.bars.is_empty()),
             Self::Dead => servers.any(|server| server.state == UpState::Down),
             Self::Paused => servers.any(|server| server.state == UpState::Paused),
-            Self::Consumer => consumers.next().is_some(),
-            Self::AckPending => consumers.any(|consumer| consumer.pending),
+            Self::Consumer => consumers.any(|consumer| consumer.form == ConsumerForm::Caret),
+            Self::AckPending => stage.tapes.iter().flat_map(|tape| &tape.timers).any(|timer| timer.kind != TimerKind::Expiry),
             Self::Acknowledged => consumers.any(|consumer| consumer.floor.is_some()),
             Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
             Self::Flow => !stage.flows.is_empty(),
+            Self::Solid => stage.tapes.iter().flat_map(|tape| tape.all_cells()).any(|cell| cell.is_lit),
             Self::Damaged => cell(CellKind::Damaged),
             Self::Retained => cell(CellKind::Retained),
             Self::Appended => cell(CellKind::Appended),
@@ -156,10 +161,10 @@ impl Sign {
             Self::Unreachable => stage
                 .tapes
                 .iter()
-                .any(|tape| tape.cells.iter().any(|cell| tape.is_unreachable(cell))),
+                .any(|tape| tape.all_cells().any(|cell| tape.is_unreachable(cell))),
             Self::LostMessage => cell(CellKind::Lost),
             Self::Differs => {
-                stage.tapes.iter().flat_map(|tape| &tape.cells).any(|cell| cell.differs)
+                stage.tapes.iter().flat_map(|tape| tape.all_cells()).any(|cell| cell.differs)
             }
             Self::Removed => cell(CellKind::Gap),
             Self::Old => cell(CellKind::Old),
@@ -179,7 +184,7 @@ impl Sign {
 pub struct Legend {
     /// The signs on the stage.
     pub signs: Vec<Sign>,
-    /// The colours of messages in streams, and the subjects they stand for.
+    /// The colours of messages in streams, and the subjects or origins that they stand for.
     pub subjects: Vec<(Token, String)>,
 }
 
@@ -189,11 +194,12 @@ impl Legend {
         let signs = Sign::ALL.into_iter().filter(|sign| sign.is_on(stage)).collect();
         let mut tones: Vec<(Token, Vec<&str>)> = Vec::new();
         let plain = stage.tapes.iter().filter(|tape| tape.card.is_none());
-        for cell in plain.flat_map(|tape| &tape.cells).filter(|cell| !cell.subject.is_empty()) {
+        for cell in plain.flat_map(|tape| &tape.cells) {
+            let Some(topic) = cell.topic.as_deref() else { continue };
             match tones.iter_mut().find(|(tone, _)| *tone == cell.tone) {
-                Some((_, subjects)) if subjects.contains(&&*cell.subject) => {}
-                Some((_, subjects)) => subjects.push(&cell.subject),
-                None => tones.push((cell.tone, vec![&cell.subject])),
+                Some((_, subjects)) if subjects.contains(&topic) => {}
+                Some((_, subjects)) => subjects.push(topic),
+                None => tones.push((cell.tone, vec![topic])),
             }
         }
         let named = |subjects: Vec<&str>| {

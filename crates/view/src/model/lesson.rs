@@ -87,7 +87,7 @@ impl LessonView {
     }
 
     /// Returns the things that the step's paragraphs name, those of the last one first.
-    pub(crate) fn text_entities(&self) -> Vec<Entity> {
+    pub fn text_entities(&self) -> Vec<Entity> {
         let words = self.items.iter().rev().flat_map(|item| match item {
             LessonItem::Prose(block) => block.texts(),
             _ => Vec::new(),

@@ -55,6 +55,8 @@ pub struct LinkLine {
     pub names: [Arc<str>; 2],
     /// Its course, from the first end to the second.
     pub way: Way,
+    /// True if the arrow of a mirror or source runs along it: it is a wide, pale band around that.
+    pub is_band: bool,
     /// Whether frames pass.
     pub state: LinkState,
     /// True if a connection is open on it; a link without one is drawn fainter.

@@ -7,6 +7,8 @@
 mod app;
 pub(crate) mod caption_builder;
 mod card;
+mod cell;
+mod chip;
 mod consumer;
 mod diagram;
 mod faults;
@@ -24,6 +26,7 @@ mod playback;
 mod program;
 mod stage;
 mod tape;
+mod timer;
 mod way;
 
 use std::sync::Arc;
@@ -35,9 +38,11 @@ use super::base::entity::Entity;
 use super::base::traffic_class::Class;
 use lesson::LessonView;
 
-pub use app::{AppButton, AppIcon, AppPill, WorkRing};
-pub use card::{Card, CardRow, Countdown, Expiry, ViewSwitch};
-pub use consumer::{AckTimer, ConsumerMark};
+pub use app::{AppButton, AppIcon, AppPill};
+pub use card::{Card, CardRow, ViewSwitch};
+pub use cell::{Cell, CellKind};
+pub use chip::{Chip, ChipLook};
+pub use consumer::{ConsumerForm, ConsumerMark};
 pub use diagram::{
     Arrow, ArrowState, Diagram, FoldHead, IdleGap, Lane, LaneKind, Mark, MarkKind, Tick,
 };
@@ -58,7 +63,8 @@ pub use motion::{Motion, Packet, Pulse};
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, TimelineLabel};
 pub use program::{ProgramState, ProgramView, Programs};
 pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
-pub use tape::{Cell, CellKind, Tape};
+pub use tape::Tape;
+pub use timer::{Countdown, Timer, TimerKind, TimerText};
 pub use way::Way;
 
 /// Everything the page shows at one moment.

@@ -4,9 +4,9 @@ use crate::base::palette::Token;
 use crate::base::traffic_class::{Class, Symbol};
 use windtunnel_engine::kernel::{EventId, ProcId};
 
-use super::card::Countdown;
-use super::consumer::AckTimer;
+use super::chip::Chip;
 use super::geometry::{Pill, Point, Rect};
+use super::timer::Countdown;
 
 /// The moving parts over the topology.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -15,10 +15,8 @@ pub struct Motion {
     pub packets: Vec<Packet>,
     /// Marks of recent arrivals and other events.
     pub pulses: Vec<Pulse>,
-    /// Messages with pending acks.
-    pub rings: Vec<AckTimer>,
-    /// Messages that expire, with the time left.
-    pub expiries: Vec<Countdown>,
+    /// Ack waits, expiries and work, with the time left.
+    pub countdowns: Vec<Countdown>,
 }
 
 /// A frame in flight.
@@ -38,6 +36,8 @@ pub struct Packet {
     pub trail: Vec<Point>,
     /// The part of the way it has covered, 0 to 1.
     pub progress: f64,
+    /// The message that it carries, if it is drawn as that and not as a symbol.
+    pub chip: Option<Chip>,
     /// Subject and sequence, if there is room.
     pub tag: Option<Pill>,
     /// True if it is held back by a blocked link.

@@ -4,9 +4,11 @@ use std::sync::Arc;
 
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
+use crate::base::tints::Tints;
 use windtunnel_engine::kernel::ProcId;
 
 use super::app::AppPill;
+use super::consumer::ConsumerForm;
 use super::flow::{AppArrow, FlowLine};
 use super::fold::{AppCount, FoldButton, Health};
 use super::geometry::{Label, Pill, Point, Rect};
@@ -35,8 +37,12 @@ pub struct Stage {
     pub apps: Vec<AppPill>,
     /// Streams.
     pub tapes: Vec<Tape>,
-    /// The place of a cluster's next stream, if there is room for one.
+    /// The places of the first streams of clusters that have none.
     pub vacant: Vec<Rect>,
+    /// The copies of the message that is drawn solid.
+    pub solid: Vec<Entity>,
+    /// The colours of messages.
+    pub(crate) tints: Tints,
     /// The legend of its signs.
     pub legend: Legend,
     /// A description of the scene in a few sentences, for a screen reader.
@@ -74,12 +80,16 @@ impl Stage {
             }
             Entity::Stream { cluster, name } => tape(*cluster, name).map(whole),
             Entity::Message { cluster, stream, .. } => tape(*cluster, stream).map(|tape| {
-                let cell = tape.cells.iter().find(|cell| cell.entity == *entity);
+                let cell = tape.all_cells().find(|cell| cell.entity == *entity);
                 cell.map_or_else(|| whole(tape), |cell| cell.rect)
             }),
             Entity::Consumer { cluster, stream, .. } => tape(*cluster, stream).map(|tape| {
                 let mark = tape.consumers.iter().find(|mark| mark.entity == *entity);
-                mark.map_or_else(|| whole(tape), |mark| around(mark.at))
+                match mark.map(|mark| (mark.form, mark.at)) {
+Some((ConsumerForm::Bar(bar), _)) => bar,
+Some((_, at)) => around(at),
+None => whole(tape),
+}
             }),
             Entity::Flow { cluster, stream, .. } => tape(*cluster, stream).map(whole),
             Entity::Link(a, b) => Some(around(
@@ -116,7 +126,7 @@ pub struct ClusterPanel {
     /// The button that folds or unfolds it.
     pub fold: FoldButton,
     /// The apps that are only counted.
-    pub more_apps: Option<AppCount>,
+    pub more_apps: Vec<AppCount>,
     /// Its health: a mark of 10 by 10 before its name.
     pub health: Health,
     /// A plate on its lower edge: it has no meta leader, or a problem for which the note has no room.

@@ -1,84 +1,27 @@
 //! Streams as they are drawn: rows of cells.
 
 use crate::base::entity::Entity;
-use crate::base::palette::Token;
 use windtunnel_engine::kernel::ProcId;
 
 use super::card::{Card, ViewSwitch};
+use super::cell::{Cell, CellKind};
 use super::consumer::ConsumerMark;
-
 use super::geometry::{Label, Pill, Rect};
-
-/// The contents of a cell.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum CellKind {
-    /// A stored message.
-    Live,
-    /// A message that was stored since the last flush, and is on no disk yet: pale, with a solid outline.
-    Unflushed,
-    /// A message that is no longer in the stream it was copied from: with a corner cut off.
-    Retained,
-    /// A removed message: a gap.
-    Gap,
-    /// A message that is only in the log of a server so far: hollow, with a dashed outline.
-    Appended,
-    /// A lost message that an app got an ack for: a dashed outline, struck out.
-    Lost,
-    /// A delete marker: hollow.
-    Tombstone,
-    /// An earlier value of a key: paler.
-    Old,
-    /// A chunk that no object owns: hollow, hatched.
-    Orphan,
-    /// A message that some server cannot read on its disk: with a crack.
-    Damaged,
-}
-
-/// A cell of a tape.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Cell {
-    /// What a click on it selects.
-    pub entity: Entity,
-    /// The stream sequence.
-    pub seq: u64,
-    /// The cell, corner radius 3.
-    pub rect: Rect,
-    /// Its contents.
-    pub kind: CellKind,
-    /// The number on it, on a live cell in [`Token::OnMark`].
-    pub label: Label,
-    /// Its subject and its payload, if there is room for them.
-    pub content: Vec<Label>,
-    /// A note on the message: "same as #3", "delivered 4×".
-    pub note: Option<Label>,
-    /// True if a promoted mirror and its former origin have different messages under its sequence: it has
-    /// the sign ≠ on a corner.
-    pub differs: bool,
-    /// True if it is a copy of the message that the user looks at: it has a ring.
-    pub is_lit: bool,
-    /// The message's subject; empty for a gap.
-    pub subject: String,
-    /// Its tint, by subject.
-    pub tone: Token,
-    /// True if it is selected.
-    pub selected: bool,
-    /// Its description in words: "6, orders.new, 12 bytes".
-    pub a11y: String,
-}
+use super::timer::Timer;
 
 /// A stream: a row of numbered cells, oldest left.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Tape {
     /// What a click on it selects.
     pub entity: Entity,
-    /// The row, corner radius 5.
+    /// Its frame.
     pub rect: Rect,
     /// Its name, above.
     pub name: Label,
-    /// Its properties, above at the right: "limits · R3 · orders.>".
-    pub kind: Option<Label>,
-    /// The colour of its outline.
-    pub tone: Token,
+    /// Its settings, after its name and between the arrows: "work queue · tasks.> · 3 replicas".
+    pub kind: Vec<Label>,
+    /// The place from left to right of the cell that is being written, or else of the newest.
+    pub inlet: f64,
     /// True if only servers that are down have it: its cells are hollow.
     pub dark: bool,
     /// The newest cells that fit.
@@ -89,11 +32,15 @@ pub struct Tape {
     pub badge: Option<Pill>,
     /// The ranges of sequences that have no cells: "1–12".
     pub older: Vec<Label>,
+    /// The status of the cells, below them: "with worker-2".
+    pub statuses: Vec<Label>,
+    /// The ack waits and expiries of its messages.
+    pub timers: Vec<Timer>,
     /// A text after the cells, if the last ones are lost or only in memory and there is room.
     pub remark: Option<Label>,
-    /// The rows of a stream that is shown as a bucket or an object store. The cells are in them.
+    /// The rows of a stream that is shown as a bucket or an object store.
     pub card: Option<Card>,
-    /// The switch between that view and the plain stream, if it is a bucket or an object store.
+    /// The switch between that view and the plain stream, where there is no room for both.
     pub switch: Option<ViewSwitch>,
     /// If it has shrunk to a line: the words in that, on its state and on its keys or objects.
     pub line: Option<Vec<Label>>,
@@ -107,7 +54,7 @@ pub struct Tape {
     pub messages: u64,
     /// The server that leads the stream, if any does.
     pub leader: Option<ProcId>,
-    /// Its consumers, at their positions on the tape.
+    /// Its consumers.
     pub consumers: Vec<ConsumerMark>,
     /// For an object store that takes files: its text while files are dragged over the page.
     pub takes: Option<Pill>,
@@ -120,6 +67,25 @@ pub struct Tape {
 }
 
 impl Tape {
+    /// Returns its cells, and then those in the rows of its keys or objects.
+    pub fn all_cells(&self) -> impl Iterator<Item = &Cell> {
+        let rows = self.card.iter().flat_map(|card| &card.rows);
+        self.cells.iter().chain(rows.flat_map(|row| &row.cells))
+    }
+
+    pub(crate) fn all_cells_mut(&mut self) -> impl Iterator<Item = &mut Cell> {
+        let rows = self.card.iter_mut().flat_map(|card| &mut card.rows);
+        self.cells.iter_mut().chain(rows.flat_map(|row| &mut row.cells))
+    }
+
+    /// Returns the whole name of its stream.
+    pub fn stream_name(&self) -> &str {
+        match &self.entity {
+            Entity::Stream { name, .. } => name,
+            _ => &self.name.text,
+        }
+    }
+
     /// Returns the box around it and its name.
     pub fn with_name(&self) -> Rect {
         self.rect.union(&self.name.rect())
@@ -127,6 +93,6 @@ impl Tape {
 
     /// Returns whether only servers that are down have a cell's message. None has a removed or lost one.
     pub const fn is_unreachable(&self, cell: &Cell) -> bool {
-        self.dark && !matches!(cell.kind, CellKind::Gap | CellKind::Lost)
+        self.dark && !matches!(cell.kind, CellKind::Gap | CellKind::Lost | CellKind::Expected)
     }
 }

@@ -5,8 +5,10 @@ use crate::base::format::px;
 
 /// The radius of the corners.
 const ROUND: f64 = 9.0;
+/// The time that a message takes for a level piece, as a part of that for an upright one of the same length.
+const LEVEL_TIME: f64 = 0.12;
 /// The length and half the width of an arrow's tip.
-const TIP: (f64, f64) = (8.0, 4.5);
+const TIP: (f64, f64) = (7.0, 4.0);
 
 /// The course of a line, from its start to its end.
 #[derive(Debug, Clone, PartialEq)]
@@ -73,15 +75,40 @@ impl Way {
         Point::new(at.x + 1.7 * by * way.y, at.y - by * way.x)
     }
 
+    /// Returns the ends of its straight legs; a curve has none.
+    pub(crate) fn points(&self) -> &[Point] {
+        if let Self::Legs(points) = self { points } else { &[] }
+    }
+
     /// Returns its straight legs; a curve has none.
-    pub(crate) fn legs(&self) -> impl Iterator<Item = [Point; 2]> {
-        let points = if let Self::Legs(points) = self { points.as_slice() } else { &[] };
-        points.array_windows().copied()
+    pub fn legs(&self) -> impl Iterator<Item = [Point; 2]> {
+        self.points().array_windows().copied()
+    }
+
+    /// Returns its legs with the last one longer by this much.
+    pub(crate) fn extended(&self, by: f64) -> Self {
+        let end = self.point(1.0);
+        let way = self.direction(1.0);
+        Self::Legs([self.points(), &[Point::new(end.x + by * way.x, end.y + by * way.y)]].concat())
+    }
+
+    /// Returns the place of a message that has spent a part of its time on it. It passes level legs quickly, so
+    /// that the time shows as the distance from top to bottom.
+    pub(crate) fn point_in_time(&self, part: f64) -> Point {
+        let time = |[a, b]: [Point; 2]| (a.y - b.y).abs() + LEVEL_TIME * (a.x - b.x).abs();
+        let mut left = part * self.legs().map(time).sum::<f64>();
+        for leg @ [a, b] in self.legs() {
+            if left < time(leg) {
+                return a.lerp(b, left / time(leg));
+            }
+            left -= time(leg);
+        }
+        self.point(part)
     }
 
     /// Returns whether one of its upright or level legs enters a box.
     pub fn crosses(&self, rect: &Rect) -> bool {
-        self.legs().any(|[a, b]| Rect::around(a, 0.0).union(&Rect::around(b, 0.0)).overlaps(rect))
+        self.legs().any(|[a, b]| Rect::between(a, b).overlaps(rect))
     }
 
     /// Returns the same line from its end to its start.

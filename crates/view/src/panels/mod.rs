@@ -6,4 +6,3 @@ pub mod inspect;
 pub mod journey;
 pub mod lesson_panel;
 pub mod results;
-pub mod side_panel;

@@ -88,7 +88,7 @@ fn task_words(task: &Task) -> String {
 fn idle(behaviour: &Behaviour) -> String {
     match behaviour {
         Behaviour::Publisher(publisher) => pace(publisher),
-        Behaviour::Worker(worker) => format!("idle, {}", worker.stream),
+        Behaviour::Worker(worker) => format!("idle, reads {}", worker.stream),
         Behaviour::Kv(app) => app.bucket.clone(),
         Behaviour::Subscriber(subscriber) => match &subscriber.source {
             Source::Core { subject, .. } => subject.clone(),

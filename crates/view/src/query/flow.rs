@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::are_joined;
 use windtunnel_engine::jetstream::sourcing::{Kind, Phase, origin, position_of, source_id};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamSource;
@@ -85,7 +86,7 @@ impl FlowState {
     pub(crate) const fn tone(self) -> Token {
         match self {
             Self::InStep => Token::Ack,
-            Self::CatchingUp | Self::Starting => Token::Deliver,
+            Self::CatchingUp | Self::Starting => Token::Muted,
             Self::Superseded
             | Self::Stalled
             | Self::Unreachable
@@ -236,6 +237,37 @@ impl<'a> Flow<'a> {
         let filter = Some(self.source.filter_subject.clone()).filter(|filter| !filter.is_empty());
         let all: Vec<String> = filter.into_iter().chain(transforms).collect();
         (!all.is_empty()).then(|| all.join(", "))
+    }
+
+    /// Returns the label of its arrow: its filter or transform, or that its origin is missing.
+    pub(crate) fn label(&self) -> Option<String> {
+        match self.takes() {
+            _ if self.state == FlowState::Orphaned => Some(format!("no stream {}", self.origin())),
+            Some(filter) if self.has_filter() => Some(format!("only {filter}")),
+            transform => transform,
+        }
+    }
+
+    /// Returns whether it takes only some subjects, and renames none.
+    pub(crate) fn has_filter(&self) -> bool {
+        let transforms = &self.source.subject_transforms;
+        (!self.source.filter_subject.is_empty() || !transforms.is_empty())
+            && transforms.iter().all(|transform| transform.dest.is_empty())
+    }
+
+    /// Returns whether a stream gets its copies.
+    pub(crate) fn enters(&self, stream: &StreamView<'_>) -> bool {
+        (self.cluster, self.stream) == (stream.cluster, stream.name)
+    }
+
+    /// Returns whether a stream is its origin.
+    pub(crate) fn leaves(&self, stream: &StreamView<'_>) -> bool {
+        self.origin_cluster == Some(stream.cluster) && *self.source.name == **stream.name
+    }
+
+    /// Returns whether no sound link leads from its origin to it, even if it has not noticed that yet.
+    pub(crate) fn is_cut_off(&self, world: &World) -> bool {
+        self.origin_cluster.is_some_and(|origin| origin != self.cluster && !are_joined(world, origin, self.cluster))
     }
 
     /// Returns the number of messages still to be copied.

@@ -39,7 +39,7 @@ pub fn in_use(
 }
 
 /// Returns the last stream to which an application has sent something since its last input from the user.
-fn last_stream(world: &World, app: ProcId) -> Option<Entity> {
+pub(crate) fn last_stream(world: &World, app: ProcId) -> Option<Entity> {
     let streams = world.streams();
     let events = world.sim().trace().iter().rev().take(LOOK_BACK);
     let mut own = events.filter(|event| event.place == app).take_while(|event| match &event.kind {

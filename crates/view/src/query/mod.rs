@@ -1,6 +1,7 @@
 //! Read-only questions about a world, whose answers several parts of the picture need.
 
 pub(crate) mod activity;
+pub(crate) mod app_streams;
 pub mod bucket;
 pub mod calls;
 pub mod causes;
@@ -8,9 +9,11 @@ pub mod diagnosis;
 pub(crate) mod fence;
 pub mod files;
 pub mod flow;
+pub(crate) mod holding;
 pub mod in_use;
 pub(crate) mod overlap;
 pub(crate) mod partition;
 pub mod promotion;
 pub mod stream_content;
 pub(crate) mod stream_move;
+pub mod told_message;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::jetstream::consumer::ConsumerCommand;
 use windtunnel_engine::jetstream::raft::EntryData;
 use windtunnel_engine::jetstream::stream::StreamCommand;
+use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::StreamState;
 use windtunnel_engine::server::GroupEntry;
 use windtunnel_engine::world::Replica;
@@ -70,18 +71,42 @@ pub(crate) fn command_text(command: &StreamCommand) -> String {
 /// Returns the sequence up to which a server has a stream's messages. Those in its log count as well: the
 /// leader counts them for its quorum, and they get into the stream with its next word.
 pub(crate) fn held_until(replica: &Replica<'_>) -> u64 {
-    let last = last_seq(replica.stream);
-    let Some(raft) = replica.raft else { return last };
-    let entries = (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
-    entries.fold(last, |last, entry| match &entry.data {
-        EntryData::Normal(GroupEntry::Stream(command)) => match &**command {
-            StreamCommand::Publish(_) => last.wrapping_add(1),
-            StreamCommand::Batch(batch) => last.wrapping_add(batch.messages.len() as u64),
-            StreamCommand::Copy { seq, .. } | StreamCommand::Skip { to: seq } => last.max(*seq),
-            _ => last,
-        },
-        _ => last,
+    unapplied(replica).fold(last_seq(replica.stream), |last, command| last_after(command, last))
+}
+
+/// Returns the message that a server has in its log and will store under a sequence, unless that is in a batch.
+pub(crate) fn in_log<'a>(replica: &Replica<'a>, wanted: u64) -> Option<&'a Message> {
+    let mut last = last_seq(replica.stream);
+    unapplied(replica).find_map(|command| {
+        last = last_after(command, last);
+        match command {
+            StreamCommand::Publish(publication) | StreamCommand::Copy { publication, .. } => {
+                (last == wanted).then_some(&*publication.message)
+            }
+            _ => None,
+        }
     })
+}
+
+/// Returns the commands in a server's log that it has not applied to its stream yet.
+fn unapplied<'a>(replica: &Replica<'a>) -> impl Iterator<Item = &'a StreamCommand> {
+    replica.raft.into_iter().flat_map(|raft| {
+        let entries = (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
+        entries.filter_map(|entry| match &entry.data {
+            EntryData::Normal(GroupEntry::Stream(command)) => Some(&**command),
+            _ => None,
+        })
+    })
+}
+
+/// Returns a stream's last sequence after a command.
+fn last_after(command: &StreamCommand, last: u64) -> u64 {
+    match command {
+        StreamCommand::Publish(_) => last.wrapping_add(1),
+        StreamCommand::Batch(batch) => last.wrapping_add(batch.messages.len() as u64),
+        StreamCommand::Copy { seq, .. } | StreamCommand::Skip { to: seq } => last.max(*seq),
+        _ => last,
+    }
 }
 
 /// Describes a command in a consumer's log in a few words.

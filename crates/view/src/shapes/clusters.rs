@@ -25,7 +25,7 @@ pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape
         .child(Shape::label(&cluster.name))
         .children(cluster.note.as_ref().map(Shape::label))
         .child(health(cluster.health, cluster.rect))
-        .children(cluster.more_apps.as_ref().map(|count| Shape::pill("cluster__apps", &count.pill)))
+        .children(cluster.more_apps.iter().map(|count| Shape::pill("cluster__apps", &count.pill)))
         .children(cluster.warning.as_ref().map(|warning| Shape::pill("wrong", warning)))
 }
 

@@ -17,6 +17,7 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
         ("lossy", link.state == LinkState::Lossy),
         ("cut", link.state == LinkState::Cut),
         ("blocked", is_blocked(link.state)),
+        ("band", link.is_band),
         ("loose", !link.connected),
         ("selected", link.selected),
         ("hot", link.highlighted),
@@ -26,7 +27,7 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     Shape::entity(&link.entity, classes(kind, &state))
         .child(focusable(Shape::path("link__hit", path.clone())))
         .child(Shape::path("link__line", path.clone()))
-        .children((link.kind == LinkKind::Gateway).then(|| Shape::path("link__core", path)))
+        .children((link.kind == LinkKind::Gateway && !link.is_band).then(|| Shape::path("link__core", path)))
         .child(Shape::path("link__gap", gap))
         .child(Shape::path("link__ticks", ticks))
 }
@@ -42,8 +43,7 @@ pub(super) fn link_label(link: &LinkLine) -> Option<Shape> {
 /// Draws the flow from a stream to another.
 pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let state = match flow.state {
-        FlowState::InStep => "flow",
-        FlowState::CatchingUp | FlowState::Starting => "flow behind",
+        FlowState::InStep | FlowState::CatchingUp | FlowState::Starting => "flow",
         FlowState::Superseded | FlowState::Stalled => "flow stalled",
         FlowState::Unreachable | FlowState::Orphaned | FlowState::Leaderless => "flow broken",
     };
@@ -57,13 +57,14 @@ pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     .child(Shape::path("flow__line", path))
     .child(Shape::path("flow__tip", flow.way.tip()))
     .children(plate)
+    .children(flow.count.as_ref().map(Shape::label))
 }
 
 /// Draws the arrow between an app and a stream.
 pub(super) fn arrow(arrow: &AppArrow) -> Shape {
-    Shape::group("app-arrow")
-        .child(Shape::path("app-arrow__line", arrow.way.path()).attr("stroke", arrow.tone.var()))
-        .child(Shape::path("app-arrow__tip", arrow.way.tip()).attr("fill", arrow.tone.var()))
+    Shape::group(if arrow.is_idle { "app-arrow idle" } else { "app-arrow" })
+        .child(Shape::path("app-arrow__line", arrow.way.path()))
+        .child(Shape::path("app-arrow__tip", arrow.way.tip()))
 }
 
 const fn is_blocked(state: LinkState) -> bool {
@@ -72,7 +73,13 @@ const fn is_blocked(state: LinkState) -> bool {
 
 /// Returns the sign of a cut link (a gap with two ticks) or a blocked one (a bar; two for both directions).
 fn fault_sign(link: &LinkLine) -> (String, String) {
-    let at = |t: f64, reach: f64| {
+    // A fault between regions must be seen from afar.
+    let reach = match link.kind {
+        _ if link.is_band => 22.0,
+        LinkKind::Leaf | LinkKind::Gateway => 11.0,
+        LinkKind::Route | LinkKind::Access => 6.5,
+    };
+    let at = |t: f64| {
         let p = link.way.point(t);
         let way = link.way.direction(t);
         let dx = -way.y * reach;
@@ -84,11 +91,11 @@ fn fault_sign(link: &LinkLine) -> (String, String) {
             let a = link.way.point(0.42);
             let b = link.way.point(0.58);
             let gap = format!("M{} {}L{} {}", px(a.x), px(a.y), px(b.x), px(b.y));
-            (gap, format!("{}{}", at(0.42, 6.0), at(0.58, 6.0)))
+            (gap, format!("{}{}", at(0.42), at(0.58)))
         }
-        LinkState::BlockedForward => (String::new(), at(0.6, 7.0)),
-        LinkState::BlockedBack => (String::new(), at(0.4, 7.0)),
-        LinkState::BlockedBoth => (String::new(), format!("{}{}", at(0.4, 7.0), at(0.6, 7.0))),
+        LinkState::BlockedForward => (String::new(), at(0.6)),
+        LinkState::BlockedBack => (String::new(), at(0.4)),
+        LinkState::BlockedBoth => (String::new(), format!("{}{}", at(0.4), at(0.6))),
         LinkState::Ok | LinkState::Lossy => (String::new(), String::new()),
     }
 }

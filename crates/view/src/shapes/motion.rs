@@ -1,7 +1,7 @@
 //! Moving things: frames in flight, and arrivals that just happened.
 
 use crate::base::format::{px, rounded};
-use crate::model::{AckTimer, Countdown, Motion, Packet, Point, Pulse, Rect};
+use crate::model::{Countdown, Motion, Packet, Point, Pulse, Rect, TimerKind};
 use crate::{Entity, Symbol};
 
 use super::shape::{Shape, classes};
@@ -9,33 +9,24 @@ use super::symbols::symbol_path;
 
 /// Draws the moving layer.
 pub fn motion(motion: &Motion) -> Vec<Shape> {
-    let rings = motion.rings.iter().map(ring);
+    let countdowns = Shape::new("g").key("countdowns").children(motion.countdowns.iter().map(countdown));
     let pulses = motion.pulses.iter().map(pulse);
-    let expiries = motion.expiries.iter().map(expiry);
-    expiries.chain(rings).chain(pulses).chain(motion.packets.iter().map(packet)).collect()
+    [countdowns].into_iter().chain(pulses).chain(motion.packets.iter().map(packet)).collect()
 }
 
-/// Draws an outline that shrinks with the ack wait.
-fn ring(ring: &AckTimer) -> Shape {
-    let rect = ring.rect.grow(1.5);
-    let whole = Shape::rect("ring__whole", rect, 4.5);
-    let left = Shape::rect("ring__left", rect, 4.5)
-        .attr("pathLength", "100")
-        .attr("stroke-dasharray", format!("{} 100", px(ring.left * 100.0)));
-    Shape::group(if ring.queued { "ring queued" } else { "ring" })
-        .key(format!("ring {}", ring.message.id()))
-        .child(whole)
-        .child(left)
-}
-
-/// Draws a bar that shrinks, and the time left.
-fn expiry(running: &Countdown) -> Shape {
-    let left = Rect { w: running.bar.w * running.left, ..running.bar };
-    Shape::group("expiry")
-        .key(format!("expiry {}", running.message.id()))
-        .child(Shape::rect("expiry__whole", running.bar, 1.5))
-        .child(Shape::rect("expiry__left", left, 1.5))
-        .child(Shape::label(&running.label))
+/// Draws a bar that shrinks or grows, and the time left.
+fn countdown(running: &Countdown) -> Shape {
+    let class = match running.kind {
+        TimerKind::Expiry => "countdown expiry",
+        TimerKind::AckWait => "countdown ack-wait",
+        TimerKind::Overdue => "countdown ack-wait overdue",
+        TimerKind::Work => "countdown work",
+    };
+    let filled = Rect { w: running.bar.w * running.filled, ..running.bar };
+    Shape::group(class)
+        .child(Shape::rect("countdown__whole", running.bar, 1.5))
+        .child(Shape::rect("countdown__filled", filled, 1.5))
+        .children(running.label.as_ref().map(Shape::label))
 }
 
 fn pulse(pulse: &Pulse) -> Shape {
@@ -53,6 +44,11 @@ fn pulse(pulse: &Pulse) -> Shape {
 }
 
 fn packet(packet: &Packet) -> Shape {
+    let marks = [("held", packet.held), ("hot", packet.highlighted)];
+    let group = Shape::entity(&Entity::Event(packet.sent), classes("packet", &marks));
+    if let Some(chip) = &packet.chip {
+        return group.child(Shape::chip(chip));
+    }
     let tone = packet.class.token().var();
     let x = packet.at.x;
     let y = packet.at.y;
@@ -80,8 +76,7 @@ fn packet(packet: &Packet) -> Shape {
         px(y)
     );
     let glow = Shape::circle(packet.at, size * 1.9).attr("opacity", "0.17");
-    let marks = [("held", packet.held), ("hot", packet.highlighted)];
-    Shape::entity(&Entity::Event(packet.sent), classes("packet", &marks))
+    group
         .children(tail)
         .child(glow.attr("fill", tone.clone()))
         .child(

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::Entity;
 use crate::base::format::{decimal, rounded};
-use crate::model::{Anchor, Label, Pill, Point, Rect};
+use crate::model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect};
 
 /// The lines of the logo, 24 by 24, each with its class.
 pub const LOGO: [(&str, &str); 3] = [
@@ -49,6 +49,21 @@ impl Shape {
     pub fn pill(class: &'static str, pill: &Pill) -> Self {
         let plate = Self::rect("pill", pill.rect, pill.rect.h / 2.0);
         Self::group(class).child(plate).child(Self::label(&pill.label))
+    }
+
+    /// Creates a chip. Its ground hides the arrow below it.
+    pub(crate) fn chip(chip: &Chip) -> Self {
+        let class = match chip.look {
+            ChipLook::Pale => "chip",
+            ChipLook::Solid => "chip solid",
+            ChipLook::Dashed => "chip dashed",
+        };
+        let corner = 5.0_f64.min(chip.rect.w / 3.0);
+        let plate = Self::rect("chip__plate", chip.rect, corner);
+        Self::group(class)
+            .child(Self::rect("chip__ground", chip.rect, corner))
+            .child(plate.attr("fill", chip.tone.var()).attr("stroke", chip.tone.var()))
+            .children(chip.label.as_ref().map(Self::label))
     }
 
     /// Creates a path with a class.

@@ -68,11 +68,12 @@ pub fn topology(stage: &Stage, focused: &str, over: &str) -> Vec<Shape> {
     let vacant = stage.vacant.iter().map(|place| vacant(*place));
     panels
         .chain(vacant)
-        .chain(links)
         .chain([Shape::new("g").key("arrows").children(stage.arrows.iter().map(arrow))])
+        .chain(flows)
+        // A link's band lies above the arrow that runs in it, so that it can be selected and cut there.
+        .chain(links)
         .chain(clusters)
         .chain(folds)
-        .chain(flows)
         .chain(stage.links.iter().filter_map(link_label))
         .chain(servers)
         .chain(tapes)

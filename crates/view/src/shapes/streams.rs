@@ -3,7 +3,7 @@
 use crate::Entity;
 use crate::base::format::px;
 
-use crate::model::{Card, Cell, CellKind, ConsumerMark, Point, Rect, Tape, ViewSwitch};
+use crate::model::{Card, Cell, CellKind, ConsumerForm, ConsumerMark, Point, Rect, Tape, ViewSwitch};
 
 use super::shape::{Shape, classes};
 
@@ -15,31 +15,28 @@ pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) 
         ("over", over),
         ("slim", tape.line.is_some()),
     ];
-    let row = Shape::rect("tape__row", tape.rect, 5.0).attr("stroke", tape.tone.var());
+    let row = Shape::rect("tape__row", tape.rect, corner(tape.rect) + 3.0);
     let mut group = Shape::entity(&tape.entity, classes("tape", &marks));
     if tape.takes.is_some() {
         group = group.attr("data-takes", "");
     }
     // The title has the full name if it is shortened on the stage.
-    let cut = match &tape.entity {
-        Entity::Stream { name, .. } if **name != *tape.name.text => Some(name.to_string()),
-        _ => None,
-    };
+    let cut = Some(tape.stream_name()).filter(|name| **name != *tape.name.text).map(str::to_owned);
     group
         .children(cut.map(|name| Shape::new("title").text(name)))
         .child(focusable(row))
         .children(
             tape.level
-                .map(|level| Shape::rect("tape__level", level, 5.0).attr("fill", tape.tone.var())),
+                .map(|level| Shape::rect("tape__level", level, 5.0)),
         )
         .child(Shape::label(&tape.name))
-        .children(tape.kind.as_ref().map(Shape::label))
+        .children(tape.kind.iter().chain(&tape.statuses).map(Shape::label))
         .children(tape.older.iter().map(Shape::label))
         .children(tape.badge.as_ref().map(|badge| Shape::pill("tape__badge", badge)))
         .children(tape.cells.iter().map(|part| cell(part, tape.is_unreachable(part))))
         .children(tape.remark.as_ref().map(Shape::label))
         .children(tape.line.iter().flatten().map(Shape::label))
-        .children(tape.card.iter().flat_map(card))
+        .children(tape.card.iter().map(|part| card(part, tape)))
         .children(tape.switch.as_ref().map(|part| switch(part, &tape.entity)))
         .children(tape.takes.as_ref().map(|pill| {
             let edge = Shape::rect("takes__edge", tape.rect, 5.0);
@@ -55,6 +52,7 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         CellKind::Retained => "cell live kept",
         CellKind::Gap => "cell gap",
         CellKind::Appended => "cell appended",
+        CellKind::Expected => "cell expected",
         CellKind::Lost => "cell lost",
         CellKind::Tombstone => "cell tombstone",
         CellKind::Old => "cell old",
@@ -63,9 +61,9 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
     };
     let marks = [("selected", cell.selected), ("unreachable", unreachable), ("lit", cell.is_lit)];
     let tone = cell.tone.var();
-    let plate = Shape::rect("cell__plate", cell.rect, 3.0);
+    let plate = Shape::rect("cell__plate", cell.rect, corner(cell.rect));
     // A message that its origin has removed has a corner cut off.
-    let corner = (cell.kind == CellKind::Retained).then(|| {
+    let cut_corner = (cell.kind == CellKind::Retained).then(|| {
         let x = cell.rect.right() + 0.8;
         let y = cell.rect.y - 0.8;
         Shape::path("cell__corner", format!("M{} {}h8v8z", px(x - 8.0), px(y)))
@@ -78,20 +76,19 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         let [x, y, h] = [x, y, h].map(px);
         Shape::path("cell__crack", format!("M{x} {y}l-3.5 {h}h3.5l-3.5 {h}h3.5l-3.5 {h}"))
     });
-    let strike = (cell.kind == CellKind::Lost).then(|| {
-        let Rect { x, y, w, h } = cell.rect;
-        Shape::line("cell__strike", Point::new(x, y + h), Point::new(x + w, y))
-    });
     Shape::entity(&cell.entity, classes(kind, &marks))
         .child(Shape::new("title").text(cell.a11y.clone()))
         .child(plate.attr("fill", tone.clone()).attr("stroke", tone))
-        .children(cell.is_lit.then(|| Shape::rect("cell__ring", cell.rect.grow(2.0), 5.0)))
-        .children(corner)
+        .children(cut_corner)
         .children(crack)
-        .children(strike)
         .child(Shape::label(&cell.label))
         .children(cell.content.iter().chain(&cell.note).map(Shape::label))
         .children(cell.differs.then(|| divergence_sign(cell.rect)))
+}
+
+/// Returns the radius of the corners of a cell or frame.
+fn corner(rect: Rect) -> f64 {
+    (rect.h.min(rect.w) / 5.0).min(6.0)
 }
 
 /// Draws the sign ≠ on the upper edge of a cell, at its right end. The next cell does not cover it.
@@ -103,9 +100,11 @@ fn divergence_sign(cell: Rect) -> Shape {
     Shape::group("differs").child(plate).child(Shape::path("differs__sign", sign))
 }
 
-/// Draws the contents of a card beside its cells: the text of its rows, and the signs of refused updates.
-fn card(card: &Card) -> Vec<Shape> {
-    let mut shapes: Vec<Shape> = Vec::new();
+/// Draws what a bucket or store has beside its messages: its rows, and the signs of refused updates.
+fn card(card: &Card, tape: &Tape) -> Shape {
+    let rules = card.rules.iter().map(|[a, b]| Shape::line("card-rule", *a, *b));
+    let tie = card.tie.map(|[a, b]| Shape::line("card-tie", a, b));
+    let mut shapes: Vec<Shape> = rules.chain(tie).chain(card.headings.iter().map(Shape::label)).collect();
     for row in &card.rows {
         let words = row.words.iter().map(Shape::label);
         match &row.meta {
@@ -113,6 +112,8 @@ fn card(card: &Card) -> Vec<Shape> {
                 .push(Shape::group("object-row").attr("data-entity", meta.id()).children(words)),
             None => shapes.extend(words),
         }
+        shapes.extend(row.cells.iter().map(|part| cell(part, tape.is_unreachable(part))));
+        shapes.extend(row.gaps.iter().map(|gap| Shape::rect("chunk-gap", *gap, corner(*gap))));
         shapes.extend(row.lost.map(|Point { x, y }| {
             let cross = format!("M{} {}l6 6m0-6l-6 6", px(x - 3.0), px(y - 3.0));
             let plate = Shape::circle(Point::new(x, y), 5.5).attr("class", "lost__plate");
@@ -120,7 +121,7 @@ fn card(card: &Card) -> Vec<Shape> {
         }));
     }
     shapes.extend(card.more.as_ref().map(Shape::label));
-    shapes
+    Shape::group("rows").children(shapes)
 }
 
 /// Draws the switch between a bucket or store and its plain stream.
@@ -141,7 +142,7 @@ fn switch(switch: &ViewSwitch, stream: &Entity) -> Shape {
         .child(button)
 }
 
-/// Draws a consumer: the acknowledged messages, the caret at its next message, and its name.
+/// Draws a consumer: a bar, a dot, or the acknowledged messages and a caret at its next one.
 pub(super) fn consumer(mark: &ConsumerMark, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let marks = [
         ("selected", mark.selected),
@@ -150,24 +151,28 @@ pub(super) fn consumer(mark: &ConsumerMark, focusable: impl Fn(Shape) -> Shape) 
         ("leaderless", !mark.led),
     ];
     let Point { x, y } = mark.at;
-    let caret = Shape::path("consumer__caret", format!("M{} {}l5.5 8.5h-11z", px(x), px(y)));
-    let touch = Shape::circle(Point::new(x, y + 5.0), 12.0).attr("class", "consumer__touch");
-    let floor = mark.floor.map(|floor| Shape::rect("consumer__floor", floor, 1.5));
+    let touch = |y: f64| focusable(Shape::circle(Point::new(x, y), 12.0).attr("class", "consumer__touch"));
+    let shapes = match mark.form {
+        ConsumerForm::Bar(bar) => vec![focusable(Shape::rect("consumer__bar", bar, bar.h / 2.0))],
+        ConsumerForm::Dot => vec![touch(y), Shape::circle(mark.at, 3.5).attr("class", "consumer__caret")],
+        ConsumerForm::Caret => {
+            vec![touch(y + 5.0), Shape::path("consumer__caret", format!("M{} {}l5.5 8.5h-11z", px(x), px(y)))]
+        }
+    };
     Shape::entity(&mark.entity, classes("consumer", &marks))
-        .children(floor)
-        .child(focusable(touch))
-        .child(caret)
-        .children(mark.label.as_ref().map(Shape::label))
+        .children(mark.floor.map(|floor| Shape::rect("consumer__floor", floor, 1.5)))
+        .children(shapes)
+        .children(mark.labels.iter().map(Shape::label))
 }
 
-/// Draws the place for a new stream.
+/// Draws the place of the first stream.
 pub(super) fn vacant(place: Rect) -> Shape {
     let middle = place.centre();
-    let words = Shape::new("text").attr("aria-hidden", "true").attr("class", "mono");
+    let words = Shape::new("text").attr("aria-hidden", "true").attr("class", "sans");
     let words =
         words.px_attr("x", middle.x).px_attr("y", middle.y + 4.0).attr("text-anchor", "middle");
     Shape::group("vacant")
         .attr("data-vacant", "")
         .child(Shape::rect("vacant__row", place, 5.0))
-        .child(words.text("nats stream add"))
+        .child(words.text("+ Add a stream"))
 }

@@ -3,6 +3,7 @@
 mod bar;
 mod cache;
 mod journey;
+mod stage;
 
 use std::sync::Arc;
 
@@ -10,7 +11,6 @@ use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{Topology, scenes};
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::index::DEMOS;
 use windtunnel_view::actions::{faults, link_sliders};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::names::Names;
@@ -26,10 +26,9 @@ use windtunnel_view::model::{
 use windtunnel_view::panels::diagram::lanes::Folds;
 use windtunnel_view::panels::diagram::{self, DiagramInput};
 use windtunnel_view::panels::inspect::{self, FEW_ROWS};
-use windtunnel_view::panels::journey::{MessageKey, copies};
 use windtunnel_view::query::diagnosis;
 use windtunnel_view::stage::layout::{Layout, Slots, Unfolding};
-use windtunnel_view::stage::parts::{self, Attention, ack_timers, motion};
+use windtunnel_view::stage::parts::{countdowns, motion};
 use windtunnel_view::text::caption;
 
 use super::playback::Playback;
@@ -38,6 +37,7 @@ use super::timeline::Timeline;
 use super::timeline_scale::Scale;
 use bar::Standstill;
 use cache::{Cache, Cached, Key, Moment};
+use stage::Subject;
 
 /// The number of lines in the wire view.
 const WIRE_LINES: usize = 40;
@@ -82,10 +82,6 @@ impl ViewState {
         let mut slots = Slots::default();
         slots.fit(topology);
         slots.unfolding = unfolding;
-        // A demonstration is made for a talk, whose stage is wide and low. An author's lesson may be.
-        slots.stacks_pair = lesson.is_some_and(|it| {
-            !it.is_demonstration && !it.is_third_party && !it.file.starts_with(DEMOS)
-        });
         Self { slots, unfolding, rows: FEW_ROWS, ..Self::default() }
     }
 
@@ -191,11 +187,12 @@ impl ViewState {
         if std::mem::replace(&mut self.slots.unfolding, unfolding) != unfolding {
             self.version += 1;
         }
-        let stage =
-            self.stage(&playback.timeline, lit.as_ref(), following != Some(Following::Published));
+        let caption = caption(playback, is_playing);
+        let lesson = self.lesson_panel(playback);
+        let pins_lit = following != Some(Following::Published);
+        let stage = self.stage(playback, Subject { lit: lit.as_ref(), pins_lit, caption: &caption, lesson: lesson.as_deref() });
         let motion = self.motion(playback, runner, &stage, is_playing);
         let timeline = &playback.timeline;
-        let caption = caption(playback, is_playing);
         let details = self.details(timeline, runner.style);
         let world = timeline.world();
         ViewModel {
@@ -214,7 +211,7 @@ impl ViewState {
             }),
             journey: self.journey(timeline),
             following: following.unwrap_or(Following::Unavailable),
-            lesson: self.lesson_panel(playback),
+            lesson,
             sliders: self.sliders(timeline, &stage),
             playback: self.playback_bar(playback, runner, is_playing),
             classes: self.cache.classes.get(self.sliced_key(timeline), || classes(timeline)),
@@ -254,38 +251,6 @@ impl ViewState {
     fn sliced_key(&self, timeline: &Timeline) -> Key {
         let key = self.key(timeline);
         Key { moment: self.slice.map_or(key.moment, Moment::Slice), ..key }
-    }
-
-    fn stage(
-        &mut self,
-        timeline: &Timeline,
-        lit: Option<&MessageKey>,
-        pins_lit: bool,
-    ) -> Arc<Stage> {
-        let key = self.sliced_key(timeline);
-        let world = timeline.world();
-        let hints = self.hints;
-        let selection = self.selection.as_ref();
-        let hover = self.hover.as_ref();
-        let slots = &mut self.slots;
-        let plain = &self.plain;
-        if self.cache.stage.branch().is_some_and(|branch| branch != key.branch) {
-            parts::clear(slots, [world, timeline.history().head()]);
-        }
-        self.cache.stage.get(key, || {
-            let tracked = lit.and_then(|key| timeline.tracked(key));
-            let copies = tracked.into_iter().flat_map(|it| copies(world, it));
-            let lit: Vec<Entity> = copies
-                .map(|(view, message)| Entity::Message {
-                    cluster: view.cluster,
-                    stream: view.name.clone(),
-                    seq: message.seq,
-                })
-                .collect();
-            let attention =
-                Attention { selection, hover, plain, lit: &lit, pins_lit, actor: timeline.actor() };
-            Arc::new(parts::build(world, slots, hints, attention))
-        })
     }
 
     fn in_use(&mut self, playback: &Playback, caption: &Caption) -> Vec<Entity> {
@@ -406,8 +371,7 @@ impl ViewState {
         Motion {
             packets: motion::packets(world, stage, &flights, &selected, &pointed, still),
             pulses: playback.feedback.pulses(world, stage, still),
-            rings: ack_timers::rings(world, stage, &selected),
-            expiries: ack_timers::expiries(world.now(), stage, still),
+            countdowns: countdowns::countdowns(world.now(), stage, still),
         }
     }
 

@@ -281,9 +281,8 @@ fn messages(names: Names<'_>, client: &Client) -> Section {
         .flat_map(|(id, op)| op.received.iter().map(move |(at, message)| (id, *at, message)))
         .collect();
     received.sort_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
-    let rows = received.into_iter().take(ROWS).map(|(_, at, message)| Row {
-        tone: Some(Token::of_subject(&message.subject)),
-        ..row(vec![
+    let rows = received.into_iter().take(ROWS).map(|(_, at, message)| {
+row(vec![
             message.subject.to_string(),
             escaped(&message.payload, DATA),
             age(now.since(at)),

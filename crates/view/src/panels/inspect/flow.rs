@@ -167,7 +167,6 @@ pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
             stream: Arc::clone(flow.stream),
             seq: message.seq,
         }),
-        tone: Some(Token::of_subject(&message.subject)),
         ..row(vec![
             message.seq.to_string(),
             message.subject.to_string(),

@@ -44,7 +44,7 @@ pub(super) fn inspect(
             if is_tombstone(message) {
                 badges.push(badge("marker", Token::Muted));
             }
-            badges.push(badge(message.subject.to_string(), Token::of_subject(&message.subject)));
+            badges.push(badge(message.subject.to_string(), Token::Muted));
             list.push(fact("subject", &message.subject));
             match SubjectKind::of(&message.subject) {
                 Some(SubjectKind::Key { bucket, key }) => {

@@ -119,11 +119,7 @@ fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sect
                 stream: Arc::clone(view.name),
                 seq: message.seq,
             }),
-            tone: Some(if is_tombstone(message) {
-                Token::Muted
-            } else {
-                Token::of_subject(&message.subject)
-            }),
+            tone: is_tombstone(message).then_some(Token::Muted),
             ..row(vec![
                 message.seq.to_string(),
                 message.subject.to_string(),

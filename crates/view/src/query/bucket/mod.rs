@@ -1,6 +1,7 @@
 //! Descriptions of buckets and object stores beyond their contents ([`windtunnel_engine::world::bucket`]): the words for
 //! revisions, the refused updates, and the watchers.
 
+mod chunks;
 pub mod losses;
 mod watchers;
 
@@ -8,6 +9,7 @@ use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::object::{Link, ObjectInfo};
 use windtunnel_engine::world::bucket::Revision;
 
+pub(crate) use chunks::chunk_sequences;
 pub use losses::Loss;
 pub(crate) use watchers::Watcher;
 

@@ -1,110 +1,293 @@
-//! A folded region: its name and a compact row of servers, then its apps, then its streams.
+//! A folded region. Data flows down: first come its writers, beside its name and a compact row of servers if
+//! they fit there. Then come its streams, origins above their copies and equals side by side, each with its
+//! consumers and readers below it.
 
-use super::slots::{AppSlot, ClusterSlots, Side};
-use super::streams::{INNER, StreamArea, TAPE};
-use super::{Arrangement, ClusterLayout, Density, FOLD, Point, Rect, apps};
+use std::ops::Range;
+
+use super::cards::{self, CardGroup, name_order};
+use super::form::{Form, Lines, Stretch};
+use super::slots::{ClusterSlots, Side, StreamSlot};
+use super::streams::{LINE, TITLE, TapePlace, least_key_rows};
+use super::{ClusterLayout, FOLD, INNER, Point, Rect, readers};
 use crate::model::TextStyle;
 
 /// The height of the line with the name and the servers, and what it needs more with the servers below.
-const HEAD: f64 = 47.0;
+const HEAD: f64 = 42.0;
 const WRAPPED: f64 = 26.0;
+/// The space above the writers that stand in that line.
+const ABOVE_WRITERS: f64 = 8.0;
 /// The distance from a server's centre to its corners, and the least and largest one to the next server.
 const RADIUS: f64 = 12.0;
-const STEP: (f64, f64) = (28.0, 38.0);
-/// The height of a console on the upper edge, and the part of that above the edge.
-const CONSOLE: f64 = 24.0;
-const CONSOLE_ABOVE: f64 = 15.0;
-/// The width of the count of apps.
-const COUNT: f64 = 66.0;
+const STEP: Range<f64> = 28.0..33.0;
+/// The further length that an arrow gets from spare room: from a writer, and from a stream to its copy.
+const FROM_WRITER: f64 = 30.0;
+const TO_COPY: f64 = 30.0;
+/// The height of the label of an arrow.
+const LABEL: f64 = 18.0;
+/// The least width of a stream with another beside it, that of a bucket or line, and the space between two.
+const NARROWEST: f64 = 230.0;
+const NARROWEST_BUCKET: f64 = 360.0;
+const GUTTER: f64 = 24.0;
+/// The space between two lines, and the least width of a line beside its name.
+const LINES_APART: f64 = 3.0;
+const SHORTEST_LINE: f64 = 80.0;
 /// The width below which cells keep two lines, because one would have no room for their words.
 const NARROW: f64 = 400.0;
-/// The space below the last stream.
-const FOOT: f64 = 4.0;
+/// The space below everything.
+const FOOT: f64 = 8.0;
 
-/// Places a region in a cell, which it makes higher if need be. The streams of a `row` begin at one height.
-pub(super) fn place(
-    cluster: &ClusterSlots,
-    row: &[&ClusterSlots],
-    cell: Rect,
-    way: Arrangement,
-) -> ClusterLayout {
-    let width = cell.w - 2.0 * INNER;
-    let is_wrapped = row.iter().any(|one| beside_name(one, cell) < one.servers as f64 * STEP.0);
-    let head = cell.y + HEAD + if is_wrapped { WRAPPED } else { 0.0 };
-    let (arrows, tape) = match way.density {
-        Density::Roomy => (30.0, Some(54.0)),
-        Density::Usual => (12.0, Some(42.0)),
-        Density::LowApps => (10.0, Some(42.0)),
-        Density::LowCells if width < NARROW => (10.0, Some(36.0)),
-        Density::LowCells => (10.0, Some(TAPE)),
-        Density::Lines | Density::CountedApps => (6.0, None),
-    };
-    let pills = row.iter().flat_map(|one| AppStrip::new(one, width, way.density).pills).flatten();
-    let top = head + pills.map(|pill| pill.bottom() + arrows).fold(0.0, f64::max);
-    let streams = match tape {
-        Some(height) => StreamArea::new(cluster, width, way.columns, height),
-        None => StreamArea::lines(cluster, width),
-    };
-    let panel = Rect { h: cell.h.max(top + streams.height + FOOT - cell.y), ..cell };
-    let corner = Point::new(cell.x + INNER, top);
+/// The place of a stream from left to right, measured from the region's inner edge.
+#[derive(Clone, Copy)]
+struct Column {
+    slot: usize,
+    x: f64,
+    w: f64,
+}
 
-    let strip = AppStrip::new(cluster, width, way.density);
-    let in_strip = |pill: Rect| pill.moved(Point::new(corner.x, head));
-    let mut pills = strip.pills.into_iter();
-    let mut on_edge = corner.x;
-    let app = |slot: &AppSlot| match slot.side {
-        Side::Console => {
-            let w = TextStyle::Name.width(&slot.name) + 38.0;
-            let place = Rect::new(on_edge, cell.y - CONSOLE_ABOVE, w.min(width), CONSOLE);
-            on_edge += w + apps::APART;
-            Some(place).filter(|place| place.right() <= cell.right())
-        }
-        _ => pills.next().flatten().map(in_strip),
-    };
-    let room = if is_wrapped { width } else { beside_name(cluster, cell) };
-    let step = (room / cluster.servers.max(1) as f64).min(STEP.1);
-    let left = if is_wrapped {
-        corner.x
-    } else {
-        cell.right() - 8.0 - FOLD - step * cluster.servers as f64
-    };
-    let server = |n: usize| Point::new(left + RADIUS + n as f64 * step, head - RADIUS - 6.0);
-    ClusterLayout {
-        panel,
-        folded: true,
-        radius: RADIUS,
-        servers: (0..cluster.servers).map(server).collect(),
-        row: true,
-        vacant: streams.vacant(corner, panel.bottom()),
-        tapes: streams.at(corner),
-        apps: cluster.apps.iter().map(app).collect(),
-        more_apps: strip.count.map(in_strip),
+/// Streams that stand side by side.
+struct StreamRow {
+    columns: Vec<Column>,
+    are_lines: bool,
+}
+
+/// A region whose places from left to right are known.
+pub(super) struct Folded<'a> {
+    cluster: &'a ClusterSlots,
+    form: &'a Form,
+    /// The width of its panel.
+    width: f64,
+    rows: Vec<StreamRow>,
+    /// Its writers, measured from the upper left corner of its panel.
+    writers: CardGroup,
+    /// The height of the line with its name and servers.
+    head: f64,
+}
+
+impl<'a> Folded<'a> {
+    /// Arranges a region in a width. In one that is below others, the writers keep to the left, away from the
+    /// arrows that come from above.
+    pub(super) fn new(cluster: &'a ClusterSlots, width: f64, form: &'a Form, is_lower: bool) -> Self {
+        let is_wrapped = beside_name(cluster, width) < cluster.servers as f64 * STEP.start;
+        let head = HEAD + if is_wrapped { WRAPPED } else { 0.0 };
+        let rows = stream_rows(cluster, width - 2.0 * INNER, form);
+        let mut region = Self { cluster, form, width, rows, writers: CardGroup::default(), head };
+        region.writers = region.place_writers(is_lower);
+        region
     }
+
+    /// Returns the height at which its streams can begin.
+    pub(super) fn top(&self, stretch: Stretch) -> f64 {
+        let above = self.head.max(self.writers.bottom());
+        match self.rows.first() {
+            Some(row) if row.are_lines => above + 2.0 * LINES_APART,
+            _ if self.writers.cards.is_empty() => above + self.form.arrow / 2.0,
+            _ => above + self.form.arrow + FROM_WRITER * stretch.above,
+        }
+    }
+
+    /// Returns the height by which its buckets have grown since they were empty.
+    pub(super) fn growth(&self) -> f64 {
+        let grown = |column: &Column| {
+            let stream = &self.cluster.streams[column.slot];
+            stream.needs.keys.min(self.form.most_keys).saturating_sub(least_key_rows(stream))
+        };
+        let rows = self.rows.iter().filter(|row| !row.are_lines);
+        let keys: usize = rows.filter_map(|row| row.columns.iter().map(grown).max()).sum();
+        keys as f64 * self.form.key_row
+    }
+
+    /// Places it in a cell, which it makes higher if need be, with its streams `top` below the margin.
+    pub(super) fn place(&self, cell: Rect, top: f64, stretch: Stretch) -> ClusterLayout {
+        let Self { cluster, form, .. } = *self;
+        let left = cell.x + INNER;
+        let mut tapes = vec![TapePlace::default(); cluster.streams.len()];
+        let mut apps = vec![self.writers.clone().moved(Point::new(cell.x, cell.y + stretch.margin))];
+        let mut y = cell.y + stretch.margin + top;
+        for (n, row) in self.rows.iter().enumerate() {
+            let top = if n == 0 { y } else { y + self.gap_above(row, &self.rows[n - 1], stretch) };
+            for column in &row.columns {
+                let stream = &cluster.streams[column.slot];
+                let corner = Point::new(left + column.x, top);
+                let tape = if row.are_lines {
+                    self.line(corner, column.w)
+                } else {
+                    let cell_lines = form.cell_lines.max(if column.w < NARROW { 2 } else { 1 });
+                    let tape = TapePlace::new(stream, corner, column.w, &Form { cell_lines, ..*form });
+                    let below = readers::place(cluster, stream, tape.rect, form, stretch);
+                    y = y.max(below.bottom);
+                    apps.extend(below.groups);
+                    TapePlace { bars: below.bars, ..tape }
+                };
+                y = y.max(tape.rect.bottom());
+                tapes[column.slot] = tape;
+            }
+        }
+        let inner = self.width - 2.0 * INNER;
+        let vacant = self.rows.is_empty().then(|| Rect::new(left, y, inner, cards::LOW));
+        y = vacant.map_or(y, |vacant| vacant.bottom());
+        // Readers without a stream to stand below.
+        let is_left_over = |slot: &usize| {
+            cluster.apps[*slot].is_below
+                && !apps.iter().any(|group| group.slots.contains(slot))
+        };
+        let mut others: Vec<usize> = (0..cluster.apps.len()).filter(is_left_over).collect();
+        others.sort_by_key(|slot| name_order(&cluster.apps[*slot].name));
+        let others = CardGroup::new(cluster, others, inner, form);
+        let others = others.moved(Point::new(left, y + form.arrow));
+        y = y.max(others.bottom());
+        apps.push(others);
+        ClusterLayout {
+            panel: Rect { h: cell.h.max(y + FOOT - cell.y), ..cell },
+            folded: true,
+            radius: RADIUS,
+            servers: self.servers().map(|x| Point::new(cell.x + x, cell.y + self.head - 15.0)).collect(),
+            row: true,
+            tapes,
+            vacant,
+            apps,
+        }
+    }
+
+    /// Returns the centres of its servers from left to right.
+    fn servers(&self) -> impl Iterator<Item = f64> {
+        let count = self.cluster.servers;
+        let is_wrapped = self.head > HEAD;
+        let room =
+            if is_wrapped { self.width - 2.0 * INNER } else { beside_name(self.cluster, self.width) };
+        let step = (room / count.max(1) as f64).min(STEP.end);
+        let left = if is_wrapped { INNER } else { self.width - 6.0 - FOLD - step * count as f64 };
+        (0..count).map(move |n| left + RADIUS + n as f64 * step)
+    }
+
+    /// Places the writers above the streams that they write: between name and servers, or else below these.
+    fn place_writers(&self, is_lower: bool) -> CardGroup {
+        let Self { cluster, form, width, .. } = *self;
+        let is_writer = |slot: &usize| {
+            !cluster.apps[*slot].is_below && !cluster.apps[*slot].is_unused
+        };
+        let mut slots: Vec<usize> = (0..cluster.apps.len()).filter(is_writer).collect();
+        let has_several = slots.len() > 1;
+        let centre = |slot: &usize| {
+            let stream = cluster.apps[*slot].writes.as_ref().and_then(|it| cluster.stream_named(it));
+            let rows = self.rows.iter().filter(|row| !row.are_lines);
+            match rows.flat_map(|row| &row.columns).find(|column| Some(column.slot) == stream) {
+                _ if is_lower => 0.0,
+                // A console comes late, and should not push the others aside.
+                _ if has_several && cluster.apps[*slot].side == Side::Any => 0.0,
+                Some(column) => INNER + column.x + column.w / 2.0,
+                None => width / 2.0,
+            }
+        };
+        slots.sort_by_key(|slot| {
+            let app = &cluster.apps[*slot];
+            (centre(slot) as i64, app.side == Side::Any, name_order(&app.name))
+        });
+        let centres: Vec<f64> = slots.iter().map(centre).collect();
+        let group = |range: &Range<f64>| {
+            let group = CardGroup::new(cluster, slots.clone(), range.end - range.start, form);
+            group.moved(Point::new(range.start, 0.0))
+        };
+        let servers = self.servers().next().unwrap_or(width) - RADIUS - cards::APART;
+        let between = name_end(cluster) + cards::APART..servers;
+        let whole = INNER..width - INNER;
+        let in_head = group(&between);
+        let below = group(&whole);
+        // They do not shrink much to get into the first line.
+        let is_whole = |(slot, card): (&usize, &Rect)| {
+            card.w >= cards::least_width(&cluster.apps[*slot]) + if card.h > cards::LOW { 60.0 } else { 0.0 }
+        };
+        let fits_head = in_head.is_one_row()
+            && in_head.bottom() == below.bottom()
+            && in_head.slots.iter().zip(&in_head.cards).all(is_whole);
+        let (mut writers, range, y) =
+            if fits_head { (in_head, between, ABOVE_WRITERS) } else { (below, whole, self.head + 2.0) };
+        if writers.is_one_row() {
+            writers.pull_towards(&centres, range);
+        }
+        writers.moved(Point::new(0.0, y))
+    }
+
+    /// Returns the distance of a row of streams from what is above it.
+    fn gap_above(&self, row: &StreamRow, above: &StreamRow, stretch: Stretch) -> f64 {
+        if row.are_lines {
+            return if above.are_lines { LINES_APART } else { self.form.arrow };
+        }
+        let streams = || row.columns.iter().map(|column| &self.cluster.streams[column.slot]);
+        let label = if streams().any(|it| it.needs.labels > 0) { LABEL } else { 0.0 };
+        let further = if streams().any(|it| it.needs.is_copy) { TO_COPY } else { TO_COPY / 3.0 };
+        self.form.arrow + 3.0 + label + further * stretch.below
+    }
+
+    /// Places a stream as a line. If a name leaves too little room beside it, all stand above their lines.
+    fn line(&self, corner: Point, width: f64) -> TapePlace {
+        let names = self.cluster.streams.iter().map(|it| TextStyle::Name.width(&it.name) + 8.0);
+        let longest = names.fold(0.0, f64::max);
+        let (beside, above) =
+            if longest > width - SHORTEST_LINE { (0.0, TITLE) } else { (longest, 0.0) };
+        TapePlace {
+            rect: Rect::new(corner.x + beside, corner.y + above, width - beside, LINE),
+            is_line: true,
+            beside,
+            cells_height: LINE,
+            ..TapePlace::default()
+        }
+    }
+}
+
+/// Returns the rows of a region's streams: by rank, and within a rank by name, buckets last.
+fn stream_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Vec<StreamRow> {
+    let is_line = |stream: &StreamSlot| match form.lines {
+        Lines::None => false,
+        Lines::Others => !stream.is_topic,
+        Lines::All => true,
+    };
+    let kind = |slot: &usize| (cluster.streams[*slot].rank, is_line(&cluster.streams[*slot]));
+    let mut slots: Vec<usize> = (0..cluster.streams.len()).collect();
+    slots.sort_by_key(|slot| {
+        let stream = &cluster.streams[*slot];
+        (kind(slot), stream.bucket().is_some(), name_order(&stream.name))
+    });
+    let mut rows: Vec<StreamRow> = Vec::new();
+    for equals in slots.chunk_by(|a, b| kind(a) == kind(b)) {
+        let are_lines = is_line(&cluster.streams[equals[0]]);
+        let has_bucket = equals.iter().any(|slot| cluster.streams[*slot].bucket().is_some());
+        let least = if has_bucket || are_lines { NARROWEST_BUCKET } else { NARROWEST };
+        let most = (((width + GUTTER) / (least + GUTTER)) as usize).max(1);
+        let across = equals.len().div_ceil(equals.len().div_ceil(most));
+        for slots in equals.chunks(across) {
+            let count = if are_lines { across } else { slots.len() };
+            let w = (width + GUTTER) / count as f64 - GUTTER;
+            let column = |(n, slot): (usize, &usize)| Column { slot: *slot, x: n as f64 * (w + GUTTER), w };
+            let columns = below_origins(cluster, slots, rows.last())
+                .filter(|_| !are_lines)
+                .unwrap_or_else(|| slots.iter().enumerate().map(column).collect());
+            rows.push(StreamRow { columns, are_lines });
+        }
+    }
+    rows
+}
+
+/// Returns the columns of the streams above these, if each copies from another one of them and only from that.
+fn below_origins(
+    cluster: &ClusterSlots,
+    slots: &[usize],
+    above: Option<&StreamRow>,
+) -> Option<Vec<Column>> {
+    let mut free = above?.columns.clone();
+    let column = |slot: &usize| {
+        let [origin] = cluster.streams[*slot].origins.as_slice() else { return None };
+        let found = free.iter().position(|column| cluster.streams[column.slot].name == *origin)?;
+        Some(Column { slot: *slot, ..free.remove(found) })
+    };
+    slots.iter().map(column).collect()
+}
+
+/// Returns the distance from a panel's left edge to the end of its name.
+fn name_end(cluster: &ClusterSlots) -> f64 {
+    TextStyle::Title.width(&cluster.name) + 38.0
 }
 
 /// Returns the width between a region's name and its button.
-fn beside_name(cluster: &ClusterSlots, cell: Rect) -> f64 {
-    cell.w - TextStyle::Title.width(&cluster.name) - FOLD - 46.0
-}
-
-/// The apps of a region other than consoles, measured from the upper left corner of their room.
-struct AppStrip {
-    pills: Vec<Option<Rect>>,
-    count: Option<Rect>,
-}
-
-impl AppStrip {
-    fn new(cluster: &ClusterSlots, width: f64, density: Density) -> Self {
-        let own: Vec<&AppSlot> =
-            cluster.apps.iter().filter(|app| app.side != Side::Console).collect();
-        let pills = apps::place(&own, width, density >= Density::LowApps);
-        if density < Density::CountedApps || pills.iter().all(|pill| pill.y == 0.0) {
-            return Self { pills: pills.into_iter().map(Some).collect(), count: None };
-        }
-        let pills = apps::place(&own, width - COUNT - apps::APART, true);
-        Self {
-            pills: pills.into_iter().map(|pill| (pill.y == 0.0).then_some(pill)).collect(),
-            count: Some(Rect::new(width - COUNT, 0.0, COUNT, apps::height(true))),
-        }
-    }
+fn beside_name(cluster: &ClusterSlots, width: f64) -> f64 {
+    width - name_end(cluster) - FOLD - 6.0
 }

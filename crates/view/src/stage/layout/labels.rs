@@ -4,7 +4,7 @@
 //! picture (it is still in the inspector).
 
 use crate::base::palette::Token;
-use crate::model::{Anchor, Label, Pill, Point, Rect, TextStyle};
+use crate::model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect, TextStyle};
 
 /// The places taken so far.
 #[derive(Debug, Clone, Default)]
@@ -86,6 +86,32 @@ fn pill(rect: Rect, text: &str, tone: Token) -> Pill {
     let at = Point::new(rect.centre().x, rect.y + 13.0);
     let style = TextStyle::SmallMono;
     Pill { rect, label: Label { text: text.to_owned(), at, anchor: Anchor::Middle, style, tone } }
+}
+
+/// Returns a label that begins at `x`, in the middle of a row's height.
+pub(crate) fn in_row(text: String, row: Rect, x: f64, style: TextStyle, tone: Token) -> Label {
+    Label { text, at: Point::new(x, row.centre().y + 4.0), anchor: Anchor::Start, style, tone }
+}
+
+/// Returns a chip of a height, centred at a point.
+pub(crate) fn chip(at: Point, text: &str, tone: Token, look: ChipLook, height: f64) -> Chip {
+    let style = TextStyle::Mono;
+    let w = style.width(text) + height / 2.0;
+    let rect = Rect::new(at.x - w / 2.0, at.y - height / 2.0, w, height);
+    let label = Label { anchor: Anchor::Middle, ..in_row(text.to_owned(), rect, at.x, style, Token::Text) };
+    Chip { rect, label: Some(label), tone, look }
+}
+
+/// Returns the things for a number of places: the most urgent ones. Each keeps its own place if that is among
+/// them, and the others take the places that are left.
+pub(crate) fn shown_first<T, K: Ord>(all: &[T], places: usize, urgency: impl Fn(&T) -> K) -> Vec<&T> {
+    let mut chosen: Vec<usize> = (0..all.len()).collect();
+    chosen.sort_by_key(|n| std::cmp::Reverse(urgency(&all[*n])));
+    chosen.truncate(places);
+    chosen.sort_unstable();
+    let mut later = chosen.iter().copied().filter(|n| *n >= places);
+    let place = |n: usize| if chosen.contains(&n) { Some(n) } else { later.next() };
+    (0..places).filter_map(place).map(|n| &all[n]).collect()
 }
 
 /// Returns as much of a text as fits into a width, with an ellipsis if something is missing.

@@ -1,40 +1,54 @@
 //! The geometry of the stage, computed only from the size of the drawing area and the things to place.
 //!
-//! A region has two forms. *Folded*, its servers are a compact row, and the room goes to its streams.
-//! *Unfolded*, it shows the servers with their connections, for following hops.
+//! A region has two forms. *Folded*, its servers are a compact row, and the room goes to its data, which flows
+//! from the top down. *Unfolded*, it shows the servers with their connections, for following hops.
 //!
-//! Streams and apps keep the places that [`Slots`] gave them when they were first seen, and regions keep
-//! their order. When room is short, everything is drawn smaller, down to its natural size, and then more
-//! densely. After that, the picture grows beyond the stage.
+//! The stage takes the most detailed [form](form) in which everything fits, and draws it as large as it fits.
+//! If none does, the picture grows beyond the stage.
 
-mod apps;
+mod cards;
 pub(crate) mod edges;
 mod folded;
+mod form;
 pub(crate) mod labels;
+mod ranks;
+mod readers;
 mod regions;
+pub(crate) mod routing;
 mod slots;
 mod streams;
 mod unfolded;
+mod unfolded_apps;
+mod unfolded_streams;
 
 use crate::model::{LayoutHints, Point, Rect};
-use slots::ClusterSlots;
+use form::{DETAILED, Form, Stretch, WITH_LINES};
+use regions::Regions;
 
-pub use slots::{Row, Side, Slots, StreamNeeds, Unfolding};
-pub(crate) use streams::{CARD_PAD, CARD_ROW, CONSUMER_ROW, TAPE, TWO_COLUMNS, TapePlace};
+pub use cards::CardGroup;
+pub(crate) use cards::{TWO_LINES, VALUE_LINE};
+pub(crate) use ranks::Copying;
+pub(crate) use slots::{CardBody, Row, StreamNeeds};
+pub use slots::{Side, Slots, Unfolding};
+pub use streams::{ConsumerBar, TapePlace};
+pub(crate) use streams::{KEYS_HEADING, KEYS_PAD, STATUS_ROW, cells_height};
+pub(crate) use unfolded_streams::CONSUMER_ROW;
 
 /// A stage is small if it is narrower and lower than this.
 const SMALL: (f64, f64) = (520.0, 400.0);
 /// The margin at the upper and lower edge of the stage.
-const EDGE: f64 = 10.0;
+const EDGE: f64 = 8.0;
 /// The margin at the left and right edge of a small stage.
 const NARROW_PAD: f64 = 10.0;
+/// The space at the left and right of a region's contents.
+const INNER: f64 = 16.0;
 /// The side of the square button that folds and unfolds a region.
 const FOLD: f64 = 24.0;
 /// The largest factor by which things are drawn larger than their natural size, and the step to the next.
 const LARGEST: f64 = 1.45;
-const SMALLER: f64 = 0.1;
+const SMALLER: f64 = 0.08;
 /// The number of streams up to which the stage rather scrolls than shrinks them to lines.
-const FEW_STREAMS: usize = 4;
+pub(crate) const FEW_STREAMS: usize = 4;
 
 /// The geometry of the stage.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -60,14 +74,12 @@ pub struct ClusterLayout {
     pub servers: Vec<Point>,
     /// True if the servers stand in one row, so that links between distant ones must bend.
     pub row: bool,
-    /// Its tapes by slot.
+    /// Its streams by slot.
     pub tapes: Vec<TapePlace>,
-    /// The place of the next tape, if there is room for it.
+    /// The place of its first stream, while it has none.
     pub vacant: Option<Rect>,
-    /// Its apps by slot; none for those that are only counted.
-    pub apps: Vec<Option<Rect>>,
-    /// The place of that count.
-    pub more_apps: Option<Rect>,
+    /// Its apps.
+    pub apps: Vec<CardGroup>,
 }
 
 impl ClusterLayout {
@@ -75,33 +87,11 @@ impl ClusterLayout {
     pub(crate) fn fold(&self) -> Rect {
         Rect::new(self.panel.right() - 8.0 - FOLD, self.panel.y + 7.0, FOLD, FOLD)
     }
-}
 
-/// The room that the contents of folded regions get, from most to least.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Density {
-    /// Cells have three lines of text, and the arrows of apps are long.
-    Roomy,
-    /// Cells have two lines.
-    Usual,
-    /// Apps show only their names.
-    LowApps,
-    /// Cells have one line.
-    LowCells,
-    /// A stream and its name are one line.
-    Lines,
-    /// Apps after the first row are only counted.
-    CountedApps,
-}
-
-/// One way to fill the stage.
-#[derive(Debug, Clone, Copy)]
-struct Arrangement {
-    /// The factor by which everything is drawn larger.
-    scale: f64,
-    density: Density,
-    /// The most columns of streams in a region.
-    columns: usize,
+    /// Returns the cards of all its apps.
+    pub(crate) fn cards(&self) -> impl Iterator<Item = Rect> + Clone {
+        self.apps.iter().flat_map(|group| group.cards.iter().chain(&group.count)).copied()
+    }
 }
 
 impl Layout {
@@ -124,23 +114,34 @@ impl Layout {
         }
     }
 
-    /// Returns the first arrangement that fits the stage, or else the one that exceeds it least.
+    /// Returns the first form that fits the stage as large as it fits, or else the lowest form.
     fn best(places: &Slots, folded: &[bool], stage: Rect) -> Self {
         let all = &places.clusters;
         let rows = regions::rows(places, stage.w);
-        let across = rows.iter().map(ExactSizeIterator::len).max().unwrap_or(1);
-        let mut lowest: Option<Self> = None;
-        for way in arrangements(all, largest_scale(across, stage)) {
-            let window = Rect { w: stage.w / way.scale, h: stage.h / way.scale, ..stage };
-            let layout = Self::around(regions::place(all, folded, &rows, window, way), window);
-            if layout.fits() {
-                return layout;
+        let window = |scale: f64| Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
+        let excess = |form: &Form, scale: f64| {
+            let regions = Regions::new(all, folded, &rows, window(scale), form);
+            regions.height(Stretch::default()) - window(scale).h
+        };
+        let has_many = all.iter().map(|one| one.streams.len()).sum::<usize>() > FEW_STREAMS;
+        let forms = DETAILED.iter().chain(WITH_LINES.iter().filter(|_| has_many));
+        let mut form = &DETAILED[0];
+        let mut least = f64::INFINITY;
+        for next in forms {
+            let excess = excess(next, 1.0);
+            if excess < least {
+                (form, least) = (next, excess);
             }
-            if way.scale <= 1.0 && lowest.as_ref().is_none_or(|it| layout.view.h < it.view.h) {
-                lowest = Some(layout);
+            if excess <= 0.0 {
+                break;
             }
         }
-        lowest.unwrap_or_default()
+        let across = rows.iter().map(Vec::len).max().unwrap_or(1);
+        let largest = largest_scale(across, folded.contains(&true), stage);
+        let scales = std::iter::successors(Some(largest), |scale| Some(scale - SMALLER));
+        let mut scales = scales.take_while(|scale| *scale > 1.0);
+        let window = window(scales.find(|scale| excess(form, *scale) <= 0.0).unwrap_or(1.0));
+        Self::around(Regions::new(all, folded, &rows, window, form).place(), window)
     }
 
     /// Returns the clusters with the picture around them.
@@ -159,36 +160,13 @@ impl Layout {
     }
 }
 
-/// Returns the arrangements to try, the best first.
-fn arrangements(all: &[ClusterSlots], largest: f64) -> Vec<Arrangement> {
-    let larger = std::iter::successors(Some(largest), |scale| Some(scale - SMALLER));
-    let scales: Vec<f64> = larger.take_while(|scale| *scale > 1.0).chain([1.0]).collect();
-    let mut ways = Vec::new();
-    let mut add = |scales: &[f64], densities: &[Density], columns: usize| {
-        for &scale in scales {
-            ways.extend(densities.iter().map(|&density| Arrangement { scale, density, columns }));
-        }
-    };
-    let most_columns = if all.len() > 1 { 1 } else { 3 };
-    for columns in 1..=most_columns {
-        add(&scales, &[Density::Roomy, Density::Usual], columns);
-    }
-    for columns in 1..=most_columns {
-        add(&[1.0], &[Density::LowApps, Density::LowCells], columns);
-    }
-    if all.len() > 1 && all.iter().map(|one| one.streams.len()).sum::<usize>() > FEW_STREAMS {
-        add(&scales, &[Density::Lines], 1);
-        add(&[1.0], &[Density::CountedApps], 1);
-    }
-    ways
-}
-
 /// Returns the factor by which regions are drawn larger at most, with `across` of them beside each other.
-fn largest_scale(across: usize, stage: Rect) -> f64 {
+fn largest_scale(across: usize, has_folded: bool, stage: Rect) -> f64 {
     let width = match across {
+        ..=1 if has_folded => 780.0,
         ..=1 => 640.0,
         2 => 960.0,
-        _ => 1200.0,
+        _ => 1100.0,
     };
     (stage.w / width).min(stage.h / 390.0).min(LARGEST)
 }

@@ -1,91 +1,169 @@
-//! The rows of regions. They depend only on the topology and the width, so neither a drawer nor unfolding
-//! a region rearranges them.
+//! The rows of regions, and the sharing of spare height among them.
+//!
+//! The rows depend only on the ranks of the regions and on the width, so neither a drawer nor unfolding a
+//! region rearranges them.
 
-use std::ops::Range;
-
+use super::folded::Folded;
+use super::form::{Form, Stretch};
 use super::slots::{ClusterSlots, Slots};
-use super::{Arrangement, ClusterLayout, EDGE, NARROW_PAD, Rect, SMALL, folded, unfolded};
+use super::{ClusterLayout, EDGE, NARROW_PAD, Rect, SMALL, unfolded};
 
 /// The least width of a panel, and the most panels beside each other.
 const NARROWEST: f64 = 180.0;
 const MOST_ACROSS: usize = 3;
 /// The distance between panels with a link and its label between them, and between others.
 const LINKED: f64 = 64.0;
-const UNLINKED: f64 = 24.0;
-/// The distance between two rows of panels.
-const ROWS_APART: f64 = 40.0;
+const UNLINKED: f64 = 20.0;
+/// The further length that the links between two rows get from spare room.
+const LONGER_LINK: f64 = 110.0;
+/// The distance between two rows of which a region is unfolded.
+const UNFOLDED_APART: f64 = 40.0;
 /// The margin at the left and right, through which arrows pass; less on a small stage.
 const PAD: f64 = 26.0;
 const SMALL_PAD: f64 = 18.0;
-/// The further room above a folded region, for the console on its edge and for links around it.
-const ABOVE: f64 = 8.0;
 
-/// Returns the regions of each row, in the topology's order. A hub that comes first or last has a row of its
-/// own, so that all its links are straight.
-pub(super) fn rows(places: &Slots, width: f64) -> Vec<Range<usize>> {
+/// Returns the regions of each row. Those of one rank take several rows if they do not fit side by side.
+pub(super) fn rows(places: &Slots, width: f64) -> Vec<Vec<usize>> {
     let all = &places.clusters;
-    let count = all.len();
-    if count == 2 && places.stacks_pair {
-        return vec![0..1, 1..2];
+    let mut rows = Vec::new();
+    for tier in places.tiers() {
+        let gap = gap(all, &tier);
+        let room = width - 2.0 * pad(all.len(), width);
+        let fit = (((room + gap) / (NARROWEST + gap)) as usize).clamp(1, MOST_ACROSS);
+        let across = tier.len().div_ceil(tier.len().div_ceil(fit));
+        rows.extend(tier.chunks(across).map(<[usize]>::to_vec));
     }
-    let others = match all.iter().position(|one| one.is_hub) {
-        Some(0) => 1..count,
-        Some(hub) if hub + 1 == count => 0..hub,
-        _ => 0..count,
-    };
-    let gap = gap(all, &others);
-    let fit = (((width - 2.0 * pad(count, width) + gap) / (NARROWEST + gap)) as usize)
-        .clamp(1, MOST_ACROSS);
-    let across = others.len().div_ceil(others.len().div_ceil(fit).max(1)).max(1);
-    let middle = others.clone().step_by(across).map(|first| first..others.end.min(first + across));
-    let rows =
-        std::iter::once(0..others.start).chain(middle).chain(std::iter::once(others.end..count));
-    rows.filter(|row| !row.is_empty()).collect()
+    rows
 }
 
-/// Places all regions. The rows share the height that they do not need.
-pub(super) fn place(
-    all: &[ClusterSlots],
-    is_folded: &[bool],
-    rows: &[Range<usize>],
+/// The regions in one form, in a window.
+pub(super) struct Regions<'a> {
+    all: &'a [ClusterSlots],
+    rows: Vec<Vec<Region<'a>>>,
     window: Rect,
-    way: Arrangement,
-) -> Vec<ClusterLayout> {
-    let pad = pad(all.len(), window.w);
-    let place_row = |row: &Range<usize>, y: f64, h: f64| -> Vec<ClusterLayout> {
-        let gap = gap(all, row);
-        let w = ((window.w - 2.0 * pad + gap) / row.len() as f64 - gap).max(NARROWEST);
-        let place = |n: usize| {
-            let cell = Rect::new(pad + (n - row.start) as f64 * (w + gap), y, w, h);
-            let alike: Vec<&ClusterSlots> = row
-                .clone()
-                .filter(|other| is_folded[*other] == is_folded[n])
-                .map(|other| &all[other])
-                .collect();
-            match is_folded[n] {
-                true => folded::place(&all[n], &alike, cell, way),
-                false => unfolded::place(&all[n], &alike, cell, window, way.columns),
+    form: &'a Form,
+}
+
+struct Region<'a> {
+    cluster: usize,
+    x: f64,
+    w: f64,
+    /// None if it is unfolded.
+    folded: Option<Folded<'a>>,
+}
+
+impl<'a> Regions<'a> {
+    pub(super) fn new(
+        all: &'a [ClusterSlots],
+        is_folded: &[bool],
+        rows: &[Vec<usize>],
+        window: Rect,
+        form: &'a Form,
+    ) -> Self {
+        let pad = pad(all.len(), window.w);
+        let row = |(rank, row): (usize, &Vec<usize>)| {
+            let gap = gap(all, row);
+            let w = ((window.w - 2.0 * pad + gap) / row.len() as f64 - gap).max(NARROWEST);
+            let region = |(n, &cluster): (usize, &usize)| Region {
+                cluster,
+                x: pad + n as f64 * (w + gap),
+                w,
+                folded: is_folded[cluster].then(|| Folded::new(&all[cluster], w, form, rank > 0)),
+            };
+            row.iter().enumerate().map(region).collect()
+        };
+        Self { all, rows: rows.iter().enumerate().map(row).collect(), window, form }
+    }
+
+    /// Returns the height of the picture with these arrows, and without margins in the regions.
+    pub(super) fn height(&self, stretch: Stretch) -> f64 {
+        let rows: f64 = self.rows.iter().map(|row| self.row_height(row, stretch)).sum();
+        rows + self.rows.len().saturating_sub(1) as f64 * self.between_rows(stretch) + 2.0 * EDGE
+    }
+
+    /// Places all regions, in the topology's order. Spare height first makes arrows and links longer, and the
+    /// rest is shared above and below the contents of each row.
+    pub(super) fn place(&self) -> Vec<ClusterLayout> {
+        let stretch = self.stretch();
+        let left = (self.window.h - self.height(stretch)).max(0.0) / self.rows.len() as f64;
+        let mut placed = vec![ClusterLayout::default(); self.all.len()];
+        let mut y = EDGE;
+        for row in &self.rows {
+            let h = self.row_height(row, stretch) + left;
+            for (region, layout) in row.iter().zip(self.place_row(row, y, h, stretch)) {
+                placed[region.cluster] = layout;
+            }
+            y += h + self.between_rows(stretch);
+        }
+        placed
+    }
+
+    /// Shares the spare height. What is above the streams gets its share as if all buckets were empty, so that
+    /// a bucket grows downwards as long as there is room.
+    fn stretch(&self) -> Stretch {
+        let none = Stretch::default();
+        let least = self.height(none);
+        let spare = self.window.h - least;
+        // An unfolded region uses all the height that it gets.
+        if spare <= 0.0 || self.has_unfolded() {
+            return none;
+        }
+        let above = self.height(Stretch { above: 1.0, ..none }) - least;
+        let below = self.height(Stretch { below: 1.0, ..none }) - least;
+        let grown = |row: &Vec<Region<'_>>| {
+            row.iter().flat_map(|it| &it.folded).map(Folded::growth).fold(0.0, f64::max)
+        };
+        let if_empty = spare + self.rows.iter().map(grown).sum::<f64>();
+        let part = share(if_empty, above + below);
+        let margins = (if_empty - part * (above + below)) / 2.0;
+        let wanted_above = part * above + margins;
+        let granted = share(spare, wanted_above);
+        Stretch {
+            margin: granted * margins / self.rows.len() as f64,
+            above: granted * part,
+            below: share(spare - granted * wanted_above, below),
+        }
+    }
+
+    fn has_unfolded(&self) -> bool {
+        self.rows.iter().flatten().any(|region| region.folded.is_none())
+    }
+
+    fn between_rows(&self, stretch: Stretch) -> f64 {
+        if self.has_unfolded() { UNFOLDED_APART } else { self.form.link + LONGER_LINK * stretch.below }
+    }
+
+    fn row_height(&self, row: &[Region<'_>], stretch: Stretch) -> f64 {
+        let placed = self.place_row(row, 0.0, 0.0, stretch);
+        placed.iter().map(|region| region.panel.bottom()).fold(0.0, f64::max)
+    }
+
+    /// Places a row. The streams of its folded regions begin at one height, and so do those of the others.
+    fn place_row(&self, row: &[Region<'_>], y: f64, h: f64, stretch: Stretch) -> Vec<ClusterLayout> {
+        let top = row.iter().flat_map(|it| &it.folded).map(|it| it.top(stretch)).fold(0.0, f64::max);
+        let others = row.iter().filter(|region| region.folded.is_none());
+        let others: Vec<&ClusterSlots> = others.map(|region| &self.all[region.cluster]).collect();
+        let place = |region: &Region<'_>| {
+            let cell = Rect::new(region.x, y, region.w, h);
+            match &region.folded {
+                Some(folded) => folded.place(cell, top, stretch),
+                None => {
+                    unfolded::place(&self.all[region.cluster], &others, cell, self.window, self.form)
+                }
             }
         };
-        row.clone().map(place).collect()
-    };
-    let needed =
-        |row| place_row(row, 0.0, 0.0).iter().map(|one| one.panel.bottom()).fold(0.0, f64::max);
-    let heights: Vec<f64> = rows.iter().map(needed).collect();
-    let mut y = EDGE + if is_folded.contains(&true) { ABOVE } else { 0.0 };
-    let taken: f64 = heights.iter().map(|height| height + ROWS_APART).sum();
-    let spare = (window.h - y - EDGE + ROWS_APART - taken).max(0.0) / rows.len() as f64;
-    let mut placed = Vec::new();
-    for (row, height) in rows.iter().zip(heights) {
-        placed.extend(place_row(row, y, height + spare));
-        y += height + spare + ROWS_APART;
+        row.iter().map(place).collect()
     }
-    placed
+}
+
+/// Returns the part of what is wanted that is available, 0 to 1.
+fn share(available: f64, wanted: f64) -> f64 {
+    if wanted > 0.0 { (available / wanted).clamp(0.0, 1.0) } else { 1.0 }
 }
 
 /// Returns the distance between these regions, if they stand beside each other.
-fn gap(all: &[ClusterSlots], row: &Range<usize>) -> f64 {
-    let mut links = all[row.clone()].iter().flat_map(|one| &one.links);
+fn gap(all: &[ClusterSlots], row: &[usize]) -> f64 {
+    let mut links = row.iter().flat_map(|one| &all[*one].links);
     if links.any(|other| row.contains(other)) { LINKED } else { UNLINKED }
 }
 

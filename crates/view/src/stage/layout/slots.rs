@@ -1,22 +1,26 @@
-//! The places of streams, apps and rows on the stage, and the folded clusters.
+//! What the stage remembers from picture to picture, so that things keep their places: the rows of regions,
+//! the streams and apps that it has seen with the room that they need, and the colours of messages.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use windtunnel_engine::world::Topology;
 use windtunnel_engine::world::bucket::BucketKind;
 
-/// The side of its cluster on which an app stands.
+use super::form::MOST_KEYS;
+use super::ranks::{Copying, ranks};
+use crate::base::tints::Tints;
+use crate::query::app_streams::Reading;
+
+/// The part that an app plays in the picture.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Side {
-    /// The side of publishers.
-    Left,
-    /// The place of apps that belong to neither side.
-    Middle,
-    /// The side of receivers.
-    Right,
-    /// The place of consoles: the middle or, in a folded region, its upper edge.
-    Console,
+    /// It writes, and perhaps reads too.
+    Writer,
+    /// It only reads.
+    Reader,
+    /// It may do anything: a console, or a connection from outside.
+    Any,
 }
 
 /// When regions are unfolded without the user's request.
@@ -31,33 +35,82 @@ pub enum Unfolding {
     Always,
 }
 
+/// What an app shows below its name, if there is room.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum CardBody {
+    /// One line of text.
+    #[default]
+    Text,
+    /// The chunks of an object.
+    Chunks,
+    /// This many lines with the values that it watches.
+    Values(usize),
+    /// The messages that it works on.
+    Tasks,
+}
+
 /// The place of an app.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) struct AppSlot {
+pub(crate) struct AppSlot {
     pub(super) name: Arc<str>,
     pub(super) side: Side,
+    /// True if it stands below the streams of a folded region.
+    pub(crate) is_below: bool,
+    pub(crate) has_button: bool,
+    pub(crate) body: CardBody,
+    /// True for a console that has not been used: a folded region leaves it out.
+    pub(crate) is_unused: bool,
+    /// The stream of its region above which it stands.
+    pub(crate) writes: Option<Arc<str>>,
+    /// The stream of its region that it has last read.
+    pub(crate) reads: Option<Reading>,
 }
 
-/// The rows that a stream needs around its tape.
+/// The room that a stream needs around its cells.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct StreamNeeds {
-    /// Above it, for arrows with a label.
-    pub(crate) inlets: usize,
-    /// Below it, for consumers.
+pub(crate) struct StreamNeeds {
+    /// True if an arrow from another stream enters it.
+    pub(crate) is_copy: bool,
+    /// The number of these arrows that have a label.
+    pub(crate) labels: usize,
+    /// True if an arrow to another stream leaves it.
+    pub(crate) is_origin: bool,
+    /// The number of readers for which the status of its messages is shown.
+    pub(crate) statuses: usize,
+    /// The number of its consumers, which have a row each in an unfolded region.
     pub(crate) consumers: usize,
+    /// The number of its keys or objects.
+    pub(crate) keys: usize,
 }
 
-/// The places of all streams and apps, in the order of first appearance.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub struct Slots {
-    pub(super) clusters: Vec<ClusterSlots>,
-    /// The rule for showing the servers of a cluster.
-    pub unfolding: Unfolding,
-    /// True if two regions stand below each other, which suits the narrow stage beside a lesson's text.
-    pub stacks_pair: bool,
+/// The place of a stream.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct StreamSlot {
+    pub(super) name: Arc<str>,
+    /// Its keys or objects, if it is shown as rows of them.
+    rows: Vec<Row>,
+    /// The most that it has needed, so that something that comes and goes moves things only once.
+    pub(super) needs: StreamNeeds,
+    /// The consumers that have a bar below it.
+    pub(crate) consumers: Vec<Arc<str>>,
+    /// The streams of its region from which it has last copied.
+    pub(crate) origins: Vec<Arc<str>>,
+    /// Its rank among the streams of its region: it stands below those of a lower one.
+    pub(super) rank: usize,
+    /// True if the last action or the lesson's step is about it.
+    pub(crate) is_topic: bool,
 }
 
-/// The places of a cluster.
+/// A row of a bucket or store: the place of a key or an object.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Row {
+    /// The name of the key or object.
+    pub(crate) id: String,
+    /// The earliest number of events at which it was seen. None if it was seen only on another branch.
+    since: Option<u64>,
+}
+
+/// The places of a cluster. Its streams and apps are in the order of their first appearance.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct ClusterSlots {
     pub(super) name: String,
@@ -66,19 +119,19 @@ pub(super) struct ClusterSlots {
     pub(super) apps: Vec<AppSlot>,
     /// True if the user folded it, false if the user unfolded it; none if neither.
     pub(super) folded: Option<bool>,
-    /// True if it is linked to all other clusters, and these are several.
-    pub(super) is_hub: bool,
-    /// The clusters that it dials.
+    /// The clusters to which it has a link.
     pub(super) links: Vec<usize>,
 }
 
-/// A row of a card: the place of a key or an object.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Row {
-    /// The name of the key or object.
-    pub(crate) id: String,
-    /// The earliest number of events at which it was seen. None if it was seen only on another branch.
-    since: Option<u64>,
+/// The places of all regions, streams and apps.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Slots {
+    pub(super) clusters: Vec<ClusterSlots>,
+    /// The rule for showing the servers of a cluster.
+    pub unfolding: Unfolding,
+    /// The ranks that the regions got when there first were so many, by their number.
+    region_ranks: BTreeMap<usize, Vec<usize>>,
+    pub(crate) tints: Tints,
 }
 
 impl Row {
@@ -88,20 +141,60 @@ impl Row {
     }
 }
 
-/// The place of a stream.
-#[derive(Debug, Clone, PartialEq)]
-pub(super) struct StreamSlot {
-    pub(super) name: Arc<str>,
-    /// Its keys or objects, if it is shown as rows of them.
-    rows: Vec<Row>,
-    /// The most that it has needed, so that a consumer that comes and goes moves things only once.
-    pub(super) needs: StreamNeeds,
+impl StreamSlot {
+    /// Returns the kind of bucket that its name suggests.
+    pub(super) fn bucket(&self) -> Option<BucketKind<'_>> {
+        BucketKind::of_name(&self.name)
+    }
+
+    /// Makes room for what it needs now.
+    pub(crate) fn reserve(&mut self, now: StreamNeeds) {
+        let needs = &mut self.needs;
+        needs.is_copy |= now.is_copy;
+        needs.is_origin |= now.is_origin;
+        needs.labels = needs.labels.max(now.labels);
+        needs.statuses = needs.statuses.max(now.statuses);
+        needs.consumers = needs.consumers.max(now.consumers);
+        needs.keys = needs.keys.max(now.keys);
+    }
+
+    /// Returns its rows after this number of events, for the keys or objects that it has then. A name keeps
+    /// its row; a new one gets a new row or, if there are many, that of a name that no longer exists. A row
+    /// for which `is_temporary` holds goes with its name.
+    pub(crate) fn rows(
+        &mut self,
+        names: &[&str],
+        events: u64,
+        is_temporary: impl Fn(&str) -> bool,
+    ) -> &[Row] {
+        let rows = &mut self.rows;
+        let existing: BTreeSet<&str> = names.iter().copied().collect();
+        let exists = |row: &Row| existing.contains(row.id.as_str());
+        rows.retain(|row| exists(row) || row.since.is_some() && !is_temporary(&row.id));
+        for row in rows.iter_mut().filter(|row| exists(row)) {
+            row.since = Some(row.since.map_or(events, |since| since.min(events)));
+        }
+        let placed: BTreeSet<&str> = rows.iter().map(|row| row.id.as_str()).collect();
+        let new: Vec<&str> = names.iter().copied().filter(|name| !placed.contains(name)).collect();
+        let gone = rows.iter().enumerate().filter(|(_, row)| !exists(row));
+        let mut gone: VecDeque<usize> = gone.map(|(index, _)| index).collect();
+        for name in new {
+            let row = Row { id: name.to_owned(), since: Some(events) };
+            let reused = gone.pop_front_if(|_| rows.len() >= MOST_KEYS);
+            match reused.and_then(|index| rows.get_mut(index)) {
+                Some(old) => *old = row,
+                None => rows.push(row),
+            }
+        }
+        self.needs.keys = self.needs.keys.max(rows.len());
+        rows
+    }
 }
 
-impl StreamSlot {
-    /// Returns the number of keys or objects on its card; none if it is neither a bucket nor a store.
-    pub(super) fn card_rows(&self) -> Option<usize> {
-        BucketKind::of_name(&self.name).map(|_| self.rows.len())
+impl ClusterSlots {
+    /// Returns the index of a stream's slot.
+    pub(super) fn stream_named(&self, name: &str) -> Option<usize> {
+        self.streams.iter().position(|stream| *stream.name == *name)
     }
 }
 
@@ -112,31 +205,17 @@ impl Slots {
         Self { clusters: servers.into_iter().map(cluster).collect(), ..Self::default() }
     }
 
-    /// Sets the cluster that is linked to all others.
-    #[cfg(test)]
-    pub(crate) fn with_hub(mut self, hub: Option<usize>) -> Self {
-        if let Some(cluster) = hub.and_then(|hub| self.clusters.get_mut(hub)) {
-            cluster.is_hub = true;
-        }
-        self
-    }
-
     /// Makes room for exactly the clusters and servers of a topology, which changes as its world grows.
     pub fn fit(&mut self, topology: &Topology) {
-        let count = topology.clusters.len();
-        let links =
-            |name: &str| topology.links.iter().filter(|l| l.from == name || l.to == name).count();
-        let hub =
-            topology.clusters.iter().position(|one| count > 2 && links(&one.name) + 1 == count);
-        self.clusters.resize_with(count, ClusterSlots::default);
-        for (n, (places, cluster)) in self.clusters.iter_mut().zip(&topology.clusters).enumerate() {
+        let index = |name: &str| topology.clusters.iter().position(|it| it.name == name);
+        self.clusters.resize_with(topology.clusters.len(), ClusterSlots::default);
+        for (places, cluster) in self.clusters.iter_mut().zip(&topology.clusters) {
             places.name.clone_from(&cluster.name);
             places.servers = cluster.servers.len();
-            places.is_hub = hub == Some(n);
-            let own = topology.links.iter().filter(|link| link.from == cluster.name);
-            places.links = own
-                .filter_map(|link| topology.clusters.iter().position(|it| it.name == link.to))
-                .collect();
+            let dialled = topology.links.iter().filter(|link| link.from == cluster.name);
+            let dialling = topology.links.iter().filter(|link| link.to == cluster.name);
+            let others = dialled.map(|link| &link.to).chain(dialling.map(|link| &link.from));
+            places.links = others.filter_map(|name| index(name)).collect();
         }
     }
 
@@ -147,68 +226,94 @@ impl Slots {
         }
     }
 
-    /// Returns the place of a stream among the tapes of its cluster, and assigns one if it has none.
-    pub fn stream(&mut self, cluster: usize, name: &Arc<str>) -> Option<usize> {
-        let streams = &mut self.clusters.get_mut(cluster)?.streams;
-        Some(streams.iter().position(|known| known.name == *name).unwrap_or_else(|| {
-            streams.push(StreamSlot {
-                name: Arc::clone(name),
-                rows: Vec::new(),
-                needs: StreamNeeds::default(),
-            });
-            streams.len() - 1
-        }))
-    }
-
-    /// Takes over which clusters the user has folded and unfolded elsewhere.
+    /// Takes over the places of the regions from elsewhere, and which of them the user has folded.
     pub fn fold_like(&mut self, other: &Self) {
-        self.stacks_pair = other.stacks_pair;
+        self.region_ranks.clone_from(&other.region_ranks);
         for (own, other) in self.clusters.iter_mut().zip(&other.clusters) {
             own.folded = other.folded;
         }
     }
 
-    /// Makes room for the rows around a stream.
-    pub(crate) fn reserve(&mut self, cluster: usize, stream: usize, needs: StreamNeeds) {
-        if let Some(slot) =
-            self.clusters.get_mut(cluster).and_then(|places| places.streams.get_mut(stream))
-        {
-            slot.needs.inlets = slot.needs.inlets.max(needs.inlets);
-            slot.needs.consumers = slot.needs.consumers.max(needs.consumers);
+    /// Gives places to the streams that a cluster has now. One that is gone keeps its place until a new one
+    /// comes.
+    pub fn place_streams(&mut self, cluster: usize, names: &[&Arc<str>]) {
+        let Some(places) = self.clusters.get_mut(cluster) else { return };
+        let new: Vec<_> = names.iter().filter(|name| places.stream_named(name).is_none()).collect();
+        if new.is_empty() {
+            return;
         }
+        places.streams.retain(|stream| names.contains(&&stream.name));
+        places.streams.extend(new.into_iter().map(|name| StreamSlot {
+            name: Arc::clone(name),
+            rows: Vec::new(),
+            needs: StreamNeeds::default(),
+            consumers: Vec::new(),
+            origins: Vec::new(),
+            rank: 0,
+            is_topic: false,
+        }));
     }
 
-    /// Returns the rows of a card that has `room` rows, after this number of events. A name keeps its row; a
-    /// new one gets a free row or, if there is none, that of a name that no longer exists.
-    pub(crate) fn rows(
+    /// Returns the slot of a stream, with its index among those of its cluster.
+    pub(crate) fn stream(&mut self, cluster: usize, name: &str) -> Option<(usize, &mut StreamSlot)> {
+        let places = self.clusters.get_mut(cluster)?;
+        let index = places.stream_named(name)?;
+        Some((index, places.streams.get_mut(index)?))
+    }
+
+    /// Returns the slot of an app, with its index among those of its cluster. A new app gets one.
+    pub(crate) fn app(
         &mut self,
         cluster: usize,
-        stream: usize,
-        room: usize,
-        names: &[&str],
-        events: u64,
-    ) -> &[Row] {
-        let slot = self.clusters.get_mut(cluster).and_then(|places| places.streams.get_mut(stream));
-        let Some(StreamSlot { rows, .. }) = slot else { return &[] };
-        let existing: BTreeSet<&str> = names.iter().copied().collect();
-        let exists = |row: &Row| existing.contains(row.id.as_str());
-        rows.retain(|row| row.since.is_some() || exists(row));
-        for row in rows.iter_mut().filter(|row| exists(row)) {
-            row.since = Some(row.since.map_or(events, |since| since.min(events)));
-        }
-        let placed: BTreeSet<&str> = rows.iter().map(|row| row.id.as_str()).collect();
-        let new: Vec<&str> = names.iter().copied().filter(|name| !placed.contains(name)).collect();
-        let gone = rows.iter().enumerate().filter(|(_, row)| !exists(row));
-        let mut gone: VecDeque<usize> = gone.map(|(index, _)| index).collect();
-        for name in new {
-            let row = Row { id: name.to_owned(), since: Some(events) };
-            let reused = gone.pop_front_if(|_| rows.len() >= room);
-            match reused.and_then(|index| rows.get_mut(index)) {
-                Some(old) => *old = row,
-                None => rows.push(row),
+        name: &str,
+        side: Side,
+    ) -> Option<(usize, &mut AppSlot)> {
+        let apps = &mut self.clusters.get_mut(cluster)?.apps;
+        let index = apps.iter().position(|known| *known.name == *name).unwrap_or_else(|| {
+            apps.push(AppSlot {
+                name: name.into(),
+                side,
+                is_below: side == Side::Reader,
+                has_button: false,
+                body: CardBody::Text,
+                is_unused: side == Side::Any,
+                writes: None,
+                reads: None,
+            });
+            apps.len() - 1
+        });
+        Some((index, apps.get_mut(index)?))
+    }
+
+    /// Ranks the streams by their origins. The regions are ranked by what they copy only when their number
+    /// is new, so that neither a new mirror nor a failover moves them.
+    pub(crate) fn rank(&mut self, between_regions: &[Copying]) {
+        for cluster in &mut self.clusters {
+            let mut all = Vec::new();
+            for (to, stream) in cluster.streams.iter().enumerate() {
+                let origins = stream.origins.iter().filter_map(|name| cluster.stream_named(name));
+                all.extend(origins.map(|from| Copying { from, to }));
+            }
+            let ranks = ranks(cluster.streams.len(), &all);
+            for (stream, rank) in cluster.streams.iter_mut().zip(ranks) {
+                stream.rank = rank;
             }
         }
-        rows
+        let clusters = &self.clusters;
+        self.region_ranks
+            .entry(clusters.len())
+            .or_insert_with(|| region_ranks(clusters, between_regions));
+    }
+
+    /// Returns the regions of each rank, from top to bottom.
+    pub(super) fn tiers(&self) -> Vec<Vec<usize>> {
+        let known = self.region_ranks.get(&self.clusters.len()).cloned();
+        let mut tiers: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let ranks = known.unwrap_or_else(|| region_ranks(&self.clusters, &[]));
+        for (cluster, rank) in ranks.into_iter().enumerate() {
+            tiers.entry(rank).or_default().push(cluster);
+        }
+        tiers.into_values().collect()
     }
 
     /// Removes the places of all other streams and apps: another branch of history may never have had them.
@@ -220,18 +325,30 @@ impl Slots {
             };
             places.apps.retain(|app| stays(apps, &app.name));
             places.streams.retain(|stream| stays(streams, &stream.name));
-            for row in places.streams.iter_mut().flat_map(|stream| &mut stream.rows) {
-                row.since = None;
+            for stream in &mut places.streams {
+                stream.needs.keys = 0;
+                stream.rows.iter_mut().for_each(|row| row.since = None);
             }
         }
     }
+}
 
-    /// Returns the place of an app among those of its cluster, and assigns one if it has none.
-    pub(crate) fn app(&mut self, cluster: usize, name: &Arc<str>, side: Side) -> Option<usize> {
-        let apps = &mut self.clusters.get_mut(cluster)?.apps;
-        Some(apps.iter().position(|known| known.name == *name).unwrap_or_else(|| {
-            apps.push(AppSlot { name: Arc::clone(name), side });
-            apps.len() - 1
-        }))
+/// Ranks regions by what they copy. Where nothing is copied yet, the places are those of the likeliest
+/// copies: a region without streams stands below those with some, the second of two below the first, and a
+/// hub below the others.
+fn region_ranks(all: &[ClusterSlots], copying: &[Copying]) -> Vec<usize> {
+    let mut ranks = ranks(all.len(), copying);
+    if all.iter().any(|region| !region.streams.is_empty()) {
+        let lowest = ranks.iter().copied().fold(1, usize::max);
+        for (rank, _) in ranks.iter_mut().zip(all).filter(|(_, it)| it.streams.is_empty()) {
+            *rank = lowest;
+        }
     }
+    if copying.is_empty() && ranks.iter().all(|rank| *rank == 0) {
+        let is_hub = |region: &ClusterSlots| all.len() == 2 || region.links.len() + 1 == all.len();
+        if let Some(hub) = all.iter().rposition(is_hub) {
+            ranks[hub] = 1;
+        }
+    }
+    ranks
 }

@@ -1,9 +1,12 @@
 //! An unfolded region: servers in a ring or a row, tapes below them, apps above the panel. A panel fills
 //! the room there is, and grows beyond it if its streams need more.
 
+use super::cards::CardGroup;
+use super::form::Form;
 use super::slots::{AppSlot, ClusterSlots};
-use super::streams::{CARD_ROW, INNER, PITCH, StreamArea, TAPE};
-use super::{ClusterLayout, EDGE, Point, Rect, SMALL, apps};
+use super::streams::{TITLE, cells_height};
+use super::unfolded_streams::{KEY_ROW, PITCH, StreamArea};
+use super::{ClusterLayout, EDGE, INNER, Point, Rect, SMALL, unfolded_apps as apps};
 
 /// The distance from the lowest apps to their panel.
 const STRIP: f64 = 14.0;
@@ -23,14 +26,14 @@ const FLAT: (f64, f64) = (800.0, 2.0 * EDGE + apps::height(false) + STRIP + HEAD
 /// The part of a panel's width that its servers take on a flat stage.
 const SERVERS_SHARE: f64 = 0.32;
 
-/// Places a region in a cell, which it makes higher if need be, with at most this many columns of streams.
-/// The panels and the streams of a `row` begin at one height.
+/// Places a region in a cell, which it makes higher if need be. The panels and the streams of a `row` begin
+/// at one height.
 pub(super) fn place(
     cluster: &ClusterSlots,
     row: &[&ClusterSlots],
     cell: Rect,
     window: Rect,
-    columns: usize,
+    form: &Form,
 ) -> ClusterLayout {
     let is_small = window.w < SMALL.0 && window.h < SMALL.1;
     let is_alone = cell.w > window.w / 2.0;
@@ -41,8 +44,8 @@ pub(super) fn place(
         true => (cell.w * SERVERS_SHARE, 0.0),
         false => (0.0, if is_tight { SERVERS - SQUEEZE } else { SERVERS }),
     };
-    let area =
-        |one: &ClusterSlots| StreamArea::new(one, cell.w - aside - 2.0 * INNER, columns, TAPE);
+    let width = cell.w - aside - 2.0 * INNER;
+    let area = |one: &ClusterSlots| StreamArea::new(one, width, form, 1);
     let pills = |one: &ClusterSlots| {
         apps::place(&one.apps.iter().collect::<Vec<&AppSlot>>(), cell.w, is_small)
     };
@@ -66,10 +69,10 @@ pub(super) fn place(
     let inner = panel.h - kept - HEAD;
     let fit = |servers: f64, most: f64| ((inner - servers) / PITCH).floor().min(most) * PITCH;
     let reserved = fit(RING, 3.0).max(fit(SERVERS, 2.0));
-    // Cards get all the room that the servers can spare, so that they grow downwards.
-    let cards = row.iter().filter_map(|one| area(one).with_empty_cards).reduce(f64::max);
-    let spare = cards.map_or(0.0, |least| {
-        inner - if inner - RING >= least + 2.0 * CARD_ROW { RING } else { SERVERS }
+    // Buckets get all the room that the servers can spare, so that they grow downwards.
+    let buckets = row.iter().filter_map(|one| area(one).with_empty_buckets).reduce(f64::max);
+    let spare = buckets.map_or(0.0, |least| {
+        inner - if inner - RING >= least + 2.0 * KEY_ROW { RING } else { SERVERS }
     });
     let streams = if is_flat { inner } else { streams.max(reserved).max(spare) };
 
@@ -80,19 +83,21 @@ pub(super) fn place(
     let radius = radius(cluster.servers, zone);
     let (servers, row) = place_servers(cluster.servers, zone, radius);
     let corner = Point::new(panel.x + aside + INNER, top + (inner - streams));
-    let own = area(cluster);
+    // Cells are as high as that room allows.
+    let mut higher = [3, 2].into_iter().map(|lines| StreamArea::new(cluster, width, form, lines));
+    let own = higher.find(|it| it.height <= streams).unwrap_or_else(|| area(cluster));
+    let first = Rect::new(corner.x, corner.y + TITLE, width, cells_height(1));
+    let slots = (0..cluster.apps.len()).collect();
+    let apps = CardGroup { slots, cards: pills(cluster), count: None };
     ClusterLayout {
         panel,
         radius,
         servers,
         row,
-        vacant: own.vacant(corner, panel.bottom()),
-        tapes: own.at(corner),
-        apps: pills(cluster)
-            .into_iter()
-            .map(|at| Some(at.moved(Point::new(cell.x, cell.y))))
-            .collect(),
-        ..ClusterLayout::default()
+        vacant: own.tapes.is_empty().then_some(first),
+        tapes: own.tapes.into_iter().map(|tape| tape.moved(corner)).collect(),
+        apps: vec![apps.moved(Point::new(cell.x, cell.y))],
+        folded: false,
     }
 }
 

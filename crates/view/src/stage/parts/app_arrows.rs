@@ -1,130 +1,105 @@
-//! The arrows between the apps and the streams of a folded region, where no line leads to a server.
+//! The arrows of a folded region: from writers down to the cell that is being written, and from a stream down
+//! to its consumers and readers. Streams that are lines have no room for them.
 
-use windtunnel_engine::client::app_config::{Job, Source};
-use windtunnel_engine::client::{Behaviour, Client};
-use windtunnel_engine::nats::subject;
-use windtunnel_engine::world::Role;
+use windtunnel_engine::world::{Role, StreamView};
 
-use super::StageContext;
-use crate::base::entity::Entity;
-use crate::base::palette::Token;
-use crate::model::{AppArrow, AppPill, Point, Rect, Stage, Tape, Way};
+use super::consumer_words::{has_bar, in_use};
+use super::consumers;
+use super::context::StageContext;
+use super::flows::{entries, exits};
+use super::places::AppPlace;
+use crate::model::{AppArrow, AppPill, ConsumerForm, Point, Rect, Stage, Tape, UpState, Way};
 use crate::query::bucket::Watcher;
-use crate::stage::layout::edges::straightened;
+use crate::stage::layout::TapePlace;
+use crate::stage::layout::routing::{Port, Router};
 
-/// The distance of an arrow from the app below which it turns, and from the streams beside which it passes.
-const BELOW: f64 = 4.0;
-const BESIDE: [f64; 3] = [8.0, 11.5, 15.0];
+/// The depth to which a message sinks into the frame when it lands at its cell.
+const LANDING: f64 = 14.0;
 
-/// A reference to a stream, by its name or by a subject.
-#[derive(Clone, Copy)]
-pub(super) enum StreamRef<'a> {
-    Named(&'a str),
-    /// It stores this subject.
-    Storing(&'a str),
-}
-
-impl StreamRef<'_> {
-    /// Returns that stream among those of a cluster.
-    pub(super) fn find(self, stage: &Stage, cluster: usize) -> Option<&Tape> {
-        stage.tapes.iter().find(|tape| match (&tape.entity, self) {
-            (Entity::Stream { cluster: own, .. }, _) if *own != cluster => false,
-            (Entity::Stream { name, .. }, Self::Named(wanted)) => **name == *wanted,
-            (_, Self::Storing(wanted)) => {
-                tape.subjects.iter().any(|it| subject::matches(it, wanted))
-            }
-            _ => false,
-        })
-    }
-}
-
-/// Draws the arrows of all apps. Streams that are lines have no room for them.
-pub(super) fn draw(view: StageContext<'_>, stage: &Stage) -> Vec<AppArrow> {
-    let own = |app: &AppPill| {
-        let cluster = view.names.world().cluster_of(app.process)?;
-        let layout = view.layout.clusters.get(cluster)?;
-        let is_console = view.names.spec(app.process)?.role == Role::Console;
-        (layout.folded && !layout.tapes.first()?.is_line && !is_console)
-            .then(|| of_app(view, stage, app, cluster))
-    };
-    stage.apps.iter().filter_map(own).flatten().collect()
-}
-
-/// Returns the arrows for what an app is set up to do, for its latest publish, and for its watches.
-fn of_app(view: StageContext<'_>, stage: &Stage, app: &AppPill, cluster: usize) -> Vec<AppArrow> {
-    let world = view.names.world();
-    let mut arrows = Vec::new();
-    let mut add = |stream: StreamRef<'_>, tone: Token| {
-        let Some(tape) = stream.find(stage, cluster) else { return };
-        let way = way(stage, app.rect, tape);
-        let way = if tone == Token::Deliver { way.reversed() } else { way };
-        let arrow = AppArrow { stream: tape.entity.clone(), way, tone };
-        if !arrows.contains(&arrow) {
-            arrows.push(arrow);
+/// Adds the arrows of all apps and consumers to the stage.
+pub(super) fn draw(view: StageContext<'_>, router: &mut Router, places: &[AppPlace], stage: &mut Stage) {
+    for (tape, placed) in stage.tapes.iter_mut().zip(view.placed) {
+        let stream = placed.stream;
+        let layout = &view.layout.clusters[stream.cluster];
+        let place = &layout.tapes[placed.slot];
+        if !layout.folded || place.is_line {
+            continue;
         }
-    };
-    match world.client(app.process).and_then(Client::app).map(|it| &**it.behaviour()) {
-        Some(Behaviour::Publisher(it)) => add(StreamRef::Storing(&it.subject), Token::Publish),
-        Some(Behaviour::Worker(it)) => add(StreamRef::Named(&it.stream), Token::Deliver),
-        Some(Behaviour::Subscriber(it)) => {
-            if let Source::Ordered { stream, .. } = &it.source {
-                add(StreamRef::Named(stream), Token::Deliver);
-            }
+        let mut to_bars = Vec::new();
+        for mark in &tape.consumers {
+            let ConsumerForm::Bar(bar) = mark.form else { continue };
+            let way = straight_down(router, tape.rect, bar).unwrap_or_else(|| {
+                router.around(&exits(place, bar.centre().x), &Port::at_sides(bar, 0.0), &[])
+            });
+            stage.arrows.push(AppArrow { stream: tape.entity.clone(), app: None, course: way.clone(), way: way.clone(), is_idle: false });
+            to_bars.push((bar, way));
         }
-        Some(Behaviour::Kv(it)) => {
-            let tone = if it.job == Job::Config { Token::Deliver } else { Token::Publish };
-            add(StreamRef::Named(&format!("KV_{}", it.bucket)), tone);
-        }
-        None => {
-            let latest = world.latest_messages_of(app.process).next().map(|it| &*it.subject);
-            let usual = || Some(view.names.spec(app.process)?.publishes.as_ref()?.0.as_str());
-            if let Some(subject) = latest.or_else(usual) {
-                add(StreamRef::Storing(subject), Token::Publish);
-            }
-            for consumer in view.consumers.iter().filter(|it| it.cluster == cluster) {
-                if Watcher::of(view.names, consumer).is_some_and(|it| it.app == Some(app.process)) {
-                    add(StreamRef::Named(consumer.stream), Token::Deliver);
+        for app in places.iter().filter(|app| app.cluster == stream.cluster) {
+            let Some(card) = stage.apps.iter().find(|card| card.process == app.process) else { continue };
+            let reads = app.uses.reads.as_ref().filter(|reads| reads.stream == *stream.name);
+            let ways = if card.rect.y > tape.rect.y && reads.is_some() {
+                let consumer = reads.and_then(|reads| reads.consumer.as_ref());
+                let bar = place.bars.iter().find(|bar| Some(&bar.name) == consumer);
+                match bar {
+                    Some(bar) => to_bars.iter().find(|(it, _)| *it == bar.rect).and_then(|(bar, before)| {
+                        through_bar(router, before, *bar, card.rect)
+                    }),
+                    None => straight_down(router, tape.rect, card.rect).map(|way| {
+                        add_consumer(view, stream, card, way.point(0.0), tape);
+                        (way.clone(), way.reversed())
+                    }),
                 }
-            }
+            } else if app.uses.writes.contains(stream.name) || reads.is_some() {
+                let (way, course) = from_above(router, card.rect, place, tape);
+                let only_reads = !app.uses.writes.contains(stream.name);
+                Some((if only_reads { way.reversed() } else { way }, course))
+            } else {
+                None
+            };
+            let is_console = view.names.spec(app.process).is_some_and(|it| it.role == Role::Console);
+            let is_at_rest = is_console && view.attention.actor != Some(app.process);
+            stage.arrows.extend(ways.filter(|_| !is_at_rest).map(|(way, course)| AppArrow {
+                stream: tape.entity.clone(),
+                app: Some(app.process),
+                way,
+                course,
+                is_idle: card.is_off || card.state != UpState::Up,
+            }));
         }
     }
-    arrows
 }
 
-/// Returns the way from an app to a stream below it: straight down if nothing is between them, else beside
-/// the other streams.
-pub(super) fn way(stage: &Stage, app: Rect, tape: &Tape) -> Way {
-    let row = tape.rect;
-    let others =
-        stage.tapes.iter().filter(|other| other.entity != tape.entity).map(Tape::with_name);
-    let plates =
-        stage.flows.iter().flat_map(|flow| &flow.plate).chain(&tape.badge).map(|pill| pill.rect);
-    let words = std::iter::once(tape.name.rect()).chain(tape.switch.iter().map(|it| it.rect));
-    let apps = stage.apps.iter().map(|other| other.rect).filter(|other| *other != app);
-    let solid: Vec<Rect> =
-        others.chain(plates).chain(words).chain(apps).map(|it| it.grow(3.0)).collect();
-    let starts =
-        [0.5, 0.7, 0.3, 0.88, 0.12].map(|part| Point::new(app.x + part * app.w, app.bottom()));
-    let above = starts.into_iter().filter(|at| row.x < at.x && at.x < row.right());
-    let mut straight = above.map(|at| Way::Legs(vec![at, Point::new(at.x, row.y)]));
-    straight.find(|way| !solid.iter().any(|it| way.crosses(it))).unwrap_or_else(|| {
-        let start = starts[0];
-        // The arrows of neighbouring streams must not merge.
-        let beside = BESIDE
-            [stage.tapes.iter().take_while(|it| it.entity != tape.entity).count() % BESIDE.len()];
-        let (end, x) = match start.x < row.centre().x {
-            true => (tape.with_name().x, tape.with_name().x - beside),
-            false => (row.right(), row.right() + beside),
-        };
-        // Between two rows of apps, a tip from below would seem to come from the lower one.
-        let side = Point::new(if x < app.x { app.x } else { app.right() }, app.centre().y);
-        let out = Way::Legs(vec![side, Point::new(x, side.y)]);
-        let is_free = !(app.x..app.right()).contains(&x) && !solid.iter().any(|it| out.crosses(it));
-        let (start, turn) = if is_free { (side, side.y) } else { (start, start.y + BELOW) };
-        // Arrows between streams are in the middle.
-        let y = row.y + 7.0;
-        let corners =
-            [Point::new(start.x, turn), Point::new(x, turn), Point::new(x, y), Point::new(end, y)];
-        Way::Legs(straightened(&[&[start][..], &corners].concat()))
-    })
+/// Returns the arrow from one box straight down to the middle of another, if nothing is between them.
+fn straight_down(router: &mut Router, from: Rect, to: Rect) -> Option<Way> {
+    let x = router.straight(from, to.y, to.centre().x, &[]).filter(|x| (to.x..to.right()).contains(x))?;
+    Some(router.add(&[Point::new(x, from.bottom()), Point::new(x, to.y)]))
+}
+
+/// Returns the arrow from a consumer to an app, and the course from that app up to the stream.
+fn through_bar(router: &mut Router, to_bar: &Way, bar: Rect, card: Rect) -> Option<(Way, Way)> {
+    let way = straight_down(router, bar, card)?;
+    let within = [to_bar.point(1.0), way.point(0.0)].map(|end| Point::new(end.x, bar.centre().y));
+    let course = [to_bar.points(), &within, way.points()].concat();
+    Some((way, Way::Legs(course).reversed()))
+}
+
+/// Returns the arrow from an app to the cell that is being written, and the same course into that cell.
+fn from_above(router: &mut Router, card: Rect, place: &TapePlace, tape: &Tape) -> (Way, Way) {
+    let ports = entries(place, tape);
+    let x = card.centre().x;
+    // An arrow that is nearly straight has no bends.
+    let x = if (ports[0].at.x - x).abs() < card.w / 8.0 { ports[0].at.x } else { x };
+    let way = router.down(card, x, ports[0], &[]).unwrap_or_else(|| {
+        let [left, right] = Port::at_sides(card, 20.0);
+        router.around(&[Port::below(card, x, 0.0), left, right], &ports, &[])
+    });
+    let course = way.extended(LANDING);
+    (way, course)
+}
+
+/// Adds the consumer that a client library has created for an app: a dot at the start of its arrow.
+fn add_consumer(view: StageContext<'_>, stream: &StreamView<'_>, app: &AppPill, at: Point, tape: &mut Tape) {
+    let mut all = in_use(view.consumers, stream).into_iter().filter(|it| !has_bar(it));
+    let own = all.find(|it| Watcher::of(view.names, it).is_some_and(|it| it.app == Some(app.process)));
+    tape.consumers.extend(own.map(|it| consumers::mark(view, stream, it, at, ConsumerForm::Dot).0));
 }

@@ -6,7 +6,7 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::results::{Duplicate, StreamKey};
 
 use super::{StageContext, divergence};
-use crate::base::format::count;
+use crate::base::format::{count, short};
 use crate::query::stream_content::{StoredMessage, get};
 
 /// The number of earlier messages with which one is compared, and the longest payload for that, in bytes.
@@ -80,10 +80,17 @@ pub(super) fn relation(
     if let Some(equal) = before.filter_map(|seq| get(stream, seq)).find(|it| is_equal(it)) {
         return Some(format!("equals #{}", equal.seq));
     }
-    let mut flows =
+    let flows =
         view.flows.iter().filter(|it| (it.cluster, it.stream) == (owner.cluster, owner.name));
-    if let Some(origin) = flows.find_map(|flow| flow.origin_seq(message)) {
-        return (origin != message.seq).then(|| format!("was #{origin}"));
+    let is_aggregate = flows.clone().nth(1).is_some();
+    if let Some((flow, origin)) = flows.clone().find_map(|flow| Some((flow, flow.origin_seq(message)?))) {
+        if !is_aggregate {
+            return (origin != message.seq).then(|| format!("was #{origin}"));
+        }
+        // Origins of the same name differ in their region.
+        let is_ambiguous = flows.filter(|other| other.source.name == flow.source.name).count() > 1;
+        let region = flow.origin_cluster.filter(|_| is_ambiguous).map(|it| view.names.cluster(it));
+        return Some(format!("from {} #{origin}", short(region.unwrap_or(&flow.source.name), 20)));
     }
     let key = StreamKey { jetstream: owner.jetstream, name: owner.name.clone() };
     let (_, tracked) = view.names.world().tracked_at(&key, message.seq, message.at)?;

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use crate::model::TextStyle;
 
 /// The space around a cell.
-pub(super) const APART: f64 = 3.0;
+pub(super) const APART: f64 = 4.0;
 
 /// The widths that a message's cell can have.
 #[derive(Clone, Copy)]
@@ -19,18 +19,37 @@ pub(super) struct Widths {
 /// A part of a tape.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Piece {
-    Range(RangeInclusive<u64>),
+    Range { range: RangeInclusive<u64>, width: f64 },
     Cell { seq: u64, width: f64, is_detailed: bool },
 }
 
 impl Piece {
     /// Returns the width that it takes, with the space after it.
     pub(super) fn span(&self) -> f64 {
-        APART
-            + match self {
-                Self::Range(range) => TextStyle::SmallMono.width(&range_text(range)) + 4.0,
-                Self::Cell { width, .. } => *width,
-            }
+        let (Self::Range { width, .. } | Self::Cell { width, .. }) = self;
+        width + APART
+    }
+}
+
+/// The room of a tape.
+#[derive(Clone, Copy)]
+pub(super) struct Room {
+    pub(super) width: f64,
+    /// The width that bare numbers may take, if that avoids a range.
+    pub(super) for_numbers: f64,
+    /// The least width of a range.
+    pub(super) range: f64,
+}
+
+impl Room {
+    fn range(&self, range: RangeInclusive<u64>) -> Piece {
+        let text = TextStyle::SmallMono.width(&range_text(&range));
+        let width = if self.range > 0.0 { self.range.max(text + 12.0) } else { text + 4.0 };
+        Piece::Range { range, width }
+    }
+
+    fn less(self, by: f64) -> Self {
+        Self { width: self.width - by, ..self }
     }
 }
 
@@ -43,25 +62,23 @@ pub(super) fn range_text(range: &RangeInclusive<u64>) -> String {
 }
 
 /// Returns the pieces of a tape, oldest first. The `pinned` message has a cell, however old it is. Where even
-/// one cell leaves no room for a range, that is left out. Bare numbers may take the width `for_numbers`, if
-/// that avoids a range.
+/// one cell leaves no room for a range, that is left out.
 pub(super) fn pieces(
     all: RangeInclusive<u64>,
     pinned: Option<u64>,
-    room: f64,
-    for_numbers: f64,
+    room: Room,
     widths: &impl Fn(u64) -> Widths,
 ) -> Vec<Piece> {
-    let usual = newest(all.clone(), room - APART, for_numbers, widths);
+    let usual = newest(all.clone(), room.less(APART), widths);
     let is_shown =
         |seq: &u64| usual.iter().any(|it| matches!(it, Piece::Cell { seq: own, .. } if own == seq));
     let Some(pinned) = pinned.filter(|seq| all.contains(seq) && !is_shown(seq)) else {
         return usual;
     };
-    let later = Piece::Range(pinned + 1..=*all.end());
-    let mut row = newest(*all.start()..=pinned, room - APART - later.span(), for_numbers, widths);
+    let later = room.range(pinned + 1..=*all.end());
+    let mut row = newest(*all.start()..=pinned, room.less(APART + later.span()), widths);
     if row.is_empty() {
-        return newest(*all.start()..=pinned, room - APART, for_numbers, widths);
+        return newest(*all.start()..=pinned, room.less(APART), widths);
     }
     row.push(later);
     row
@@ -69,26 +86,27 @@ pub(super) fn pieces(
 
 fn newest(
     all: RangeInclusive<u64>,
-    room: f64,
-    for_numbers: f64,
+    room: Room,
     widths: &impl Fn(u64) -> Widths,
 ) -> Vec<Piece> {
     let first = *all.start();
     let number = widths(first).bare + APART;
     let mut row = Vec::new();
-    let mut left = room;
+    let mut left = room.width;
     let mut has_details = true;
     for seq in all.rev() {
         let Widths { bare, detailed } = widths(seq);
         let numbers = (seq - first) as f64 * number;
-        let range = if seq > first { Piece::Range(first..=seq - 1).span() } else { 0.0 };
-        let kept = if numbers <= for_numbers && !row.is_empty() { numbers } else { range };
+        let range = if seq > first { room.range(first..=seq - 1).span() } else { 0.0 };
+        let kept = if numbers <= room.for_numbers && !row.is_empty() { numbers } else { range };
         has_details &= detailed.is_none_or(|width| width + APART + kept <= left);
         let detailed = detailed.filter(|_| has_details);
         let cell =
             Piece::Cell { seq, width: detailed.unwrap_or(bare), is_detailed: detailed.is_some() };
-        if cell.span() + if row.is_empty() { 0.0 } else { range.min(numbers) } > left {
-            row.extend(Some(Piece::Range(first..=seq)).filter(|range| range.span() <= left));
+        // Beside a wide range, a few bare numbers would say nothing more.
+        let is_left_over = room.range > 0.0 && !has_details && !row.is_empty() && numbers + cell.span() > left;
+        if is_left_over || cell.span() + if row.is_empty() { 0.0 } else { range.min(numbers) } > left {
+            row.extend(Some(room.range(first..=seq)).filter(|range| range.span() <= left));
             break;
         }
         left -= cell.span();
@@ -96,6 +114,21 @@ fn newest(
     }
     row.reverse();
     row
+}
+
+/// Widens the detailed cells of a row that has no room for all its messages, so that they fill its width.
+pub(super) fn fill(row: &mut [Piece], width: f64) {
+    let is_detailed = |piece: &Piece| matches!(piece, Piece::Cell { is_detailed: true, .. });
+    if !row.iter().any(|piece| matches!(piece, Piece::Range { .. })) {
+        return;
+    }
+    let left = width - APART - row.iter().map(Piece::span).sum::<f64>();
+    let more = left.max(0.0) / row.iter().filter(|piece| is_detailed(piece)).count().max(1) as f64;
+    for piece in row {
+        if let Piece::Cell { width, is_detailed: true, .. } = piece {
+            *width += more;
+        }
+    }
 }
 
 #[cfg(all(test, not(target_arch = "wasm32")))]
@@ -111,14 +144,18 @@ mod tests {
         ) {
             let widths = |seq: u64| Widths { bare: 28.0, detailed: (seq % 5 != 1).then_some(90.0) };
             let all = first..=first + more;
-            let row = pieces(all.clone(), Some(pinned), room, room / 2.0, &widths);
+            let range = if more % 2 == 0 { 0.0 } else { 30.0 };
+            let tape = Room { width: room, for_numbers: room / 2.0, range };
+            let mut row = pieces(all.clone(), Some(pinned), tape, &widths);
+            fill(&mut row, room);
             prop_assert!(row.iter().map(Piece::span).sum::<f64>() <= room);
             let seqs = row.iter().flat_map(|piece| match piece {
-                Piece::Range(range) => range.clone(),
+                Piece::Range { range, .. } => range.clone(),
                 Piece::Cell { seq, .. } => *seq..=*seq,
             });
             prop_assert!(seqs.eq(all));
-            let is_folded = |it: &Piece| matches!(it, Piece::Range(range) if range.contains(&pinned));
+            let is_folded =
+                |it: &Piece| matches!(it, Piece::Range { range, .. } if range.contains(&pinned));
             prop_assert!(!row.iter().any(is_folded));
         }
     }

@@ -1,106 +1,129 @@
 //! The words on a cell: number, subject, payload and a note, in as many lines as its height allows.
 
+use windtunnel_engine::world::bucket::SubjectKind;
+
 use crate::base::format::{escaped, size};
+use crate::base::palette::Token;
 use crate::model::{Anchor, Cell, Label, Point, TextStyle};
-use crate::query::stream_content::StoredMessage;
 use crate::stage::layout::labels::{fit, fit_name};
 
 /// The largest widths of a subject and of a payload.
-const SUBJECT: f64 = 190.0;
-const PAYLOAD: f64 = 150.0;
+const SUBJECT: f64 = 210.0;
+const PAYLOAD: f64 = 170.0;
 /// The number of characters of a payload that are read.
-const HEAD: usize = 24;
+const HEAD: usize = 26;
 /// The space at the ends of a line and between its words, and the height of a line.
-const PAD: f64 = 5.0;
+const PAD: f64 = 7.0;
 const BETWEEN: f64 = 7.0;
-const LINE: f64 = 14.0;
+const LINE: f64 = 15.0;
+
+/// What a cell says. Empty texts are left out.
+#[derive(Debug, Clone, Default)]
+pub(super) struct CellWords {
+    pub(super) number: String,
+    /// The subject, or what that means in a bucket or store.
+    pub(super) title: String,
+    /// The payload, or its size.
+    pub(super) detail: String,
+    pub(super) note: Option<String>,
+}
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
     Number,
-    Subject,
-    Payload,
+    Title,
+    Detail,
     Note,
 }
 
-struct Word {
-    role: Role,
-    text: String,
-    line: usize,
+impl Role {
+    const fn style(self) -> TextStyle {
+        match self {
+            Self::Number => TextStyle::Name,
+            Self::Title | Self::Detail => TextStyle::SmallMono,
+            Self::Note => TextStyle::Small,
+        }
+    }
 }
 
-/// The words of a cell, in lines.
-pub(super) struct CellText(Vec<Word>);
-
-impl CellText {
-    /// Arranges them for a cell of this height. Without a message, there are only number and note.
-    pub(super) fn new(
-        seq: u64,
-        message: Option<&StoredMessage>,
-        note: Option<String>,
-        height: f64,
-    ) -> Self {
-        let last = ((height / LINE) as usize).saturating_sub(1);
-        let mut words = Vec::new();
-        let mut add =
-            |role, text, line: usize| words.push(Word { role, text, line: line.min(last) });
-        add(Role::Number, format!("#{seq}"), usize::from(message.is_some()));
-        if let Some(message) = message {
-            add(Role::Subject, fit_name(&message.subject, TextStyle::Mono, SUBJECT), 0);
-            add(Role::Payload, payload(message), 1);
-        }
-        if let Some(note) = note {
-            add(Role::Note, format!("({note})"), if message.is_some() { 2 } else { 1 });
-        }
-        words.retain(|word| !word.text.is_empty());
-        Self(words)
+impl CellWords {
+    pub(super) fn numbered(seq: u64) -> Self {
+        Self { number: format!("#{seq}"), ..Self::default() }
     }
 
-    /// Returns the width that they need.
-    pub(super) fn width(&self) -> f64 {
-        let line = |line: usize| {
-            let words = self.0.iter().filter(|word| word.line == line);
-            words.map(|word| TextStyle::Mono.width(&word.text) + BETWEEN).sum::<f64>()
+    /// Returns the words, each with its line, for a cell of this height.
+    fn arranged(&self, height: f64) -> impl Iterator<Item = (Role, &str, usize)> + Clone {
+        let is_bare = self.title.is_empty() && self.detail.is_empty();
+        let [title, detail, note] = match (height / LINE) as usize {
+            ..=1 => [0, 0, 0],
+            2 if self.detail.is_empty() && self.note.is_none() => [1, 1, 1],
+            2 => [0, 1, 1],
+            _ => [1, 2, usize::from(is_bare)],
         };
-        (0..self.lines()).map(line).fold(0.0, f64::max) - BETWEEN + 2.0 * PAD
+        let words = [
+            (Role::Number, self.number.as_str(), 0),
+            (Role::Title, &self.title, title),
+            (Role::Detail, &self.detail, detail),
+            (Role::Note, self.note.as_deref().unwrap_or_default(), note),
+        ];
+        words.into_iter().filter(|(_, text, _)| !text.is_empty())
+    }
+
+    /// Returns the width that they need on a cell of this height.
+    pub(super) fn width(&self, height: f64) -> f64 {
+        let mut lines = [0.0; 3];
+        for (role, text, line) in self.arranged(height) {
+            lines[line] += role.style().width(text) + BETWEEN;
+        }
+        lines.into_iter().fold(0.0, f64::max) - BETWEEN + 2.0 * PAD
     }
 
     /// Writes them on a cell, as far as they fit.
-    pub(super) fn write(self, cell: &mut Cell) {
-        let mut ends = vec![cell.rect.x + PAD; self.lines()];
-        let top = cell.rect.centre().y + 4.0 - (ends.len() - 1) as f64 * LINE / 2.0;
-        for Word { role, text, line } in self.0 {
-            let style = if matches!(role, Role::Number | Role::Subject) {
-                TextStyle::Mono
-            } else {
-                TextStyle::SmallMono
-            };
+    pub(super) fn write(&self, cell: &mut Cell) {
+        let rect = cell.rect;
+        let lines = ((rect.h / LINE) as usize).clamp(1, 3);
+        let top = rect.centre().y + 4.0 - (lines - 1) as f64 * LINE / 2.0;
+        let mut ends = [rect.x + PAD; 3];
+        for (role, text, line) in self.arranged(rect.h) {
+            let style = role.style();
             let at = Point::new(ends[line], top + line as f64 * LINE);
-            let text = fit(&text, style, cell.rect.right() - at.x - 1.0);
+            let text = fit(text, style, rect.right() - at.x - 1.0);
             ends[line] += style.width(&text) + BETWEEN;
-            let label = Label { text, at, anchor: Anchor::Start, style, tone: cell.label.tone };
+            let label = |tone: Token| Label { text, at, anchor: Anchor::Start, style, tone };
             match role {
-                Role::Number => cell.label = label,
-                _ if label.text.is_empty() => {}
-                Role::Note => cell.note = Some(label),
-                Role::Subject | Role::Payload => cell.content.push(label),
+                Role::Number => cell.label = label(cell.label.tone),
+                Role::Note => cell.note = Some(label(Token::Muted)),
+                Role::Title => cell.content.push(label(Token::Muted)),
+                Role::Detail => cell.content.push(label(Token::Text)),
             }
         }
-    }
-
-    fn lines(&self) -> usize {
-        self.0.iter().map(|word| word.line + 1).max().unwrap_or(1)
+        cell.content.retain(|label| !label.text.is_empty());
+        cell.note.take_if(|note| note.text.is_empty());
     }
 }
 
+/// Returns the words for a message. One of a bucket has its key, and one of a store says what it is.
+pub(super) fn describe(seq: u64, subject: &str, bytes: &[u8]) -> CellWords {
+    let name = |name: &str| fit_name(name, TextStyle::SmallMono, SUBJECT);
+    let (title, detail) = match SubjectKind::of(subject) {
+        Some(SubjectKind::Key { key, .. }) => (name(key), payload(bytes)),
+        Some(SubjectKind::Chunk { .. }) => ("chunk".to_owned(), size(bytes.len() as u64)),
+        Some(SubjectKind::Meta { object, .. }) => ("metadata".to_owned(), name(&object)),
+        None => (name(subject), payload(bytes)),
+    };
+    CellWords { title, detail, ..CellWords::numbered(seq) }
+}
+
+/// Returns the words for a message that is shown as it is stored.
+pub(super) fn describe_plainly(seq: u64, subject: &str, bytes: &[u8]) -> CellWords {
+    let title = fit_name(subject, TextStyle::SmallMono, SUBJECT);
+    CellWords { title, detail: payload(bytes), ..CellWords::numbered(seq) }
+}
+
 /// Returns the beginning of a payload, or its size if it is no text.
-fn payload(message: &StoredMessage) -> String {
-    match escaped(&message.payload, HEAD) {
-        binary if binary.contains("\\x") => size(message.payload.len() as u64),
-        // After the sequence, a bare number would read as a part of it.
-        number if number.starts_with(|it: char| it.is_ascii_digit()) => {
-            fit(&format!("\"{number}\""), TextStyle::SmallMono, PAYLOAD)
-        }
+pub(super) fn payload(bytes: &[u8]) -> String {
+    match escaped(bytes, HEAD) {
+        binary if binary.contains("\\x") => size(bytes.len() as u64),
         text => fit(&text, TextStyle::SmallMono, PAYLOAD),
     }
 }

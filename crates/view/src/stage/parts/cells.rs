@@ -1,157 +1,267 @@
-//! The cells of a tape: the newest messages that fit, each with what is special about it.
+//! The cells of a stream: the newest messages that fit, each with what is special about it. A mirror and its
+//! origin share their columns, so that the same numbers stand below each other.
 
-use std::sync::Arc;
+use std::ops::RangeInclusive;
 
+use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::StreamView;
 
-use super::cell_row::{APART, Piece, Widths, pieces, range_text};
-use super::cell_text::CellText;
-use super::stream_health::rivals;
-use super::{StageContext, cell_notes, divergence, flow_status};
-use crate::base::entity::Entity;
+use super::cell_row::{APART, Piece, Room, Widths, fill, pieces, range_text};
+use super::cell_text::CellWords;
+use super::context::{StageContext, key_of, message_of};
+use super::sequences::{Content, Sequences};
+use super::{divergence, flow_status};
 use crate::base::format::count;
 use crate::base::palette::Token;
+use crate::base::tints::Tinted;
 use crate::model::{Anchor, Cell, CellKind, Label, Point, Rect, TextStyle};
-use crate::query::stream_content::{self, StoredMessage, is_tombstone, last_seq};
-use crate::stage::layout::TAPE;
+use crate::query::stream_content::{self, is_tombstone, last_seq};
+use crate::stage::layout::cells_height;
 
 /// The room that is kept after the last cell for a [`remark`], on a tape at least three times as wide.
 const REMARK: f64 = 190.0;
 /// The part of a tape that bare numbers may take, so that no message has to be folded away.
-const NUMBERS: f64 = 0.45;
+const NUMBERS: f64 = 0.3;
+/// The least width of a cell with several lines, if there is room.
+const ROOMY: f64 = 112.0;
+/// The width of the words for the removed messages before the first cell.
+const REMOVED: f64 = 62.0;
 
-/// Returns the newest cells that fit, and the ranges of the others. Those after the last one are
-/// not in the stream: they are only in a log so far, or lost.
+/// The cells of a stream.
+#[derive(Default)]
+pub(super) struct CellRow {
+    pub(super) cells: Vec<Cell>,
+    /// The words for the sequences without a cell.
+    pub(super) older: Vec<Label>,
+    /// The place of the range of older messages.
+    pub(super) range: Option<Rect>,
+    /// The middle of the cell that is being written, or else of the newest.
+    pub(super) inlet: f64,
+}
+
+/// Returns the cells that fit into a box. `relatives` are streams with the same columns.
 pub(super) fn draw(
     view: StageContext<'_>,
-    owner: &StreamView<'_>,
-    lost: &[u64],
+    own: &Sequences<'_>,
+    relatives: &[Sequences<'_>],
     rect: Rect,
-) -> (Vec<Cell>, Vec<Label>) {
-    let Some(stream) = owner.best().map(|best| best.stream) else { return Default::default() };
-    let state = stream_content::state(stream);
-    let rivals = rivals(owner);
-    let mut in_log = 0;
-    let mut unstored = 0_u64;
-    for replica in &owner.replicas {
-        let held = stream_content::held_until(replica);
-        let leads = rivals.iter().any(|rival| rival.server == replica.server);
-        if leads && !std::ptr::eq(replica.stream, stream) {
-            // Of two leaders, one has messages that the stream will never get.
-            unstored = unstored.saturating_add(held.saturating_sub(last_seq(replica.stream)));
-        } else {
-            in_log = in_log.max(held);
+) -> CellRow {
+    let family: Vec<&Sequences<'_>> = std::iter::once(own).chain(relatives).collect();
+    let first = family.iter().map(|it| it.first).min().unwrap_or(1);
+    let end = family.iter().map(|it| it.end()).max().unwrap_or(0);
+    let inset = APART.min((rect.h - 16.0) / 2.0);
+    let is_high = rect.h >= cells_height(2);
+    let mut place = Rect::new(rect.x + APART, rect.y + inset, 0.0, rect.h - 2.0 * inset);
+    let mut row = CellRow::default();
+    if let Some(removed) = family.iter().find_map(|it| removed_before(it, first)) {
+        let w = REMOVED.max(TextStyle::Name.width(&removed) + 12.0);
+        // A stream that is full looks full.
+        let has_limit = family.iter().any(|it| it.stream.config().max_msgs > 0);
+        if is_high && (rect.w >= 6.0 * w || first > end) && !has_limit {
+            let own = removed_before(own, first);
+            row.older.extend(own.into_iter().flat_map(|it| two_lines(it, "removed", Rect { w, ..place })));
+            place.x += w + APART;
         }
     }
-    let last = lost.iter().copied().fold(state.last_seq.max(in_log), u64::max);
-    let end = last.saturating_add(unstored);
-    if end == 0 {
-        return Default::default();
+    let room = Rect { x: place.x - APART, w: rect.right() - place.x + APART, ..rect };
+    let origins = flow_status::origins(view, own.owner);
+    let flushed = flushed(view, own.owner);
+    let mut next = Rect { w: ROOMY, ..place };
+    for piece in columns(view, &family, first..=end, room, place.h) {
+        place.w = piece.span() - APART;
+        match piece {
+            Piece::Range { range, .. } if is_high => {
+                let word = if *range.end() == end { "newer" } else { "older" };
+                row.older.extend(two_lines(format!("#{}", range_text(&range)), word, place));
+                row.range.get_or_insert(place);
+            }
+            Piece::Range { range, .. } => {
+                row.older.push(centred(range_text(&range), place, TextStyle::SmallMono, Token::Muted));
+            }
+            Piece::Cell { seq, is_detailed, .. } => {
+                if let Some(mut cell) = cell(view, own, seq, place) {
+                    add_signs(view, own, &origins, flushed, &mut cell);
+                    let words = match is_detailed {
+                        true => own.words(seq, rect.h >= cells_height(1)),
+                        false => trouble(own, seq),
+                    };
+                    if let Some(words) = words {
+ words.write(&mut cell);
+}
+                    cell.a11y.extend(cell.note.iter().map(|note| format!(", {}", note.text)));
+                    row.cells.push(cell);
+                }
+            }
+        }
+        place.x += place.w + APART;
+        next.x = place.x;
     }
-    // An emptied stream still shows its last sequence.
-    let first = state.first_seq.min(state.last_seq).max(1);
-    let total = (end - first).saturating_add(1);
-    let number = (TextStyle::Mono.width(&end.to_string()) + 8.0).max(22.0);
+    row.inlet = inlet(view, own, &row.cells, Some(next).filter(|it| it.right() <= rect.right()))
+        .unwrap_or_else(|| rect.x + ROOMY.min(rect.w) / 2.0);
+    row
+}
+
+/// Shares a width among the sequences of streams that have the same columns.
+fn columns(
+    view: StageContext<'_>,
+    family: &[&Sequences<'_>],
+    all: RangeInclusive<u64>,
+    rect: Rect,
+    height: f64,
+) -> Vec<Piece> {
+    if all.is_empty() {
+        return Vec::new();
+    }
+    let is_high = rect.h >= cells_height(2);
+    let number = (TextStyle::Mono.width(&all.end().to_string()) + 8.0).max(22.0);
     // As many cells as a stream may have fill its tape, so that a full stream looks full.
-    let limit = u64::try_from(stream.config().max_msgs).ok().filter(|limit| *limit > 0);
-    let share =
-        limit.map_or(0.0, |limit| (rect.w - APART) / limit.max(total) as f64 - APART - 0.01);
-    let deliveries = cell_notes::deliveries(view, owner);
-    let height = rect.h - 2.0 * APART;
-    let text = |seq: u64, is_detailed: bool| {
-        let message = stream_content::get(stream, seq)?;
-        let trouble = cell_notes::trouble(view, owner, seq, &deliveries);
-        Some(match is_detailed {
-            true => CellText::new(
-                seq,
-                Some(message),
-                trouble.or_else(|| {
-                    cell_notes::relation(view, owner, message).filter(|_| rect.h >= TAPE)
-                }),
-                height,
-            ),
-            false => CellText::new(seq, None, Some(trouble?), height),
-        })
+    let total = (all.end() - all.start()).saturating_add(1);
+    let limit = family.iter().filter_map(|it| u64::try_from(it.stream.config().max_msgs).ok());
+    let share_of = |cells: f64, room: f64| (room - APART) / cells - APART - 0.01;
+    let share = limit.filter(|limit| *limit > 0).max();
+    let share = share.map_or(0.0, |limit| share_of(limit.max(total) as f64, rect.w));
+    let has_remark = family.iter().any(|it| {
+        it.has_lost()
+            || flushed(view, it.owner).is_some_and(|seq| seq < last_seq(it.stream))
+            || !divergence::words(view, it.owner).is_empty()
+    });
+    let keeps_room = has_remark && share < number && rect.w >= 3.0 * REMARK;
+    let room = if keeps_room { rect.w - REMARK } else { rect.w };
+    let roomy = if is_high { ROOMY } else { 0.0 };
+    let widest = |words: &dyn Fn(&Sequences<'_>) -> Option<CellWords>| {
+        let widths = family.iter().filter_map(|it| words(it)).map(|words| words.width(height));
+        widths.reduce(f64::max).map(|width| width.min(room - 2.0 * APART))
     };
     let widths = |seq: u64| {
-        let bare = text(seq, false)
-            .map_or(number, |text| text.width().min(rect.w - 2.0 * APART))
-            .max(number);
-        let detailed = text(seq, true).map(|text| text.width());
-        match share >= bare {
-            true => Widths {
-                bare: share,
-                detailed: detailed.filter(|width| *width <= share).map(|_| share),
-            },
-            false => Widths { bare, detailed },
+        let bare = widest(&|it| trouble(it, seq)).map_or(number, |width| width.max(number));
+        let detailed = widest(&|it| it.words(seq, rect.h >= cells_height(1)));
+        match detailed {
+            Some(width) if share >= width => Widths { bare: share, detailed: Some(share) },
+            None if share >= bare => Widths { bare: share, detailed },
+            _ => Widths { bare, detailed: detailed.map(|width| width.max(roomy.min(room / 4.0))) },
         }
-    };
-    let origins = flow_status::origins(view, owner);
-    let flushed = flushed(view, owner);
-    let has_remark = !lost.is_empty()
-        || flushed.is_some_and(|seq| seq < state.last_seq)
-        || !divergence::words(view, owner).is_empty();
-    let room = if has_remark && share < number && rect.w >= 3.0 * REMARK {
-        rect.w - REMARK
-    } else {
-        rect.w
     };
     // The signs on older cells then matter more than the words on newer ones.
     let numbers = if has_remark { room } else { room * NUMBERS };
-    let mut x = rect.x + APART;
-    let mut cells = Vec::new();
-    let mut older = Vec::new();
-    for piece in pieces(first..=end, view.pinned_in(owner), room, numbers, &widths) {
-        let place = Rect::new(x, rect.y + APART, piece.span() - APART, height);
-        x += piece.span();
-        let (seq, is_detailed) = match piece {
-            Piece::Cell { seq, is_detailed, .. } => (seq, is_detailed),
-            Piece::Range(range) => {
-                older.push(centred(range_text(&range), place, TextStyle::SmallMono, Token::Muted));
-                continue;
-            }
-        };
-        let message = stream_content::get(stream, seq);
-        let mut cell = cell(view, owner, seq, message, place);
-        if seq > last {
-            cell.kind = CellKind::Appended;
-            (cell.tone, cell.label.text) = (Token::Text, String::new());
-            cell.a11y = "a message in the log of a leader without a majority".to_owned();
-        } else if seq > in_log {
-            (cell.kind, cell.label.tone) = (CellKind::Lost, Token::Fault);
-            cell.a11y = format!("sequence {seq}, acknowledged and lost");
-        } else if seq > state.last_seq {
-            cell.kind = CellKind::Appended;
-            (cell.tone, cell.label.tone) = (Token::Text, Token::Text);
-            cell.a11y = format!("sequence {seq}, in a log, not stored yet");
+    let pinned = family.iter().find_map(|it| view.pinned_in(it.owner));
+    let range = if is_high { REMOVED } else { 0.0 }.min(room / 5.0);
+    let mut row = pieces(all, pinned, Room { width: room, for_numbers: numbers, range }, &widths);
+    fill(&mut row, room);
+    row
+}
+
+/// Returns the words of a cell that has no room for its message, if something went wrong with that.
+fn trouble(own: &Sequences<'_>, seq: u64) -> Option<CellWords> {
+    Some(CellWords { note: Some(own.trouble(seq)?), ..CellWords::numbered(seq) })
+}
+
+/// Returns the middle of the cell that a message on its way will get, or else of the newest one.
+fn inlet(view: StageContext<'_>, own: &Sequences<'_>, cells: &[Cell], next: Option<Rect>) -> Option<f64> {
+    let is_stored = |wanted: &&str| own.stream.config().subjects.iter().any(|it| subject::matches(it, wanted));
+    let is_behind = view.flows.iter().any(|flow| flow.enters(own.owner) && flow.behind() > 0);
+    let last = cells.last().filter(|cell| cell.kind != CellKind::Lost);
+    let awaits = (is_behind || view.publishes.iter().any(is_stored))
+        && last.is_none_or(|cell| cell.kind != CellKind::Appended);
+    let expected = cells.iter().find(|cell| cell.kind == CellKind::Expected).map(|cell| cell.rect);
+    let place = expected.or(next.filter(|_| awaits)).or(cells.last().map(|cell| cell.rect))?;
+    Some(place.centre().x)
+}
+
+/// Returns the cell of a sequence with only its number; none if nothing is there.
+fn cell(view: StageContext<'_>, own: &Sequences<'_>, seq: u64, rect: Rect) -> Option<Cell> {
+    let content = own.at(seq);
+    let (kind, said) = match content {
+        Content::Stored(message) => {
+            let kind = if is_tombstone(message) { CellKind::Tombstone } else { CellKind::Live };
+            (kind, format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte")))
         }
-        if cell.kind == CellKind::Live
-            && message.is_some_and(|message| flow_status::is_retained(&origins, message))
-        {
-            cell.kind = CellKind::Retained;
-            cell.a11y.push_str(", which its origin has no more");
+        Content::Removed => (CellKind::Gap, "removed".to_owned()),
+        Content::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
+        Content::WithRival => (CellKind::Appended, String::new()),
+        Content::Lost => (CellKind::Lost, "acknowledged and lost".to_owned()),
+        Content::Expected { .. } => (CellKind::Expected, "not copied yet".to_owned()),
+        Content::Nothing => return None,
+    };
+    let mut cell = plain_cell(view, own.owner, seq, kind, rect);
+    cell.a11y = format!("sequence {seq}, {said}");
+    let stream = &key_of(own.owner);
+    let tinted = match content {
+        Content::Stored(it) => Some(Tinted { stream, seq: Some(seq), subject: &it.subject, payload: &it.payload }),
+        Content::InLog(Some(it)) => {
+            // A mirror's message has the colour that it has in the origin.
+            let origin = view.flows.iter().find(|flow| flow.is_mirror() && flow.enters(own.owner));
+            let origin = origin.and_then(|flow| view.streams.iter().find(|it| flow.leaves(it)));
+            let (key, seq) = origin.map_or((stream.clone(), None), |it| (key_of(it), Some(seq)));
+            cell.tone = view.tint(Tinted { stream: &key, seq, subject: &it.subject, payload: &it.payload }).0;
+            None
         }
-        if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| seq > flushed) {
-            (cell.kind, cell.label.tone) = (CellKind::Unflushed, Token::Text);
-            cell.a11y.push_str(", only in memory");
-        }
-        let mut damaged =
-            owner.replicas.iter().filter(|r| stream_content::is_damaged(r.stream, seq));
-        if let Some(replica) = damaged.next() {
-            if cell.kind == CellKind::Unflushed {
-                cell.label.tone = Token::OnMark;
-            }
-            cell.kind = CellKind::Damaged;
-            let server = view.names.name(replica.server);
-            cell.a11y.push_str(&format!(", which {server} cannot read on its disk"));
-        }
-        if let Some(text) = text(seq, is_detailed) {
-            text.write(&mut cell);
-        }
-        cell.a11y.extend(cell.note.iter().map(|note| format!(" {}", note.text)));
-        cells.push(cell);
+        _ => None,
+    };
+    if let Some(message) = tinted {
+        let (tone, topic) = view.tint(message);
+        cell.tone = tone;
+        cell.topic = Some(topic);
     }
-    (cells, older)
+    cell.label.tone = match kind {
+        CellKind::Gap | CellKind::Expected => Token::Faint,
+        CellKind::Lost => Token::Fault,
+        _ if cell.tone == Token::Edge => Token::Text,
+        _ => cell.tone,
+    };
+    if matches!(content, Content::WithRival) {
+        cell.label.text.clear();
+        cell.a11y = "a message in the log of a leader without a majority".to_owned();
+    }
+    Some(cell)
+}
+
+/// Returns a grey cell with its number.
+pub(super) fn plain_cell(
+    view: StageContext<'_>,
+    stream: &StreamView<'_>,
+    seq: u64,
+    kind: CellKind,
+    rect: Rect,
+) -> Cell {
+    let entity = message_of(stream, seq);
+    Cell {
+        selected: view.selected.is_focus(&entity),
+        is_lit: view.attention.solid().contains(&entity),
+        entity,
+        seq,
+        rect,
+        kind,
+        label: centred(seq.to_string(), rect, TextStyle::Mono, Token::Text),
+        content: Vec::new(),
+        note: None,
+        differs: false,
+        topic: None,
+        tone: Token::Edge,
+        a11y: format!("sequence {seq}"),
+    }
+}
+
+/// Marks a stored message that its origin has removed, that is on no disk, or that a server cannot read.
+fn add_signs(
+    view: StageContext<'_>,
+    own: &Sequences<'_>,
+    origins: &flow_status::Origins<'_>,
+    flushed: Option<u64>,
+    cell: &mut Cell,
+) {
+    let Content::Stored(message) = own.at(cell.seq) else { return };
+    let mut damaged = own.owner.replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
+    if let Some(replica) = damaged.next() {
+        cell.kind = CellKind::Damaged;
+        let server = view.names.name(replica.server);
+        cell.a11y.push_str(&format!(", which {server} cannot read on its disk"));
+    } else if cell.kind == CellKind::Live && flow_status::is_retained(origins, message) {
+        cell.kind = CellKind::Retained;
+        cell.a11y.push_str(", which its origin has no more");
+    } else if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| cell.seq > flushed) {
+        cell.kind = CellKind::Unflushed;
+        cell.a11y.push_str(", only in memory");
+    }
 }
 
 /// Returns the last sequence that some server has flushed to its disk. Before the first flush there is none:
@@ -167,86 +277,42 @@ fn flushed(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64> {
 
 /// Returns a text for the room after the last cell: how many are lost, or else the words for those that
 /// differ from another stream, or else how many are only in memory, or else which are gone before the first.
-pub(super) fn remark(
-    owner: &StreamView<'_>,
-    cells: &[Cell],
-    rect: Rect,
-    lost: u64,
-    differing: &[String],
-) -> Option<Label> {
-    let last = cells.last()?;
-    let of_kind = |kind: CellKind| cells.iter().filter(|cell| cell.kind == kind).count() as u64;
+pub(super) fn remark(own: &Sequences<'_>, row: &CellRow, rect: Rect, lost: u64, differing: &[String]) -> Option<Label> {
+    let of_kind = |kind: CellKind| row.cells.iter().filter(|cell| cell.kind == kind).count() as u64;
     let (texts, tone) = match of_kind(CellKind::Unflushed) {
         _ if of_kind(CellKind::Lost) > 0 => {
             (vec![format!("{} lost", count(lost, "message"))], Token::Fault)
         }
         _ if !differing.is_empty() => (differing.to_vec(), Token::Fault),
-        0 => (vec![gone(owner)?], Token::Muted),
+        0 if row.older.is_empty() => {
+            let first = row.cells.first().map_or(own.first, |cell| cell.seq);
+            (vec![format!("{} removed", removed_before(own, first)?)], Token::Muted)
+        }
+        0 => return None,
         unflushed => {
             (vec![format!("{} only in memory", count(unflushed, "message"))], Token::Muted)
         }
     };
-    let at = Point::new(last.rect.right() + 8.0, rect.centre().y + 4.0);
-    let label = |text| Label { text, at, anchor: Anchor::Start, style: TextStyle::SmallMono, tone };
+    let taken = row.cells.iter().map(|cell| cell.rect).chain(row.older.iter().map(Label::rect));
+    let x = taken.map(|it| it.right()).fold(rect.x, f64::max) + 8.0;
+    let at = Point::new(x, rect.centre().y + 4.0);
+    let label = |text| Label { text, at, anchor: Anchor::Start, style: TextStyle::Small, tone };
     texts.into_iter().map(label).find(|label| label.rect().right() <= rect.right() - APART)
 }
 
-/// Names the sequences before a stream's first message, unless it may never have had them.
-fn gone(owner: &StreamView<'_>) -> Option<String> {
-    let stream = owner.best()?.stream;
-    let before = stream_content::state(stream).first_seq.checked_sub(1).filter(|seq| *seq > 0)?;
-    let began_at_one = stream.config().mirror.is_none() && stream.config().first_seq <= 1;
-    began_at_one.then(|| format!("#{} removed", range_text(&(1..=before))))
+/// Names the sequences before one, unless the stream may never have had them: "#1–3".
+fn removed_before(own: &Sequences<'_>, first: u64) -> Option<String> {
+    let config = own.stream.config();
+    let began_at_one = config.mirror.is_none() && config.first_seq <= 1;
+    (first > 1 && began_at_one).then(|| format!("#{}", range_text(&(1..=first - 1))))
 }
 
-fn cell(
-    view: StageContext<'_>,
-    stream: &StreamView<'_>,
-    seq: u64,
-    message: Option<&Arc<StoredMessage>>,
-    rect: Rect,
-) -> Cell {
-    let kind = match message {
-        None => CellKind::Gap,
-        Some(message) if is_tombstone(message) => CellKind::Tombstone,
-        Some(_) => CellKind::Live,
+/// Returns the words for some sequences, and below them what they are.
+fn two_lines(numbers: String, word: &str, rect: Rect) -> Vec<Label> {
+    let line = |text: String, by: f64| {
+        centred(text, rect.moved(Point::new(0.0, by)), TextStyle::Small, Token::Muted)
     };
-    let entity = Entity::Message { cluster: stream.cluster, stream: Arc::clone(stream.name), seq };
-    let subject = message.map_or_else(String::new, |message| message.subject.to_string());
-    let tone = match kind {
-        CellKind::Gap => Token::Line,
-        _ => Token::of_subject(&subject),
-    };
-    Cell {
-        selected: view.selected.is_focus(&entity),
-        is_lit: view.attention.lit.contains(&entity),
-        entity,
-        seq,
-        rect,
-        kind,
-        label: centred(
-            seq.to_string(),
-            rect,
-            TextStyle::Mono,
-            match kind {
-                CellKind::Live | CellKind::Retained => Token::OnMark,
-                CellKind::Gap => Token::Faint,
-                _ => Token::Text,
-            },
-        ),
-        a11y: match message {
-            None => format!("sequence {seq}, removed"),
-            Some(message) => {
-                let bytes = count(message.payload.len() as u64, "byte");
-                format!("sequence {seq}, {subject}, {bytes}")
-            }
-        },
-        note: None,
-        differs: false,
-        content: Vec::new(),
-        subject,
-        tone,
-    }
+    vec![line(numbers, -7.5), line(word.to_owned(), 7.5)]
 }
 
 fn centred(text: String, rect: Rect, style: TextStyle, tone: Token) -> Label {

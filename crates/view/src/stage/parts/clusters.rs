@@ -1,4 +1,4 @@
-//! The panels of regions: name, state, the count of apps without room, and the button that folds them.
+//! The panels of regions: name, state, and the button that folds them.
 
 use std::collections::BTreeSet;
 
@@ -7,22 +7,20 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::StreamView;
 
 use super::StageContext;
-use super::apps::{self, AppPlace};
 use crate::base::entity::Entity;
 use crate::base::format::{count, list};
 use crate::base::palette::Token;
 use crate::model::{
-    Anchor, AppCount, ClusterPanel, FoldButton, Health, Label, Point, Rect, TextStyle,
+    Anchor, ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle,
 };
 use crate::query::flow::FlowState;
 use crate::stage::layout::ClusterLayout;
-use crate::stage::layout::labels::{LabelPlacer, fit, plate};
+use crate::stage::layout::labels::{LabelPlacer, fit, in_row, plate};
 
 /// Draws the panels.
 pub(super) fn draw(
     view: StageContext<'_>,
     placer: &mut LabelPlacer,
-    places: &[AppPlace],
 ) -> Vec<ClusterPanel> {
     let world = view.names.world();
     let panel = |(cluster, layout): (usize, &ClusterLayout)| {
@@ -38,15 +36,7 @@ pub(super) fn draw(
             style,
             tone: Token::Text,
         };
-        let more_apps = layout.more_apps.map(|place| {
-            let apps = apps::counted(view, cluster, places);
-            let text = format!("+{}", count(apps.len() as u64, "app"));
-            AppCount { pill: plate(place.centre(), &text, Token::Text), apps }
-        });
-        for solid in [name.rect().grow(3.0), Rect { w: 28.0, h: 28.0, ..rect }, layout.fold()]
-            .into_iter()
-            .chain(layout.more_apps)
-        {
+        for solid in [name.rect().grow(3.0), Rect { w: 28.0, h: 28.0, ..rect }, layout.fold()] {
             placer.take(solid);
         }
 
@@ -73,7 +63,7 @@ pub(super) fn draw(
                 folded: layout.folded,
                 a11y: format!("{title}, {said}: {act}"),
             },
-            more_apps,
+            more_apps: Vec::new(),
             health,
             warning: None,
         }
@@ -102,14 +92,36 @@ pub(super) fn add_note(
     };
     let at = Point::new(x, panel.name.at.y);
     let note = Label { text: words.join(" · "), at, anchor, style: TextStyle::Small, tone };
-    panel.note = placer.label(note);
-    if let (None, None, [_, problem]) = (&panel.note, &panel.warning, words.as_slice()) {
-        let text = fit(problem, TextStyle::SmallMono, panel.rect.w - 16.0);
-        let warning =
-            plate(Point::new(panel.rect.centre().x, panel.rect.bottom()), &text, Token::Fault);
-        placer.take(warning.rect);
-        panel.warning = Some(warning);
-    }
+    let below_name = Label { at: Point::new(panel.name.at.x, at.y + 14.0), ..note.clone() };
+    panel.note = placer.label(note).or_else(|| placer.label(below_name).filter(|_| panel.fold.folded));
+    let warning = match words.as_slice() {
+        _ if panel.health == Health::Dark => dark_plate(&format!("{} is down", panel.name.text)),
+        [_, problem] if panel.note.is_none() && panel.warning.is_none() => {
+            plate(Point::default(), &fit(problem, TextStyle::SmallMono, panel.rect.w - 16.0), Token::Fault)
+        }
+        _ => return,
+    };
+    panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
+}
+
+/// Returns a plate that the last row of a hall can read, centred at the origin.
+fn dark_plate(text: &str) -> Pill {
+    let style = TextStyle::Title;
+    let w = style.width(text) + 24.0;
+    let rect = Rect::new(-w / 2.0, -13.0, w, 20.0);
+    let label = in_row(text.to_owned(), rect, 0.0, style, Token::OnMark);
+    Pill { rect, label: Label { anchor: Anchor::Middle, ..label } }
+}
+
+/// Moves a plate from the origin to the lower edge of a panel, beside the links that leave in its middle.
+pub(super) fn on_lower_edge(panel: Rect, plate: &Pill, placer: &mut LabelPlacer) -> Pill {
+    let half = plate.rect.w / 2.0 + 16.0;
+    let at = |x: f64| plate.moved(Point::new(x, panel.bottom() - 1.0));
+    let mut places = [panel.x + half, panel.right() - half].into_iter().map(at);
+    let is_free = |pill: &Pill| panel.w > 4.0 * half && placer.is_free(&pill.rect);
+    let pill = places.find(is_free).unwrap_or_else(|| at(panel.centre().x));
+    placer.take(pill.rect);
+    pill
 }
 
 /// The state of a region.

@@ -4,15 +4,15 @@ use windtunnel_engine::world::StreamView;
 
 use super::StageContext;
 use crate::base::format::count;
-use crate::model::Cell;
+use crate::model::Tape;
 
 /// Marks the cells of a stream, on its tape or on its card.
-pub(super) fn mark(view: StageContext<'_>, owner: &StreamView<'_>, cells: &mut [Cell]) {
+pub(super) fn mark(view: StageContext<'_>, owner: &StreamView<'_>, tape: &mut Tape) {
     for divergence in view.divergences {
         let Some(other) = divergence.other(owner.cluster, owner.name) else { continue };
         let stream = other.name;
         let cluster = view.names.cluster(other.cluster);
-        for cell in cells.iter_mut().filter(|cell| divergence.differs(cell.seq)) {
+        for cell in tape.all_cells_mut().filter(|cell| divergence.differs(cell.seq)) {
             cell.differs = true;
             cell.a11y.push_str(&format!(", a different message in {stream} in {cluster}"));
         }

@@ -1,4 +1,4 @@
-//! The state of a mirror or aggregate: a badge on its tape, and the messages that its origin has removed.
+//! The state of a mirror or aggregate: the words for its badge, and the messages that its origin has removed.
 
 use std::sync::Arc;
 
@@ -6,36 +6,11 @@ use windtunnel_engine::world::StreamView;
 
 use super::StageContext;
 use super::stream_health::stream_health;
+use crate::base::format::grouped;
 use crate::base::palette::Token;
-use crate::model::{Anchor, Label, Pill, Point, Rect, TextStyle};
 use crate::query::flow::{Flow, FlowState, lag};
-use crate::query::stream_content::{StoredMessage, Stream};
+use crate::query::stream_content::{StoredMessage, Stream, held_until, last_seq};
 use crate::query::stream_move::Move;
-
-/// Returns a badge with the state of a stream's flows, above its tape at the right. The room there is taken
-/// up to `taken`.
-pub(super) fn badge(
-    view: StageContext<'_>,
-    stream: &StreamView<'_>,
-    rect: Rect,
-    taken: f64,
-) -> Option<Pill> {
-    let (words, tone) = status_texts(view, stream)?;
-    let end = rect.right();
-    let y = rect.y - 20.0;
-    let most = rect.right() - taken - 10.0;
-    let sign = match tone {
-        Token::Fault => "!",
-        Token::Ack => "✓",
-        _ => "…",
-    };
-    let style = TextStyle::SmallMono;
-    let width = |text: &str| style.width(text) + 12.0;
-    let text = words.into_iter().chain([sign.to_owned()]).find(|text| width(text) <= most)?;
-    let plate = Rect::new(end - width(&text), y, width(&text), 18.0);
-    let at = Point::new(plate.centre().x, plate.y + 13.0);
-    Some(Pill { rect: plate, label: Label { text, at, anchor: Anchor::Middle, style, tone } })
-}
 
 /// Returns what is wrong with a stream, or else its move to another cluster or the state of its flows, in
 /// texts of several lengths; none if there is nothing to say.
@@ -48,9 +23,19 @@ pub(super) fn status_texts(
         return Some((words, Token::Fault));
     }
     if let Some(Move::Cluster(to)) = Move::of(view.names.world(), stream) {
-        return Some((vec![format!("moving to {to}"), "moving".to_owned()], Token::Deliver));
+        return Some((vec![format!("moving to {to}"), "moving".to_owned()], Token::Muted));
     }
     let flows: Vec<&Flow<'_>> = of(view, stream).collect();
+    // What its servers have in their logs has arrived, and is stored a moment later.
+    let in_log = stream.best().map_or(0, |best| held_until(best).saturating_sub(last_seq(best.stream)));
+    let behind: u64 = flows.iter().map(|flow| flow.behind()).sum();
+    if behind > 0 && flows.iter().all(|flow| flow.state <= FlowState::CatchingUp) {
+        let words = match behind.saturating_sub(in_log) {
+            0 => "storing".to_owned(),
+            behind => format!("{} behind", grouped(behind)),
+        };
+        return Some((vec![words], FlowState::CatchingUp.tone()));
+    }
     (!flows.is_empty()).then(|| common_status(&flows))
 }
 
@@ -87,11 +72,14 @@ fn of<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> impl Iterator<Item
     view.flows.iter().filter(move |flow| flow.cluster == cluster && **flow.stream == *name)
 }
 
+/// The flows into a stream, each with a replica of its origin.
+pub(super) type Origins<'a> = Vec<(&'a Flow<'a>, &'a Stream)>;
+
 /// Returns the existing origins of a stream, to check whether they still have a message.
 pub(super) fn origins<'a>(
     view: StageContext<'a>,
     stream: &StreamView<'_>,
-) -> Vec<(&'a Flow<'a>, &'a Stream)> {
+) -> Origins<'a> {
     let origin = |flow: &'a Flow<'a>| {
         let mut all = view.streams.iter();
         let found = all.find(|origin| {
@@ -103,6 +91,6 @@ pub(super) fn origins<'a>(
 }
 
 /// Returns whether the origin of a message has removed it.
-pub(super) fn is_retained(origins: &[(&Flow<'_>, &Stream)], message: &StoredMessage) -> bool {
+pub(super) fn is_retained(origins: &Origins<'_>, message: &StoredMessage) -> bool {
     origins.iter().any(|(flow, origin)| flow.is_gone(origin, message))
 }

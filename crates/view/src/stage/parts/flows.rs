@@ -1,183 +1,228 @@
-//! The arrows from streams to their mirrors and aggregates. One with a filter or a transform runs through a
-//! row of its own above the tape that it enters, so its label always has room.
+//! The arrows from streams to their mirrors and aggregates, with their filters and transforms.
 
 use std::sync::Arc;
 
-use super::{StageContext, StreamPlace};
+use super::context::StageContext;
 use crate::base::entity::Entity;
+use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::events::related::Related;
-use crate::model::{FlowLine, Pill, Point, Rect, TextStyle, Way};
-use crate::query::flow::{Flow, FlowState};
-use crate::stage::layout::edges::{EdgeRouter, Endpoint, straightened};
+use crate::model::{Anchor, FlowLine, Label, Pill, Point, Rect, Stage, Tape, TextStyle, Way};
+use crate::query::flow::Flow;
+use crate::stage::layout::TapePlace;
 use crate::stage::layout::labels::{LabelPlacer, fit, plate};
-use crate::stage::layout::{ClusterLayout, TapePlace};
+use crate::stage::layout::routing::{LANE, Port, Router};
 
-/// The number of arrows up to which all are drawn, even between streams that are lines.
+/// The number of arrows up to which all are drawn, even between streams that are lines, and the most of all.
 const FEW: usize = 4;
-/// The distance between the tips of two labelled arrows, and that of the first from the labels.
-const TIPS_APART: f64 = 11.0;
-/// The width of a plate beyond its text.
-const PLATE: f64 = 14.0;
-
-/// Returns the label that a flow needs a row for: its filter or transform, or that its origin is missing.
-pub(super) fn label(flow: &Flow<'_>) -> Option<String> {
-    match flow.takes() {
-        _ if flow.state == FlowState::Orphaned => Some(format!("no stream {}", flow.origin())),
-        Some(filter) if flow.source.subject_transforms.iter().all(|it| it.dest.is_empty()) => {
-            Some(format!("only {filter}"))
-        }
-        transform => transform,
-    }
-}
+const MOST: usize = 24;
+/// The costs of leaving or entering a stream elsewhere than below its origin and above its newest cell.
+const AT_SIDE: f64 = 140.0;
+const FROM_BELOW: f64 = 60.0;
+/// The distance of a label from its arrow: beside the band of a link, and elsewhere.
+const BESIDE_LINK: f64 = 22.0;
+const BESIDE: f64 = 3.0;
+/// The height of a label, and the step between the places that are tried for it.
+const LABEL: f64 = 18.0;
+const STEP: f64 = 6.0;
+/// The length of the arrow from an origin that does not exist.
+const STUB: f64 = 22.0;
 
 /// A stream at an end of an arrow.
 #[derive(Clone, Copy)]
-struct End {
+struct End<'a> {
     cluster: usize,
-    tape: TapePlace,
-}
-
-impl End {
-    /// Returns its left and right end at a height.
-    fn at(self, y: f64) -> Endpoint {
-        let TapePlace { rect, beside, .. } = self.tape;
-        let ends = [Point::new(rect.x - beside - 1.0, y), Point::new(rect.right() + 1.0, y)];
-        Endpoint { panel: self.cluster, ends }
-    }
-
-    fn middle(self) -> Endpoint {
-        self.at(self.tape.rect.centre().y)
-    }
-}
-
-/// The row of a labelled arrow.
-struct Inlet {
-    text: String,
-    y: f64,
-    /// The distance of its tip from the end of the tape at which it enters.
-    reach: f64,
+    place: &'a TapePlace,
+    tape: &'a Tape,
 }
 
 /// Draws the arrows. Of many between lines, only those are drawn that the user looks at.
-pub(super) fn draw(
-    view: StageContext<'_>,
-    placer: &mut LabelPlacer,
-    placed: &[StreamPlace],
-) -> Vec<FlowLine> {
-    let end = |cluster: usize, stream: &str| {
-        let place =
-            placed.iter().find(|place| place.cluster == cluster && *place.name == *stream)?;
-        Some(End { cluster, tape: *view.layout.clusters.get(cluster)?.tapes.get(place.slot)? })
+pub(super) fn draw(view: StageContext<'_>, router: &mut Router, stage: &Stage) -> Vec<FlowLine> {
+    let end = |cluster: usize, name: &str| {
+        let (_, place) = view.tape(cluster, name)?;
+        Some(End { cluster, place, tape: stage.tapes.iter().find(|tape| tape.rect == place.rect)? })
     };
-    let walls: Vec<Rect> = view.layout.clusters.iter().map(wall).collect();
-    let router = EdgeRouter::new(view.layout.view, &walls);
-    let line = |(lane, flow): (usize, &Flow<'_>)| {
+    let mut all: Vec<_> = view.flows.iter().filter_map(|flow| {
         let to = end(flow.cluster, flow.stream)?;
         let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
         let highlighted =
             is_near(view.selected, flow) || is_near(view.pointed, flow) || carries_lit(view, flow);
-        let is_crowded =
-            view.flows.len() > FEW && (to.tape.is_line || from.is_some_and(|it| it.tape.is_line));
-        if is_crowded && !highlighted && flow.origin_cluster != Some(flow.cluster) {
-            return None;
-        }
-        let route = |from: End, to: Endpoint| {
-            across_columns(view, from.middle(), to)
-                .unwrap_or_else(|| router.between(from.middle(), to, lane))
-        };
-        let (way, plate) = match inlet(view, flow, to.tape) {
-            Some(inlet) => {
-                let entry = to.at(inlet.y);
-                let before = from.map_or_else(|| vec![entry.ends[0]], |from| route(from, entry));
-                let (way, plate) = enter(before, to.tape.rect, &inlet, tone(flow));
-                (way, Some(plate))
-            }
-            None => {
-                let way = Way::Legs(route(from?, to.middle()));
-                let plate = free_plate(placer, &way, flow, to.tape.is_line);
-                (way, plate)
-            }
-        };
-        Some(FlowLine {
-            entity: flow.entity(),
-            origin: from.and(flow.origin_entity()),
-            way,
-            state: flow.state,
-            plate,
-            selected: view.selected.is_focus(&flow.entity()),
-            highlighted,
-            a11y: flow.a11y(view.names.world()),
-        })
+        let has_line = to.place.is_line || from.is_some_and(|it| it.place.is_line);
+        let is_optional = has_line && view.flows.len() > FEW && flow.origin_cluster != Some(flow.cluster);
+        (highlighted || !is_optional).then_some((flow, from, to, highlighted, is_optional))
+    }).collect();
+    // Those that come and go with the pointer are last, so that they move no other.
+    all.sort_by_key(|(.., is_optional)| *is_optional);
+    let line = |(flow, from, to, highlighted, _): (&Flow<'_>, Option<End<'_>>, End<'_>, bool, bool)| FlowLine {
+        entity: flow.entity(),
+        origin: from.and(flow.origin_entity()),
+        consumer: flow.view.and_then(|view| view.consumer().cloned()),
+        way: match from {
+            Some(from) => route(view, router, from, to),
+            None => stub(router, to),
+        },
+        joins_lines: to.place.is_line || from.is_some_and(|it| it.place.is_line),
+        state: flow.state,
+        plate: None,
+        count: None,
+        selected: view.selected.is_focus(&flow.entity()),
+        highlighted,
+        a11y: flow.a11y(view.names.world()),
     };
-    view.flows.iter().enumerate().filter_map(line).collect()
+    all.into_iter().take(MOST).map(line).collect()
 }
 
-/// Returns the row of a flow, if it has a label and its stream has room for it.
-fn inlet(view: StageContext<'_>, flow: &Flow<'_>, tape: TapePlace) -> Option<Inlet> {
-    let own = view.flows.iter().filter(|it| (it.cluster, it.stream) == (flow.cluster, flow.stream));
-    let labelled: Vec<(usize, String)> =
-        own.filter_map(|it| Some((it.number, label(it)?))).take(tape.rows.inlets).collect();
-    let row = labelled.iter().position(|(number, _)| *number == flow.number)?;
-    let room = tape.rect.w - labelled.len() as f64 * TIPS_APART - PLATE - 4.0;
-    let longest =
-        labelled.iter().map(|(_, text)| TextStyle::SmallMono.width(text)).fold(0.0, f64::max);
-    Some(Inlet {
-        text: fit(&label(flow)?, TextStyle::SmallMono, room),
-        y: tape.inlet(row),
-        // An upper arrow turns down beyond the labels below it.
-        reach: longest.min(room) + PLATE + (labelled.len() - row) as f64 * TIPS_APART,
+/// Returns the course of an arrow: straight down or up where the streams overlap, if that is free.
+fn route(view: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>) -> Way {
+    let regions = view.layout.clusters.iter().enumerate();
+    let others = regions.filter(|(n, _)| *n != from.cluster && *n != to.cluster);
+    let walls: Vec<Rect> = others.map(|(_, it)| it.panel).collect();
+    let origin = from.place.rect;
+    let copy = to.place.rect;
+    let overlap = origin.x.max(copy.x)..origin.right().min(copy.right());
+    let x = f64::midpoint(overlap.start, overlap.end);
+    let ports = entries(to.place, to.tape);
+    if !from.place.is_line && !to.place.is_line {
+        if let Some(way) = router.down(origin, x, ports[0], &walls) {
+            return way;
+        }
+        // It leaves after the origin's name.
+        let start = from.place.with_title();
+        let name_end = title_end(from.tape);
+        let start = Rect { x: name_end, w: start.right() - name_end, ..start };
+        let up = router.straight(start, copy.bottom(), x, &walls);
+        if let Some(x) = up.filter(|x| copy.bottom() < origin.y && overlap.contains(x)) {
+            return router.add(&[Point::new(x, origin.y), Point::new(x, copy.bottom())]);
+        }
+    }
+    router.around(&exits(from.place, x), &ports, &walls)
+}
+
+/// Returns the short arrow into a stream whose origin does not exist.
+fn stub(router: &mut Router, to: End<'_>) -> Way {
+    let Port { at, outside, .. } = entries(to.place, to.tape)[0];
+    router.add(&[Point::new(outside.x + STUB, outside.y), outside, at])
+}
+
+/// Returns the places at which an arrow can leave a stream; below it, as near to `x` as possible.
+pub(super) fn exits(place: &TapePlace, x: f64) -> Vec<Port> {
+    let mut ports = sides(place);
+    if !place.is_line {
+        let rect = place.rect;
+        ports.push(Port::below(rect, x.min(rect.right() - 12.0).max(rect.x + 12.0), 0.0));
+    }
+    ports
+}
+
+/// Returns the places at which an arrow can enter a stream, the best first.
+pub(super) fn entries(place: &TapePlace, tape: &Tape) -> Vec<Port> {
+    let mut ports = sides(place);
+    if place.is_line {
+        ports.reverse();
+        return ports;
+    }
+    let x = tape.inlet.max(title_end(tape) + 10.0).min(place.rect.right() - 8.0);
+    let outside = Point::new(x, place.with_title().y - LANE);
+    ports.insert(0, Port { at: Point::new(x, place.rect.y), outside, cost: 0.0 });
+    ports.push(Port::below(place.rect, x, AT_SIDE + FROM_BELOW));
+    ports
+}
+
+/// Returns the places at the left and right of a stream's cells; of a line, at the left of its name.
+fn sides(place: &TapePlace) -> Vec<Port> {
+    let Rect { x, w, h, .. } = place.rect;
+    let h = if place.cells_height > 0.0 { place.cells_height } else { h };
+    let cells = Rect { x: x - place.beside, w: w + place.beside, h, ..place.rect };
+    Port::at_sides(cells, if place.is_line { 0.0 } else { AT_SIDE }).into()
+}
+
+/// Returns the end of a stream's name, or of the switch after it.
+fn title_end(tape: &Tape) -> f64 {
+    tape.switch.as_ref().map_or_else(|| tape.name.rect(), |switch| switch.rect).right()
+}
+
+/// Adds their filters and transforms to arrows, beside a part that each shares with no other, and how many
+/// messages a filter has left out.
+pub(super) fn add_labels(view: StageContext<'_>, placer: &mut LabelPlacer, lines: &mut [FlowLine]) {
+    for n in 0..lines.len() {
+        let Some(flow) = view.flows.iter().find(|flow| flow.entity() == lines[n].entity) else { continue };
+        // A line has its only filter inside.
+        let is_said = view.tape(flow.cluster, flow.stream).is_some_and(|(stream, place)| {
+            place.is_line && view.flows.iter().filter(|it| it.enters(stream)).count() == 1
+        });
+        let Some(text) = flow.label().filter(|_| !is_said) else { continue };
+        let tone = if flow.state.is_bad() { Token::Fault } else { Token::Text };
+        let spots = spots(view, lines, n);
+        let widths = [f64::INFINITY, 150.0, 100.0];
+        let mut texts = widths.iter().map(|width| fit(&text, TextStyle::SmallMono, *width));
+        lines[n].plate = texts.find_map(|text| {
+            let pill = plate(Point::default(), &text, tone);
+            spots.iter().map(|spot| spot.place(&pill)).find(|pill| placer.try_take(pill.rect))
+        });
+        lines[n].count = lines[n].plate.as_ref().and_then(|plate| count(view, placer, flow, plate, &lines[n].way));
+    }
+}
+
+/// A place for a label: the middle of one of its edges.
+struct Spot {
+    at: Point,
+    /// The direction in which the label lies.
+    towards: Point,
+}
+
+impl Spot {
+    fn place(&self, pill: &Pill) -> Pill {
+        let Point { x, y } = self.towards;
+        let by = Point::new(self.at.x + x * pill.rect.w / 2.0, self.at.y + y * pill.rect.h / 2.0);
+        pill.moved(by)
+    }
+}
+
+/// Returns the places for the label of an arrow, the best first: beside its upright legs, between regions if it
+/// passes there, and then above or below its level legs.
+fn spots(view: StageContext<'_>, lines: &[FlowLine], own: usize) -> Vec<Spot> {
+    let is_shared = |at: Point| {
+        let mut others = lines.iter().enumerate().filter(|(n, _)| *n != own);
+        others.any(|(_, other)| other.way.crosses(&Rect::around(at, 1.0)))
+    };
+    let is_outside = |at: Point| {
+        !view.layout.clusters.iter().any(|it| it.panel.overlaps(&Rect::around(at, LABEL / 2.0)))
+    };
+    let mut spots = Vec::new();
+    for [a, b] in lines[own].way.legs() {
+        let steps = (a.distance(b) / STEP) as usize;
+        let mut points: Vec<Point> = (1..steps).map(|n| a.towards(b, n as f64 * STEP)).collect();
+        points.retain(|at| !is_shared(*at));
+        let outside: Vec<Point> = points.iter().copied().filter(|at| is_outside(*at)).collect();
+        let best = outside.get(outside.len() / 2).copied().unwrap_or_else(|| a.lerp(b, 0.5));
+        points.sort_by(|p, q| p.distance(best).total_cmp(&q.distance(best)));
+        let is_upright = a.x == b.x;
+        for at in points.into_iter().take(40) {
+            let by = if is_upright && is_outside(at) { BESIDE_LINK } else { BESIDE };
+            for side in [-1.0, 1.0] {
+                let towards = if is_upright { Point::new(side, 0.0) } else { Point::new(0.0, side) };
+                let edge = Point::new(at.x + by * towards.x, at.y + by * towards.y);
+                spots.push((!is_upright, !is_outside(at), Spot { at: edge, towards }));
+            }
+        }
+    }
+    spots.sort_by_key(|(is_level, is_inside, _)| (*is_level, *is_inside));
+    spots.into_iter().map(|(.., spot)| spot).collect()
+}
+
+/// Returns the numbers of messages that a flow's filter takes and leaves out, across the arrow from its label.
+fn count(view: StageContext<'_>, placer: &mut LabelPlacer, flow: &Flow<'_>, plate: &Pill, way: &Way) -> Option<Label> {
+    let origin = view.streams.iter().find(|stream| flow.leaves(stream))?.best()?.stream.store();
+    let matched = origin.pending_of_any(&flow.view?.sourcing.filters(), 0);
+    let left_out = origin.len().checked_sub(matched).filter(|count| *count > 0)?;
+    let text = format!("{} matched, {} did not", grouped(matched), grouped(left_out));
+    let beside = Rect { w: plate.rect.w + 2.0 * BESIDE_LINK, ..plate.rect };
+    let arrow = way.legs().find(|[a, b]| a.x == b.x && Rect::between(*a, *b).overlaps(&beside));
+    let after = arrow.map_or(plate.rect.right(), |[a, _]| a.x.max(plate.rect.right())) + 2.0 * LANE;
+    [(after, Anchor::Start), (plate.rect.x, Anchor::End)].into_iter().find_map(|(x, anchor)| {
+        let at = Point::new(x, plate.label.at.y);
+        placer.label(Label { text: text.clone(), at, anchor, style: TextStyle::Small, tone: Token::Muted })
     })
-}
-
-/// Leads an arrow that has come to an end of its row on, through its label and down into the tape.
-fn enter(mut points: Vec<Point>, tape: Rect, inlet: &Inlet, tone: Token) -> (Way, Pill) {
-    let is_left = points.last().is_none_or(|entry| entry.x < tape.centre().x);
-    let inwards =
-        |by: f64| Point::new(if is_left { tape.x + by } else { tape.right() - by }, inlet.y);
-    let turn = inwards(inlet.reach);
-    points.extend([turn, Point::new(turn.x, tape.y)]);
-    let middle = inwards((TextStyle::SmallMono.width(&inlet.text) + PLATE) / 2.0);
-    (Way::Legs(straightened(&points)), plate(middle, &inlet.text, tone))
-}
-
-/// Returns a plate at a free place of an arrow that has no row, on its longest leg first.
-/// A line says by itself that it is a mirror.
-fn free_plate(placer: &mut LabelPlacer, way: &Way, flow: &Flow<'_>, to_line: bool) -> Option<Pill> {
-    let mut legs: Vec<[Point; 2]> = way.legs().collect();
-    legs.sort_by_key(|[a, b]| -(a.distance(*b) as i64));
-    let mut places =
-        legs.iter().flat_map(|[a, b]| [0.5, 0.6, 0.4, 0.7, 0.3].map(|t| a.lerp(*b, t)));
-    match label(flow) {
-        Some(text) => places.find_map(|at| {
-            placer.plate_at(at, &text, tone(flow)).or_else(|| placer.plate(at, &text, tone(flow)))
-        }),
-        None if to_line => None,
-        None => places.find_map(|at| placer.plate_at(at, flow.word(), tone(flow))),
-    }
-}
-
-const fn tone(flow: &Flow<'_>) -> Token {
-    if flow.state.is_bad() { Token::Fault } else { Token::Text }
-}
-
-/// Returns the rectangle around a panel and the apps above it.
-fn wall(cluster: &ClusterLayout) -> Rect {
-    let above = cluster.apps.iter().flatten().filter(|_| !cluster.folded);
-    above.fold(cluster.panel, |wall, app| wall.union(app))
-}
-
-/// Returns the line between streams in different columns of one panel, which passes above the streams; none
-/// for other streams.
-fn across_columns(view: StageContext<'_>, from: Endpoint, to: Endpoint) -> Option<Vec<Point>> {
-    let a = from.ends[1];
-    let b = to.ends[1];
-    if from.panel != to.panel || (a.x - b.x).abs() < 1.0 {
-        return None;
-    }
-    let top = view.layout.clusters.get(from.panel)?.tapes.first()?.with_inlets().y - 24.0;
-    let beside = |end: Point, y: f64| Point::new(end.x + 13.0, y);
-    Some(vec![a, beside(a, a.y), beside(a, top), beside(b, top), beside(b, b.y), b])
 }
 
 /// Returns whether a flow, or the stream at one of its ends, is one of those things.

@@ -10,7 +10,9 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world;
 
 use super::StageContext;
+use super::clusters::on_lower_edge;
 use super::link_bundles::{Join, bundled, words};
+use super::links::beside_band;
 use crate::base::format::{count, link_properties};
 use crate::base::palette::Token;
 use crate::model::{ClusterPanel, LinkKind, LinkLine, LinkState, Point};
@@ -45,7 +47,7 @@ fn gateway(
     let world = view.names.world();
     let link = join.link;
     let pairs = join.pairs(world);
-    let (line, partly) = bundled(view, &pairs, join.way.clone())?;
+    let (line, partly) = bundled(view, &pairs, join)?;
     let is_up = |server: ProcId| world.sim().state(server) != Some(ProcState::Down);
     let has_dialled = |[a, b]: &[ProcId; 2]| {
         let mut own = world.server(*a).into_iter().flat_map(|server| server.router().gateways());
@@ -67,6 +69,9 @@ fn gateway(
     let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let sides = if has_sign { [-BESIDE, BESIDE] } else { [0.0, -BESIDE] };
     let pill = [format!("{prefix}{said}"), said].iter().find_map(|text| {
+        if line.is_band {
+            return beside_band(placer, &line, text, tone);
+        }
         let mut places = sides.into_iter().flat_map(|by| PLACES.map(|t| line.way.beside(t, by)));
         let on_line = places.find_map(|at| placer.plate_at(at, text, tone));
         // A line in the stage's margin has room only at one side.
@@ -103,13 +108,10 @@ pub(super) fn warn(
     let Some(meta) = world.meta_group(cluster).filter(|meta| meta.leader.is_none()) else { return };
     let short = "no meta leader";
     let up = format!("{} of {}", meta.running, meta.servers);
-    let on_edge = |text: &str| {
-        plate(Point::new(panel.rect.centre().x, panel.rect.bottom()), text, Token::Fault)
-    };
+    let on_edge = |text: &str| plate(Point::default(), text, Token::Fault);
     let long = Some(on_edge(&format!("{short}: {up} up")));
     let long = long.filter(|long| !meta.has_quorum() && long.rect.w < panel.rect.w);
     let warning = long.unwrap_or_else(|| on_edge(short));
-    placer.take(warning.rect);
-    panel.warning = Some(warning);
+    panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
     panel.a11y.push_str(&format!(", {short}: {up} servers of the super-cluster are up"));
 }

@@ -8,7 +8,7 @@ use super::StageContext;
 use super::links::{leaf_line, line, state, with_label};
 use crate::base::entity::Entity;
 use crate::base::format::{count, link_properties};
-use crate::model::{LinkKind, LinkLine, LinkState, Rect, Way};
+use crate::model::{FlowLine, LinkKind, LinkLine, LinkState, Point, Rect, Way};
 use crate::stage::layout::edges::EdgeRouter;
 use crate::stage::layout::labels::LabelPlacer;
 
@@ -18,6 +18,8 @@ pub(super) struct Join<'a> {
     /// The regions, the lower index first.
     pub(super) clusters: [usize; 2],
     pub(super) way: Way,
+    /// True if the arrow of a mirror or source runs along it.
+    pub(super) is_band: bool,
 }
 
 impl Join<'_> {
@@ -29,7 +31,7 @@ impl Join<'_> {
 }
 
 /// Returns all such pairs of regions.
-pub(super) fn joins(view: StageContext<'_>) -> Vec<Join<'_>> {
+pub(super) fn joins<'a>(view: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<'a>> {
     let world = view.names.world();
     let all = &view.layout.clusters;
     let (links, ends): (Vec<_>, Vec<_>) = world
@@ -47,8 +49,32 @@ pub(super) fn joins(view: StageContext<'_>) -> Vec<Join<'_>> {
     let panels: Vec<Rect> = all.iter().map(|cluster| cluster.panel).collect();
     let ways = EdgeRouter::new(view.layout.view, &panels).joins(&ends);
     let all = links.into_iter().zip(ends).zip(ways);
-    all.map(|((link, ends), way)| Join { link, clusters: ends.into(), way: Way::Legs(way) })
-        .collect()
+    let join = |((link, (first, second)), way)| {
+        let clusters = [first, second];
+        let shared = along_flow(view, clusters, flows);
+        Join { link, clusters, is_band: shared.is_some(), way: Way::Legs(shared.unwrap_or(way)) }
+    };
+    all.map(join).collect()
+}
+
+/// Returns the line from one folded region to another above or below it, where an arrow between their streams
+/// goes straight across the gap. Those between lines come and go with the pointer, and do not count.
+fn along_flow(view: StageContext<'_>, clusters: [usize; 2], flows: &[FlowLine]) -> Option<Vec<Point>> {
+    let [a, b] = clusters.map(|cluster| &view.layout.clusters[cluster]);
+    let edges = if a.panel.y < b.panel.y { [a.panel.bottom(), b.panel.y] } else { [a.panel.y, b.panel.bottom()] };
+    let joins_them = |flow: &&FlowLine| match (&flow.origin, &flow.entity) {
+        (Some(Entity::Stream { cluster: from, .. }), Entity::Flow { cluster: to, .. }) => {
+            !flow.joins_lines && clusters == [*from.min(to), *from.max(to)]
+        }
+        _ => false,
+    };
+    let is_across = |leg: &Rect| {
+        edges.iter().all(|y| leg.y < *y && *y < leg.bottom())
+            && [a, b].iter().all(|it| it.folded && it.panel.x < leg.x && leg.x < it.panel.right())
+    };
+    let legs = flows.iter().filter(joins_them).flat_map(|flow| flow.way.legs());
+    let leg = legs.map(|[from, to]| Rect::between(from, to)).find(is_across)?;
+    Some(edges.map(|y| Point::new(leg.x, y)).into())
 }
 
 /// Draws the lines of leaf links.
@@ -65,7 +91,7 @@ fn bundle(view: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> 
     let world = view.names.world();
     let mut pairs = join.pairs(world);
     pairs.retain(|[a, b]| leaf_line(world, *a, *b));
-    let (drawn, partly) = bundled(view, &pairs, join.way.clone())?;
+    let (drawn, partly) = bundled(view, &pairs, join)?;
     let is_connected = |[a, b]: &&[ProcId; 2]| {
         world.server(*a).is_some_and(|server| server.router().leafs().any(|leaf| leaf.peer == *b))
     };
@@ -86,7 +112,7 @@ fn bundle(view: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> 
 pub(super) fn bundled(
     view: StageContext<'_>,
     pairs: &[[ProcId; 2]],
-    way: Way,
+    join: &Join<'_>,
 ) -> Option<(LinkLine, Option<String>)> {
     let world = view.names.world();
     let (&[a, b], others) = pairs.split_first()?;
@@ -103,7 +129,7 @@ pub(super) fn bundled(
         _ => LinkState::Lossy,
     };
     let mut drawn =
-        LinkLine { bundled: others.to_vec(), state: told, ..line(view, a, b, way, None) };
+        LinkLine { bundled: others.to_vec(), state: told, is_band: join.is_band, ..line(view, a, b, join.way.clone(), None) };
     for [a, b] in others {
         let entity = Entity::link(*a, *b);
         drawn.selected |= view.selected.is_focus(&entity);

@@ -13,7 +13,7 @@ use crate::base::palette::Token;
 use crate::model::{
     AppPill, LinkKind, LinkLine, LinkState, Pill, Point, Rect, ServerHex, UpState, Way,
 };
-use crate::stage::layout::labels::LabelPlacer;
+use crate::stage::layout::labels::{LabelPlacer, plate};
 use crate::text::caption::a11y;
 
 /// Draws the links between single processes. In a folded region, only broken and selected ones are drawn.
@@ -217,6 +217,7 @@ pub(super) fn line(
         bundled: Vec::new(),
         names: [Arc::from(world.name(a)), Arc::from(world.name(b))],
         way,
+        is_band: false,
         state: link.map_or(LinkState::Ok, |link| state(link, a < b)),
         connected: false,
         pill: None,
@@ -301,6 +302,9 @@ fn pill(
 ) -> Option<Pill> {
     let fault = !matches!(line.state, LinkState::Ok);
     let tone = if fault { Token::Fault } else { Token::Text };
+    if line.is_band {
+        return beside_band(placer, line, text, tone);
+    }
     // Not all in the middle, so that the pills of crossing links do not meet. The sign of a broken link is in
     // its middle, so the text is beside it.
     let beside = if fault { [15.0, -15.0] } else { [0.0, 20.0] };
@@ -314,6 +318,14 @@ fn pill(
         .chain([0.5, 0.42, 0.58, 0.34, 0.66])
         .flat_map(|t| beside.map(|by| line.way.beside(t, by)))
         .find_map(|at| placer.plate_at(at, text, tone))
+}
+
+/// Returns a plate beside the band of a link, if possible clear of the messages that travel in it.
+pub(super) fn beside_band(placer: &mut LabelPlacer, line: &LinkLine, text: &str, tone: Token) -> Option<Pill> {
+    const DISTANCES: [f64; 4] = [72.0, 24.0, -72.0, -24.0];
+    let pill = plate(line.way.point(0.5), text, tone);
+    let at = |by: f64| pill.moved(Point::new(by + by.signum() * pill.rect.w / 2.0, 0.0));
+    DISTANCES.into_iter().map(at).find(|pill| placer.try_take(pill.rect))
 }
 
 /// Returns the places of a line that are outside all panels, the one with the most room first; none if its

@@ -6,7 +6,8 @@ use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::World;
 
-use super::packet_way;
+use super::chips;
+use super::packet_way::{self, Course};
 use crate::base::format::short;
 use crate::base::names::{Names, SentFrame};
 use crate::base::pace::ease;
@@ -14,7 +15,7 @@ use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
 use crate::events::filter::{Appearance, Filter};
 use crate::events::related::Related;
-use crate::model::{Packet, Point, Pulse, Rect, Stage, Way};
+use crate::model::{Chip, Packet, Point, Pulse, Rect, Stage, Way};
 use crate::stage::layout::labels::LabelPlacer;
 use crate::text::caption::{AckMessage, Pull, a11y, api_name};
 
@@ -55,6 +56,14 @@ pub fn flights(world: &World, filter: &Filter) -> Vec<Flight> {
     flights
 }
 
+/// Returns the subjects of the first publishes that are in flight.
+pub(super) fn publishes(names: Names<'_>) -> Vec<&str> {
+    let flights = names.world().sim().in_flight().into_iter().take(MOST);
+    let frames = flights.filter_map(|(sent, _)| Some(names.sent(sent)?.frame));
+    let publishes = frames.filter(|frame| Class::of_frame(frame) == Class::Publish);
+    publishes.filter_map(|frame| Some(&*frame.message()?.subject)).collect()
+}
+
 /// Draws the frames in flight. If `still` is true (reduced motion), packets do not move.
 pub fn packets(
     world: &World,
@@ -77,7 +86,7 @@ pub fn packets(
         let Some(sent) = names.sent(flight.sent) else { continue };
         let SentFrame { event, to, frame } = sent;
         let from = event.place;
-        let Some(way) = packet_way::of(names, stage, &sent) else { continue };
+        let Some(Course { way, part, stream, is_brief }) = packet_way::of(names, stage, &sent) else { continue };
         let held = flight.arrives == Time::MAX;
         let progress = match held {
             true => HELD_AT,
@@ -86,13 +95,26 @@ pub fn packets(
         let place = match (held, still) {
             (true, _) => HELD_AT,
             (false, true) => 0.62,
+            // Messages on their way are as far apart as they were sent.
+            (false, false) if stream.is_some() => progress,
             (false, false) => ease(progress),
         };
+        let place = part.start + place * (part.end - part.start);
         let on_way = |t: f64| pose(&way, t);
-        let Pose { at, heading } = on_way(place);
+        let Pose { mut at, heading } = on_way(place);
+        let mut chip = None;
+        if let (Some(tape), Some(message)) = (stream, frame.message()) {
+            at = way.point_in_time(place);
+            // One that would cover another stays a dot.
+            let is_free = |own: &Chip| !packets.iter().flat_map(|it| &it.chip).any(|it| it.rect.overlaps(&own.rect));
+            chip = chips::of(world, stage, tape, message, at, is_brief).filter(is_free);
+        }
         let highlighted =
             is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
-        let tail = if held { 0 } else { TAIL };
+        let tail = if held || stream.is_some() { 0 } else { TAIL };
+        placer.take(chip.as_ref().map_or_else(|| Rect::around(at, 7.0), |chip| chip.rect));
+        let has_tag = stream.is_none() && !packet_way::is_in_row(names, stage, from, to);
+        tags.push(tag(frame, flight.class).filter(|_| has_tag));
         packets.push(Packet {
             sent: flight.sent,
             class: flight.class,
@@ -105,6 +127,7 @@ pub fn packets(
                 .map(|t| on_way(t).at)
                 .collect(),
             progress,
+            chip,
             tag: None,
             held,
             from,
@@ -112,10 +135,6 @@ pub fn packets(
             highlighted,
             a11y: a11y::event(names, event),
         });
-        placer.take(Rect::around(at, 7.0));
-        tags.push(
-            tag(frame, flight.class).filter(|_| !packet_way::is_in_row(names, stage, from, to)),
-        );
     }
     // All packets take their places before the first tag looks for one.
     for (packet, text) in packets.iter_mut().zip(tags) {
@@ -177,8 +196,8 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
     for tape in &stage.tapes {
         placer.take(tape.rect);
         placer.take(tape.name.rect());
-        placer.take_label(tape.kind.as_ref());
-        tape.consumers.iter().for_each(|mark| placer.take_label(mark.label.as_ref()));
+        let consumers = tape.consumers.iter().flat_map(|mark| &mark.labels);
+        tape.kind.iter().chain(consumers).for_each(|label| placer.take(label.rect()));
         tape.badge.iter().for_each(|badge| placer.take(badge.rect));
         tape.switch.iter().for_each(|switch| placer.take(switch.rect));
     }
@@ -190,6 +209,7 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
     {
         placer.take(pill.rect);
     }
+    stage.flows.iter().for_each(|line| placer.take_label(line.count.as_ref()));
     placer
 }
 
@@ -229,7 +249,7 @@ pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<P
         Appearance::Leaves(_) => return None,
     };
     if let EventKind::Dropped { sent, .. } = &event.kind {
-        let at = packet_way::of(names, stage, &names.sent(*sent)?)?.point(0.5);
+        let at = packet_way::of(names, stage, &names.sent(*sent)?)?.way.point(0.5);
         return Some(Pulse { event: event.id, at, radius: 8.0, pill: None, tone, age });
     }
     let place = event.place;

@@ -1,61 +1,107 @@
 //! The way of a frame over the stage. In an unfolded region, that is its link. In a folded one, a message
 //! travels between the app and the stream that it concerns, and a copy along the arrow of its mirror.
 
+use std::ops::Range;
+
 use windtunnel_engine::client::Delivery;
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::nats::{Message, subject};
 
-use super::app_arrows::{self, StreamRef};
 use crate::base::entity::Entity;
 use crate::base::names::{Names, SentFrame};
 use crate::base::traffic_class::Class;
-use crate::model::{Point, ServerHex, Stage, Tape, Way};
+use crate::model::{AppArrow, Point, Rect, ServerHex, Stage, Tape, Way};
 use crate::text::caption::Pull;
 
 /// The depth of the arc between two servers of a compact row.
 const ARC: f64 = 6.0;
 
+/// The way of a frame.
+pub(super) struct Course<'a> {
+    pub(super) way: Way,
+    /// The part of the way that this frame covers; a copy may take several hops along one arrow.
+    pub(super) part: Range<f64>,
+    /// The stream whose message it carries, if it travels as a chip.
+    pub(super) stream: Option<&'a Tape>,
+    /// True if there is room only for its number.
+    pub(super) is_brief: bool,
+}
+
+impl Course<'_> {
+    fn along(way: Way) -> Self {
+        Self { way, part: 0.0..1.0, stream: None, is_brief: false }
+    }
+}
+
 /// Returns the way of a frame; none if one of its ends is not on the stage.
-pub(super) fn of(names: Names<'_>, stage: &Stage, sent: &SentFrame<'_>) -> Option<Way> {
+pub(super) fn of<'a>(names: Names<'_>, stage: &'a Stage, sent: &SentFrame<'_>) -> Option<Course<'a>> {
     let from = sent.event.place;
     let hex = |process: ProcId| stage.servers.iter().find(|hex| hex.process == process);
-    let on_link = stage.links.iter().find_map(|line| {
-        Some(if line.carries(from, sent.to)? {
-            line.way.clone()
-        } else {
-            line.way.clone().reversed()
+    let on_link = || {
+        stage.links.iter().find_map(|line| match line.carries(from, sent.to)? {
+            true => Some(line.way.clone()),
+            false => Some(line.way.clone().reversed()),
         })
-    });
-    let from_app = |app: ProcId, server: &ServerHex| {
-        let place = stage.place_of(&Entity::App(app))?;
-        let cluster = names.world().cluster_of(app)?;
-        Some(
-            match sent
-                .frame
-                .message()
-                .and_then(|message| concerned(stage, cluster, message, app == from))
-            {
-                Some(tape) => app_arrows::way(stage, place, tape),
-                None => Way::Legs(vec![place.centre(), server.centre]),
-            },
-        )
     };
     match (hex(from), hex(sent.to)) {
-        (Some(a), Some(b)) => on_flow(names, stage, sent).or(match on_link {
-            // The line between two regions does not show which servers it passes.
-            Some(Way::Legs(points)) => {
-                let end =
-                    |hex: &ServerHex| (!is_folded(names, stage, hex.process)).then_some(hex.centre);
-                Some(Way::Legs(end(a).into_iter().chain(points).chain(end(b)).collect()))
-            }
-            None if is_in_row(names, stage, from, sent.to) => Some(arc(a, b)),
-            other => other,
+        (Some(a), Some(b)) => on_flow(names, stage, sent).or_else(|| at_inlet(names, stage, sent)).or_else(|| {
+            let way = match on_link() {
+                // The line between two regions does not show which servers it passes.
+                Some(Way::Legs(points)) => {
+                    let end = |hex: &ServerHex| (!is_folded(names, stage, hex.process)).then_some(hex.centre);
+                    Way::Legs(end(a).into_iter().chain(points).chain(end(b)).collect())
+                }
+                None if is_in_row(names, stage, from, sent.to) => arc(a, b),
+                other => other?,
+            };
+            Some(Course::along(way))
         }),
-        (None, Some(server)) => on_link.or_else(|| from_app(from, server)),
-        (Some(server), None) => on_link.or_else(|| from_app(sent.to, server).map(Way::reversed)),
+        (None, Some(server)) => on_link().map(Course::along).or_else(|| of_app(names, stage, sent, from, server)),
+        (Some(server), None) => on_link().map(Course::along).or_else(|| {
+            let course = of_app(names, stage, sent, sent.to, server)?;
+            Some(Course { way: course.way.reversed(), ..course })
+        }),
         (None, None) => None,
     }
+}
+
+/// Returns the way from an app to the stream that a frame concerns, or else to its server.
+fn of_app<'a>(
+    names: Names<'_>,
+    stage: &'a Stage,
+    sent: &SentFrame<'_>,
+    app: ProcId,
+    server: &ServerHex,
+) -> Option<Course<'a>> {
+    let card = stage.place_of(&Entity::App(app))?;
+    let cluster = names.world().cluster_of(app)?;
+    let message = sent.frame.message();
+    let Some(tape) = message.and_then(|it| concerned(stage, cluster, it, app == sent.event.place)) else {
+        return Some(Course::along(Way::Legs(vec![card.centre(), server.centre])));
+    };
+    let arrow = stage.arrows.iter().find(|it| it.app == Some(app) && it.stream == tape.entity);
+    let way = arrow.map_or_else(|| shortest(card, tape.rect), |arrow| arrow.course.clone());
+    let is_message = matches!(Class::of_frame(sent.frame), Class::Publish | Class::Deliver);
+    Some(Course { stream: is_message.then_some(tape), is_brief: tape.line.is_some(), ..Course::along(way) })
+}
+
+/// Returns the place at which a publish waits while the servers of a folded region pass it to the leader.
+fn at_inlet<'a>(names: Names<'_>, stage: &'a Stage, sent: &SentFrame<'_>) -> Option<Course<'a>> {
+    if Class::of_frame(sent.frame) != Class::Publish || !is_in_row(names, stage, sent.event.place, sent.to) {
+        return None;
+    }
+    let tape = concerned(stage, names.world().cluster_of(sent.to)?, sent.frame.message()?, true)?;
+    let landed = |arrow: &&AppArrow| arrow.stream == tape.entity && arrow.course.point(0.0).y < tape.rect.y && arrow.app.is_some();
+    let way = stage.arrows.iter().find(landed)?.course.clone();
+    Some(Course { way, part: 1.0..1.0, stream: Some(tape), is_brief: false })
+}
+
+/// Returns the way from a card to a stream that no arrow joins with it.
+fn shortest(card: Rect, tape: Rect) -> Way {
+    let start = Point::new(card.centre().x, tape.y.clamp(card.y, card.bottom()));
+    let x = start.x.min(tape.right() - 20.0).max(tape.x + 20.0);
+    Way::Legs(vec![start, Point::new(x, tape.centre().y)])
 }
 
 /// Returns whether two processes are servers of the same compact row.
@@ -82,7 +128,13 @@ fn concerned<'a>(
     message: &Message,
     is_from_app: bool,
 ) -> Option<&'a Tape> {
-    let named = |name: &str| StreamRef::Named(name).find(stage, cluster);
+    let find = |is_it: &dyn Fn(&str, &Tape) -> bool| {
+        stage.tapes.iter().find(|tape| match &tape.entity {
+            Entity::Stream { cluster: own, name } => *own == cluster && is_it(name, tape),
+            _ => false,
+        })
+    };
+    let named = |wanted: &str| find(&|name, _| name == wanted);
     if let Some(delivery) = Delivery::of(message).or_else(|| Delivery::parse(&message.subject)) {
         return named(&delivery.stream);
     }
@@ -95,24 +147,35 @@ fn concerned<'a>(
     }
     match Pull::of(message) {
         Some(pull) => named(&pull.stream),
-        None => StreamRef::Storing(&message.subject).find(stage, cluster),
+        None => find(&|_, tape| tape.subjects.iter().any(|it| subject::matches(it, &message.subject))),
     }
 }
 
-/// Returns the arrow of the mirror or source to which a frame carries a copy, if only one can be meant.
-fn on_flow(names: Names<'_>, stage: &Stage, sent: &SentFrame<'_>) -> Option<Way> {
+/// Returns the part of the arrow of a mirror or source along which a frame carries a copy. The copy waits at
+/// the ends while it passes servers of the same region, and in the middle in a region between them.
+fn on_flow<'a>(names: Names<'_>, stage: &'a Stage, sent: &SentFrame<'_>) -> Option<Course<'a>> {
     let ends = [sent.event.place, sent.to];
     if Class::of_frame(sent.frame) != Class::Mirror
         || !ends.iter().all(|end| is_folded(names, stage, *end))
     {
         return None;
     }
-    let [from, to] = ends.map(|end| names.world().cluster_of(end));
-    let origin =
-        Some(Entity::Stream { cluster: from?, name: Delivery::of(sent.frame.message()?)?.stream });
-    let mut arrows = stage.flows.iter().filter(|line| {
-        line.origin == origin
-            && matches!(line.entity, Entity::Flow { cluster, .. } if Some(cluster) == to)
-    });
-    Some(arrows.next().filter(|_| arrows.next().is_none())?.way.clone())
+    let consumer = Delivery::of(sent.frame.message()?)?.consumer;
+    let line = stage.flows.iter().find(|line| line.consumer.as_ref() == Some(&consumer))?;
+    let origin = stage.tapes.iter().find(|tape| Some(&tape.entity) == line.origin.as_ref())?;
+    let (Entity::Stream { cluster: first, .. }, Entity::Flow { cluster: last, .. }) = (&origin.entity, &line.entity)
+    else {
+        return None;
+    };
+    let place = |server: ProcId| match names.world().cluster_of(server) {
+        Some(cluster) if cluster == *first => 0.0,
+        Some(cluster) if cluster == *last => 1.0,
+        _ => 0.5,
+    };
+    Some(Course {
+        way: line.way.clone(),
+        part: if first == last { 0.0..1.0 } else { place(ends[0])..place(ends[1]) },
+        stream: Some(origin),
+        is_brief: line.plate.is_some() || line.joins_lines,
+    })
 }

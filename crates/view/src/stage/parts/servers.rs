@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{StreamView, World};
 
 use super::fault_mark::mark;
-use super::{StageContext, stream_health, tapes, up_state};
+use super::{StageContext, stream_health, stream_title, up_state};
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Pill, Point, Rect, ReplicaBar, ServerHex, TextStyle, UpState};
@@ -296,7 +296,7 @@ fn bars(streams: &[StreamView<'_>], server: ProcId, centre: Point, radius: f64) 
                     3.0,
                 ),
                 fraction: if leader == 0 { 1.0 } else { (own as f64 / leader as f64).min(1.0) },
-                tone: stream.config().map_or(Token::Publish, |config| tapes::tone(config)),
+                tone: stream.config().map_or(Token::Publish, |config| stream_title::tone(config)),
                 a11y: match own.cmp(&leader) {
                     Ordering::Less => {
                         format!("has {} up to message {own} of {leader}", stream.name)

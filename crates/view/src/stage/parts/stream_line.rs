@@ -1,13 +1,13 @@
 //! A stream that has shrunk to a line: its newest cells, or its keys or objects, and its state.
 
-use windtunnel_engine::world::StreamView;
-use windtunnel_engine::world::bucket::{Bucket, BucketKind, ObjectStore};
-
+use super::bucket_rows::{Contents, Entry};
+use super::sequences::Sequences;
 use super::fullness::Usage;
-use super::{StageContext, cell_notes, cells, flow_status, flows};
+use super::{StageContext, cell_notes, cells, flow_status};
 use crate::base::format::escaped;
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Point, Rect, Tape, TextStyle};
+use crate::query::flow::Flow;
 use crate::stage::layout::labels::fit;
 
 /// The number of keys or objects that are named in a line at most.
@@ -20,10 +20,11 @@ const CELLS: f64 = 90.0;
 /// Fills the line of a stream. Returns its state in words, each after a comma.
 pub(super) fn fill(
     view: StageContext<'_>,
-    stream: &StreamView<'_>,
-    lost: &[u64],
+    sequences: &Sequences<'_>,
+    contents: Option<&Contents>,
     tape: &mut Tape,
 ) -> String {
+    let stream = sequences.owner;
     let rect = tape.rect;
     let style = TextStyle::SmallMono;
     let label = |text: String, x: f64, anchor: Anchor, tone: Token| Label {
@@ -40,7 +41,7 @@ pub(super) fn fill(
     let mut sources =
         view.flows.iter().filter(|it| (it.cluster, it.stream) == (stream.cluster, stream.name));
     let only = sources.next().filter(|_| sources.next().is_none());
-    let filter = only.and_then(flows::label).filter(|text| style.width(text) < rect.w / 2.0);
+    let filter = only.and_then(Flow::label).filter(|text| style.width(text) < rect.w / 2.0);
     let (text, tone) = match (tone, &notes) {
         (Token::Fault, _) => (
             states.iter().find(|text| style.width(text) < rect.w * 0.8).or(states.last()).cloned(),
@@ -59,38 +60,32 @@ pub(super) fn fill(
     let rest =
         Rect { w: rect.w - status.as_ref().map_or(0.0, |it| it.rect().w + 8.0).max(least), ..rect };
     let mut words: Vec<Label> = status.into_iter().collect();
-    match contents(stream).filter(|_| view.lit_in(stream.cluster, stream.name).next().is_none()) {
+    match contents.map(names).filter(|_| view.lit_in(stream.cluster, stream.name).next().is_none()) {
         Some(text) => words.push(label(
             fit(&text, style, rest.w - 10.0),
             rect.x + 6.0,
             Anchor::Start,
             Token::Text,
         )),
-        None => (tape.cells, tape.older) = cells::draw(view, stream, lost, rest),
+        None => {
+let row = cells::draw(view, sequences, &[], rest);
+tape.cells = row.cells;
+tape.older = row.older;
+}
     }
     tape.line = Some(words);
     let state = states.first().filter(|_| tape.leader.is_some());
     state.into_iter().chain(&notes).map(|text| format!(", {text}")).collect()
 }
 
-/// Returns the first keys of a bucket with their values, or the first objects of a store; none for other
-/// streams.
-fn contents(stream: &StreamView<'_>) -> Option<String> {
-    let content = stream.best()?.stream;
-    let named: Vec<String> = match BucketKind::of(content.config())? {
-        BucketKind::Bucket(_) => {
-            let bucket = Bucket::of(content);
-            let live = bucket.keys.iter().filter(|key| key.is_live()).take(NAMED);
-            live.filter_map(|key| {
-                Some(format!("{}={}", key.name, escaped(&key.last()?.message.payload, 16)))
-            })
-            .collect()
+/// Returns the first keys of a bucket with their values, or the first objects of a store.
+fn names(contents: &Contents) -> String {
+    let name = |entry: &Entry| match entry {
+        Entry::Key { key, .. } if key.is_live() => {
+            Some(format!("{}={}", key.name, escaped(&key.last()?.message.payload, 16)))
         }
-        BucketKind::Store(_) => {
-            let store = ObjectStore::of(content);
-            let live = store.objects.iter().filter(|object| !object.info.deleted).take(NAMED);
-            live.map(|object| object.name.clone()).collect()
-        }
+        Entry::Object { object, .. } if !object.info.deleted => Some(object.name.clone()),
+        _ => None,
     };
-    Some(named.join(", "))
+    contents.entries.iter().filter_map(name).take(NAMED).collect::<Vec<_>>().join(", ")
 }

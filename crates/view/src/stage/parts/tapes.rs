@@ -1,176 +1,140 @@
-//! Streams: tapes of numbered cells.
+//! Streams: a name above a frame of numbered cells, or a line beside it.
 
-use std::sync::Arc;
-
-use windtunnel_engine::nats::api::{Retention, Storage, StreamConfig};
+use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_engine::world::{ConsumerView, StreamView};
 
+use super::bucket_rows::Contents;
+use super::context::{StageContext, StreamPlace, entity_of};
 use super::fullness::Usage;
+use super::sequences::Sequences;
 use super::stream_health::{StreamHealth, stream_health};
-use super::{
-    StageContext, StreamPlace, cards, cells, consumers, divergence, flow_status, flows, stream_line,
-};
-use crate::base::entity::Entity;
-use crate::base::format::{brief, count};
+use super::{cards, cell_status, cells, consumers, divergence, stream_line};
 use crate::base::palette::Token;
-use crate::model::{Anchor, Label, Pill, Point, Rect, Tape, TextStyle, ViewSwitch};
+use crate::model::{Anchor, Label, Pill, Point, Rect, Tape, TextStyle};
 use crate::query::flow::Flow;
 use crate::query::{files, stream_content};
-use crate::stage::layout::labels::{LabelPlacer, fit, fit_name};
-use crate::stage::layout::{Slots, StreamNeeds, TapePlace};
+use crate::stage::layout::labels::{LabelPlacer, fit, fit_name, in_row};
+use crate::stage::layout::{TapePlace, cells_height};
 use crate::text::caption::a11y;
 
-/// The room above a tape that is always kept for the sign of a badge.
-const SIGN: f64 = 30.0;
-/// The space between two things above a tape.
-const APART: f64 = 8.0;
-/// The most rows for arrows above a tape, and for consumers below it.
-const MOST_ROWS: usize = 6;
-/// The height of a card that is shown as a plain stream.
-const PLAIN: f64 = 54.0;
+/// The room above a frame that is always kept for the sign of a badge and the tip of an arrow.
+const SIGN: f64 = 44.0;
+/// The space between two things above a frame.
+const APART: f64 = 9.0;
 
-/// Assigns places to streams, and returns them.
-pub(super) fn places(
-    streams: &[StreamView<'_>],
-    flows: &[Flow<'_>],
-    consumers: &[ConsumerView<'_>],
-    places: &mut Slots,
-) -> Vec<StreamPlace> {
-    // Among new ones, buckets and stores come after the plain streams.
-    let more = |stream: &&StreamView<'_>| BucketKind::of_name(stream.name).is_some();
-    let plain = streams.iter().filter(|stream| !more(stream));
-    let mut placed: Vec<StreamPlace> = plain
-        .chain(streams.iter().filter(more))
-        .filter_map(|stream| {
-            let slot = places.stream(stream.cluster, stream.name)?;
-            let own =
-                flows.iter().filter(|it| (it.cluster, it.stream) == (stream.cluster, stream.name));
-            let inlets = own.filter_map(flows::label).count().min(MOST_ROWS);
-            // The watchers of a bucket share one row.
-            let readers =
-                if more(&stream) { 0 } else { consumers::in_use(consumers, stream).len() };
-            places.reserve(
-                stream.cluster,
-                slot,
-                StreamNeeds { inlets, consumers: readers.min(MOST_ROWS) },
-            );
-            Some(StreamPlace { cluster: stream.cluster, name: Arc::clone(stream.name), slot })
-        })
-        .collect();
-    placed.sort_by_key(|place| (place.cluster, place.slot));
-    placed
+/// Draws all streams. The words after their names come later, between the arrows.
+pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer, contents: &[Contents]) -> Vec<Tape> {
+    let mut all = Vec::new();
+    for &StreamPlace { stream, slot } in view.placed {
+        let place = &view.layout.clusters[stream.cluster].tapes[slot];
+        let contents = contents.iter().find(|it| it.cluster == stream.cluster && it.slot == slot);
+        let tape = tape(view, stream, place, contents);
+        placer.take(tape.rect);
+        placer.take(tape.name.rect());
+        tape.switch.iter().for_each(|switch| placer.take(switch.rect));
+        all.push(tape);
+    }
+    // All names take their places before the first consumer's label looks for one.
+    for (tape, &StreamPlace { stream, slot }) in all.iter_mut().zip(view.placed) {
+        let place = &view.layout.clusters[stream.cluster].tapes[slot];
+        tape.consumers = consumers::draw(view, placer, stream, place, tape);
+    }
+    all
 }
 
-/// Draws all streams.
-pub(super) fn draw(
-    view: StageContext<'_>,
-    placer: &mut LabelPlacer,
-    placed: &[StreamPlace],
-    contents: &[cards::Contents],
-) -> Vec<Tape> {
-    let found: Vec<PlacedStream<'_>> = placed
-        .iter()
-        .filter_map(|StreamPlace { cluster, name, slot }| {
-            let place = *view.layout.clusters.get(*cluster)?.tapes.get(*slot)?;
-            let stream = view.streams.iter().find(|s| s.cluster == *cluster && s.name == name)?;
-            let contents =
-                contents.iter().find(|card| card.cluster == *cluster && card.slot == *slot);
-            Some(place_stream(view, stream, place, contents))
-        })
-        .collect();
-    // All names take their places before the first consumer's label looks for one.
-    for found in &found {
-        placer.take(found.place.with_inlets());
-        placer.take(found.name().rect());
-        if let Some(switch) = &found.switch {
-            placer.take(switch.rect);
+fn tape<'a>(
+    view: StageContext<'a>,
+    stream: &'a StreamView<'a>,
+    place: &TapePlace,
+    contents: Option<&'a Contents>,
+) -> Tape {
+    let StreamHealth { dark, lost, .. } = stream_health(view.names, stream);
+    let mut tape = frame(view, stream, place, dark);
+    let bucket = stream.config().and_then(|config| BucketKind::of(config)).zip(contents);
+    let has_switch = bucket.is_some() && !place.is_line && place.cells_height == 0.0;
+    let is_plain = has_switch && view.attention.plain.contains(&tape.entity);
+    if let Some((kind, _)) = bucket.filter(|_| !place.is_line) {
+        if has_switch {
+            // It follows the name, where arrows do not come down.
+            let switch = |x: f64| cards::switch(stream.name, kind, is_plain, Point::new(x, place.rect.y - 18.0));
+            let room = place.rect.w - SIGN - switch(0.0).rect.w - APART;
+            tape.name.text = fit_name(stream.name, tape.name.style, room);
+            tape.switch = Some(switch(tape.name.rect().right() + APART));
+        } else {
+            tape.name.text = fit_name(kind.name(), tape.name.style, place.rect.w - SIGN);
         }
     }
-    found.into_iter().map(|found| tape(view, placer, found)).collect()
+    let bucket = bucket.filter(|_| !is_plain);
+    let differing = divergence::words(view, stream);
+    let mut said = String::new();
+    match (Sequences::new(view, stream, bucket.map(|(_, contents)| contents), &lost), bucket) {
+        (None, _) => {}
+        (Some(sequences), _) if place.is_line => {
+            said = stream_line::fill(view, &sequences, contents, &mut tape);
+        }
+        (Some(sequences), Some((kind, contents))) => {
+            said = cards::fill(view, &sequences, kind, contents, place, &mut tape);
+        }
+        (Some(sequences), None) => {
+            // A stream that only has the name of a bucket has the place of one too.
+            let height = if place.key_rows > 0 { cells_height(3).min(place.rect.h) } else { place.cells_height };
+            let area = Rect { h: height, ..place.rect };
+            let row = cells::draw(view, &sequences, &relatives(view, stream, place), area);
+            tape.remark = cells::remark(&sequences, &row, area, lost.len() as u64, &differing);
+            tape.inlet = row.inlet;
+            tape.cells = row.cells;
+            tape.older = row.older;
+            cell_status::add(view, stream, place, &mut tape);
+        }
+    }
+    divergence::mark(view, stream, &mut tape);
+    tape.highlighted |= view.lit_in(stream.cluster, stream.name).next().is_some()
+        && !tape.all_cells().any(|cell| view.attention.lit.contains(&cell.entity));
+
+    tape.a11y = a11y::stream(view.names, stream, &tape);
+    tape.a11y.extend(Usage::of(stream).map(|usage| format!(", {}", usage.texts[0])));
+    tape.a11y.push_str(&said);
+    let remark =
+        tape.remark.as_ref().map(|remark| &remark.text).filter(|text| !differing.contains(text));
+    let remarks = remark.into_iter().chain(differing.first().filter(|_| !place.is_line));
+    tape.a11y.extend(remarks.map(|text| format!(", {text}")));
+    // The keyboard does not stop at cells.
+    let notes = tape.cells.iter().filter_map(|cell| Some((cell.seq, cell.note.as_ref()?)));
+    tape.a11y.extend(notes.map(|(seq, note)| format!("; message {seq}: {}", note.text)));
+    tape
 }
 
-/// A stream with its place, and its card if it has one.
-struct PlacedStream<'a> {
-    stream: &'a StreamView<'a>,
-    place: TapePlace,
-    card: Option<cards::CardDrawing>,
-    switch: Option<ViewSwitch>,
-}
-
-fn place_stream<'a>(
-    view: StageContext<'_>,
-    stream: &'a StreamView<'a>,
-    place: TapePlace,
-    contents: Option<&cards::Contents>,
-) -> PlacedStream<'a> {
+/// Returns a stream with its name and an empty frame.
+fn frame(view: StageContext<'_>, stream: &StreamView<'_>, place: &TapePlace, dark: bool) -> Tape {
     let rect = place.rect;
-    let flat = TapePlace { rect: Rect { h: rect.h.min(PLAIN), ..rect }, ..place };
-    let tape = PlacedStream { stream, place: flat, card: None, switch: None };
-    let Some(kind) = stream.config().and_then(|config| BucketKind::of(config)) else { return tape };
-    let Some(contents) = contents else { return tape };
-    let plain = view
-        .attention
-        .plain
-        .contains(&Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) });
-    // It follows the name, because the inspector may cover the other end.
-    let switch = |x: f64| {
-        cards::switch(stream.name, kind, plain, Point::new(x, place.with_inlets().y - 19.0))
-    };
-    let last = rect.right() - SIGN - switch(0.0).rect.w;
-    let switch = Some(switch(last.min(rect.x + TextStyle::Mono.width(stream.name) + APART + 1.0)));
-    if plain {
-        return PlacedStream { switch, ..tape };
-    }
-    PlacedStream {
-        stream,
-        place,
-        card: Some(cards::draw(view, stream, kind, contents, rect)),
-        switch,
-    }
-}
-
-impl PlacedStream<'_> {
-    /// Returns the stream's name, above its tape or beside its line.
-    fn name(&self) -> Label {
-        let TapePlace { beside, is_line, .. } = self.place;
-        let rect = self.place.with_inlets();
-        let (at, width) = if beside > 0.0 {
-            (Point::new(rect.x - beside, rect.centre().y + 4.0), beside - 6.0)
-        } else {
-            let end = rect.right() - if is_line { 0.0 } else { SIGN };
-            let end = self.switch.as_ref().map_or(end, |switch| switch.rect.x - APART);
-            (Point::new(rect.x, rect.y - 6.0), end - rect.x)
-        };
-        let text = fit_name(self.stream.name, TextStyle::Mono, width);
-        Label { text, at, anchor: Anchor::Start, style: TextStyle::Mono, tone: Token::Text }
-    }
-}
-
-fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_>) -> Tape {
-    let name = found.name();
-    let PlacedStream { stream, place, card, switch } = found;
-    let rect = place.rect;
-    let entity = Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) };
-    let usage = Usage::of(stream);
-    let StreamHealth { dark, lost, .. } = stream_health(view.names, stream);
+    let entity = entity_of(stream);
     let state = stream.best().map(|replica| stream_content::state(replica.stream));
-    let mut tape = Tape {
+    let style = TextStyle::Name;
+    let name = if place.beside > 0.0 {
+        let text = fit_name(stream.name, style, place.beside - 6.0);
+        in_row(text, rect, rect.x - place.beside, style, Token::Text)
+    } else {
+        let text = fit_name(stream.name, style, rect.w - if place.is_line { 0.0 } else { SIGN });
+        Label { text, at: Point::new(rect.x, rect.y - 6.0), anchor: Anchor::Start, style, tone: Token::Text }
+    };
+    Tape {
         selected: view.selected.is_focus(&entity),
         highlighted: view.pointed.stream(stream.cluster, stream.name),
         entity,
         rect,
         name,
-        kind: None,
-        tone: stream.config().map_or(Token::Publish, |config| tone(config)),
+        kind: Vec::new(),
+        inlet: rect.centre().x,
         dark,
         remark: None,
         cells: Vec::new(),
         older: Vec::new(),
-        level: usage.as_ref().map(|usage| usage.level(rect)),
+        statuses: Vec::new(),
+        timers: Vec::new(),
+        level: Usage::of(stream).map(|usage| usage.level(rect)),
         badge: None,
         card: None,
-        switch,
+        switch: None,
         line: None,
         subjects: stream.config().map(|config| config.subjects.clone()).unwrap_or_default(),
         first_seq: state.as_ref().map_or(0, |state| state.first_seq),
@@ -180,79 +144,33 @@ fn tape(view: StageContext<'_>, placer: &mut LabelPlacer, found: PlacedStream<'_
         consumers: Vec::new(),
         takes: drop_hint(view, stream, rect),
         a11y: String::new(),
-    };
-    let differing = divergence::words(view, stream);
-    let mut said = String::new();
-    if place.is_line {
-        said = stream_line::fill(view, stream, &lost, &mut tape);
-    } else if let Some(drawn) = card {
-        (tape.card, tape.cells, said) = (Some(drawn.card), drawn.cells, drawn.said);
-        add_head(view, placer, stream, place.with_inlets(), &mut tape);
-        tape.consumers = consumers::watchers(view, placer, stream, rect);
-    } else {
-        (tape.cells, tape.older) = cells::draw(view, stream, &lost, rect);
-        add_head(view, placer, stream, place.with_inlets(), &mut tape);
-        tape.consumers = consumers::draw(view, placer, stream, place, &tape.cells);
-        let is_free =
-            |remark: &Label| !tape.older.iter().any(|range| range.rect().overlaps(&remark.rect()));
-        tape.remark =
-            cells::remark(stream, &tape.cells, rect, lost.len() as u64, &differing).filter(is_free);
     }
-    divergence::mark(view, stream, &mut tape.cells);
-    tape.highlighted |= view.lit_in(stream.cluster, stream.name).next().is_some()
-        && !tape.cells.iter().any(|cell| cell.is_lit);
-
-    tape.a11y = a11y::stream(view.names, stream, &tape);
-    tape.a11y.extend(usage.map(|usage| format!(", {}", usage.texts[0])));
-    tape.a11y.push_str(&said);
-    let remark =
-        tape.remark.as_ref().map(|remark| &remark.text).filter(|text| !differing.contains(text));
-    let remarks = remark.into_iter().chain(differing.first().filter(|_| !place.is_line));
-    tape.a11y.extend(remarks.map(|text| format!(", {text}")));
-    // The keyboard does not stop at cells.
-    let notes = tape.cells.iter().filter_map(|cell| Some((cell.seq, cell.note.as_ref()?)));
-    tape.a11y.extend(notes.map(|(seq, note)| format!("; message {seq} {}", note.text)));
-    tape
 }
 
-/// Adds a stream's settings and its badge to the line of its name, which is above `rect`.
-fn add_head(
-    view: StageContext<'_>,
-    placer: &mut LabelPlacer,
-    stream: &StreamView<'_>,
-    rect: Rect,
-    tape: &mut Tape,
-) {
-    let taken = tape.switch.as_ref().map_or_else(|| tape.name.rect(), |switch| switch.rect).right();
-    tape.badge = flow_status::badge(view, stream, rect, taken);
-    tape.badge.iter().for_each(|badge| placer.take(badge.rect));
-    let right = tape.badge.as_ref().map_or_else(|| rect.right(), |badge| badge.rect.x - APART);
-    let Some(config) = stream.config() else { return };
-    let words = match (BucketKind::of(config).filter(|_| tape.card.is_some()), Usage::of(stream)) {
-        (Some(of), usage) => card_kind(of, config, usage.as_ref()),
-        // In the row, these words would look like room for one more message.
-        (None, Some(usage)) => format!("{} · {}", usage.texts[0], kind(config)),
-        (None, None) => kind(config),
+/// Returns the streams above or below one that have its sequences: its origin and the mirrors of that, and
+/// after a failover the promoted mirror or its former origin.
+fn relatives<'a>(view: StageContext<'a>, own: &StreamView<'_>, place: &TapePlace) -> Vec<Sequences<'a>> {
+    let mirrors = || view.flows.iter().filter(|flow| flow.is_mirror());
+    let origin = mirrors().find(|flow| flow.enters(own));
+    let is_relative = |other: &StreamView<'_>| {
+        let is_mirror_of_same = |flow: &&Flow<'_>| {
+            flow.leaves(own) || origin.is_some_and(|it| it.origin_entity() == flow.origin_entity())
+        };
+        let mut promoted = view.divergences.iter().filter_map(|it| it.other(own.cluster, own.name));
+        origin.is_some_and(|flow| flow.leaves(other))
+            || mirrors().filter(is_mirror_of_same).any(|flow| flow.enters(other))
+            || promoted.any(|it| (it.cluster, it.name) == (other.cluster, other.name))
     };
-    let text = fit(&words, TextStyle::Small, right - taken - 14.0);
-    // It stands where the fewest arrows of apps come down.
-    let width = TextStyle::Small.width(&text);
-    let apps = view.layout.clusters[stream.cluster].apps.iter().flatten().map(|app| app.centre().x);
-    let starts = [taken + APART].into_iter().chain(apps.clone().map(|x| x + APART));
-    let starts = starts.filter(|x| *x > taken && x + width <= right);
-    let x = starts.min_by_key(|x| {
-        apps.clone().filter(|app| (x - 4.0..x + width + 4.0).contains(app)).count()
+    let columns = |it: &TapePlace| (it.rect.x, it.rect.w, it.cells_height, it.is_line);
+    let others = view.placed.iter().filter(|it| {
+        (it.stream.cluster, it.stream.name) != (own.cluster, own.name)
+            && columns(&view.layout.clusters[it.stream.cluster].tapes[it.slot]) == columns(place)
+            && is_relative(it.stream)
     });
-    let at = Point::new(x.unwrap_or(taken + APART), rect.y - 6.0);
-    if text.chars().count() > 3 {
-        tape.kind = placer.label(Label {
-            text,
-            at,
-            anchor: Anchor::Start,
-            style: TextStyle::Small,
-            tone: Token::Muted,
-        });
-    }
+    let sequences = |it: &StreamPlace<'a>| {
+        Sequences::new(view, it.stream, None, &view.names.world().lost_by(it.stream))
+    };
+    others.filter_map(sequences).collect()
 }
 
 /// Returns the text on a store while files are dragged over the page, if it accepts them.
@@ -272,65 +190,3 @@ fn drop_hint(view: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Opt
     })
 }
 
-/// Returns the colour of a stream, by its kind.
-pub(crate) fn tone(config: &StreamConfig) -> Token {
-    if config.name.starts_with("KV_") {
-        Token::Ack
-    } else if config.name.starts_with("OBJ_") {
-        Token::Replicate
-    } else if config.mirror.is_some() || !config.sources.is_empty() {
-        Token::Mirror
-    } else if config.retention == Retention::WorkQueue {
-        Token::Deliver
-    } else {
-        Token::Publish
-    }
-}
-
-/// Describes a bucket or store: "history 5 · TTL 30 s · R3".
-fn card_kind(of: BucketKind<'_>, config: &StreamConfig, usage: Option<&Usage>) -> String {
-    let mut words = vec![of.word().to_owned()];
-    if let (BucketKind::Bucket(_), history @ 1..) = (of, config.max_msgs_per_subject) {
-        words = vec![format!("history {history}")];
-    }
-    words.extend(usage.map(|usage| usage.texts[0].clone()));
-    if let Some(age) = config.max_age() {
-        words.push(format!("TTL {}", brief(age)));
-    }
-    if config.sealed {
-        words.push("sealed".to_owned());
-    }
-    words.push(format!("R{}", config.num_replicas.max(1)));
-    words.join(" · ")
-}
-
-/// Describes a stream: "limits · R3 · orders.>".
-pub(crate) fn kind(config: &StreamConfig) -> String {
-    kind_words(config).join(" · ")
-}
-
-/// Returns the parts of [`kind`], the most important first.
-pub(crate) fn kind_words(config: &StreamConfig) -> Vec<String> {
-    let follows = match (&config.mirror, config.sources.len()) {
-        (Some(_), _) => Some("mirror".to_owned()),
-        (None, 0) => None,
-        (None, n) => Some(count(n as u64, "source")),
-    };
-    let retention = match config.retention {
-        Retention::Limits => "limits",
-        Retention::Interest => "interest",
-        Retention::WorkQueue => "work queue",
-    };
-    // A mirror or aggregate nearly always has the limits policy, so that is left out.
-    let usual = follows.is_some() && config.retention == Retention::Limits;
-    let mut words: Vec<String> = follows.into_iter().collect();
-    words.extend((!usual).then(|| retention.to_owned()));
-    words.push(format!("R{}", config.num_replicas.max(1)));
-    if config.storage == Storage::Memory {
-        words.push("memory".to_owned());
-    }
-    if !config.subjects.is_empty() {
-        words.push(config.subjects.join(", "));
-    }
-    words
-}

@@ -29,7 +29,7 @@ pub(crate) fn summary(names: Names<'_>, stage: &Stage) -> String {
     let streams: Vec<String> = stage
         .tapes
         .iter()
-        .map(|tape| format!("{} with {}", tape.name.text, count(tape.messages, "message")))
+        .map(|tape| format!("{} with {}", tape.stream_name(), count(tape.messages, "message")))
         .collect();
     if !streams.is_empty() {
         text.push_str(&format!(" Streams: {}.", list(&streams)));
@@ -89,9 +89,6 @@ pub(crate) fn stream(names: Names<'_>, stream: &StreamView<'_>, tape: &Tape) -> 
     match tape.leader {
         Some(leader) => text.push_str(&format!(", leader {}", names.name(leader))),
         None => text.push_str(", no leader"),
-    }
-    if let Some(badge) = &tape.badge {
-        text.push_str(&format!(", {}", badge.label.text));
     }
     text
 }

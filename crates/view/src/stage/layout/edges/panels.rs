@@ -15,9 +15,6 @@ const CORNER: f64 = 24.0;
 /// streams.
 const HEAD: Range<f64> = 14.0..44.0;
 
-/// The place of a straight line on the side that two panels share: right of the middle, clear of a console.
-const STRAIGHT_AT: f64 = 0.8;
-
 /// A side of a panel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Side {
@@ -72,7 +69,7 @@ impl EdgeRouter<'_> {
             let at = places.get(n).copied().unwrap_or_default();
             // Moved aside for other lines, it may miss the gap that it was planned for.
             let spread =
-                self.way(plan, at, aside).filter(|way| self.cost(way, [usize::MAX; 2]) < THROUGH);
+                self.way(plan, at, aside).filter(|way| self.cost(way) < THROUGH);
             spread.or_else(|| self.way(plan, self.middles(plan), 0.0)).unwrap_or_default()
         };
         plans.iter().enumerate().map(way).collect()
@@ -92,8 +89,7 @@ impl EdgeRouter<'_> {
                 for room in 0..rooms {
                     let plan = Plan { ends, room: Some(room) };
                     let Some(way) = self.way(&plan, self.middles(&plan), 0.0) else { continue };
-                    // It must not cross its own panels either.
-                    let cost = self.cost(&way, [usize::MAX; 2]);
+                    let cost = self.cost(&way);
                     let room = plan.room.filter(|_| way.len() > 3);
                     if best.as_ref().is_none_or(|(least, _)| cost < *least) {
                         best = Some((cost, Plan { ends, room }));
@@ -160,7 +156,7 @@ impl EdgeRouter<'_> {
         }
         for (plan, place) in plans.iter().zip(&mut places) {
             if let (Some(common), None) = (self.common(plan), plan.room) {
-                *place = [common.start + (common.end - common.start) * STRAIGHT_AT; 2];
+                *place = [f64::midpoint(common.start, common.end); 2];
             }
         }
         places
@@ -229,7 +225,7 @@ mod tests {
         for (n, way) in laid.iter().enumerate() {
             for (a, b) in legs(way) {
                 assert!((a.x - b.x).abs() < 0.1 || (a.y - b.y).abs() < 0.1, "{way:?}");
-                assert!(!ways.is_blocked(a, b, &[]), "through a panel: {way:?}");
+                assert!(!ways.is_blocked(a, b), "through a panel: {way:?}");
             }
             let others = laid.iter().take(n).flat_map(|way| legs(way));
             for (a, b) in others {

@@ -1,20 +1,18 @@
-//! The places of apps in a strip of their region: publishers from the left, receivers from the
+//! The places of apps in a strip above an unfolded region: writers from the left, readers from the
 //! right. Each takes the first free place, so one more never moves the others.
 
 use super::Rect;
+use super::cards::{LOW, TWO_LINES, least_width};
 use super::slots::{AppSlot, Side};
 use crate::model::TextStyle;
 
-/// The height of an app's pill, and of one that shows only its name.
-const PILL: f64 = 44.0;
-const LOW_PILL: f64 = 30.0;
 /// The distance between two pills, and between two low ones.
 pub(super) const APART: f64 = 8.0;
 const LOW_APART: f64 = 5.0;
 
 /// Returns the height of a pill on a stage that is small, or not.
 pub(super) const fn height(is_small: bool) -> f64 {
-    if is_small { LOW_PILL } else { PILL }
+    if is_small { LOW } else { TWO_LINES }
 }
 
 /// Returns the places of apps, measured from the upper left corner of a strip of this width.
@@ -36,12 +34,12 @@ fn in_columns(apps: &[&AppSlot], w: f64) -> Vec<Rect> {
         }
         let all = free.iter().copied();
         let slot = match app.side {
-            Side::Left => all.min(),
-            Side::Right => all.max(),
-            Side::Middle | Side::Console => all.min_by_key(|slot| (2 * slot + 1).abs_diff(slots)),
+            Side::Writer => all.min(),
+            Side::Reader => all.max(),
+            Side::Any => all.min_by_key(|slot| (2 * slot + 1).abs_diff(slots)),
         };
         free.retain(|other| Some(*other) != slot);
-        Rect::new(slot.unwrap_or(0) as f64 * step, (n / slots) as f64 * (PILL + APART), width, PILL)
+        Rect::new(slot.unwrap_or(0) as f64 * step, (n / slots) as f64 * (TWO_LINES + APART), width, TWO_LINES)
     };
     apps.iter().enumerate().map(place).collect()
 }
@@ -51,19 +49,18 @@ fn packed(apps: &[&AppSlot], w: f64) -> Vec<Rect> {
     // The beginning and the end of the free room in each row.
     let mut rows = vec![(0.0, w); apps.len()];
     let mut places = Vec::new();
-    for AppSlot { name, side } in apps {
-        let button = if *side == Side::Left { 28.0 } else { 0.0 };
-        let width = (TextStyle::Name.width(name) + 16.0 + button).min(w);
+    for app @ AppSlot { side, .. } in apps {
+        let width = least_width(app).min(w);
         let mut free = rows.iter_mut().enumerate();
         let Some((row, (from, to))) = free.find(|(_, (from, to))| *to - *from >= width) else {
             continue;
         };
-        let x = if *side == Side::Right { *to - width } else { *from };
+        let x = if *side == Side::Reader { *to - width } else { *from };
         match side {
-            Side::Right => *to -= width + LOW_APART,
-            Side::Left | Side::Middle | Side::Console => *from += width + LOW_APART,
+            Side::Reader => *to -= width + LOW_APART,
+            Side::Writer | Side::Any => *from += width + LOW_APART,
         }
-        places.push(Rect::new(x, row as f64 * (LOW_PILL + LOW_APART), width, LOW_PILL));
+        places.push(Rect::new(x, row as f64 * (LOW + LOW_APART), width, LOW));
     }
     places
 }

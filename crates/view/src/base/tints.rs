@@ -1,0 +1,100 @@
+//! The colours of messages. One message has one colour, in every copy and through a transform.
+//!
+//! Colour tells apart what the world is about: the origins, if a stream collects several, and else subjects,
+//! keys or objects. Colours are handed out in the order of appearance, so that the first few differ.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use windtunnel_engine::client::Dialect;
+use windtunnel_engine::client::object::ObjectInfo;
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::bucket::SubjectKind;
+use windtunnel_engine::world::results::StreamKey;
+
+use super::palette::{TINTS, Token};
+
+/// The number of topics after which colours are handed out anew, so that the table stays small.
+const MOST: usize = 1_000;
+
+/// A stream whose messages all have one colour.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Origin {
+    pub(crate) stream: StreamKey,
+    /// Its name with its region.
+    pub(crate) name: Arc<str>,
+}
+
+/// A message, as far as its colour depends on it.
+#[derive(Clone, Copy)]
+pub(crate) struct Tinted<'a> {
+    /// The stream that has it, or will get it.
+    pub(crate) stream: &'a StreamKey,
+    /// Its sequence there; none if it is not stored yet.
+    pub(crate) seq: Option<u64>,
+    pub(crate) subject: &'a str,
+    pub(crate) payload: &'a [u8],
+}
+
+/// The colours that have been handed out, each for a topic: an origin, a subject, a key or an upload.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Tints {
+    origins: Vec<Origin>,
+    known: Arc<BTreeMap<Arc<str>, Token>>,
+}
+
+impl Tints {
+    /// Sets the origins. If they change, they get the first colours.
+    pub(crate) fn set_origins(&mut self, origins: Vec<Origin>) {
+        if origins == self.origins {
+            return;
+        }
+        self.known = Arc::default();
+        for origin in &origins {
+            self.assign(&origin.name);
+        }
+        self.origins = origins;
+    }
+
+    /// Returns what the colour of a message stands for.
+    pub(crate) fn topic(&self, world: &World, message: Tinted<'_>) -> Arc<str> {
+        match SubjectKind::of(message.subject) {
+            Some(SubjectKind::Key { key, .. }) => return key.into(),
+            // An upload has its colour before its name is known.
+            Some(SubjectKind::Chunk { nuid, .. }) => return nuid.into(),
+            Some(SubjectKind::Meta { object, .. }) => {
+                let info = ObjectInfo::read(message.payload, Dialect::Python);
+                return info.map_or(object, |info| info.nuid).into();
+            }
+            None => {}
+        }
+        let tracked = message.seq.and_then(|seq| world.tracked_at(message.stream, seq, Time::MAX));
+        let tracked = tracked.map(|(_, tracked)| tracked);
+        let places = tracked.iter().flat_map(|it| &it.placements).map(|place| &place.stream);
+        let mut streams = places.chain([message.stream]);
+        match streams.find_map(|stream| self.origins.iter().find(|it| it.stream == *stream)) {
+            Some(origin) => Arc::clone(&origin.name),
+            None => tracked.map_or_else(|| message.subject.into(), |it| Arc::clone(&it.subject)),
+        }
+    }
+
+    /// Returns the colour of a topic, or the one that it would get now.
+    pub(crate) fn get(&self, topic: &str) -> Token {
+        let next = Token::Tint((self.known.len() % usize::from(TINTS)) as u8);
+        self.known.get(topic).copied().unwrap_or(next)
+    }
+
+    /// Returns the colour of a topic, and hands one out if it has none.
+    pub(crate) fn assign(&mut self, topic: &str) -> Token {
+        if let Some(known) = self.known.get(topic) {
+            return *known;
+        }
+        if self.known.len() >= MOST {
+            self.known = Arc::default();
+        }
+        let tint = self.get(topic);
+        Arc::make_mut(&mut self.known).insert(topic.into(), tint);
+        tint
+    }
+}

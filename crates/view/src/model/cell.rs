@@ -1,0 +1,68 @@
+//! A message as it is drawn in its stream.
+
+use std::sync::Arc;
+
+use super::geometry::{Label, Rect};
+use crate::base::entity::Entity;
+use crate::base::palette::Token;
+
+/// The contents of a cell.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CellKind {
+    /// A stored message.
+    Live,
+    /// A message that was stored since the last flush, and is on no disk yet: hollow, with a dotted outline.
+    Unflushed,
+    /// A message that is no longer in the stream it was copied from: with a corner cut off.
+    Retained,
+    /// A removed message: a gap.
+    Gap,
+    /// A message that is only in the log of a server so far: hollow, with a dashed outline.
+    Appended,
+    /// A message that a mirror has yet to copy: hollow, with a dashed outline.
+    Expected,
+    /// A lost message that an app got an ack for: solid red.
+    Lost,
+    /// A delete marker: hollow.
+    Tombstone,
+    /// An earlier value of a key: grey.
+    Old,
+    /// A chunk that no object owns: hollow, hatched.
+    Orphan,
+    /// A message that some server cannot read on its disk: with a crack.
+    Damaged,
+}
+
+/// A cell of a tape.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Cell {
+    /// What a click on it selects.
+    pub entity: Entity,
+    /// The stream sequence.
+    pub seq: u64,
+    /// The cell.
+    pub rect: Rect,
+    /// Its contents.
+    pub kind: CellKind,
+    /// The number on it.
+    pub label: Label,
+    /// Its subject and its payload, if there is room for them.
+    pub content: Vec<Label>,
+    /// A note on the message: "same as #3", "delivered 4×".
+    pub note: Option<Label>,
+    /// True if a promoted mirror and its former origin have different messages under its sequence: it has
+    /// the sign ≠ on a corner.
+    pub differs: bool,
+    /// True if it is a copy of the message that the user looks at, or else of the one in the caption: it is
+    /// solid.
+    pub is_lit: bool,
+    /// What its colour stands for: an origin, a subject, a key or an upload. None if it is grey.
+    pub topic: Option<Arc<str>>,
+    /// Its colour.
+    pub tone: Token,
+    /// True if it is selected.
+    pub selected: bool,
+    /// Its description in words: "6, orders.new, 12 bytes".
+    pub a11y: String,
+}
+

@@ -1,0 +1,60 @@
+//! Bars that run with the clock: ack waits, expiries, and the work on a task.
+
+use std::ops::Range;
+
+use windtunnel_engine::kernel::Time;
+
+use super::geometry::{Label, Rect};
+use crate::base::entity::Entity;
+
+/// What a bar measures.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TimerKind {
+    /// The time until a message expires.
+    Expiry,
+    /// The time that is left for an ack.
+    AckWait,
+    /// The same, if no ack will come: the app has crashed, or the message waits to be delivered again.
+    Overdue,
+    /// The work on a task. Unlike the others, this bar grows.
+    Work,
+}
+
+/// The place of a bar, and the time for which it runs.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Timer {
+    /// The message or app that it belongs to.
+    pub owner: Entity,
+    /// What it measures.
+    pub kind: TimerKind,
+    /// The whole bar.
+    pub bar: Rect,
+    /// Its start and its end.
+    pub during: Range<Time>,
+    /// The words with the time that is left, if there is room for them.
+    pub text: Option<TimerText>,
+}
+
+/// The words around the time that is left: "again in" 4 s, or "Working," 1 s "left".
+#[derive(Debug, Clone, PartialEq)]
+pub struct TimerText {
+    /// The words before the time, at their place.
+    pub label: Label,
+    /// The words after it.
+    pub after: &'static str,
+}
+
+/// A timer at one moment.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Countdown {
+    /// The message or app that it belongs to.
+    pub owner: Entity,
+    /// What it measures.
+    pub kind: TimerKind,
+    /// The whole bar.
+    pub bar: Rect,
+    /// The part of the bar that is filled, 0 to 1.
+    pub filled: f64,
+    /// The time that is left, with the words around it.
+    pub label: Option<Label>,
+}

@@ -1,0 +1,192 @@
+//! What an application has: a worker its tasks, a watcher its values, and a client the chunks of the object
+//! that it puts or gets.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+use windtunnel_engine::client::app_config::Job;
+use windtunnel_engine::client::kv::Operation;
+use windtunnel_engine::client::object::{self, ObjectError, ObjectResult};
+use windtunnel_engine::client::{Activity, Behaviour, Call, Client, OpId, OpRecord, Outcome, Task};
+use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::bucket::{ObjectStore, SubjectKind};
+
+use super::bucket::chunk_sequences;
+use crate::base::format::escaped;
+
+/// The number of characters that are read of a value.
+const VALUE: usize = 40;
+/// The number of an application's latest calls among which a transfer or a watch is searched.
+const LATEST: usize = 12;
+
+/// What an application has.
+pub(crate) enum Holding {
+    /// The messages of a worker, the one that it works on first.
+    Tasks {
+        tasks: Vec<Arc<Task>>,
+        /// The start and the end of that work.
+        work: Option<Range<Time>>,
+    },
+    /// The values of a watcher, by key.
+    Values { pattern: String, values: BTreeMap<String, String> },
+    Object(Transfer),
+}
+
+/// The put or get of an object.
+pub(crate) struct Transfer {
+    pub(crate) name: String,
+    /// The id of the upload; empty while it is not known.
+    pub(crate) nuid: String,
+    /// The size of the object in bytes.
+    pub(crate) size: u64,
+    /// For each chunk, whether the application has it.
+    pub(crate) chunks: Vec<bool>,
+    pub(crate) progress: Progress,
+}
+
+/// How far a transfer is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Progress {
+    Sending,
+    Sent,
+    NotSent,
+    /// This many bytes have arrived.
+    Receiving(u64),
+    DigestMatches,
+    DigestDiffers,
+    NotReceived,
+}
+
+impl Holding {
+    /// Returns what an application has; none if it is of another kind.
+    pub(crate) fn of(world: &World, app: ProcId) -> Option<Self> {
+        let client = world.client(app)?;
+        let Some(running) = client.app() else {
+            let calls = client.ops().rev().filter(|(_, op)| op.part_of.is_none()).take(LATEST);
+            return calls.filter_map(|(id, op)| Self::of_call(world, app, id, op)).next();
+        };
+        match &**running.behaviour() {
+            Behaviour::Worker(_) => Some(match client.activity()? {
+                Activity::Crashed { tasks } => Self::Tasks { tasks, work: None },
+                Activity::Working { since, until, .. } => {
+                    Self::Tasks { tasks: running.held_tasks(), work: Some(since..until) }
+                }
+                _ => Self::Tasks { tasks: running.held_tasks(), work: None },
+            }),
+            Behaviour::Kv(settings) if settings.job == Job::Config => Some(Self::Values {
+                pattern: settings.key.clone(),
+                values: running.kv_data()?.values.clone(),
+            }),
+            _ => None,
+        }
+    }
+
+    fn of_call(world: &World, app: ProcId, id: OpId, op: &OpRecord) -> Option<Self> {
+        let client = world.client(app)?;
+        match &*op.call {
+            Call::Kv(watch) if watch.runs_until_cancelled() && op.outcome.is_none() => {
+                let pattern = if watch.keys.is_empty() { ">".to_owned() } else { watch.keys.join(", ") };
+                Some(Self::Values { pattern, values: watched_values(reader(client, id).unwrap_or(op)) })
+            }
+            Call::Object(put) if put.act == object::OpKind::Put => {
+                Some(Self::Object(upload(client, id, op, put)))
+            }
+            Call::Object(get) if get.act == object::OpKind::Get => {
+                Some(Self::Object(download(world, app, reader(client, id), op, get)))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// Returns the latest step of a call that reads a stream in order.
+fn reader(client: &Client, call: OpId) -> Option<&OpRecord> {
+    steps(client, call).find(|op| matches!(&*op.call, Call::Ordered { .. }))
+}
+
+/// Returns the steps of a call, the latest first.
+fn steps(client: &Client, call: OpId) -> impl Iterator<Item = &OpRecord> {
+    let later = client.ops().rev().take_while(move |(id, _)| *id != call);
+    later.map(|(_, op)| op).filter(move |op| op.part_of == Some(call))
+}
+
+/// Returns the last value of each key among the messages that a watch has kept.
+fn watched_values(watch: &OpRecord) -> BTreeMap<String, String> {
+    let mut values = BTreeMap::new();
+    for (_, message) in &watch.received {
+        let Some(SubjectKind::Key { key, .. }) = SubjectKind::of(&message.subject) else { continue };
+        match Operation::read(message.header("KV-Operation"), message.header("Nats-Marker-Reason")) {
+            Operation::Put => values.insert(key.to_owned(), escaped(&message.payload, VALUE)),
+            Operation::Delete | Operation::Purge => values.remove(key),
+        };
+    }
+    values
+}
+
+fn upload(client: &Client, id: OpId, op: &OpRecord, put: &object::Op) -> Transfer {
+    let size = put.content.as_ref().map_or(0, object::Content::size);
+    let chunks = size.div_ceil(u64::from(put.chunk_size().max(1)));
+    let of_step = |step: &OpRecord| match &*step.call {
+        Call::Upload(upload) => upload.subject.rsplit('.').next().map(str::to_owned),
+        _ => None,
+    };
+    let (nuid, progress) = match op.outcome.as_deref() {
+        Some(Outcome::Object(Ok(ObjectResult::Stored(info)))) => {
+            (Some(info.nuid.clone()), Progress::Sent)
+        }
+        Some(_) => (steps(client, id).find_map(of_step), Progress::NotSent),
+        None => (steps(client, id).find_map(of_step), Progress::Sending),
+    };
+    Transfer {
+        name: put.name.clone(),
+        nuid: nuid.unwrap_or_default(),
+        size,
+        chunks: all_chunks(chunks),
+        progress,
+    }
+}
+
+fn download(
+    world: &World,
+    app: ProcId,
+    reader: Option<&OpRecord>,
+    op: &OpRecord,
+    get: &object::Op,
+) -> Transfer {
+    let name = get.name.clone();
+    let progress = match op.outcome.as_deref() {
+        Some(Outcome::Object(Ok(ObjectResult::Downloaded(got)))) => {
+            let object::ObjectInfo { nuid, size, chunks, .. } = &got.info;
+            let progress = Progress::DigestMatches;
+            return Transfer { name, nuid: nuid.clone(), size: *size, chunks: all_chunks(*chunks), progress };
+        }
+        Some(Outcome::Object(Err(ObjectError::DigestMismatch { .. }))) => Progress::DigestDiffers,
+        Some(_) => Progress::NotReceived,
+        None => Progress::Receiving(reader.map_or(0, |reader| reader.received_bytes)),
+    };
+    let mut transfer = Transfer { name, nuid: String::new(), size: 0, chunks: Vec::new(), progress };
+    let stream = world.cluster_of(app).and_then(|at| world.stream(at, &format!("OBJ_{}", get.bucket)));
+    let Some((view, best)) = stream.as_ref().and_then(|view| Some((view, view.best()?))) else {
+        return transfer;
+    };
+    // The object may have been replaced since.
+    let mut objects = ObjectStore::of(best.stream).objects.into_iter();
+    if let Some(object) = objects.find(|it| it.name == get.name && it.meta.at <= op.started) {
+        let mut received = reader.map_or(0, |reader| reader.received_total);
+        for chunk in chunk_sequences(world, view, &object) {
+            let has_it = chunk.is_some() && received > 0;
+            received -= u64::from(has_it);
+            transfer.chunks.push(has_it);
+        }
+        transfer.size = object.info.size;
+        transfer.nuid = object.info.nuid;
+    }
+    transfer
+}
+
+/// Returns chunks that are all there. Many look like one, so no more are listed than a store reads.
+fn all_chunks(count: u64) -> Vec<bool> {
+    vec![true; count.min(windtunnel_engine::world::bucket::MOST as u64) as usize]
+}

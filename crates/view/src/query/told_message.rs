@@ -1,0 +1,101 @@
+//! The stored message that an event is about, so that the picture can show the one that its caption tells.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::{self, Delivery, Outcome};
+use windtunnel_engine::kernel::{EventId, EventKind};
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::server::{self, ConsumerNote, SourcingNote};
+use windtunnel_engine::world::{Event, Note};
+
+use crate::base::entity::Entity;
+use crate::base::names::Names;
+
+/// The number of events around one among which those of the same step are searched.
+const STEP: u64 = 6;
+
+/// Returns the message that an event is about, in one of the streams that have it.
+pub fn told_message(names: Names<'_>, event: EventId) -> Option<Entity> {
+    let event = names.event(event)?;
+    let cluster = names.world().cluster_of(event.place)?;
+    let in_step = |other: &&Event| (other.place, other.at) == (event.place, event.at);
+    let later = (1..=STEP).filter_map(|n| names.event(EventId(event.id.0 + n))).take_while(in_step);
+    let earlier = names.trace().causes(event.id).skip(1).take(STEP as usize).take_while(in_step);
+    let (stream, seq) = match &event.kind {
+        // The message that is committed or accepted gets its sequence just afterwards.
+        EventKind::Note(Note::Server(
+            server::Note::Committed { .. }
+            | server::Note::Sourcing { what: SourcingNote::Accepted { .. }, .. },
+        )) => later.filter_map(|it| position(names, it)).next().or_else(|| accepted(names, event)),
+        EventKind::Note(Note::Client(_)) => {
+            position(names, event).or_else(|| earlier.filter_map(|it| position(names, it)).next())
+        }
+        _ => position(names, event),
+    }?;
+    Some(names.placed(&Entity::Message { cluster, stream, seq }))
+}
+
+/// Returns the stream and the sequence that an event names.
+fn position(names: Names<'_>, event: &Event) -> Option<(Arc<str>, u64)> {
+    match &event.kind {
+        EventKind::Note(Note::Server(note)) => {
+            let seq = match note {
+                server::Note::Stored { seq, .. } | server::Note::Duplicate { seq, .. } => *seq,
+                server::Note::Consumer { what, .. } => of_consumer(what)?,
+                _ => return None,
+            };
+            Some((Arc::clone(note.stream()?), seq))
+        }
+        EventKind::Note(Note::Client(note)) => match note {
+            client::Note::WorkStarted { task, .. }
+            | client::Note::WorkEnded { task, .. }
+            | client::Note::StillWorking { task } => Some((Arc::clone(&task.stream), task.seq)),
+            client::Note::WorkerCrashes { tasks } => {
+                tasks.first().map(|task| (Arc::clone(&task.stream), task.seq))
+            }
+            client::Note::OpEnded { outcome, .. } => match &**outcome {
+                Outcome::Acked { acks, .. } => of_message(acks.last()?),
+                _ => None,
+            },
+            _ => None,
+        },
+        EventKind::Arrived { sent, .. } => of_message(names.sent(*sent)?.frame.message()?),
+        _ => None,
+    }
+}
+
+/// Returns the place that a message gets which a mirror has accepted, and not stored yet.
+fn accepted(names: Names<'_>, event: &Event) -> Option<(Arc<str>, u64)> {
+    let EventKind::Note(Note::Server(server::Note::Sourcing { stream, what, .. })) = &event.kind
+    else {
+        return None;
+    };
+    let view = names.world().stream(names.world().cluster_of(event.place)?, stream)?;
+    view.config()?.mirror.as_ref()?;
+    Some((Arc::clone(stream), what.seq()?))
+}
+
+const fn of_consumer(note: &ConsumerNote) -> Option<u64> {
+    match note {
+        ConsumerNote::Delivered(delivery) | ConsumerNote::Redelivered { delivery, .. } => {
+            Some(delivery.seq)
+        }
+        ConsumerNote::Acked { seq, .. }
+        | ConsumerNote::Nak { seq, .. }
+        | ConsumerNote::InProgress { seq }
+        | ConsumerNote::Terminated { seq }
+        | ConsumerNote::AckWaitOver { seq }
+        | ConsumerNote::GaveUp { seq, .. } => Some(*seq),
+        _ => None,
+    }
+}
+
+/// Returns the message that a delivery carries, or that an ack of a stream names.
+fn of_message(message: &Message) -> Option<(Arc<str>, u64)> {
+    if let Some(delivery) = Delivery::of(message) {
+        return Some((delivery.stream, delivery.stream_seq));
+    }
+    let ack = PubAck::parse(&message.payload).filter(|ack| ack.seq > 0)?;
+    Some((ack.stream.into(), ack.seq))
+}

@@ -1,0 +1,152 @@
+//! A group of app cards in a folded region: side by side, as large as there is room. When room is short they
+//! become low, then take another row, and the last ones are only counted.
+
+use std::ops::Range;
+
+use super::form::{CardSize, Form};
+use super::slots::{AppSlot, CardBody, ClusterSlots};
+use crate::model::{Point, Rect, TextStyle};
+
+/// The height of a card with its name and one line of text, and of one with only its name.
+pub(crate) const TWO_LINES: f64 = 44.0;
+pub(super) const LOW: f64 = 28.0;
+/// The height of a line with a value.
+pub(crate) const VALUE_LINE: f64 = 15.0;
+/// The distance between two cards.
+pub(super) const APART: f64 = 10.0;
+/// The least width in which a line of text says something.
+const NARROWEST: f64 = 112.0;
+/// The width of the count of the apps without a card.
+const COUNT: f64 = 66.0;
+
+/// The places of some apps that stand together.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct CardGroup {
+    /// The slots of the apps, in the order of the cards.
+    pub slots: Vec<usize>,
+    /// The cards. If there are fewer than apps, any of these fits on any card.
+    pub cards: Vec<Rect>,
+    /// The place of the count of the others.
+    pub count: Option<Rect>,
+}
+
+impl CardGroup {
+    /// Places apps in the middle of a width, from the height 0 down.
+    pub(super) fn new(cluster: &ClusterSlots, slots: Vec<usize>, width: f64, form: &Form) -> Self {
+        let apps: Vec<&AppSlot> = slots.iter().map(|slot| &cluster.apps[*slot]).collect();
+        let share = (width + APART) / apps.len().max(1) as f64 - APART;
+        let widest = apps.iter().map(|app| least_width(app)).fold(0.0, f64::max);
+        let mut group = Self { slots, ..Self::default() };
+        if form.cards != CardSize::Low && share >= widest.max(NARROWEST) {
+            let sizes = apps.iter().map(|app| size(app, form.cards));
+            group.add_row(sizes.map(|card| Rect { w: card.w.min(share), ..card }).collect(), width);
+            return group;
+        }
+        let low = |w: f64| Rect::new(0.0, 0.0, w.min(width), LOW);
+        let rows = wrap(apps.iter().map(|app| low(least_width(app))), width);
+        if rows.len() <= form.card_rows {
+            rows.into_iter().for_each(|row| group.add_row(row, width));
+            return group;
+        }
+        let fitting = |room: f64| ((room + APART) / (widest + APART)) as usize;
+        for _ in 1..form.card_rows {
+            group.add_row(vec![low(widest); fitting(width).max(1)], width);
+        }
+        let mut last = vec![low(widest); fitting(width - COUNT - APART)];
+        last.push(low(COUNT));
+        group.add_row(last, width);
+        group.count = group.cards.pop();
+        group
+    }
+
+    fn add_row(&mut self, cards: Vec<Rect>, width: f64) {
+        let y = if self.cards.is_empty() { 0.0 } else { self.bottom() + APART };
+        let mut x = (width - row_width(&cards)) / 2.0;
+        for card in cards {
+            self.cards.push(Rect { x, y, ..card });
+            x += card.w + APART;
+        }
+    }
+
+    /// Returns its lower edge; 0 if it is empty.
+    pub(super) fn bottom(&self) -> f64 {
+        self.cards.iter().chain(&self.count).map(Rect::bottom).fold(0.0, f64::max)
+    }
+
+    pub(super) fn is_one_row(&self) -> bool {
+        self.count.is_none() && self.cards.array_windows().all(|[a, b]| a.y == b.y)
+    }
+
+    /// Returns it moved by this much.
+    pub(super) fn moved(mut self, by: Point) -> Self {
+        for card in self.cards.iter_mut().chain(&mut self.count) {
+            *card = card.moved(by);
+        }
+        self
+    }
+
+    /// Moves the cards of a single row as near to these centres as they get within a range, without changing
+    /// their order. Those with the same centre share it.
+    pub(super) fn pull_towards(&mut self, centres: &[f64], range: Range<f64>) {
+        let mut rest = self.cards.as_mut_slice();
+        let mut free_from = range.start;
+        for same in centres.chunk_by(|a, b| a == b) {
+            let (cards, later) = rest.split_at_mut(same.len());
+            free_from = free_from.max(same[0] - row_width(cards) / 2.0);
+            for card in cards {
+                card.x = free_from;
+                free_from += card.w + APART;
+            }
+            rest = later;
+        }
+        let mut free_to = range.end;
+        for card in self.cards.iter_mut().rev() {
+            card.x = card.x.min(free_to - card.w);
+            free_to = card.x - APART;
+        }
+    }
+}
+
+/// Returns the width of cards side by side.
+pub(super) fn row_width(cards: &[Rect]) -> f64 {
+    cards.iter().map(|card| card.w + APART).sum::<f64>() - APART
+}
+
+/// Returns the width of a low card: its name, and its button or the number of its task.
+pub(super) fn least_width(app: &AppSlot) -> f64 {
+    let beside = match app.body {
+ _ if app.has_button => 24.0,
+ CardBody::Tasks => 32.0,
+ _ => 0.0 };
+    TextStyle::Name.width(&app.name) + 18.0 + beside
+}
+
+/// Returns the size that a card has if there is room.
+fn size(app: &AppSlot, cards: CardSize) -> Rect {
+    let (w, h) = match app.body {
+        _ if cards != CardSize::Full => (230.0, TWO_LINES),
+        CardBody::Text => (210.0, TWO_LINES),
+        CardBody::Chunks => (330.0, 72.0),
+        CardBody::Values(lines) => (260.0, 32.0 + lines as f64 * VALUE_LINE),
+        CardBody::Tasks => (240.0, 82.0),
+    };
+    Rect::new(0.0, 0.0, f64::max(w, least_width(app) + 30.0), h)
+}
+
+/// Breaks cards into rows.
+fn wrap(cards: impl Iterator<Item = Rect>, width: f64) -> Vec<Vec<Rect>> {
+    let mut rows: Vec<Vec<Rect>> = Vec::new();
+    for card in cards {
+        match rows.last_mut() {
+            Some(row) if row_width(row) + APART + card.w <= width => row.push(card),
+            _ => rows.push(vec![card]),
+        }
+    }
+    rows
+}
+
+/// Returns a key that sorts names as people do: `worker-2` before `worker-10`.
+pub(super) fn name_order(name: &str) -> (&str, usize, &str) {
+    let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    (stem, name.len(), name)
+}

@@ -1,0 +1,112 @@
+//! The forms in which a folded region draws its contents, from the most to the least detailed. The stage
+//! takes the first in which everything fits.
+
+/// The size of the cards of apps.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum CardSize {
+    /// With what the app has: its values, tasks or chunks.
+    Full,
+    /// Its name and one line of text.
+    TwoLines,
+    /// Only its name.
+    Low,
+}
+
+/// The streams that are only a line beside their name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Lines {
+    None,
+    /// All but those that the last action or the lesson's step is about.
+    Others,
+    All,
+}
+
+/// The sizes of a region's contents, in pixels.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Form {
+    /// The number of lines of text on a cell.
+    pub(super) cell_lines: usize,
+    /// The most lines below the cells, each with their status for one reader.
+    pub(super) status_rows: usize,
+    /// True if a bucket shows its stream above its keys.
+    pub(super) shows_bucket_stream: bool,
+    /// The height of the row of a key or object, and the most rows.
+    pub(super) key_row: f64,
+    pub(super) most_keys: usize,
+    pub(super) cards: CardSize,
+    /// The most rows of cards in a group; further apps are counted.
+    pub(super) card_rows: usize,
+    /// The height of a consumer's bar.
+    pub(super) bar: f64,
+    /// The least length of an arrow.
+    pub(super) arrow: f64,
+    /// The least distance between two rows of regions.
+    pub(super) link: f64,
+    pub(super) lines: Lines,
+    /// The most columns of streams in an unfolded region.
+    pub(super) columns: usize,
+}
+
+/// The most rows of keys or objects that a bucket ever has.
+pub(crate) const MOST_KEYS: usize = 15;
+
+const ROOMY: Form = Form {
+    cell_lines: 3,
+    status_rows: 3,
+    shows_bucket_stream: true,
+    key_row: 30.0,
+    most_keys: MOST_KEYS,
+    cards: CardSize::Full,
+    card_rows: 2,
+    bar: 28.0,
+    arrow: 20.0,
+    link: 76.0,
+    lines: Lines::None,
+    columns: 1,
+};
+const USUAL: Form = Form { key_row: 21.0, bar: 24.0, arrow: 14.0, link: 68.0, ..ROOMY };
+const TWO_LINES: Form = Form { cell_lines: 2, key_row: 19.0, link: 60.0, ..USUAL };
+const COMPACT: Form =
+    Form { cards: CardSize::TwoLines, key_row: 18.0, arrow: 12.0, link: 48.0, ..TWO_LINES };
+const LOW: Form = Form {
+    status_rows: 1,
+    shows_bucket_stream: false,
+    cards: CardSize::Low,
+    bar: 20.0,
+    arrow: 9.0,
+    link: 34.0,
+    columns: 2,
+    ..COMPACT
+};
+const LOWEST: Form = Form { cell_lines: 1, most_keys: 5, link: 28.0, columns: 3, ..LOW };
+
+/// The forms in which every stream shows its messages.
+pub(super) const DETAILED: [Form; 9] = [
+    ROOMY,
+    USUAL,
+    TWO_LINES,
+    COMPACT,
+    Form { cards: CardSize::Low, most_keys: 8, ..COMPACT },
+    Form { cards: CardSize::TwoLines, ..LOW },
+    LOW,
+    Form { most_keys: 5, ..LOW },
+    LOWEST,
+];
+
+/// The forms for many streams.
+pub(super) const WITH_LINES: [Form; 3] = [
+    Form { lines: Lines::Others, most_keys: 5, ..LOW },
+    Form { lines: Lines::All, ..LOW },
+    Form { lines: Lines::All, card_rows: 1, ..LOWEST },
+];
+
+/// How much of the spare height a folded region takes.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Stretch {
+    /// The space above its contents, in pixels.
+    pub(super) margin: f64,
+    /// The part of their further length that the arrows of writers get, 0 to 1.
+    pub(super) above: f64,
+    /// The same for all other arrows.
+    pub(super) below: f64,
+}

@@ -1,0 +1,65 @@
+//! The order from top to bottom of things that copy from each other: streams, and regions.
+
+/// The copying from one thing to another, each given by its index.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Copying {
+    pub(crate) from: usize,
+    pub(crate) to: usize,
+}
+
+/// Returns a rank for each of `count` things: 0 without an origin, and else one more than its lowest origin
+/// has. Things that copy from each other have the same rank.
+pub(super) fn ranks(count: usize, all: &[Copying]) -> Vec<usize> {
+    let steps: Vec<usize> = all.iter().map(|it| usize::from(!reaches(all, it.to, it.from))).collect();
+    let mut ranks = vec![0; count];
+    let mut has_changed = true;
+    while has_changed {
+        has_changed = false;
+        for (Copying { from, to }, step) in all.iter().zip(&steps) {
+            if ranks[*to] < ranks[*from] + step {
+                ranks[*to] = ranks[*from] + step;
+                has_changed = true;
+            }
+        }
+    }
+    ranks
+}
+
+/// Returns whether messages get from one thing to another.
+fn reaches(all: &[Copying], start: usize, goal: usize) -> bool {
+    let mut reached = vec![start];
+    let mut next = 0;
+    while let Some(&at) = reached.get(next) {
+        for it in all.iter().filter(|it| it.from == at) {
+            if !reached.contains(&it.to) {
+                reached.push(it.to);
+            }
+        }
+        next += 1;
+    }
+    reached.contains(&goal)
+}
+
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn an_origin_is_above_its_copy_unless_they_copy_from_each_other(
+            pairs in prop::collection::vec((0_usize..7, 0_usize..7), 0..12),
+        ) {
+            let all: Vec<Copying> = pairs.into_iter().map(|(from, to)| Copying { from, to }).collect();
+            let ranks = ranks(7, &all);
+            for Copying { from, to } in &all {
+                if reaches(&all, *to, *from) {
+                    prop_assert_eq!(ranks[*from], ranks[*to]);
+                } else {
+                    prop_assert!(ranks[*from] < ranks[*to]);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,265 @@
+//! The courses of arrows. They have right angles, and pass around everything solid.
+//!
+//! Most lead straight down, then across just above their stream's name, and down again to a cell. Where that
+//! is not possible, an arrow takes the shortest course with few bends.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use super::edges::straightened;
+use crate::model::{Point, Rect, Way};
+
+/// The least distance of an arrow from solid things.
+const CLEARANCE: f64 = 3.0;
+/// The distance from solid things at which an arrow passes or turns.
+pub(crate) const LANE: f64 = 5.0;
+/// The distance between parallel arrows.
+const APART: f64 = 5.0;
+/// The least distance of an arrow from the corners of the thing that it leaves.
+const CORNER: f64 = 12.0;
+/// The cost of a bend, as a detour in pixels.
+const BEND: f64 = 40.0;
+/// The factor for the length along which an arrow covers one that leads elsewhere.
+const COVERING: f64 = 6.0;
+
+/// A place at which an arrow may begin or end.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Port {
+    /// The point on the thing's edge.
+    pub(crate) at: Point,
+    /// The point outside of it from which the arrow goes straight there.
+    pub(crate) outside: Point,
+    /// The length of a detour to another port that is as good as using this one, in pixels.
+    pub(crate) cost: f64,
+}
+
+impl Port {
+    /// Returns ports in the middle of the left and the right side of a box.
+    pub(crate) fn at_sides(rect: Rect, cost: f64) -> [Self; 2] {
+        let y = rect.centre().y;
+        [(rect.x, -2.0 * LANE), (rect.right(), 2.0 * LANE)]
+            .map(|(x, out)| Self { at: Point::new(x, y), outside: Point::new(x + out, y), cost })
+    }
+
+    /// Returns a port on the lower edge of a box.
+    pub(crate) fn below(rect: Rect, x: f64, cost: f64) -> Self {
+        Self { at: Point::new(x, rect.bottom()), outside: Point::new(x, rect.bottom() + LANE), cost }
+    }
+}
+
+/// Finds the courses of arrows, one after the other.
+pub(crate) struct Router {
+    bounds: Rect,
+    solids: Vec<Rect>,
+    /// The courses so far.
+    drawn: Vec<Vec<Point>>,
+}
+
+impl Router {
+    pub(crate) fn new(bounds: Rect, solids: Vec<Rect>) -> Self {
+        Self { bounds, solids, drawn: Vec::new() }
+    }
+
+    /// Returns the place nearest to `wanted` at which an arrow can leave the lower or upper edge of a box and
+    /// go straight to a height. `walls` are solid too.
+    pub(crate) fn straight(&self, from: Rect, to_y: f64, wanted: f64, walls: &[Rect]) -> Option<f64> {
+        let (top, bottom) = if to_y > from.y { (from.bottom(), to_y) } else { (to_y, from.y) };
+        let is_between = |solid: &&Rect| solid.y < bottom - 0.5 && solid.bottom() > top + 0.5;
+        let between = self.solids.iter().chain(walls).filter(is_between);
+        let mut taken: Vec<Rect> = between.map(|solid| solid.grow(2.0 * LANE)).collect();
+        let legs = self.drawn.iter().flat_map(|way| way.array_windows());
+        let upright = legs.filter(|[a, b]| a.x == b.x).map(|[a, b]| Rect::between(*a, *b));
+        taken.extend(upright.filter(|leg| is_between(&leg)).map(|leg| leg.grow(2.0 * APART)));
+        let margin = CORNER.min(from.w / 2.0);
+        let range = from.x + margin..=from.right() - margin;
+        let wanted = wanted.max(*range.start()).min(*range.end());
+        let edges = taken.iter().flat_map(|solid| [solid.x, solid.right()]);
+        let is_free = |x: &f64| {
+            range.contains(x) && !taken.iter().any(|solid| solid.x < *x && *x < solid.right())
+        };
+        let free = std::iter::once(wanted).chain(edges).filter(is_free);
+        free.min_by(|a, b| (a - wanted).abs().total_cmp(&(b - wanted).abs()))
+    }
+
+    /// Returns the course down from a box and across to a port on top of something, if that is free.
+    pub(crate) fn down(&mut self, from: Rect, wanted: f64, to: Port, walls: &[Rect]) -> Option<Way> {
+        if to.outside.y < from.bottom() {
+            return None;
+        }
+        let x = self.straight(from, to.outside.y, wanted, walls)?;
+        let turn = Point::new(x, to.outside.y);
+        let across = Rect::between(turn, to.outside);
+        let is_free = !self.solids.iter().chain(walls).any(|solid| solid.overlaps(&across));
+        is_free.then(|| self.add(&[Point::new(x, from.bottom()), turn, to.outside, to.at]))
+    }
+
+    /// Returns the best course from one of some ports to one of others; a straight line if there is none.
+    pub(crate) fn around(&mut self, from: &[Port], to: &[Port], walls: &[Rect]) -> Way {
+        let found = Grid::new(self, from, to, walls).search(from, to);
+        let direct = || from.iter().take(1).chain(to.first()).map(|port| port.at).collect();
+        self.add(&found.unwrap_or_else(direct))
+    }
+
+    /// Records a course, which later ones avoid.
+    pub(crate) fn add(&mut self, points: &[Point]) -> Way {
+        let points = straightened(points);
+        self.drawn.push(points.clone());
+        Way::Legs(points)
+    }
+}
+
+/// The lines along which an arrow can run, and their crossings.
+struct Grid {
+    xs: Vec<f64>,
+    ys: Vec<f64>,
+    /// For each crossing, row by row: the cost per pixel of going on to the right, and down.
+    costs: Vec<[f64; 2]>,
+}
+
+/// The directions, as indices into [`Grid::costs`].
+const LEVEL: usize = 0;
+const UPRIGHT: usize = 1;
+
+impl Grid {
+    fn new(router: &Router, from: &[Port], to: &[Port], walls: &[Rect]) -> Self {
+        let solids = router.solids.iter().filter(|solid| !walls.iter().any(|it| it.contains(solid)));
+        let solids: Vec<Rect> = solids.chain(walls).copied().collect();
+        // Arrows with the same end may join.
+        let ends_elsewhere = |way: &&Vec<Point>| !to.iter().any(|port| way.last() == Some(&port.at));
+        let legs = router.drawn.iter().filter(ends_elsewhere).flat_map(|way| way.array_windows());
+        let legs: Vec<Rect> = legs.map(|[a, b]| Rect::between(*a, *b)).collect();
+        let boxes = solids.iter().map(|it| it.grow(LANE)).chain(legs.iter().map(|it| it.grow(APART)));
+        let ports = from.iter().chain(to).map(|port| Rect::around(port.outside, 0.0));
+        let boxes: Vec<Rect> = boxes.chain(ports).collect();
+        let lines = |edges: fn(&Rect) -> [f64; 2]| {
+            let [least, most] = edges(&router.bounds);
+            let mut all: Vec<f64> = boxes.iter().flat_map(edges).collect();
+            all.retain(|at| (least..=most).contains(at));
+            all.sort_by(f64::total_cmp);
+            all.dedup();
+            all
+        };
+        let xs = lines(|rect| [rect.x, rect.right()]);
+        let ys = lines(|rect| [rect.y, rect.bottom()]);
+        let mut grid = Self { costs: vec![[1.0; 2]; xs.len() * ys.len()], xs, ys };
+        for leg in legs {
+            let direction = if leg.w > leg.h { LEVEL } else { UPRIGHT };
+            grid.set_cost(leg.grow(APART / 2.0), direction, COVERING);
+        }
+        for solid in solids {
+            grid.set_cost(solid.grow(CLEARANCE), LEVEL, f64::INFINITY);
+            grid.set_cost(solid.grow(CLEARANCE), UPRIGHT, f64::INFINITY);
+        }
+        grid
+    }
+
+    /// Sets the cost of all pieces of lines in one direction that enter a box.
+    fn set_cost(&mut self, rect: Rect, direction: usize, cost: f64) {
+        let within = |all: &[f64], from: f64, to: f64, is_along: bool| {
+            let first = all.partition_point(|at| *at <= from);
+            first.saturating_sub(usize::from(is_along))..all.partition_point(|at| *at < to)
+        };
+        for row in within(&self.ys, rect.y, rect.bottom(), direction == UPRIGHT) {
+            for column in within(&self.xs, rect.x, rect.right(), direction == LEVEL) {
+                self.costs[row * self.xs.len() + column][direction] = cost;
+            }
+        }
+    }
+
+    fn point(&self, crossing: usize) -> Point {
+        Point::new(self.xs[crossing % self.xs.len()], self.ys[crossing / self.xs.len()])
+    }
+
+    /// Returns the state of the search at a port: twice its crossing, plus the direction in which it leads.
+    fn state(&self, port: &Port) -> Option<usize> {
+        let column = self.xs.iter().position(|x| *x == port.outside.x)?;
+        let row = self.ys.iter().position(|y| *y == port.outside.y)?;
+        let direction = if port.at.y == port.outside.y { LEVEL } else { UPRIGHT };
+        Some(2 * (row * self.xs.len() + column) + direction)
+    }
+
+    /// Returns the states that follow one, each with the cost of the step: a bend, or the next crossing.
+    fn steps(&self, state: usize) -> impl Iterator<Item = (usize, f64)> {
+        let crossing = state / 2;
+        let direction = state % 2;
+        let (stride, place, count) = match direction {
+            LEVEL => (1, crossing % self.xs.len(), self.xs.len()),
+            _ => (self.xs.len(), crossing / self.xs.len(), self.ys.len()),
+        };
+        let before = (place > 0).then(|| crossing - stride);
+        let after = (place + 1 < count).then(|| crossing + stride);
+        let straight_on = before.into_iter().chain(after).map(move |next| {
+            let length = self.point(crossing).distance(self.point(next));
+            (2 * next + direction, length * self.costs[crossing.min(next)][direction])
+        });
+        straight_on.chain([(state ^ 1, BEND)])
+    }
+
+    /// Returns the cheapest course, by Dijkstra's algorithm.
+    fn search(&self, from: &[Port], to: &[Port]) -> Option<Vec<Point>> {
+        let mut costs = vec![f64::INFINITY; 2 * self.costs.len()];
+        let mut previous: Vec<Option<usize>> = vec![None; costs.len()];
+        // The bits of positive floats have the order of their values.
+        let mut open = BinaryHeap::new();
+        for (port, state) in from.iter().filter_map(|port| Some((port, self.state(port)?))) {
+            costs[state] = port.cost;
+            open.push(Reverse((port.cost.to_bits(), state)));
+        }
+        while let Some(Reverse((bits, state))) = open.pop() {
+            if bits > costs[state].to_bits() {
+                continue;
+            }
+            for (next, step) in self.steps(state) {
+                if costs[state] + step < costs[next] {
+                    costs[next] = costs[state] + step;
+                    previous[next] = Some(state);
+                    open.push(Reverse((costs[next].to_bits(), next)));
+                }
+            }
+        }
+        let ends = to.iter().filter_map(|port| Some((port, self.state(port)?)));
+        let total = |(port, state): &(&Port, usize)| port.cost + costs[*state];
+        let (end, last) = ends.min_by(|a, b| total(a).total_cmp(&total(b)))?;
+        let states: Vec<usize> = std::iter::successors(Some(last), |it| previous[*it]).collect();
+        let start = from.iter().find(|port| self.state(port).as_ref() == states.last())?;
+        let between = states.iter().rev().map(|state| self.point(state / 2));
+        Some(std::iter::once(start.at).chain(between).chain([end.at]).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const VIEW: Rect = Rect::new(0.0, 0.0, 800.0, 500.0);
+    const ORIGIN: Rect = Rect::new(100.0, 50.0, 600.0, 60.0);
+    const COPY: Rect = Rect::new(100.0, 400.0, 600.0, 60.0);
+    const TIP: Port =
+        Port { at: Point::new(650.0, 400.0), outside: Point::new(650.0, 380.0), cost: 0.0 };
+
+    #[test]
+    fn an_arrow_leads_down_at_the_free_place_nearest_to_the_wanted_one() {
+        let card = Rect::new(350.0, 200.0, 200.0, 40.0);
+        let mut router = Router::new(VIEW, vec![ORIGIN, card, COPY]);
+        let way = router.down(ORIGIN, 400.0, TIP, &[]).unwrap();
+        let corners = [(340.0, 110.0), (340.0, 380.0), (650.0, 380.0), (650.0, 400.0)];
+        assert_eq!(way, Way::Legs(corners.map(|(x, y)| Point::new(x, y)).into()));
+        let second = router.down(ORIGIN, 400.0, TIP, &[]).unwrap();
+        assert_eq!(second.point(0.0).x, 330.0, "beside the first");
+    }
+
+    #[test]
+    fn arrows_pass_around_a_stream_between_their_ends_and_do_not_cover_each_other() {
+        let between = Rect::new(100.0, 200.0, 600.0, 60.0);
+        let mut router = Router::new(VIEW, vec![ORIGIN, between, COPY]);
+        assert_eq!(router.down(ORIGIN, 400.0, TIP, &[]), None);
+        let [_, right] = Port::at_sides(ORIGIN, 0.0);
+        let ways = [TIP, Port::at_sides(COPY, 0.0)[1]].map(|to| router.around(&[right], &[to], &[]));
+        for way in &ways {
+            assert!(way.legs().all(|[a, b]| a.x == b.x || a.y == b.y), "{way:?}");
+            assert!(![ORIGIN, between, COPY].iter().any(|it| way.crosses(&it.grow(-0.5))), "{way:?}");
+        }
+        let beside = |way: &Way| way.legs().find(|[a, b]| a.y < 230.0 && b.y > 230.0).unwrap()[0].x;
+        assert!((beside(&ways[0]) - beside(&ways[1])).abs() >= APART, "{ways:?}");
+    }
+}

@@ -1,0 +1,75 @@
+//! The streams of an unfolded region: below each other, each with a row for every consumer. A bucket shows
+//! only its keys.
+
+use super::form::Form;
+use super::slots::{ClusterSlots, StreamSlot};
+use super::streams::{KEYS_PAD, TITLE, TapePlace, cells_height, least_key_rows};
+use super::Point;
+
+/// The least room below a stream.
+const FOOT: f64 = 23.0;
+/// The least distance from one stream to the next.
+pub(super) const PITCH: f64 = TITLE + cells_height(1) + FOOT;
+/// The room above a stream for the arrows that enter it, and for their labels.
+const INLET: f64 = 8.0;
+const LABEL: f64 = 20.0;
+/// The height of the row of a consumer, and of a key.
+pub(crate) const CONSUMER_ROW: f64 = 14.0;
+pub(super) const KEY_ROW: f64 = 18.0;
+/// The least width of a column of streams, and the space between two.
+const COLUMN: f64 = 340.0;
+const GUTTER: f64 = 28.0;
+
+/// The streams of a panel, measured from the upper left corner of their room.
+pub(super) struct StreamArea {
+    pub(super) tapes: Vec<TapePlace>,
+    pub(super) height: f64,
+    /// The height if all buckets were empty; none if there is no bucket.
+    pub(super) with_empty_buckets: Option<f64>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Column {
+    /// Its height if all streams were empty. That decides, so that none changes its column when one grows.
+    least: f64,
+    height: f64,
+}
+
+impl StreamArea {
+    /// Places each stream in the column that is shortest so far, with cells of this many lines.
+    pub(super) fn new(cluster: &ClusterSlots, width: f64, form: &Form, cell_lines: usize) -> Self {
+        let form =
+            Form { cell_lines, status_rows: 0, shows_bucket_stream: false, key_row: KEY_ROW, ..*form };
+        let count = form.columns.min(((width + GUTTER) / (COLUMN + GUTTER)) as usize).max(1);
+        let w = (width + GUTTER) / count as f64 - GUTTER;
+        let mut columns = vec![Column::default(); count];
+        let place = |stream: &StreamSlot| {
+            let shortest =
+                columns.iter_mut().enumerate().min_by(|(_, a), (_, b)| a.least.total_cmp(&b.least));
+            let Some((n, column)) = shortest else { return TapePlace::default() };
+            let needs = stream.needs;
+            let above = if needs.is_copy { INLET } else { 0.0 } + needs.labels as f64 * LABEL;
+            let corner = Point::new(n as f64 * (w + GUTTER), column.height + above);
+            let mut tape = TapePlace::new(stream, corner, w, &form);
+            if stream.bucket().is_some() {
+                tape.consumer_rows = 1;
+                let empty = least_key_rows(stream) as f64 * KEY_ROW + 2.0 * KEYS_PAD;
+                column.least += TITLE + empty + FOOT;
+            } else {
+                tape.consumer_rows = needs.consumers.max(1);
+                column.least += PITCH;
+            }
+            let below = FOOT.max(tape.consumer_rows as f64 * CONSUMER_ROW + 6.0);
+            column.height = tape.rect.bottom() + below;
+            tape
+        };
+        let tapes = cluster.streams.iter().map(place).collect();
+        let highest = |of: fn(&Column) -> f64| columns.iter().map(of).fold(0.0, f64::max);
+        let has_bucket = cluster.streams.iter().any(|stream| stream.bucket().is_some());
+        Self {
+            tapes,
+            height: highest(|column| column.height),
+            with_empty_buckets: has_bucket.then(|| highest(|column| column.least)),
+        }
+    }
+}

@@ -1,0 +1,209 @@
+//! What an app has, on its card: a worker its task and its buffer, a watcher its values, and the writer or
+//! reader of an object its chunks.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+use windtunnel_engine::client::{Activity, Client, Task};
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::results::StreamKey;
+
+use super::chunk_bar::runs;
+use super::context::StageContext;
+use super::places::AppPlace;
+use crate::base::entity::Entity;
+use crate::base::format::{count, escaped, grouped, size};
+use crate::base::palette::Token;
+use crate::base::tints::Tinted;
+use crate::model::{Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText};
+use crate::query::holding::{Holding, Progress, Transfer};
+use crate::stage::layout::labels::{chip, fit};
+use crate::stage::layout::{TWO_LINES, VALUE_LINE};
+
+/// The room at the right of a low card for the number of its task.
+pub(super) const LOW_TASK: f64 = 38.0;
+/// The space at the left and right of a card's body, and the distance of that from the card's top.
+const PAD: f64 = 10.0;
+const TOP: f64 = 28.0;
+/// The space between two tasks.
+const APART: f64 = 4.0;
+/// The width of the longest time that is left, with the word after it.
+const TIME_LEFT: f64 = 56.0;
+
+/// Adds what an app has to its card, as far as that has room. Its description gets what the eye sees there.
+pub(super) fn add(view: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
+    let has_body = card.rect.h > TWO_LINES;
+    match &place.holding {
+        Some(Holding::Tasks { tasks, work }) => add_tasks(view, place, tasks, work.clone(), card),
+        Some(Holding::Values { pattern, values }) if has_body => add_values(pattern, values, card),
+        Some(Holding::Object(transfer)) => add_transfer(view, transfer, card),
+        _ => {
+            let received = card.received.filter(|_| card.does.is_some());
+            add_summary(received.map(|count| format!("got {}", grouped(count))), card);
+        }
+    }
+}
+
+/// Adds the first of some texts that fits at the right of the name.
+fn add_summary(texts: impl IntoIterator<Item = String>, card: &mut AppPill) {
+    let x = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - APART);
+    let at = Point::new(x, card.name.at.y);
+    let label = |text| Label { text, at, anchor: Anchor::End, style: TextStyle::Small, tone: Token::Muted };
+    let taken = card.name.rect().right() + APART;
+    card.words.extend(texts.into_iter().map(label).find(|label| label.rect().x > taken));
+}
+
+/// Returns a line of a card's body, with its base line this far below the card's top.
+fn line(card: &AppPill, text: &str, y: f64, style: TextStyle, tone: Token) -> Label {
+    let at = Point::new(card.rect.x + PAD, card.rect.y + y);
+    Label { text: fit(text, style, card.rect.w - 2.0 * PAD), at, anchor: Anchor::Start, style, tone }
+}
+
+fn add_values(pattern: &str, values: &BTreeMap<String, String>, card: &mut AppPill) {
+    let lines = ((card.rect.h - TOP) / VALUE_LINE) as usize;
+    let y = |n: usize| TOP + 10.0 + n as f64 * VALUE_LINE;
+    // Without values, its activity says why.
+    let does = card.does.take().filter(|_| values.is_empty());
+    card.does = does.map(|does| line(card, &does.text, y(0), does.style, does.tone));
+    let what = if pattern == ">" { "all keys" } else { pattern };
+    add_summary([format!("watches {what}"), "watches".to_owned()], card);
+    let shown = if values.len() > lines { lines - 1 } else { lines };
+    for (n, (key, value)) in values.iter().take(shown).enumerate() {
+        let text = format!("{key} = {}", escaped(value.as_bytes(), 60));
+        card.words.push(line(card, &text, y(n), TextStyle::SmallMono, Token::Text));
+    }
+    if values.len() > shown {
+        let more = format!("+{} more", values.len() - shown);
+        card.words.push(line(card, &more, y(shown), TextStyle::Small, Token::Muted));
+    }
+}
+
+fn add_tasks(
+    view: StageContext<'_>,
+    place: &AppPlace,
+    tasks: &[Arc<Task>],
+    work: Option<Range<Time>>,
+    card: &mut AppPill,
+) {
+    let rect = card.rect;
+    let client = view.names.world().client(place.process);
+    let mut timer = work.map(|during| Timer {
+        owner: card.entity.clone(),
+        kind: TimerKind::Work,
+        bar: Rect::new(rect.x + PAD, rect.bottom() - 5.0, rect.w - 2.0 * PAD, 3.0),
+        during,
+        text: None,
+    });
+    if rect.h <= TWO_LINES {
+        // On the line of the name there is room for the first few.
+        let free = card.name.rect().right() + APART..rect.right() - APART;
+        let row = Rect::new(free.start, card.name.at.y - 13.0, free.end - free.start, 17.0);
+        add_chips(view, place, tasks, row, card);
+        let unused = card.chips.last().map_or(0.0, |last| free.end - last.rect.right());
+        card.chips = card.chips.iter().map(|it| it.moved(Point::new(unused, 0.0))).collect();
+        card.timer = timer;
+        return;
+    }
+    let finished = client.and_then(Client::app).map_or(0, |app| app.counters().finished);
+    add_summary((finished > 0).then(|| format!("{} done", grouped(finished))), card);
+    add_chips(view, place, tasks, Rect::new(rect.x + PAD, rect.y + TOP, rect.w - 2.0 * PAD, 20.0), card);
+    let Some(does) = card.does.take() else { return };
+    let status = |text: &str| line(card, text, rect.h - 11.0, does.style, does.tone);
+    match (&mut timer, client.and_then(Client::activity)) {
+        (Some(timer), _) => {
+            timer.bar = Rect { y: rect.y + TOP + 25.0, h: 4.0, ..timer.bar };
+            let words = match tasks.len() {
+                ..=1 => vec!["Working,".to_owned()],
+                held => vec![format!("Working, {} in its buffer,", held - 1), "Working,".to_owned()],
+            };
+            let fits = |text: &String| does.style.width(text) + TIME_LEFT <= rect.w - 2.0 * PAD;
+            let label = status(&words.into_iter().find(fits).unwrap_or_default());
+            timer.text = Some(TimerText { label, after: "left" });
+        }
+        (_, Some(Activity::Idle)) => card.does = Some(status("Waits for a message")),
+        (_, Some(Activity::Crashed { tasks })) if !tasks.is_empty() => {
+            card.does = Some(status("Crashed before its ack"));
+        }
+        _ => card.does = Some(status(&does.text)),
+    }
+    card.timer = timer;
+}
+
+/// Adds a chip for each task that fits into a row, the first with its subject if there is room, and the number
+/// of the others.
+fn add_chips(view: StageContext<'_>, place: &AppPlace, tasks: &[Arc<Task>], row: Rect, card: &mut AppPill) {
+    let jetstream = view.names.world().jetstream_of(place.process);
+    let placed = |text: &str, x: f64, tone: Token, look: ChipLook| {
+        let chip = chip(Point::new(0.0, row.centre().y), text, tone, look, row.h);
+        chip.moved(Point::new(x - chip.rect.x, 0.0))
+    };
+    let width = |text: &str| placed(text, 0.0, Token::Edge, ChipLook::Pale).rect.w + APART;
+    let mut x = row.x;
+    for (n, task) in tasks.iter().enumerate() {
+        let after = tasks.len() - n - 1;
+        let number = format!("#{}", task.seq);
+        let room = row.right() + APART - x;
+        let long = format!("{number} {}", task.subject);
+        let has_subject = n == 0 && row.h >= 20.0 && width(&long) + after as f64 * width(&number) <= room;
+        let text = if has_subject { long } else { number };
+        if n > 0 && width(&text) + if after > 0 { width(&format!("+{after}")) } else { 0.0 } > room {
+            let more = placed(&format!("+{}", after + 1), x, Token::Edge, ChipLook::Pale);
+            card.chips.extend(Some(more).filter(|more| more.rect.right() <= row.right()));
+            return;
+        }
+        let stream = StreamKey { jetstream, name: Arc::clone(&task.stream) };
+        let (tone, _) = view.tint(Tinted { stream: &stream, seq: Some(task.seq), subject: &task.subject, payload: &[] });
+        let message = Entity::Message { cluster: place.cluster, stream: stream.name, seq: task.seq };
+        let look = if view.attention.solid().contains(&message) { ChipLook::Solid } else { ChipLook::Pale };
+        card.chips.push(placed(&text, x, tone, look));
+        x += width(&text);
+    }
+}
+
+fn add_transfer(view: StageContext<'_>, transfer: &Transfer, card: &mut AppPill) {
+    let Transfer { name, progress, .. } = transfer;
+    let whole = size(transfer.size);
+    let verb = match progress {
+        Progress::Sending => "sends",
+        Progress::Sent => "sent",
+        Progress::NotSent => "could not send",
+        Progress::Receiving(_) => "gets",
+        Progress::DigestMatches | Progress::DigestDiffers => "got",
+        Progress::NotReceived => "could not get",
+    };
+    let chunks = count(transfer.chunks.len() as u64, "chunk");
+    let (status, tone) = match progress {
+        Progress::Sending | Progress::Sent => (format!("{whole} in {chunks}, then the metadata"), Token::Muted),
+        Progress::Receiving(bytes) => {
+            (format!("{} of {whole}. The digest is checked at the end.", size(*bytes)), Token::Muted)
+        }
+        Progress::DigestMatches => (format!("The digest matches: {whole}."), Token::Ack),
+        Progress::DigestDiffers => ("The digest does not match.".to_owned(), Token::Fault),
+        Progress::NotSent | Progress::NotReceived => ("It got an error.".to_owned(), Token::Fault),
+    };
+    card.a11y = format!(", {verb} {name}: {status}");
+    let Some(does) = card.does.take() else { return };
+    if card.rect.h <= TWO_LINES {
+        let is_checked = matches!(progress, Progress::DigestMatches | Progress::DigestDiffers);
+        let text = if is_checked { status } else { format!("{verb} {name}") };
+        let room = card.rect.right() - does.at.x - PAD;
+        card.does = Some(Label { text: fit(&text, does.style, room), tone, ..does });
+        return;
+    }
+    add_summary([format!("{verb} {name}"), verb.to_owned()], card);
+    card.does = Some(line(card, &status, card.rect.h - 10.0, does.style, tone));
+    let tint = match transfer.nuid.as_str() {
+        "" => view.tints.borrow().get(""),
+        nuid => view.tints.borrow_mut().assign(nuid),
+    };
+    let bar = Rect::new(card.rect.x + PAD, card.rect.y + TOP, card.rect.w - 2.0 * PAD, 18.0);
+    for run in runs(&transfer.chunks, bar, bar.w / 3.0) {
+        let (tone, look) = match progress {
+            _ if run.is_there => (tint, ChipLook::Pale),
+            Progress::DigestDiffers => (Token::Fault, ChipLook::Dashed),
+            _ => (Token::Edge, ChipLook::Dashed),
+        };
+        card.chips.push(Chip { rect: run.rect, label: None, tone, look });
+    }
+}

@@ -1,0 +1,163 @@
+//! What the card of an app says about it: its icon, and its activity in a few words.
+
+use windtunnel_engine::client::app_config::Job;
+use windtunnel_engine::client::{Behaviour, Call, Client, Outcome};
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::{ClientSpec, Role, World};
+
+use crate::base::names::Names;
+use crate::model::caption_builder::inbox;
+use crate::model::{AppIcon, ProgramState, TextStyle};
+use crate::query::activity;
+
+/// Returns the icon of an app.
+pub(super) fn icon(names: Names<'_>, process: ProcId, client: Option<&Client>, leads: bool) -> AppIcon {
+    let does = client.and_then(Client::app).map(|program| &**program.behaviour());
+    let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
+    match does {
+        Some(Behaviour::Kv(app)) => match app.job {
+            Job::Config => AppIcon::Config,
+            Job::Service => AppIcon::Service,
+            Job::Elector if leads => AppIcon::Leader,
+            Job::Elector => AppIcon::Candidate,
+            Job::Counter => AppIcon::Counter,
+        },
+        _ => match role(names, process) {
+            // It does only what is typed for it.
+            Role::Publisher if does.is_none() && !has_button() => AppIcon::Console,
+            Role::Publisher => AppIcon::Publisher,
+            Role::Subscriber => AppIcon::Subscriber,
+            Role::Worker => AppIcon::Worker,
+            Role::Console => AppIcon::Console,
+            Role::Wire => AppIcon::Wire,
+            Role::Program => AppIcon::Program,
+        },
+    }
+}
+
+/// Returns what an app does, in words that are meant for a line of this width.
+pub(super) fn does(names: Names<'_>, process: ProcId, width: f64) -> String {
+    let world = names.world();
+    let spec = names.spec(process);
+    let room = (width / TextStyle::Small.width("0")) as usize;
+    let does = program_state_text(world, process)
+        .unwrap_or_else(|| activity_text(spec, role(names, process), world.client(process), room));
+    // The end of a subject tells more than its beginning.
+    match spec.and_then(|spec| spec.publishes.as_ref()) {
+        Some((subject, _)) if *subject == does => subject_tail(subject, width),
+        _ => does,
+    }
+}
+
+/// Returns the part that an app plays.
+pub(super) fn role(names: Names<'_>, process: ProcId) -> Role {
+    names.spec(process).map_or(Role::Publisher, ClientSpec::acts_as)
+}
+
+/// Returns as many of a subject's last tokens as fit.
+fn subject_tail(subject: &str, width: f64) -> String {
+    let mut rest = subject;
+    let mut text = subject.to_owned();
+    while TextStyle::Small.width(&text) > width
+        && let Some((_, shorter)) = rest.split_once('.')
+    {
+        rest = shorter;
+        text = format!("….{rest}");
+    }
+    text
+}
+
+/// Returns an app's activity in a few words; its card has room for this many characters.
+fn activity_text(
+    spec: Option<&ClientSpec>,
+    role: Role,
+    client: Option<&Client>,
+    room: usize,
+) -> String {
+    if let Some(words) = client.and_then(|client| activity::few_words(client, room)) {
+        return words;
+    }
+    if let Some(words) = client.filter(|_| role == Role::Publisher).and_then(last_call) {
+        return words;
+    }
+    if let Some((subject, _)) = spec.and_then(|spec| spec.publishes.as_ref()) {
+        return subject.clone();
+    }
+    let subscribed = client.and_then(|client| {
+        let mut subjects = client.subscriptions().map(|(_, subject)| subject);
+        subjects.find(|subject| inbox(subject).is_none()).map(str::to_owned)
+    });
+    let subscribed = subscribed.or_else(|| watched(client?));
+    subscribed.unwrap_or_else(|| {
+        match role {
+            Role::Publisher => "client",
+            Role::Subscriber => "subscriber",
+            Role::Worker => "worker",
+            Role::Console => "nats",
+            Role::Wire => "from outside",
+            Role::Program => "program",
+        }
+        .to_owned()
+    })
+}
+
+/// Returns the state of a user's program in a few words.
+fn program_state_text(world: &World, process: ProcId) -> Option<String> {
+    let program = world.program(process)?;
+    Some(match (ProgramState::of(program, world.sim().state(process)?), program.waits()) {
+        (ProgramState::Running, _) if program.is_stalled(world.now()) => {
+            ProgramState::Dormant.label().to_owned()
+        }
+        (ProgramState::Running, Some(source)) => format!("at line {}", source.line),
+        (state, _) => state.label().to_owned(),
+    })
+}
+
+/// Returns what an app's last call waits for, or its answer. An ack needs no words: the message is in the
+/// stream.
+fn last_call(client: &Client) -> Option<String> {
+    let (_, op) = client.ops().rev().find(|(_, op)| op.part_of.is_none())?;
+    let asks_for = match &*op.call {
+        Call::JsPublish { .. } => "ack",
+        Call::Request { .. } => "answer",
+        _ => return None,
+    };
+    Some(match op.outcome.as_deref() {
+        None => format!("no {asks_for} yet"),
+        Some(outcome) if outcome.error().is_some() => "got an error".to_owned(),
+        Some(Outcome::Replies(replies)) => format!("got {}", replies.first()?.text()),
+        Some(Outcome::TimedOut { .. }) => format!("got no {asks_for}"),
+        Some(Outcome::NoResponders) => "no responders".to_owned(),
+        _ => return None,
+    })
+}
+
+/// Returns the keys that an app watches in a bucket: "watches db.>".
+fn watched(client: &Client) -> Option<String> {
+    client.ops().find_map(|(_, op)| match &*op.call {
+        Call::Kv(watch) if op.outcome.is_none() && watch.runs_until_cancelled() => {
+            Some(match watch.keys.as_slice() {
+                [] => format!("watches {}", watch.bucket),
+                [all] if all == ">" => format!("watches {}", watch.bucket),
+                keys => format!("watches {}", keys.join(", ")),
+            })
+        }
+        _ => None,
+    })
+}
+
+/// Returns the number of messages that an app's subscriptions have received.
+pub(super) fn received(client: &Client) -> Option<u64> {
+    if let Some(program) = client.app() {
+        return Some(program.counters().received).filter(|received| *received > 0);
+    }
+    let counts = client.ops().filter_map(|(_, op)| {
+        let listens = match &*op.call {
+            Call::Subscribe { .. } => true,
+            Call::Kv(watch) => watch.runs_until_cancelled(),
+            _ => false,
+        };
+        listens.then_some(op.received_total)
+    });
+    counts.reduce(|a, b| a + b)
+}

@@ -1,0 +1,42 @@
+//! Draws all arrows around the solid things of the stage, and then the words that must keep away from them.
+
+use super::context::StageContext;
+use super::places::AppPlace;
+use super::{app_arrows, flows, stream_title};
+use crate::model::{Label, Rect, Stage, Way};
+use crate::stage::layout::labels::LabelPlacer;
+use crate::stage::layout::routing::Router;
+
+/// Adds the arrows between streams and those of apps, with their labels and the words above the streams.
+pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer, apps: &[AppPlace], stage: &mut Stage) {
+    let mut router = Router::new(stage.view, solids(view, stage));
+    stage.flows = flows::draw(view, &mut router, stage);
+    app_arrows::draw(view, &mut router, apps, stage);
+    let ways = stage.flows.iter().map(|flow| &flow.way).chain(stage.arrows.iter().map(|it| &it.way));
+    let legs: Vec<Rect> = ways.flat_map(Way::legs).map(|[a, b]| Rect::between(a, b)).collect();
+    legs.iter().for_each(|leg| placer.take(leg.grow(1.0)));
+    for (tape, place) in stage.tapes.iter_mut().zip(view.placed).filter(|(it, _)| it.line.is_none()) {
+        let line = Rect { x: tape.rect.x, w: tape.rect.w, ..tape.name.rect() };
+        let crossing: Vec<f64> = legs.iter().filter(|leg| leg.overlaps(&line)).map(|leg| leg.x).collect();
+        stream_title::add(view, placer, place.stream, &crossing, tape);
+    }
+    flows::add_labels(view, placer, &mut stage.flows);
+}
+
+/// Returns the things that arrows pass around. Places count even while they are empty, so that an arrow keeps
+/// its course when something comes or goes.
+fn solids(view: StageContext<'_>, stage: &Stage) -> Vec<Rect> {
+    let mut solids: Vec<Rect> = Vec::new();
+    for (panel, layout) in stage.clusters.iter().zip(&view.layout.clusters) {
+        let name = panel.name.rect();
+        solids.extend([Rect { x: name.x - 18.0, w: name.w + 18.0, ..name }, panel.fold.rect]);
+        solids.extend(layout.cards());
+        let tapes = layout.tapes.iter();
+        solids.extend(tapes.clone().map(|tape| tape.with_title()));
+        solids.extend(tapes.flat_map(|tape| &tape.bars).map(|bar| bar.rect));
+    }
+    solids.extend(stage.servers.iter().map(|server| server.rect()));
+    let carets = stage.tapes.iter().flat_map(|tape| &tape.consumers);
+    solids.extend(carets.flat_map(|mark| &mark.labels).map(Label::rect));
+    solids
+}

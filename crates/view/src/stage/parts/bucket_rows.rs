@@ -1,0 +1,182 @@
+//! The contents of buckets and object stores as rows: a key with its revisions, or an object with its chunks.
+
+use windtunnel_engine::client::kv::Operation;
+use windtunnel_engine::client::{Call, OpRecord, object};
+use windtunnel_engine::kernel::{ProcId, ProcState, Time};
+use windtunnel_engine::world::bucket::{Bucket, BucketKind, Key, Object, ObjectStore, SubjectKind, Upload};
+use windtunnel_engine::world::results::Outcome;
+use windtunnel_engine::world::{StreamView, World};
+
+use super::cell_text::CellWords;
+use super::context::StreamPlace;
+use crate::base::names::Names;
+use crate::query::bucket::{self, Loss, chunk_sequences};
+use crate::query::stream_content::{Stream, get};
+use crate::stage::layout::{Row, Slots};
+
+/// The length of the unique id of an upload.
+const NUID: usize = 22;
+
+/// What a row shows.
+pub(super) enum Entry {
+    Key {
+        key: Key,
+        /// The applications whose updates of it were refused.
+        too_late: Vec<ProcId>,
+    },
+    Object {
+        object: Box<Object>,
+        /// The sequence of each chunk; none for one that is missing.
+        chunks: Vec<Option<u64>>,
+    },
+    /// Chunks without a meta message.
+    Upload {
+        upload: Upload,
+        /// True while an application adds to them.
+        grows: bool,
+    },
+}
+
+/// The keys of a bucket or the objects of a store.
+pub(super) struct Contents {
+    pub(super) cluster: usize,
+    /// The stream's slot in its cluster.
+    pub(super) slot: usize,
+    pub(super) entries: Vec<Entry>,
+    /// Their places, and those of the ones that are gone.
+    pub(super) rows: Vec<Row>,
+}
+
+impl Entry {
+    /// Returns the name by which it keeps its row.
+    pub(super) fn id(&self) -> &str {
+        match self {
+            Self::Key { key, .. } => &key.name,
+            Self::Object { object, .. } => &object.name,
+            Self::Upload { upload, .. } => &upload.nuid,
+        }
+    }
+
+    /// Returns how much it deserves a row: the sequence of its last change. Orphaned chunks, which may have to
+    /// be deleted, always get one.
+    pub(super) fn recency(&self) -> u64 {
+        match self {
+            Self::Key { key, .. } => key.last().map_or(0, |last| last.number()),
+            Self::Object { object, .. } => object.meta.seq,
+            Self::Upload { .. } => u64::MAX,
+        }
+    }
+
+    /// Returns the sequence of its first message.
+    fn first(&self) -> u64 {
+        match self {
+            Self::Key { key, .. } => key.revisions.first().map_or(0, |first| first.number()),
+            Self::Object { object, .. } => object.meta.seq,
+            Self::Upload { upload, .. } => upload.chunks.first().copied().unwrap_or(0),
+        }
+    }
+}
+
+impl Contents {
+    /// Adds to the words of a cell what only the whole bucket tells: the kind of a marker, or the place of a
+    /// chunk in its object.
+    pub(super) fn explain(&self, seq: u64, words: &mut CellWords) {
+        for entry in &self.entries {
+            match entry {
+                Entry::Key { key, .. } => {
+                    let marker = key.revisions.iter().find(|it| it.number() == seq && it.operation != Operation::Put);
+                    if let Some(word) = marker.and_then(bucket::word) {
+                        word.clone_into(&mut words.detail);
+                    }
+                }
+                Entry::Object { object, chunks } => {
+                    if let Some(n) = chunks.iter().position(|chunk| *chunk == Some(seq)) {
+                        words.title = format!("chunk {}/{}", n + 1, object.info.chunks);
+                    } else if object.meta.seq == seq && object.info.deleted {
+                        words.note = Some("deleted".to_owned());
+                    }
+                }
+                Entry::Upload { upload, grows } => {
+                    if !grows && upload.chunks.contains(&seq) {
+                        words.note = Some("orphaned".to_owned());
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Returns the contents of all buckets and stores, and assigns rows to new keys and objects.
+pub(super) fn contents(names: Names<'_>, placed: &[StreamPlace<'_>], slots: &mut Slots) -> Vec<Contents> {
+    let of = |&StreamPlace { stream, slot }: &StreamPlace<'_>| {
+        let kind = BucketKind::of(stream.config()?)?;
+        let mut entries = match kind {
+            BucketKind::Bucket(_) => keys(names, stream, stream.best()?.stream),
+            BucketKind::Store(_) => objects(names.world(), stream, stream.best()?.stream),
+        };
+        entries.sort_by_key(Entry::first);
+        let ids: Vec<&str> = entries.iter().map(Entry::id).collect();
+        // An upload has a row of its own only until it has a name.
+        let is_upload = |id: &str| matches!(kind, BucketKind::Store(_)) && is_nuid(id);
+        let (_, place) = slots.stream(stream.cluster, stream.name)?;
+        let rows = place.rows(&ids, names.trace().len(), is_upload).to_vec();
+        Some(Contents { cluster: stream.cluster, slot, entries, rows })
+    };
+    placed.iter().filter_map(of).collect()
+}
+
+fn is_nuid(id: &str) -> bool {
+    id.len() == NUID && id.bytes().all(|letter| letter.is_ascii_alphanumeric())
+}
+
+fn keys(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry> {
+    let bucket = Bucket::of(stream);
+    let losses = Loss::all(names, owner.name, &bucket);
+    let entry = |key: Key| {
+        let own = losses.iter().filter(|(of, _)| *of == key.name);
+        Entry::Key { too_late: own.map(|(_, loss)| loss.by).collect(), key }
+    };
+    bucket.keys.into_iter().map(entry).collect()
+}
+
+fn objects(world: &World, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry> {
+    let store = ObjectStore::of(stream);
+    let objects = store.objects.into_iter().map(|object| Entry::Object {
+        chunks: chunk_sequences(world, owner, &object),
+        object: Box::new(object),
+    });
+    let uploads = store.orphans.into_iter().map(|upload| {
+        // Chunks that were stored since a running upload began belong to it.
+        let newest = upload.chunks.last().and_then(|seq| get(stream, *seq));
+        let grows = upload_began(world).is_some_and(|began| newest.is_some_and(|it| it.at >= began));
+        Entry::Upload { upload, grows }
+    });
+    objects.chain(uploads).collect()
+}
+
+/// Returns the time at which the upload began that an app is working on, if there is one.
+fn upload_began(world: &World) -> Option<Time> {
+    let running =
+        world.clients().filter(|(process, ..)| world.sim().state(*process) == Some(ProcState::Up));
+    let uploads = |op: &OpRecord| {
+        op.outcome.is_none()
+            && matches!(&*op.call, Call::Object(call) if call.act == object::OpKind::Put)
+    };
+    let began = running.flat_map(|(.., client)| client.ops()).filter(|(_, op)| uploads(op));
+    let programs = world
+        .programs()
+        .filter(|(_, state, program)| *state == ProcState::Up && program.is_running());
+    let of_programs = programs.filter_map(|(process, ..)| last_chunks_began(world, process));
+    began.map(|(_, op)| op.started).chain(of_programs).min()
+}
+
+/// Returns the time of the first chunk of an upload, if an app has finished no other publish since the last.
+fn last_chunks_began(world: &World, app: ProcId) -> Option<Time> {
+    let is_chunk =
+        |subject: &str| matches!(SubjectKind::of(subject), Some(SubjectKind::Chunk { .. }));
+    let mut own = world.latest_messages_of(app);
+    let last = own.find(|one| is_chunk(&one.subject) || one.outcome != Outcome::Sent)?;
+    let first = own.take_while(|one| one.subject == last.subject).last().unwrap_or(last);
+    is_chunk(&last.subject).then_some(first.published.at)
+}
+

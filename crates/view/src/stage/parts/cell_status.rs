@@ -1,0 +1,124 @@
+//! The status of messages, below their cells: a row for each consumer, and for each copy with a filter. The
+//! ack wait is drawn there too, because the server counts it.
+
+use windtunnel_engine::world::{Holder, MessageStatus, StreamReader, StreamView};
+
+use super::consumer_words::{entity, has_bar, in_use};
+use super::context::StageContext;
+use crate::base::palette::Token;
+use crate::model::{Anchor, Cell, Label, Point, Rect, Tape, TextStyle, Timer, TimerKind, TimerText};
+use crate::query::stream_content::get;
+use crate::stage::layout::labels::fit;
+use crate::stage::layout::{STATUS_ROW, TapePlace};
+
+/// The least width of a cell that has its status in words.
+const WORDS: f64 = 56.0;
+/// The width of the longest time that is left.
+const TIME: f64 = 34.0;
+
+/// Someone for whom the status is shown.
+struct Reader<'a> {
+    name: &'a str,
+    reader: StreamReader<'a>,
+}
+
+/// Adds the status of its cells to a stream. Without a row for that, it only gets the ack waits.
+pub(super) fn add(view: StageContext<'_>, owner: &StreamView<'_>, place: &TapePlace, tape: &mut Tape) {
+    let Some(best) = owner.best().filter(|_| !tape.dark) else { return };
+    let readers = readers(view, owner, place);
+    let has_names = readers.len() > 1;
+    for cell in &tape.cells {
+        let Some(message) = get(best.stream, cell.seq) else { continue };
+        let status = |it: &Reader<'_>| view.statuses.of(best.stream, message, it.reader);
+        if place.status_rows == 0 {
+            let bar = Rect::new(cell.rect.x + 2.0, cell.rect.bottom() - 1.0, cell.rect.w - 4.0, 3.0);
+            let timers = readers.iter().filter_map(|it| timer(cell, status(it), bar));
+            tape.timers.extend(timers.min_by_key(|timer| timer.during.end));
+        }
+        for (row, reader) in readers.iter().take(place.status_rows).enumerate() {
+            let status = status(reader);
+            let top = cell.rect.bottom() + 2.0 + row as f64 * STATUS_ROW;
+            let mut timer = timer(cell, status, Rect::new(cell.rect.x + 1.0, top, cell.rect.w - 2.0, 3.0));
+            let (words, tone) = words(view, status, reader.reader);
+            let at = Point::new(cell.rect.x + 7.0, top + 14.0);
+            let is_counted = counts_down(status) && timer.is_some();
+            let room = cell.rect.w - 7.0 - if is_counted { TIME } else { 0.0 };
+            let text = if has_names { format!("{}: {words}", reader.name) } else { words };
+            let style = TextStyle::Small;
+            let label = Label { text: fit(&text, style, room), at, anchor: Anchor::Start, style, tone };
+            match &mut timer {
+                _ if cell.rect.w < WORDS => {}
+                Some(timer) if is_counted => timer.text = Some(TimerText { label, after: "" }),
+                _ => tape.statuses.push(label),
+            }
+            tape.timers.extend(timer);
+        }
+    }
+}
+
+/// Returns the consumers of a stream, the selected one first if not all have a row, and its filtered copies.
+fn readers<'a>(view: StageContext<'a>, owner: &StreamView<'_>, place: &TapePlace) -> Vec<Reader<'a>> {
+    let mut consumers = in_use(view.consumers, owner);
+    consumers.retain(|it| has_bar(it) || place.status_rows == 0 && it.serves().is_none());
+    if consumers.len() > place.status_rows {
+        consumers.sort_by_key(|it| !view.selected.is_focus(&entity(owner, it)));
+    }
+    let consumers = consumers.into_iter().map(|it| Reader { name: it.name, reader: StreamReader::Consumer(it) });
+    let filtered = view.flows.iter().filter(|flow| flow.leaves(owner) && flow.has_filter());
+    let copies = filtered.filter_map(|flow| {
+        let stream = view.streams.iter().find(|it| flow.enters(it))?.best()?.stream;
+        Some(Reader { name: flow.stream, reader: StreamReader::Copy { stream, source: flow.source } })
+    });
+    consumers.chain(copies).collect()
+}
+
+/// Returns a status in a few words, with their colour. The time that is left may follow them.
+fn words(view: StageContext<'_>, status: MessageStatus, reader: StreamReader<'_>) -> (String, Token) {
+    let name = |holder: Holder| view.names.name(holder.app());
+    let (words, tone) = match status {
+        MessageStatus::FilteredOut => ("filtered out", Token::Faint),
+        MessageStatus::BeforeStart => ("before its start", Token::Faint),
+        MessageStatus::Waiting if matches!(reader, StreamReader::Copy { .. }) => {
+            ("not copied yet", Token::Muted)
+        }
+        MessageStatus::Waiting => ("waiting", Token::Muted),
+        MessageStatus::AckPending { wait, is_last_delivery: false, .. } if wait.queued => {
+            ("comes again", Token::Deliver)
+        }
+        MessageStatus::AckPending { wait, .. } if wait.queued => ("got no ack", Token::Deliver),
+        MessageStatus::AckPending { holder: Some(holder @ Holder::Receiving(_)), .. } => {
+            return (format!("to {}", name(holder)), Token::Muted);
+        }
+        MessageStatus::AckPending { holder: Some(holder @ Holder::Holding(_)), .. } => {
+            return (format!("with {}", name(holder)), Token::Muted);
+        }
+        MessageStatus::AckPending { wait, .. } if wait.deadline.is_none() => ("no ack yet", Token::Muted),
+        MessageStatus::AckPending { holder: Some(_), is_last_delivery: false, .. } => {
+            ("again in", Token::Deliver)
+        }
+        MessageStatus::AckPending { .. } => ("ack wait", Token::Muted),
+        MessageStatus::GivenUp => ("given up", Token::Deliver),
+        MessageStatus::Done => ("done", Token::Ack),
+        MessageStatus::Copied => ("copied", Token::Muted),
+    };
+    (words.to_owned(), tone)
+}
+
+/// Returns whether the words of a status end with the time that is left: no one works on the message.
+const fn counts_down(status: MessageStatus) -> bool {
+    match status {
+        MessageStatus::AckPending { wait, holder: None | Some(Holder::Crashed(_)), .. } => !wait.queued,
+        _ => false,
+    }
+}
+
+/// Returns the bar of a message's ack wait, if that runs.
+fn timer(cell: &Cell, status: MessageStatus, bar: Rect) -> Option<Timer> {
+    let MessageStatus::AckPending { wait, holder, .. } = status else { return None };
+    let (kind, end) = match holder {
+        _ if wait.queued => (TimerKind::Overdue, wait.since),
+        Some(Holder::Crashed(_)) => (TimerKind::Overdue, wait.deadline?),
+        _ => (TimerKind::AckWait, wait.deadline?),
+    };
+    Some(Timer { owner: cell.entity.clone(), kind, bar, during: wait.since..end, text: None })
+}

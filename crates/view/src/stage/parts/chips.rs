@@ -1,0 +1,50 @@
+//! A message travels as itself: in a folded region, it is a chip with its colour, its number and its subject
+//! or key.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::Delivery;
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::bucket::SubjectKind;
+use windtunnel_engine::world::results::StreamKey;
+
+use super::cell_text::payload;
+use crate::base::entity::Entity;
+use crate::base::format::short;
+use crate::base::tints::Tinted;
+use crate::model::{Chip, ChipLook, Point, Stage, Tape};
+use crate::stage::layout::labels::chip;
+
+/// The height of a chip, and the most characters after its number.
+const HEIGHT: f64 = 20.0;
+const LONGEST: usize = 24;
+
+/// Returns the chip of a message that comes from a stream or goes to it. One that `is_brief` has only its number.
+pub(super) fn of(world: &World, stage: &Stage, tape: &Tape, message: &Message, at: Point, is_brief: bool) -> Option<Chip> {
+    let Entity::Stream { cluster, name } = &tape.entity else { return None };
+    let stream = StreamKey { jetstream: world.topology().jetstream_of(*cluster), name: Arc::clone(name) };
+    let seq = Delivery::of(message).map(|delivery| delivery.stream_seq);
+    let tinted = Tinted { stream: &stream, seq, subject: &message.subject, payload: &message.payload };
+    let tone = stage.tints.get(&stage.tints.topic(world, tinted));
+    let what = match SubjectKind::of(&message.subject) {
+        Some(SubjectKind::Key { key, .. }) if message.payload.is_empty() => key.to_owned(),
+        Some(SubjectKind::Key { key, .. }) => format!("{key} = {}", payload(&message.payload)),
+        Some(SubjectKind::Meta { .. }) => "metadata".to_owned(),
+        Some(SubjectKind::Chunk { .. }) => {
+            // Its cell knows which of the object's chunks it is.
+            let cell = tape.cells.iter().find(|cell| Some(cell.seq) == seq && tape.card.is_some());
+            cell.and_then(|cell| cell.content.first()).map_or("chunk", |it| &it.text).to_owned()
+        }
+        None => message.subject.to_string(),
+    };
+    let what = short(&what, LONGEST);
+    let text = match seq {
+        Some(seq) if is_brief => format!("#{seq}"),
+        Some(seq) => format!("#{seq} {what}"),
+        None => what,
+    };
+    let entity = seq.map(|seq| Entity::Message { cluster: *cluster, stream: stream.name, seq });
+    let is_solid = entity.is_some_and(|entity| stage.solid.contains(&entity));
+    Some(chip(at, &text, tone, if is_solid { ChipLook::Solid } else { ChipLook::Pale }, HEIGHT))
+}

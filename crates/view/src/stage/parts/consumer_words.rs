@@ -1,0 +1,117 @@
+//! Which consumers of a stream are shown, and what is said about them.
+
+use std::sync::Arc;
+
+use windtunnel_engine::nats::api::{AckPolicy, ConsumerInfo};
+use windtunnel_engine::world::{ConsumerView, StreamView};
+
+use super::context::StageContext;
+use crate::base::entity::Entity;
+use crate::base::format::{count, grouped};
+use crate::query::bucket::Watcher;
+
+/// The part of `max_ack_pending` from which on the limit is named: one in this many may be left.
+const NEAR_LIMIT: u64 = 4;
+
+/// Returns the consumers of a stream, without those that a mirror or source has replaced. After an outage it
+/// asks for a new one, and the old one stays until it expires: it would look like a second mirror.
+pub(super) fn in_use<'a>(
+    consumers: &'a [ConsumerView<'a>],
+    stream: &StreamView<'_>,
+) -> Vec<&'a ConsumerView<'a>> {
+    // The consumers of one mirror or source have the same name up to a random end.
+    let origin = |consumer: &&ConsumerView<'a>| {
+        let name: &'a str = consumer.name;
+        let (owner, _) = name.split_once('-').filter(|_| consumer.serves().is_some())?;
+        Some((owner, consumer.best()?.consumer.created()))
+    };
+    let mut all: Vec<_> = consumers
+        .iter()
+        .filter(|it| (it.jetstream, it.stream) == (stream.jetstream, stream.name))
+        .collect();
+    let origins: Vec<_> = all.iter().filter_map(origin).collect();
+    all.retain(|consumer| {
+        origin(consumer).is_none_or(|(owner, created)| {
+            !origins.iter().any(|(other, later)| *other == owner && *later > created)
+        })
+    });
+    all
+}
+
+/// Returns whether a consumer is a thing of its own in a folded region. That of a watch, an ordered reader, a
+/// mirror or a source is only the arrow to these.
+pub(super) fn has_bar(consumer: &ConsumerView<'_>) -> bool {
+    consumer.config().is_some_and(|config| {
+        let is_pulled = config.deliver_subject.is_empty() && config.ack_policy != AckPolicy::None;
+        !config.sourcing && (config.is_durable() || is_pulled)
+    })
+}
+
+/// Returns the entity of a consumer of a stream.
+pub(super) fn entity(stream: &StreamView<'_>, consumer: &ConsumerView<'_>) -> Entity {
+    Entity::Consumer {
+        cluster: stream.cluster,
+        stream: Arc::clone(stream.name),
+        name: Arc::clone(consumer.name),
+    }
+}
+
+/// Returns the name of a consumer. Those of watches, mirrors and sources are random, so they are described.
+pub(super) fn name(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> String {
+    let watcher = Watcher::of(view.names, consumer).filter(|watcher| watcher.app.is_some());
+    let watcher = watcher.map(|watcher| watcher.text(view.names));
+    watcher.or_else(|| sourcing_name(view, consumer)).unwrap_or_else(|| consumer.name.to_string())
+}
+
+/// Describes the consumer of a mirror or source: "feeds GLOBAL in analytics". It outlives a mirror that is
+/// promoted or a source that is removed, until it expires.
+fn sourcing_name(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
+    let served = consumer.serves()?;
+    let topology = view.names.world().topology();
+    let is_used = view.flows.iter().any(|flow| {
+        flow.origin_cluster.map(|at| topology.jetstream_of(at))
+            == Some(topology.jetstream_of(consumer.cluster))
+            && *flow.source.name == **consumer.stream
+            && served.split(' ').any(|word| *word == **flow.stream)
+    });
+    Some(format!("{} {served}", if is_used { "feeds" } else { "once fed" }))
+}
+
+/// Returns what is wrong with a consumer, what it has done and what it has yet to do, the most important first.
+pub(super) fn progress(consumer: &ConsumerView<'_>, info: Option<&ConsumerInfo>) -> Vec<String> {
+    let mut words = Vec::new();
+    words.extend(consumer.leader().is_none().then(|| "no leader".to_owned()));
+    let Some(info) = info.filter(|_| consumer.serves().is_none()) else { return words };
+    words.extend(info.paused.then(|| "paused".to_owned()));
+    let pending = info.num_ack_pending;
+    if pending > 0 {
+        words.push(format!("{} {} for an ack", grouped(pending), if pending == 1 { "waits" } else { "wait" }));
+        match u64::try_from(info.config.max_ack_pending) {
+            Ok(limit @ 1..) if pending >= limit => words.push("at its limit".to_owned()),
+            Ok(limit @ 1..) if limit - pending <= limit / NEAR_LIMIT => {
+                words.push(format!("limit {}", grouped(limit)));
+            }
+            _ => {}
+        }
+    }
+    if info.num_pending > 0 {
+        words.push(format!("{} not yet delivered", grouped(info.num_pending)));
+    }
+    let has_acks = info.config.ack_policy != AckPolicy::None;
+    // The floor also passes messages that were terminated, or delivered too often.
+    if has_acks && info.ack_floor.consumer_seq > 0 {
+        words.push(format!("done up to #{}", info.ack_floor.stream_seq));
+    }
+    if has_acks {
+        words.extend(info.config.filters().map(|filter| format!("takes {filter}")));
+    }
+    if info.num_waiting > 0 {
+        words.push(format!("{} waiting", count(info.num_waiting, "pull")));
+    }
+    words
+}
+
+/// Returns these words joined, then without the last, and so on.
+pub(super) fn shortened(words: &[String]) -> impl Iterator<Item = String> {
+    (1..=words.len()).rev().map(|kept| words[..kept].join(" · "))
+}

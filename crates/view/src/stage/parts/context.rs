@@ -1,0 +1,131 @@
+//! What all parts of the stage are drawn from: the world, its layout, and what the user looks at.
+
+use std::cell::RefCell;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::results::{Divergence, Duplicate, StreamKey};
+use windtunnel_engine::world::{ConsumerView, Fault, Statuses, StreamView};
+
+use crate::base::entity::Entity;
+use crate::base::names::Names;
+use crate::base::palette::Token;
+use crate::base::tints::{Tinted, Tints};
+use crate::events::related::Related;
+use crate::query::flow::Flow;
+use crate::stage::layout::{Layout, TapePlace};
+
+/// The things that the user looks at and works with.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Attention<'a> {
+    /// The selected thing.
+    pub selection: Option<&'a Entity>,
+    /// The thing under the pointer.
+    pub hover: Option<&'a Entity>,
+    /// The buckets and stores that are shown as plain streams where there is no room for both.
+    pub plain: &'a [Entity],
+    /// The copies of the message that is selected or followed, or that the user has just published.
+    pub lit: &'a [Entity],
+    /// True if the user has chosen that message, and not only published it.
+    pub pins_lit: bool,
+    /// The copies of the message that the caption tells of.
+    pub told: &'a [Entity],
+    /// The things that the lesson's step is about.
+    pub topics: &'a [Entity],
+    /// The app that got the last input.
+    pub actor: Option<ProcId>,
+}
+
+impl<'a> Attention<'a> {
+    /// Returns the copies of the one message that is drawn solid.
+    pub(super) const fn solid(&self) -> &'a [Entity] {
+        if self.pins_lit && !self.lit.is_empty() || self.told.is_empty() { self.lit } else { self.told }
+    }
+}
+
+/// The slot that a stream has in its cluster.
+pub(super) struct StreamPlace<'a> {
+    pub(super) stream: &'a StreamView<'a>,
+    /// An index into the tapes of the cluster's layout.
+    pub(super) slot: usize,
+}
+
+/// The input of the stage.
+#[derive(Clone, Copy)]
+pub(super) struct StageContext<'a> {
+    pub(super) names: Names<'a>,
+    pub(super) layout: &'a Layout,
+    pub(super) selected: &'a Related,
+    pub(super) pointed: &'a Related,
+    pub(super) attention: Attention<'a>,
+    pub(super) streams: &'a [StreamView<'a>],
+    /// Their slots.
+    pub(super) placed: &'a [StreamPlace<'a>],
+    /// The consumers of all streams.
+    pub(super) consumers: &'a [ConsumerView<'a>],
+    /// The flows between streams.
+    pub(super) flows: &'a [Flow<'a>],
+    /// The engine's answers about the status of messages.
+    pub(super) statuses: &'a Statuses<'a>,
+    pub(super) tints: &'a RefCell<Tints>,
+    /// The active faults.
+    pub(super) faults: &'a [Fault],
+    /// The messages that are stored twice.
+    pub(super) duplicates: &'a [Duplicate],
+    /// The promoted mirrors and their former origins.
+    pub(super) divergences: &'a [Divergence<'a>],
+    /// The subjects of publishes that are on their way.
+    pub(super) publishes: &'a [&'a str],
+}
+
+impl<'a> StageContext<'a> {
+    /// Returns the sequences under which a stream has the message that the user looks at.
+    pub(super) fn lit_in(&self, at: usize, name: &str) -> impl Iterator<Item = u64> {
+        self.attention.lit.iter().filter_map(move |copy| match copy {
+            Entity::Message { cluster, stream, seq } if *cluster == at && **stream == *name => {
+                Some(*seq)
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns the sequence that keeps its cell while newer messages push the others out.
+    pub(super) fn pinned_in(&self, stream: &StreamView<'_>) -> Option<u64> {
+        self.lit_in(stream.cluster, stream.name).last().filter(|_| self.attention.pins_lit)
+    }
+
+    /// Returns whether a process belongs to a folded region.
+    pub(super) fn is_folded(&self, process: ProcId) -> bool {
+        let cluster = self.names.world().cluster_of(process);
+        cluster.and_then(|n| self.layout.clusters.get(n)).is_some_and(|cluster| cluster.folded)
+    }
+
+    /// Returns a stream with its place.
+    pub(super) fn tape(&self, cluster: usize, name: &str) -> Option<(&'a StreamView<'a>, &'a TapePlace)> {
+        let is_it = |it: &&StreamPlace<'_>| it.stream.cluster == cluster && **it.stream.name == *name;
+        let StreamPlace { stream, slot } = self.placed.iter().find(is_it)?;
+        Some((stream, self.layout.clusters.get(cluster)?.tapes.get(*slot)?))
+    }
+
+    /// Returns the colour of a message, and what it stands for.
+    pub(super) fn tint(&self, message: Tinted<'_>) -> (Token, Arc<str>) {
+        let mut tints = self.tints.borrow_mut();
+        let topic = tints.topic(self.names.world(), message);
+        (tints.assign(&topic), topic)
+    }
+}
+
+/// Returns the key by which the engine's record knows a stream.
+pub(super) fn key_of(stream: &StreamView<'_>) -> StreamKey {
+    StreamKey { jetstream: stream.jetstream, name: Arc::clone(stream.name) }
+}
+
+/// Returns the entity of a stream.
+pub(super) fn entity_of(stream: &StreamView<'_>) -> Entity {
+    Entity::Stream { cluster: stream.cluster, name: Arc::clone(stream.name) }
+}
+
+/// Returns the entity of a message of a stream.
+pub(super) fn message_of(stream: &StreamView<'_>, seq: u64) -> Entity {
+    Entity::Message { cluster: stream.cluster, stream: Arc::clone(stream.name), seq }
+}

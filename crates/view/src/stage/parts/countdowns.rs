@@ -1,0 +1,43 @@
+//! The timers of the stage at a moment: ack waits, expiries, and the work on a task.
+
+use windtunnel_engine::kernel::{Span, Time};
+
+use crate::model::{Countdown, Label, Stage, Timer, TimerKind};
+use crate::query::activity::progress;
+
+/// The number of steps in which a bar changes with reduced motion.
+const STEPS: f64 = 8.0;
+
+/// Returns the bars of all timers. If `still` is true (reduced motion), they change in a few steps.
+pub fn countdowns(now: Time, stage: &Stage, still: bool) -> Vec<Countdown> {
+    let of_streams = stage.tapes.iter().flat_map(|tape| &tape.timers);
+    let timers = of_streams.chain(stage.apps.iter().flat_map(|app| &app.timer));
+    timers.map(|timer| countdown(timer, now, still)).collect()
+}
+
+fn countdown(timer: &Timer, now: Time, still: bool) -> Countdown {
+    let passed = progress(timer.during.start, timer.during.end, now);
+    let passed = if still { (passed * STEPS).floor() / STEPS } else { passed };
+    let label = timer.text.as_ref().map(|text| {
+        let left = in_one_unit(timer.during.end.since(now));
+        let words = format!("{} {left} {}", text.label.text, text.after);
+        Label { text: words.trim().to_owned(), ..text.label.clone() }
+    });
+    Countdown {
+        owner: timer.owner.clone(),
+        kind: timer.kind,
+        bar: timer.bar,
+        filled: if timer.kind == TimerKind::Work { passed } else { 1.0 - passed },
+        label,
+    }
+}
+
+/// Returns a time that is left, rounded up to one unit, so that it fits beside its bar: "90 s", "59 min".
+fn in_one_unit(left: Span) -> String {
+    match left.as_nanos().div_ceil(1_000_000_000) {
+        seconds @ ..120 => format!("{seconds} s"),
+        seconds @ 120..=5_940 => format!("{} min", seconds.div_ceil(60)),
+        seconds @ 5_941..=172_800 => format!("{} h", seconds.div_ceil(3_600)),
+        seconds => format!("{} d", seconds.div_ceil(86_400)),
+    }
+}

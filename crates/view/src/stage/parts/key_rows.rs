@@ -1,0 +1,208 @@
+//! The row of a key: its name, its current value, the time until that expires, and its revisions.
+
+use windtunnel_engine::client::kv::Operation;
+use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::bucket::{Key, Revision};
+
+use super::bucket_rows::Entry;
+use super::cells::{CellRow, plain_cell};
+use super::context::{StageContext, message_of};
+use super::sequences::Sequences;
+use crate::base::format::escaped;
+use crate::base::palette::Token;
+use crate::model::{Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText};
+use crate::query::bucket;
+use crate::query::stream_content::Stream;
+use crate::stage::layout::labels::{fit, fit_name, in_row};
+
+/// The number of characters that are read of a value.
+const VALUE: usize = 48;
+/// The space between two columns, and between two revisions.
+const GUTTER: f64 = 10.0;
+const APART: f64 = 4.0;
+/// The width of the bar of a value that expires, and that with the time beside it.
+const BAR: f64 = 24.0;
+const EXPIRY: f64 = 68.0;
+/// The least and the largest width of a revision that does not stand below its message.
+const NARROWEST: f64 = 46.0;
+const WIDEST: f64 = 150.0;
+/// The least width of the columns before the revisions, which have the words for the stream above them.
+const HEADINGS: f64 = 150.0;
+
+/// The columns of a bucket, from left to right.
+pub(super) struct KeyColumns {
+    name: f64,
+    value: f64,
+    expiry: f64,
+    revisions: f64,
+}
+
+impl KeyColumns {
+    /// Shares the width of a row among the columns that these keys need.
+    pub(super) fn new<'a>(stream: &Stream, entries: impl Iterator<Item = &'a Entry>, row: Rect) -> Self {
+        let mut names = 0.0_f64;
+        let mut values = 0.0_f64;
+        let mut expiry = 0.0;
+        for entry in entries {
+            let Entry::Key { key, .. } = entry else { continue };
+            names = names.max(TextStyle::Mono.width(&key.name));
+            values = values.max(TextStyle::SmallMono.width(&value(key).0));
+            if key.last().is_some_and(|last| last.expires(stream.config()).is_some()) {
+                expiry = EXPIRY;
+            }
+        }
+        // Most values fit the least width, so that a put seldom moves the revisions.
+        let least = HEADINGS.max(0.27 * row.w);
+        let most = (0.5 * row.w).max((row.w - NARROWEST).min(340.0));
+        let all = (names + values + expiry + 2.0 * GUTTER).max(least).min(most);
+        let text = all - expiry - 2.0 * GUTTER;
+        let names = names.min((text - values).max(text / 2.0));
+        Self { name: row.x, value: row.x + names + GUTTER, expiry: row.x + all - expiry, revisions: row.x + all }
+    }
+
+    /// Returns the place at which the revisions begin.
+    pub(super) const fn revisions(&self) -> f64 {
+        self.revisions
+    }
+
+    /// Draws the row of a key. If the stream's messages are `above` it, each revision stands below its own.
+    pub(super) fn draw(
+        &self,
+        view: StageContext<'_>,
+        owner: &StreamView<'_>,
+        key: &Key,
+        too_late: &[ProcId],
+        row: Rect,
+        above: Option<&CellRow>,
+    ) -> CardRow {
+        let (value, tone) = value(key);
+        let name = fit_name(&key.name, TextStyle::Mono, self.value - self.name - GUTTER + 0.1);
+        let style = if key.is_live() { TextStyle::SmallMono } else { TextStyle::Small };
+        let shown = fit(&value, style, self.expiry - self.value - APART);
+        let mut drawn = CardRow {
+            words: vec![
+                in_row(name, row, self.name, TextStyle::Mono, Token::Text),
+                in_row(shown, row, self.value, style, tone),
+            ],
+            meta: key.last().map(|last| message_of(owner, last.number())),
+            a11y: format!("{}: {}", key.name, value.trim_start_matches("= ")),
+            ..CardRow::default()
+        };
+        let h = (row.h - 3.0).min(22.0);
+        let room = Rect::new(self.revisions + APART, row.centre().y - h / 2.0, row.right() - self.revisions, h);
+        let places = match above {
+            Some(strip) => below_messages(key, strip, room),
+            None => side_by_side(key, room, !too_late.is_empty()),
+        };
+        let tint = view.tints.borrow_mut().assign(&key.name);
+        drawn.cells = places.into_iter().map(|(it, rect)| revision(view, owner, key, it, rect, tint)).collect();
+        if !too_late.is_empty() {
+            let names: Vec<String> = too_late.iter().map(|app| view.names.name(*app)).collect();
+            let words = format!("{} too late", names.join(", "));
+            drawn.a11y.push_str(&format!(", {words}"));
+            add_refusal(words, room, &mut drawn);
+        }
+        drawn
+    }
+
+    /// Returns the bar of a key's value, if that expires.
+    pub(super) fn expiry(&self, sequences: &Sequences<'_>, key: &Key, row: Rect) -> Option<Timer> {
+        let last = key.last()?;
+        let (at, span) = last.expires(sequences.stream.config())?;
+        let label = in_row(String::new(), row, self.expiry + BAR + 4.0, TextStyle::Small, Token::Muted);
+        Some(Timer {
+            owner: message_of(sequences.owner, last.number()),
+            kind: TimerKind::Expiry,
+            bar: Rect::new(self.expiry, row.centre().y - 1.5, BAR, 3.0),
+            during: at - span..at,
+            text: Some(TimerText { label, after: "" }),
+        })
+    }
+}
+
+/// Returns a key's current value, or what has become of it.
+fn value(key: &Key) -> (String, Token) {
+    match key.last() {
+        Some(last) if last.operation == Operation::Put => {
+            (format!("= {}", escaped(&last.message.payload, VALUE)), Token::Text)
+        }
+        last => (last.map_or("", bucket::state).to_owned(), Token::Muted),
+    }
+}
+
+/// Returns the places of the revisions whose messages have cells. The newest has one below the older ones.
+fn below_messages<'a>(key: &'a Key, strip: &CellRow, room: Rect) -> Vec<(&'a Revision, Rect)> {
+    let place = |revision: &'a Revision| {
+        let cell = strip.cells.iter().find(|cell| cell.seq == revision.number()).map(|cell| cell.rect);
+        let above = cell.or(strip.range.filter(|_| key.last() == Some(revision)))?;
+        Some((revision, Rect { x: above.x, w: above.w, ..room }))
+    };
+    key.revisions.iter().filter_map(place).collect()
+}
+
+/// Returns the places of the newest revisions that fit, with room for the sign of a refusal.
+fn side_by_side(key: &Key, room: Rect, has_refusal: bool) -> Vec<(&Revision, Rect)> {
+    let width = room.w - if has_refusal { (room.w - NARROWEST).clamp(0.0, 110.0) } else { 0.0 };
+    let shown = ((width / NARROWEST) as usize).clamp(1, key.revisions.len().max(1));
+    let span = (width / shown as f64).min(WIDEST);
+    let newest = key.revisions.iter().skip(key.revisions.len().saturating_sub(shown));
+    let place = |n: usize| Rect { x: room.x + n as f64 * span, w: span - APART, ..room };
+    newest.enumerate().map(|(n, revision)| (revision, place(n))).collect()
+}
+
+/// Returns the cell of a revision, with as much as fits of its number and its value.
+fn revision(
+    view: StageContext<'_>,
+    owner: &StreamView<'_>,
+    key: &Key,
+    revision: &Revision,
+    rect: Rect,
+    tint: Token,
+) -> Cell {
+    let seq = revision.number();
+    let marker = bucket::word(revision);
+    let is_old = key.last() != Some(revision);
+    let (kind, said) = match marker {
+        Some(word) => (CellKind::Tombstone, format!("{word} marker, ")),
+        None if is_old => (CellKind::Old, "earlier value, ".to_owned()),
+        None => (CellKind::Live, String::new()),
+    };
+    let mut cell = plain_cell(view, owner, seq, kind, rect);
+    cell.a11y.insert_str(0, &said);
+    cell.tone = tint;
+    cell.label.tone = if kind == CellKind::Old { Token::Muted } else { tint };
+    let value = marker.map_or_else(|| escaped(&revision.message.payload, VALUE), str::to_owned);
+    let style = TextStyle::Strong;
+    let long = format!("rev {seq}{}", if kind == CellKind::Old { ", old" } else { "" });
+    let fits = |text: &String, beside: f64| style.width(text) + beside + 14.0 <= rect.w;
+    let least = TextStyle::SmallMono.width(&value).min(46.0) + APART;
+    if let Some(text) = [long, format!("rev {seq}")].into_iter().find(|text| fits(text, least)) {
+        cell.label = in_row(text, rect, rect.x + 7.0, style, cell.label.tone);
+        let room = rect.right() - cell.label.rect().right() - APART - 7.0;
+        let value = fit(&value, TextStyle::SmallMono, room);
+        let label = in_row(value, rect, rect.right() - 7.0, TextStyle::SmallMono, Token::Text);
+        cell.content.push(Label { anchor: Anchor::End, ..label });
+    } else {
+        let texts = marker.map(str::to_owned).into_iter().chain([format!("rev {seq}"), seq.to_string()]);
+        let text = texts.into_iter().find(|text| fits(text, -10.0)).unwrap_or_default();
+        cell.label = Label { text, style, ..cell.label };
+    }
+    cell
+}
+
+/// Adds a red cross beside the revisions, and the names of those who were too late if there is room.
+fn add_refusal(words: String, room: Rect, row: &mut CardRow) {
+    let style = TextStyle::Small;
+    let width = style.width(&words) + 20.0;
+    // The free stretches of the row, from right to left.
+    let starts = row.cells.iter().rev().map(|cell| cell.rect.right()).chain([room.x - APART]);
+    let ends = std::iter::once(room.right()).chain(row.cells.iter().rev().map(|cell| cell.rect.x));
+    let free: Vec<_> = starts.zip(ends).map(|(start, end)| start..end).collect();
+    let roomy = free.iter().find(|it| it.end - it.start >= width);
+    let x = roomy.or(free.iter().find(|it| it.end - it.start >= 16.0)).map_or(room.x - 18.0, |it| it.start);
+    row.lost = Some(Point::new(x + 10.0, room.centre().y));
+    if roomy.is_some() {
+        row.words.push(in_row(words, room, x + 19.0, style, Token::Fault));
+    }
+}

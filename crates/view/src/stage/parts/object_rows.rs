@@ -1,0 +1,171 @@
+//! The row of an object: its name and size, its chunks with a gap for each that is missing, and its digest.
+
+use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::bucket::Object;
+
+use super::bucket_rows::Entry;
+use super::cells::plain_cell;
+use super::chunk_bar::runs;
+use super::context::{StageContext, message_of};
+use crate::base::format::{count, escaped, short, size};
+use crate::base::palette::Token;
+use crate::model::{Anchor, CardRow, CellKind, Label, Rect, TextStyle};
+use crate::query::bucket;
+use crate::stage::layout::labels::{fit, fit_name, in_row};
+
+/// The space between two columns.
+const GUTTER: f64 = 10.0;
+/// The widths of the column of sizes, of a chunk, and of the cell of a meta message.
+const SIZE: f64 = 56.0;
+const CHUNK: f64 = 30.0;
+const META: f64 = 36.0;
+/// The least width of a row that has a column for sizes.
+const WIDE: f64 = 380.0;
+/// The number of characters that are shown of a digest.
+const DIGEST: usize = 6;
+
+/// The columns of an object store, from left to right.
+pub(super) struct ObjectColumns {
+    name_end: f64,
+    chunks: f64,
+    chunks_width: f64,
+    /// True if the meta messages have cells in the rows, because the stream is not shown above them.
+    has_meta: bool,
+}
+
+/// The contents of a row.
+struct Words<'a> {
+    name: &'a str,
+    nuid: &'a str,
+    size: Option<u64>,
+    chunks: Vec<Option<u64>>,
+    kind: CellKind,
+    note: String,
+    tone: Token,
+}
+
+impl ObjectColumns {
+    /// Shares the width of a row among the columns that these objects need.
+    pub(super) fn new<'a>(entries: impl Iterator<Item = &'a Entry>, row: Rect, has_stream: bool) -> Self {
+        let names = entries.map(|entry| match entry {
+            Entry::Object { object, .. } => TextStyle::Mono.width(&object.name),
+            _ => TextStyle::Mono.width("no metadata"),
+        });
+        let name_end = row.x + names.fold(0.12 * row.w, f64::max).min(0.45 * row.w);
+        let chunks = name_end + GUTTER + if row.w >= WIDE { SIZE + GUTTER } else { 0.0 };
+        Self { name_end, chunks, chunks_width: 0.4 * (row.right() - chunks), has_meta: !has_stream }
+    }
+
+    pub(super) fn draw(&self, view: StageContext<'_>, owner: &StreamView<'_>, entry: &Entry, row: Rect) -> CardRow {
+        let Some(words) = words(entry) else { return CardRow::default() };
+        let style = TextStyle::Small;
+        let name = fit_name(words.name, TextStyle::Mono, self.name_end - row.x + 0.1);
+        let bytes = words.size.map(size).unwrap_or_default();
+        let mut drawn = CardRow {
+            words: vec![in_row(name, row, row.x, TextStyle::Mono, Token::Text)],
+            a11y: format!("{}: {}", words.name, [&*bytes, &words.note].join(", ").trim_matches([',', ' '])),
+            ..CardRow::default()
+        };
+        let mut note = words.note.clone();
+        if row.w >= WIDE {
+            let label = in_row(bytes, row, self.chunks - GUTTER, style, Token::Text);
+            drawn.words.push(Label { anchor: Anchor::End, ..label });
+        } else if words.tone == Token::Muted && !bytes.is_empty() {
+            note = bytes;
+        }
+        let h = (row.h - 3.0).min(20.0);
+        let bar = Rect::new(self.chunks, row.centre().y - h / 2.0, self.chunks_width, h);
+        let mut x = add_chunks(view, owner, &words, bar, &mut drawn);
+        let mut end = row.right();
+        if let Entry::Object { object, .. } = entry {
+            drawn.meta = Some(message_of(owner, object.meta.seq));
+            if self.has_meta {
+                let (kind, word) = if object.info.deleted { (CellKind::Tombstone, "DEL") } else { (CellKind::Old, "meta") };
+                let mut cell = plain_cell(view, owner, object.meta.seq, kind, Rect { x, w: META, ..bar });
+                cell.tone = view.tints.borrow_mut().assign(words.nuid);
+                word.clone_into(&mut cell.label.text);
+                cell.a11y.insert_str(0, "meta message, ");
+                drawn.cells.push(cell);
+                x += META + 3.0;
+            }
+            if let Some(digest) = digest(object) {
+                let label = Label { anchor: Anchor::End, ..in_row(digest, row, end, TextStyle::SmallMono, Token::Muted) };
+                if label.rect().x > x + style.width(&note) + 2.0 * GUTTER {
+                    end = label.rect().x - GUTTER;
+                    drawn.words.push(label);
+                }
+            }
+        }
+        x += GUTTER / 2.0;
+        drawn.words.push(in_row(fit(&note, style, end - x), row, x, style, words.tone));
+        drawn
+    }
+}
+
+fn words(entry: &Entry) -> Option<Words<'_>> {
+    Some(match entry {
+        Entry::Key { .. } => return None,
+        Entry::Object { object, chunks } => {
+            let info = &object.info;
+            let missing = info.chunks.saturating_sub(object.chunks.len() as u64);
+            let (note, tone) = match info.link() {
+                _ if info.deleted => ("deleted".to_owned(), Token::Muted),
+                Some(to) => (format!("→ {}", bucket::link(to)), Token::Muted),
+                None if missing > 0 => (format!("{} missing", count(missing, "chunk")), Token::Fault),
+                None if object.is_broken() => ("damaged".to_owned(), Token::Fault),
+                None => (chunks_and_metadata(object), Token::Muted),
+            };
+            let size = (!info.deleted && info.link().is_none()).then_some(info.size);
+            Words { name: &object.name, nuid: &info.nuid, size, chunks: chunks.clone(), kind: CellKind::Live, note, tone }
+        }
+        Entry::Upload { upload, grows } => {
+            let chunks = count(upload.chunks.len() as u64, "chunk");
+            let (name, kind, note, tone) = match grows {
+                true => ("upload", CellKind::Live, format!("{chunks} so far"), Token::Text),
+                false => ("no metadata", CellKind::Orphan, format!("{chunks}, orphaned"), Token::Fault),
+            };
+            let chunks = upload.chunks.iter().copied().map(Some).collect();
+            Words { name, nuid: &upload.nuid, size: Some(upload.bytes), chunks, kind, note, tone }
+        }
+    })
+}
+
+/// Adds the chunks to a row, and returns the place after them.
+fn add_chunks(view: StageContext<'_>, owner: &StreamView<'_>, words: &Words<'_>, bar: Rect, row: &mut CardRow) -> f64 {
+    let there: Vec<bool> = words.chunks.iter().map(Option::is_some).collect();
+    let mut end = bar.x;
+    for run in runs(&there, bar, CHUNK) {
+        end = run.rect.right() + 3.0;
+        let seqs = &words.chunks[run.chunks.clone()];
+        let (Some(Some(first)), Some(Some(last))) = (seqs.first(), seqs.last()) else {
+            row.gaps.push(run.rect);
+            continue;
+        };
+        let mut cell = plain_cell(view, owner, *first, words.kind, run.rect);
+        let text = if first == last { format!("#{first}") } else { format!("#{first}–{last}") };
+        let fits = TextStyle::Small.width(&text) + 2.0 <= run.rect.w;
+        cell.label = Label { text: if fits { text } else { String::new() }, style: TextStyle::Small, ..cell.label };
+        cell.is_lit &= first == last;
+        if words.kind == CellKind::Orphan {
+            cell.tone = Token::Fault;
+            cell.a11y.insert_str(0, "orphaned chunk, ");
+        } else {
+            cell.tone = view.tints.borrow_mut().assign(words.nuid);
+        }
+        row.cells.push(cell);
+    }
+    end
+}
+
+/// Returns an object's note: "4 chunks · owner=ana".
+fn chunks_and_metadata(object: &Object) -> String {
+    let pair = |(name, value)| escaped(format!("{name}={value}").as_bytes(), 60);
+    let pairs = bucket::metadata(&object.info).into_iter().map(pair);
+    std::iter::once(count(object.info.chunks, "chunk")).chain(pairs).collect::<Vec<_>>().join(" · ")
+}
+
+/// Returns the beginning of an object's digest: "SHA-256 7fKa2…".
+fn digest(object: &Object) -> Option<String> {
+    let (algorithm, hash) = object.info.digest.as_deref()?.split_once('=')?;
+    Some(format!("{} {}", short(algorithm, DIGEST + 2), short(hash, DIGEST)))
+}

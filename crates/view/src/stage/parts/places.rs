@@ -1,0 +1,203 @@
+//! Tells the layout which streams and apps there are, how they are connected, and how much room they need.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::Client;
+use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_engine::world::{ClientSpec, ConsumerView, Role, StreamView};
+
+use super::consumer_words::{has_bar, in_use};
+use super::context::{Attention, StreamPlace, key_of};
+use crate::base::entity::Entity;
+use crate::base::names::Names;
+use crate::base::tints::Origin;
+use crate::query::app_streams::Uses;
+use crate::query::flow::Flow;
+use crate::query::holding::Holding;
+use crate::query::in_use::last_stream;
+use crate::stage::layout::{CardBody, Copying, FEW_STREAMS, Side, Slots, StreamNeeds};
+
+/// The most consumers of a stream that get a bar or a row, and the most labels of arrows that get room.
+const MOST_ROWS: usize = 6;
+/// The least and the most lines with values on a card.
+const LEAST_VALUES: usize = 2;
+const MOST_VALUES: usize = 4;
+
+/// The things of a world that need places.
+#[derive(Clone, Copy)]
+pub(super) struct Things<'a> {
+    pub(super) names: Names<'a>,
+    pub(super) streams: &'a [StreamView<'a>],
+    pub(super) consumers: &'a [ConsumerView<'a>],
+    pub(super) flows: &'a [Flow<'a>],
+}
+
+/// An app with its slot.
+pub(super) struct AppPlace {
+    pub(super) process: ProcId,
+    pub(super) cluster: usize,
+    pub(super) slot: usize,
+    pub(super) uses: Uses,
+    pub(super) holding: Option<Holding>,
+}
+
+impl<'a> Things<'a> {
+    /// Assigns slots to all apps.
+    pub(super) fn place_apps(self, slots: &mut Slots, attention: Attention<'_>) -> Vec<AppPlace> {
+        let world = self.names.world();
+        let is_alone = world.apps().nth(1).is_none();
+        let place = |process: ProcId| {
+            let cluster = world.cluster_of(process)?;
+            let spec = self.names.spec(process);
+            let role = spec.map_or(Role::Publisher, ClientSpec::acts_as);
+            let side = match role {
+                Role::Publisher | Role::Program => Side::Writer,
+                Role::Subscriber | Role::Worker => Side::Reader,
+                Role::Wire | Role::Console => Side::Any,
+            };
+            let (index, slot) = slots.app(cluster, world.name(process), side)?;
+            let waits = |client: &Client| client.open_ops() > 0;
+            slot.is_unused &= role == Role::Console
+                && !is_alone
+                && attention.actor != Some(process)
+                && world.sim().state(process) == Some(ProcState::Up)
+                && !world.client(process).is_some_and(waits);
+            let mut place =
+                AppPlace { process, cluster, slot: index, uses: Uses::default(), holding: None };
+            if slot.is_unused {
+                return Some(place);
+            }
+            place.uses = Uses::of(self.names, process, self.streams, self.consumers);
+            place.holding = Holding::of(world, process);
+            slot.has_button = spec.is_some_and(|spec| spec.publishes.is_some());
+            slot.body = slot.body.max(body(place.holding.as_ref()));
+            if slot.writes.is_none() {
+                slot.writes = place.uses.writes.get(place.uses.writes.len() / 2).cloned();
+            }
+            match &place.uses.reads {
+                Some(reads) => slot.reads = Some(reads.clone()),
+                // Between two pull requests, nothing shows that a program reads.
+                None if role == Role::Program => place.uses.reads.clone_from(&slot.reads),
+                None => {}
+            }
+            let has_only_read = slot.reads.is_some() && slot.writes.is_none() && !slot.has_button;
+            slot.is_below = side == Side::Reader || role == Role::Publisher && has_only_read;
+            Some(place)
+        };
+        world.apps().filter_map(place).collect()
+    }
+
+    /// Assigns slots to all streams, and returns them in the order of these.
+    pub(super) fn place_streams(
+        self,
+        slots: &mut Slots,
+        apps: &[AppPlace],
+        attention: Attention<'_>,
+    ) -> Vec<StreamPlace<'a>> {
+        for cluster in 0..self.names.world().topology().clusters.len() {
+            let own = self.streams.iter().filter(|stream| stream.cluster == cluster);
+            let mut names: Vec<&Arc<str>> = own.map(|stream| stream.name).collect();
+            names.sort_by_key(|name| BucketKind::of_name(name).is_some());
+            slots.place_streams(cluster, &names);
+        }
+        let topics = self.topics(attention);
+        let mut placed = Vec::new();
+        for stream in self.streams {
+            let Some((index, slot)) = slots.stream(stream.cluster, stream.name) else { continue };
+            let entering = self.flows.iter().filter(|flow| flow.enters(stream));
+            let consumers = in_use(self.consumers, stream);
+            let bars = consumers.iter().filter(|it| has_bar(it)).map(|it| it.name);
+            let leaving = self.flows.iter().filter(|flow| flow.leaves(stream));
+            slot.reserve(StreamNeeds {
+                is_copy: entering.clone().next().is_some(),
+                labels: entering.clone().filter_map(Flow::label).count().min(MOST_ROWS),
+                is_origin: leaving.clone().next().is_some(),
+                statuses: bars.clone().count() + leaving.filter(|flow| flow.has_filter()).count(),
+                consumers: consumers.len().min(MOST_ROWS),
+                keys: 0,
+            });
+            let local = entering.filter(|flow| flow.origin_cluster == Some(stream.cluster));
+            let origins: Vec<Arc<str>> = local.map(|flow| flow.source.name.as_str().into()).collect();
+            if !origins.is_empty() {
+                slot.origins = origins;
+            }
+            // A worker's consumer has its place before the worker has created it.
+            let readers = apps.iter().filter(|app| {
+                app.cluster == stream.cluster && matches!(app.holding, Some(Holding::Tasks { .. }))
+            });
+            let reads = readers.flat_map(|app| &app.uses.reads).filter(|it| it.stream == *stream.name);
+            let mut named: Vec<&Arc<str>> = reads.flat_map(|it| &it.consumer).collect();
+            named.sort();
+            named.dedup();
+            let others: Vec<&Arc<str>> = bars.filter(|name| !named.contains(name)).collect();
+            named.extend(others);
+            named.truncate(MOST_ROWS);
+            if named.iter().any(|name| !slot.consumers.contains(name)) {
+                slot.consumers = named.into_iter().cloned().collect();
+            }
+            if !topics.is_empty() {
+                slot.is_topic = topics.contains(&(stream.cluster, Arc::clone(stream.name)));
+            }
+            placed.push(StreamPlace { stream, slot: index });
+        }
+        let between = |flow: &Flow<'_>| {
+            let from = flow.origin_cluster.filter(|from| *from != flow.cluster)?;
+            Some(Copying { from, to: flow.cluster })
+        };
+        slots.rank(&self.flows.iter().filter_map(between).collect::<Vec<_>>());
+        placed.sort_by_key(|place| (place.stream.cluster, place.slot));
+        placed
+    }
+
+    /// Returns the streams that the lesson's step is about, or else the one of the last action. That matters
+    /// only among many.
+    fn topics(self, attention: Attention<'_>) -> Vec<(usize, Arc<str>)> {
+        if self.streams.len() <= FEW_STREAMS {
+            return Vec::new();
+        }
+        let stream = |entity: &Entity| match entity {
+            Entity::Stream { cluster, name: stream }
+            | Entity::Message { cluster, stream, .. }
+            | Entity::Consumer { cluster, stream, .. }
+            | Entity::Flow { cluster, stream, .. } => Some((*cluster, Arc::clone(stream))),
+            _ => None,
+        };
+        let of_step: Vec<_> = attention.topics.iter().filter_map(stream).collect();
+        if !of_step.is_empty() {
+            return of_step;
+        }
+        let used = attention.actor.and_then(|app| last_stream(self.names.world(), app));
+        used.iter().filter_map(stream).collect()
+    }
+
+    /// Returns the origins of the streams that have several.
+    pub(super) fn origins(self) -> Vec<Origin> {
+        let mut origins: Vec<Origin> = Vec::new();
+        for stream in self.streams {
+            let sources = self.flows.iter().filter(|flow| flow.enters(stream));
+            if sources.clone().count() < 2 {
+                continue;
+            }
+            for origin in sources.filter_map(|flow| self.streams.iter().find(|it| flow.leaves(it))) {
+                let name = format!("{} in {}", origin.name, self.names.cluster(origin.cluster));
+                let origin = Origin { stream: key_of(origin), name: name.into() };
+                if !origins.contains(&origin) {
+                    origins.push(origin);
+                }
+            }
+        }
+        origins
+    }
+}
+
+fn body(holding: Option<&Holding>) -> CardBody {
+    match holding {
+        None => CardBody::Text,
+        Some(Holding::Tasks { .. }) => CardBody::Tasks,
+        Some(Holding::Values { values, .. }) => {
+            CardBody::Values(values.len().clamp(LEAST_VALUES, MOST_VALUES))
+        }
+        Some(Holding::Object(_)) => CardBody::Chunks,
+    }
+}

@@ -1,0 +1,167 @@
+//! What a stream has under each sequence: a message, a gap, or one that is lost, in a log, or still to come.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::nats::Message;
+use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView};
+
+use super::bucket_rows::Contents;
+use super::cell_notes;
+use super::cell_text::{CellWords, describe, describe_plainly, payload};
+use super::context::{StageContext, key_of};
+use super::stream_health::rivals;
+use crate::query::flow::Flow;
+use crate::query::stream_content::{self, StoredMessage, Stream, last_seq};
+
+/// What is under a sequence.
+#[derive(Clone, Copy)]
+pub(super) enum Content<'a> {
+    Stored(&'a StoredMessage),
+    Removed,
+    /// A message that is in the log of a server, and not stored yet.
+    InLog(Option<&'a Message>),
+    /// A message in the log of a leader without a majority, which the stream will never get.
+    WithRival,
+    /// A message that was acknowledged, and that no server has.
+    Lost,
+    /// A message that the origin of a mirror has, and the mirror has yet to copy.
+    Expected { is_on_its_way: bool },
+    Nothing,
+}
+
+/// The sequences of a stream.
+pub(super) struct Sequences<'a> {
+    view: StageContext<'a>,
+    pub(super) owner: &'a StreamView<'a>,
+    pub(super) stream: &'a Stream,
+    /// The keys or objects, if it is shown as a bucket or store.
+    contents: Option<&'a Contents>,
+    /// The first sequence that is not removed.
+    pub(super) first: u64,
+    /// The last one in a log, the last that is lost, and the last with a rival leader.
+    last_in_log: u64,
+    last_lost: u64,
+    last_with_rival: u64,
+    /// The flow and the origin, if it is a mirror.
+    origin: Option<(&'a Flow<'a>, &'a Stream)>,
+    deliveries: BTreeMap<u64, u64>,
+}
+
+impl<'a> Sequences<'a> {
+    pub(super) fn new(
+        view: StageContext<'a>,
+        owner: &'a StreamView<'a>,
+        contents: Option<&'a Contents>,
+        lost: &[u64],
+    ) -> Option<Self> {
+        let stream = owner.best()?.stream;
+        let rivals = rivals(owner);
+        let mut last_in_log = last_seq(stream);
+        let mut with_rivals = 0_u64;
+        for replica in &owner.replicas {
+            let held = stream_content::held_until(replica);
+            let leads = rivals.iter().any(|rival| rival.server == replica.server);
+            if leads && !std::ptr::eq(replica.stream, stream) {
+                with_rivals = with_rivals.saturating_add(held.saturating_sub(last_seq(replica.stream)));
+            } else {
+                last_in_log = last_in_log.max(held);
+            }
+        }
+        let last_lost = lost.iter().copied().fold(last_in_log, u64::max);
+        let mirror = view.flows.iter().find(|flow| flow.is_mirror() && flow.enters(owner));
+        let origin = mirror.and_then(|flow| {
+            Some((flow, view.streams.iter().find(|it| flow.leaves(it))?.best()?.stream))
+        });
+        Some(Self {
+            view,
+            owner,
+            stream,
+            contents,
+            first: stream.store().first_seq().max(1),
+            last_in_log,
+            last_lost,
+            last_with_rival: last_lost.saturating_add(with_rivals),
+            origin,
+            deliveries: cell_notes::deliveries(view, owner),
+        })
+    }
+
+    /// Returns the last sequence under which there is something.
+    pub(super) fn end(&self) -> u64 {
+        self.last_with_rival.max(self.origin.map_or(0, |(_, origin)| last_seq(origin)))
+    }
+
+    pub(super) fn has_lost(&self) -> bool {
+        self.last_lost > self.last_in_log
+    }
+
+    pub(super) fn at(&self, seq: u64) -> Content<'a> {
+        if let Some(message) = stream_content::get(self.stream, seq) {
+            Content::Stored(message)
+        } else if seq < self.first && self.origin.is_some() {
+            // A mirror may never have had it.
+            Content::Nothing
+        } else if seq <= last_seq(self.stream) {
+            Content::Removed
+        } else if seq <= self.last_in_log {
+            Content::InLog(self.owner.replicas.iter().find_map(|it| stream_content::in_log(it, seq)))
+        } else if seq <= self.last_lost {
+            Content::Lost
+        } else if seq <= self.last_with_rival {
+            Content::WithRival
+        } else {
+            self.expected(seq).unwrap_or(Content::Nothing)
+        }
+    }
+
+    fn expected(&self, seq: u64) -> Option<Content<'a>> {
+        let (flow, origin) = self.origin?;
+        let reader = StreamReader::Copy { stream: self.stream, source: flow.source };
+        let status = self.view.statuses.of(origin, stream_content::get(origin, seq)?, reader);
+        let is_on_its_way = !flow.state.is_bad() && !flow.is_cut_off(self.view.names.world());
+        (status == MessageStatus::Waiting).then_some(Content::Expected { is_on_its_way })
+    }
+
+    /// Returns all words for the cell of a sequence; none if it has only its number.
+    pub(super) fn words(&self, seq: u64, has_room_for_relation: bool) -> Option<CellWords> {
+        let Self { view, owner, .. } = *self;
+        let only = |title: &str| CellWords { title: title.to_owned(), ..CellWords::numbered(seq) };
+        Some(match self.at(seq) {
+            Content::Stored(message) => {
+                let relation = || cell_notes::relation(view, owner, message).filter(|_| has_room_for_relation);
+                let mut words = self.describe(seq, &message.subject, &message.payload);
+                match self.contents {
+                    Some(contents) => contents.explain(seq, &mut words),
+                    None => words.note = self.trouble(seq).or_else(relation),
+                }
+                words
+            }
+            Content::InLog(message) => {
+                let words = message.map(|it| self.describe(seq, &it.subject, &it.payload));
+                CellWords { note: Some("in a log".to_owned()), ..words.unwrap_or_else(|| only("")) }
+            }
+            Content::Lost => {
+                let tracked = view.names.world().tracked_at(&key_of(owner), seq, Time::MAX);
+                let detail = tracked.map(|(_, it)| payload(&it.excerpt)).unwrap_or_default();
+                CellWords { detail, ..only("lost") }
+            }
+            Content::Expected { is_on_its_way: true } => only("on its way"),
+            Content::Expected { is_on_its_way: false } => only("not copied"),
+            Content::Removed | Content::WithRival | Content::Nothing => return None,
+        })
+    }
+
+    fn describe(&self, seq: u64, subject: &str, bytes: &[u8]) -> CellWords {
+        match self.contents {
+            Some(_) => describe(seq, subject, bytes),
+            None => describe_plainly(seq, subject, bytes),
+        }
+    }
+
+    /// Returns what went wrong with a stored message, which even a narrow cell says.
+    pub(super) fn trouble(&self, seq: u64) -> Option<String> {
+        stream_content::get(self.stream, seq)?;
+        cell_notes::trouble(self.view, self.owner, seq, &self.deliveries)
+    }
+}

@@ -1,0 +1,181 @@
+//! The line above a stream: after its name come its settings, and at its right end its state. Both leave room
+//! for the arrows that cross the line.
+
+use std::ops::Range;
+
+use windtunnel_engine::nats::api::{Retention, Storage, StreamConfig};
+use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::bucket::BucketKind;
+
+use super::context::StageContext;
+use super::flow_status;
+use super::fullness::Usage;
+use crate::base::format::{brief, count};
+use crate::base::palette::Token;
+use crate::model::{Anchor, Label, Pill, Point, Rect, Tape, TextStyle};
+use crate::stage::layout::labels::{LabelPlacer, fit};
+
+/// The space between the name and the words after it, and beside an arrow.
+const APART: f64 = 8.0;
+/// The least width of words that are cut short.
+const SHORTEST: f64 = 70.0;
+
+/// Adds the state and the settings of a stream. `arrows` are the places at which arrows cross their line.
+pub(super) fn add(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    stream: &StreamView<'_>,
+    arrows: &[f64],
+    tape: &mut Tape,
+) {
+    let taken = tape.switch.as_ref().map_or_else(|| tape.name.rect(), |switch| switch.rect).right();
+    let mut free = between(taken + APART..tape.rect.right(), arrows);
+    if let Some((texts, tone)) = flow_status::status_texts(view, stream) {
+        tape.a11y.extend(texts.first().map(|text| format!(", {text}")));
+        tape.badge = badge(texts, tone, tape.rect.y, &mut free);
+        tape.badge.iter().for_each(|badge| placer.take(badge.rect));
+    }
+    let Some(config) = stream.config() else { return };
+    let usage = Usage::of(stream).map(|usage| usage.texts[0].clone());
+    let words = match BucketKind::of(config).filter(|_| tape.card.is_some()) {
+        Some(kind) => bucket_words(kind, config, usage, tape),
+        None => usage.into_iter().chain(stream_words(config)).collect(),
+    };
+    let style = TextStyle::Small;
+    let mut words = words.into_iter().peekable();
+    let last = free.len().saturating_sub(1);
+    for (n, room) in free.into_iter().enumerate() {
+        let width = room.end - room.start;
+        let mut text = String::new();
+        let joined = |text: &str, word: &str| [text, word].join(if text.is_empty() { "" } else { " · " });
+        while let Some(word) = words.next_if(|word| style.width(&joined(&text, word)) <= width) {
+            text = joined(&text, &word);
+        }
+        if let Some(word) = words.next_if(|_| n == last && width - style.width(&text) >= SHORTEST) {
+            text = fit(&joined(&text, &word), style, width);
+        }
+        let at = Point::new(room.start, tape.name.at.y);
+        let label = Label { text, at, anchor: Anchor::Start, style, tone: Token::Muted };
+        if !label.text.is_empty() {
+            tape.kind.extend(placer.label(label));
+        }
+    }
+}
+
+/// Returns the parts of a range between arrows, from left to right.
+fn between(range: Range<f64>, arrows: &[f64]) -> Vec<Range<f64>> {
+    let mut arrows = arrows.to_vec();
+    arrows.sort_by(f64::total_cmp);
+    let starts = std::iter::once(range.start).chain(arrows.iter().map(|x| range.start.max(x + APART)));
+    let ends = arrows.iter().map(|x| range.end.min(x - APART)).chain([range.end]);
+    starts.zip(ends).map(|(start, end)| start..end).filter(|part| !part.is_empty()).collect()
+}
+
+/// Returns a plate with the longest of some texts that fits, as far to the right as it does, and takes its room.
+fn badge(texts: Vec<String>, tone: Token, frame_top: f64, free: &mut [Range<f64>]) -> Option<Pill> {
+    let sign = match tone {
+        Token::Fault => "!",
+        Token::Ack => "✓",
+        _ => "…",
+    };
+    let style = TextStyle::Strong;
+    texts.into_iter().chain([sign.to_owned()]).find_map(|text| {
+        let w = style.width(&text) + 12.0;
+        let room = free.iter_mut().rfind(|room| room.end - room.start >= w)?;
+        let rect = Rect::new(room.end - w, frame_top - 18.0, w, 16.0);
+        room.end = rect.x - APART;
+        let at = Point::new(rect.centre().x, rect.y + 12.0);
+        Some(Pill { rect, label: Label { text, at, anchor: Anchor::Middle, style, tone } })
+    })
+}
+
+/// Describes a stream, the most important first: "work queue", "3 replicas", "tasks.>".
+fn stream_words(config: &StreamConfig) -> Vec<String> {
+    let mut words = Vec::new();
+    match (&config.mirror, config.sources.len()) {
+        (Some(_), _) => words.push("mirror, read-only".to_owned()),
+        (None, 0) => {}
+        (None, sources) => words.push(count(sources as u64, "source")),
+    }
+    match config.retention {
+        Retention::Limits => {}
+        Retention::Interest => words.push("interest".to_owned()),
+        Retention::WorkQueue => words.push("work queue".to_owned()),
+    }
+    if !config.subjects.is_empty() {
+        words.push(config.subjects.join(", "));
+    }
+    words.push(replicas(config));
+    if config.storage == Storage::Memory {
+        words.push("in memory".to_owned());
+    }
+    words
+}
+
+/// Describes a bucket or store: "bucket", "5 values for each key", "expire after 30 s", "3 replicas".
+fn bucket_words(kind: BucketKind<'_>, config: &StreamConfig, usage: Option<String>, tape: &Tape) -> Vec<String> {
+    let mut words = Vec::new();
+    if tape.switch.is_none() {
+        words.push(kind.word().to_owned());
+    }
+    match (kind, u64::try_from(config.max_msgs_per_subject)) {
+        (BucketKind::Bucket(_), Ok(history @ 1..)) => {
+            words.push(format!("{} for each key", count(history, "value")));
+        }
+        (BucketKind::Store(_), _) if tape.switch.is_none() => {
+            words.push(format!("stored as the stream {}", config.name));
+        }
+        _ => {}
+    }
+    words.extend(config.mirror.as_ref().map(|_| "mirror".to_owned()));
+    words.extend(usage);
+    words.extend(config.max_age().map(|age| format!("TTL {}", brief(age))));
+    words.extend(config.sealed.then(|| "sealed".to_owned()));
+    words.push(replicas(config));
+    words
+}
+
+fn replicas(config: &StreamConfig) -> String {
+    count(config.num_replicas.max(1) as u64, "replica")
+}
+
+/// Returns the colour of a stream, by its kind.
+pub(crate) fn tone(config: &StreamConfig) -> Token {
+    if config.name.starts_with("KV_") {
+        Token::Ack
+    } else if config.name.starts_with("OBJ_") {
+        Token::Replicate
+    } else if config.mirror.is_some() || !config.sources.is_empty() {
+        Token::Mirror
+    } else if config.retention == Retention::WorkQueue {
+        Token::Deliver
+    } else {
+        Token::Publish
+    }
+}
+
+/// Describes a stream briefly, the most important first: "limits", "R3", "orders.>".
+pub(crate) fn kind_words(config: &StreamConfig) -> Vec<String> {
+    let follows = match (&config.mirror, config.sources.len()) {
+        (Some(_), _) => Some("mirror".to_owned()),
+        (None, 0) => None,
+        (None, n) => Some(count(n as u64, "source")),
+    };
+    let retention = match config.retention {
+        Retention::Limits => "limits",
+        Retention::Interest => "interest",
+        Retention::WorkQueue => "work queue",
+    };
+    // A mirror or aggregate nearly always has the limits policy, so that is left out.
+    let usual = follows.is_some() && config.retention == Retention::Limits;
+    let mut words: Vec<String> = follows.into_iter().collect();
+    words.extend((!usual).then(|| retention.to_owned()));
+    words.push(format!("R{}", config.num_replicas.max(1)));
+    if config.storage == Storage::Memory {
+        words.push("memory".to_owned());
+    }
+    if !config.subjects.is_empty() {
+        words.push(config.subjects.join(", "));
+    }
+    words
+}
