@@ -60,7 +60,11 @@ fn a_consumer_of_last_messages_starts_after_the_earlier_ones() {
     cluster.client("app").publish_to("s.a", 2, &[]);
     cluster.client("app").publish_to("s.b", 1, &[]);
     add_consumer(&mut cluster, "last", r#""deliver_policy":"last""#);
-    add_consumer(&mut cluster, "each", r#""deliver_policy":"last_per_subject","filter_subject":"s.*""#);
+    add_consumer(
+        &mut cluster,
+        "each",
+        r#""deliver_policy":"last_per_subject","filter_subject":"s.*""#,
+    );
     assert_eq!(for_consumer(&cluster.world, "S", "last"), [BeforeStart, BeforeStart, Waiting]);
     assert_eq!(for_consumer(&cluster.world, "S", "each"), [BeforeStart, Waiting, Waiting]);
 }
@@ -70,7 +74,8 @@ fn a_task_is_with_its_worker_also_when_that_has_crashed() {
     let mut world = World::new(scenes::work_queue()).unwrap();
     let busy = |world: &World| {
         let mut clients = world.clients();
-        let found = clients.find(|(.., it)| matches!(it.activity(), Some(Activity::Working { .. })));
+        let found =
+            clients.find(|(.., it)| matches!(it.activity(), Some(Activity::Working { .. })));
         found.map(|(app, ..)| app)
     };
     while busy(&world).is_none() {

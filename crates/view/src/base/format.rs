@@ -65,13 +65,16 @@ pub fn grouped(number: u64) -> String {
     text
 }
 
-/// Returns a number of bytes: `12 B`, `1.5 KiB`.
+/// Returns a number of bytes: `12 B`, `1.5 KiB`, `128 KiB`.
 pub(crate) fn size(bytes: u64) -> String {
     const UNITS: [(u64, &str); 3] = [(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
     for (unit, name) in UNITS {
         if bytes >= unit {
             let tenths = bytes.saturating_mul(10) / unit;
-            return format!("{}.{} {name}", tenths / 10, tenths % 10);
+            return match tenths % 10 {
+                0 => format!("{} {name}", tenths / 10),
+                rest => format!("{}.{rest} {name}", tenths / 10),
+            };
         }
     }
     format!("{bytes} B")

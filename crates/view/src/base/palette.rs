@@ -250,7 +250,9 @@ mod tests {
         for theme in [Token::dark, Token::light] {
             for tint in (0..TINTS).map(Token::Tint).map(theme) {
                 let channel = |colour: u32, shift: u32| colour >> shift & 0xff;
-                let mixed = |shift| (12 * channel(tint, shift) + 88 * channel(theme(Token::Panel), shift)) / 100;
+                let mixed = |shift| {
+                    (12 * channel(tint, shift) + 88 * channel(theme(Token::Panel), shift)) / 100
+                };
                 let pale = mixed(16) << 16 | mixed(8) << 8 | mixed(0);
                 for text in [tint, theme(Token::Muted)] {
                     assert!(contrast(text, pale) >= 4.5, "{text:06x} on {pale:06x}");

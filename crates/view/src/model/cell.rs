@@ -65,4 +65,3 @@ pub struct Cell {
     /// Its description in words: "6, orders.new, 12 bytes".
     pub a11y: String,
 }
-

@@ -210,7 +210,9 @@ impl TextStyle {
         let ems = match self {
             Self::Mono | Self::SmallMono => 0.61 * text.chars().count() as f64,
             Self::Small => text.chars().map(letter_width).sum(),
-            Self::Title | Self::Name | Self::Strong => 1.05 * text.chars().map(letter_width).sum::<f64>(),
+            Self::Title | Self::Name | Self::Strong => {
+                1.05 * text.chars().map(letter_width).sum::<f64>()
+            }
         };
         ems * self.size()
     }

@@ -149,11 +149,17 @@ impl Sign {
             Self::Dead => servers.any(|server| server.state == UpState::Down),
             Self::Paused => servers.any(|server| server.state == UpState::Paused),
             Self::Consumer => consumers.any(|consumer| consumer.form == ConsumerForm::Caret),
-            Self::AckPending => stage.tapes.iter().flat_map(|tape| &tape.timers).any(|timer| timer.kind != TimerKind::Expiry),
+            Self::AckPending => stage
+                .tapes
+                .iter()
+                .flat_map(|tape| &tape.timers)
+                .any(|timer| timer.kind != TimerKind::Expiry),
             Self::Acknowledged => consumers.any(|consumer| consumer.floor.is_some()),
             Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
             Self::Flow => !stage.flows.is_empty(),
-            Self::Solid => stage.tapes.iter().flat_map(|tape| tape.all_cells()).any(|cell| cell.is_lit),
+            Self::Solid => {
+                stage.tapes.iter().flat_map(|tape| tape.all_cells()).any(|cell| cell.is_lit)
+            }
             Self::Damaged => cell(CellKind::Damaged),
             Self::Retained => cell(CellKind::Retained),
             Self::Appended => cell(CellKind::Appended),

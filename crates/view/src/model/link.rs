@@ -39,6 +39,13 @@ pub enum LinkState {
     BlockedBoth,
 }
 
+/// A link that is drawn as a wide, pale band around an arrow.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Band {
+    /// The distance from its middle to its label, which leaves room for the messages on the arrow.
+    pub clearance: f64,
+}
+
 /// A link: a curve between two processes, or straight legs between two regions.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LinkLine {
@@ -55,8 +62,8 @@ pub struct LinkLine {
     pub names: [Arc<str>; 2],
     /// Its course, from the first end to the second.
     pub way: Way,
-    /// True if the arrow of a mirror or source runs along it: it is a wide, pale band around that.
-    pub is_band: bool,
+    /// Its look if the arrow of a mirror or source runs along it.
+    pub band: Option<Band>,
     /// Whether frames pass.
     pub state: LinkState,
     /// True if a connection is open on it; a link without one is drawn fainter.

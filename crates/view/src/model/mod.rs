@@ -57,7 +57,7 @@ pub use inspection::{
 };
 pub use journey::{Following, JourneyRow, JourneyView, Miss};
 pub use legend::{Legend, Sign};
-pub use link::{LinkKind, LinkLine, LinkState};
+pub use link::{Band, LinkKind, LinkLine, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS};
 pub use motion::{Motion, Packet, Pulse};
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, TimelineLabel};

@@ -26,6 +26,8 @@ pub struct Packet {
     pub sent: EventId,
     /// Its class of traffic.
     pub class: Class,
+    /// The colour of its message, or else of its class.
+    pub tone: Token,
     /// The symbol of its class of traffic.
     pub shape: Symbol,
     /// Its centre, in stage coordinates.

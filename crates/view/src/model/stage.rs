@@ -86,10 +86,10 @@ impl Stage {
             Entity::Consumer { cluster, stream, .. } => tape(*cluster, stream).map(|tape| {
                 let mark = tape.consumers.iter().find(|mark| mark.entity == *entity);
                 match mark.map(|mark| (mark.form, mark.at)) {
-Some((ConsumerForm::Bar(bar), _)) => bar,
-Some((_, at)) => around(at),
-None => whole(tape),
-}
+                    Some((ConsumerForm::Bar(bar), _)) => bar,
+                    Some((_, at)) => around(at),
+                    None => whole(tape),
+                }
             }),
             Entity::Flow { cluster, stream, .. } => tape(*cluster, stream).map(whole),
             Entity::Link(a, b) => Some(around(

@@ -26,7 +26,7 @@ pub struct Tape {
     pub dark: bool,
     /// The newest cells that fit.
     pub cells: Vec<Cell>,
-    /// The part of its row that is filled, if it has a limit of messages or bytes.
+    /// A bar on its frame that shows how full it is, if it has a limit of messages or bytes.
     pub level: Option<Rect>,
     /// The state of its mirror or sources, if it has any.
     pub badge: Option<Pill>,

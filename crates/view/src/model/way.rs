@@ -85,11 +85,17 @@ impl Way {
         self.points().array_windows().copied()
     }
 
-    /// Returns its legs with the last one longer by this much.
-    pub(crate) fn extended(&self, by: f64) -> Self {
-        let end = self.point(1.0);
+    /// Returns its legs with its start and its end moved on by these distances.
+    pub(crate) fn advanced(&self, start: f64, end: f64) -> Self {
+        let mut points = self.points().to_vec();
+        if let [first, second, ..] = &mut points[..] {
+            *first = first.towards(*second, start);
+        }
         let way = self.direction(1.0);
-        Self::Legs([self.points(), &[Point::new(end.x + by * way.x, end.y + by * way.y)]].concat())
+        if let Some(last) = points.last_mut() {
+            *last = Point::new(last.x + end * way.x, last.y + end * way.y);
+        }
+        Self::Legs(points)
     }
 
     /// Returns the place of a message that has spent a part of its time on it. It passes level legs quickly, so

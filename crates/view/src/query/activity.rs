@@ -106,11 +106,11 @@ fn pace(publisher: &Publisher) -> String {
     let mut rest = publisher.subject.as_str();
     while let Some((before, after)) = rest.split_once("{{") {
         subject.push_str(before);
-        subject.push('…');
+        subject.push('*');
         rest = after.split_once("}}").map_or("", |(_, after)| after);
     }
     subject.push_str(rest);
-    format!("{subject} / {}", publisher.every)
+    format!("{subject} every {}", publisher.every)
 }
 
 /// Returns the progress of the work on a message, 0 to 1.

@@ -93,7 +93,9 @@ impl Uses {
             | Call::JsPublishAll { message, .. }
             | Call::Request { message, .. } => storing(&message.subject).map(Self::writing),
             Call::Next { stream, consumer, .. } => Some(Self::reading(stream, Some(consumer))),
-            Call::Consume { stream, consumer, .. } => Some(Self::reading(stream, consumer.as_deref())),
+            Call::Consume { stream, consumer, .. } => {
+                Some(Self::reading(stream, consumer.as_deref()))
+            }
             Call::Ordered { stream, .. } => Some(Self::reading(stream, None)),
             Call::Kv(op) => match (op.act, format!("KV_{}", op.bucket)) {
                 (kv::OpKind::Add, _) => None,

@@ -267,7 +267,9 @@ impl<'a> Flow<'a> {
 
     /// Returns whether no sound link leads from its origin to it, even if it has not noticed that yet.
     pub(crate) fn is_cut_off(&self, world: &World) -> bool {
-        self.origin_cluster.is_some_and(|origin| origin != self.cluster && !are_joined(world, origin, self.cluster))
+        self.origin_cluster.is_some_and(|origin| {
+            origin != self.cluster && !are_joined(world, origin, self.cluster)
+        })
     }
 
     /// Returns the number of messages still to be copied.

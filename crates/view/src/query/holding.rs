@@ -30,7 +30,10 @@ pub(crate) enum Holding {
         work: Option<Range<Time>>,
     },
     /// The values of a watcher, by key.
-    Values { pattern: String, values: BTreeMap<String, String> },
+    Values {
+        pattern: String,
+        values: BTreeMap<String, String>,
+    },
     Object(Transfer),
 }
 
@@ -87,8 +90,12 @@ impl Holding {
         let client = world.client(app)?;
         match &*op.call {
             Call::Kv(watch) if watch.runs_until_cancelled() && op.outcome.is_none() => {
-                let pattern = if watch.keys.is_empty() { ">".to_owned() } else { watch.keys.join(", ") };
-                Some(Self::Values { pattern, values: watched_values(reader(client, id).unwrap_or(op)) })
+                let pattern =
+                    if watch.keys.is_empty() { ">".to_owned() } else { watch.keys.join(", ") };
+                Some(Self::Values {
+                    pattern,
+                    values: watched_values(reader(client, id).unwrap_or(op)),
+                })
             }
             Call::Object(put) if put.act == object::OpKind::Put => {
                 Some(Self::Object(upload(client, id, op, put)))
@@ -116,8 +123,11 @@ fn steps(client: &Client, call: OpId) -> impl Iterator<Item = &OpRecord> {
 fn watched_values(watch: &OpRecord) -> BTreeMap<String, String> {
     let mut values = BTreeMap::new();
     for (_, message) in &watch.received {
-        let Some(SubjectKind::Key { key, .. }) = SubjectKind::of(&message.subject) else { continue };
-        match Operation::read(message.header("KV-Operation"), message.header("Nats-Marker-Reason")) {
+        let Some(SubjectKind::Key { key, .. }) = SubjectKind::of(&message.subject) else {
+            continue;
+        };
+        match Operation::read(message.header("KV-Operation"), message.header("Nats-Marker-Reason"))
+        {
             Operation::Put => values.insert(key.to_owned(), escaped(&message.payload, VALUE)),
             Operation::Delete | Operation::Purge => values.remove(key),
         };
@@ -160,14 +170,22 @@ fn download(
         Some(Outcome::Object(Ok(ObjectResult::Downloaded(got)))) => {
             let object::ObjectInfo { nuid, size, chunks, .. } = &got.info;
             let progress = Progress::DigestMatches;
-            return Transfer { name, nuid: nuid.clone(), size: *size, chunks: all_chunks(*chunks), progress };
+            return Transfer {
+                name,
+                nuid: nuid.clone(),
+                size: *size,
+                chunks: all_chunks(*chunks),
+                progress,
+            };
         }
         Some(Outcome::Object(Err(ObjectError::DigestMismatch { .. }))) => Progress::DigestDiffers,
         Some(_) => Progress::NotReceived,
         None => Progress::Receiving(reader.map_or(0, |reader| reader.received_bytes)),
     };
-    let mut transfer = Transfer { name, nuid: String::new(), size: 0, chunks: Vec::new(), progress };
-    let stream = world.cluster_of(app).and_then(|at| world.stream(at, &format!("OBJ_{}", get.bucket)));
+    let mut transfer =
+        Transfer { name, nuid: String::new(), size: 0, chunks: Vec::new(), progress };
+    let stream =
+        world.cluster_of(app).and_then(|at| world.stream(at, &format!("OBJ_{}", get.bucket)));
     let Some((view, best)) = stream.as_ref().and_then(|view| Some((view, view.best()?))) else {
         return transfer;
     };

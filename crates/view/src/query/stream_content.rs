@@ -91,7 +91,8 @@ pub(crate) fn in_log<'a>(replica: &Replica<'a>, wanted: u64) -> Option<&'a Messa
 /// Returns the commands in a server's log that it has not applied to its stream yet.
 fn unapplied<'a>(replica: &Replica<'a>) -> impl Iterator<Item = &'a StreamCommand> {
     replica.raft.into_iter().flat_map(|raft| {
-        let entries = (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
+        let entries =
+            (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
         entries.filter_map(|entry| match &entry.data {
             EntryData::Normal(GroupEntry::Stream(command)) => Some(&**command),
             _ => None,

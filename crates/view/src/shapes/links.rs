@@ -17,7 +17,7 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
         ("lossy", link.state == LinkState::Lossy),
         ("cut", link.state == LinkState::Cut),
         ("blocked", is_blocked(link.state)),
-        ("band", link.is_band),
+        ("band", link.band.is_some()),
         ("loose", !link.connected),
         ("selected", link.selected),
         ("hot", link.highlighted),
@@ -27,7 +27,10 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     Shape::entity(&link.entity, classes(kind, &state))
         .child(focusable(Shape::path("link__hit", path.clone())))
         .child(Shape::path("link__line", path.clone()))
-        .children((link.kind == LinkKind::Gateway && !link.is_band).then(|| Shape::path("link__core", path)))
+        .children(
+            (link.kind == LinkKind::Gateway && link.band.is_none())
+                .then(|| Shape::path("link__core", path)),
+        )
         .child(Shape::path("link__gap", gap))
         .child(Shape::path("link__ticks", ticks))
 }
@@ -75,7 +78,7 @@ const fn is_blocked(state: LinkState) -> bool {
 fn fault_sign(link: &LinkLine) -> (String, String) {
     // A fault between regions must be seen from afar.
     let reach = match link.kind {
-        _ if link.is_band => 22.0,
+        _ if link.band.is_some() => 22.0,
         LinkKind::Leaf | LinkKind::Gateway => 11.0,
         LinkKind::Route | LinkKind::Access => 6.5,
     };

@@ -9,7 +9,8 @@ use super::symbols::symbol_path;
 
 /// Draws the moving layer.
 pub fn motion(motion: &Motion) -> Vec<Shape> {
-    let countdowns = Shape::new("g").key("countdowns").children(motion.countdowns.iter().map(countdown));
+    let countdowns =
+        Shape::new("g").key("countdowns").children(motion.countdowns.iter().map(countdown));
     let pulses = motion.pulses.iter().map(pulse);
     [countdowns].into_iter().chain(pulses).chain(motion.packets.iter().map(packet)).collect()
 }
@@ -49,7 +50,7 @@ fn packet(packet: &Packet) -> Shape {
     if let Some(chip) = &packet.chip {
         return group.child(Shape::chip(chip));
     }
-    let tone = packet.class.token().var();
+    let tone = packet.tone.var();
     let x = packet.at.x;
     let y = packet.at.y;
     let size = if packet.highlighted { 7.5 } else { 6.0 };

@@ -3,7 +3,9 @@
 use crate::Entity;
 use crate::base::format::px;
 
-use crate::model::{Card, Cell, CellKind, ConsumerForm, ConsumerMark, Point, Rect, Tape, ViewSwitch};
+use crate::model::{
+    Card, Cell, CellKind, ConsumerForm, ConsumerMark, Point, Rect, Tape, ViewSwitch,
+};
 
 use super::shape::{Shape, classes};
 
@@ -25,10 +27,7 @@ pub(super) fn tape(tape: &Tape, over: &str, focusable: impl Fn(Shape) -> Shape) 
     group
         .children(cut.map(|name| Shape::new("title").text(name)))
         .child(focusable(row))
-        .children(
-            tape.level
-                .map(|level| Shape::rect("tape__level", level, 5.0)),
-        )
+        .children(tape.level.map(|level| Shape::rect("tape__level", level, 1.0)))
         .child(Shape::label(&tape.name))
         .children(tape.kind.iter().chain(&tape.statuses).map(Shape::label))
         .children(tape.older.iter().map(Shape::label))
@@ -104,7 +103,8 @@ fn divergence_sign(cell: Rect) -> Shape {
 fn card(card: &Card, tape: &Tape) -> Shape {
     let rules = card.rules.iter().map(|[a, b]| Shape::line("card-rule", *a, *b));
     let tie = card.tie.map(|[a, b]| Shape::line("card-tie", a, b));
-    let mut shapes: Vec<Shape> = rules.chain(tie).chain(card.headings.iter().map(Shape::label)).collect();
+    let mut shapes: Vec<Shape> =
+        rules.chain(tie).chain(card.headings.iter().map(Shape::label)).collect();
     for row in &card.rows {
         let words = row.words.iter().map(Shape::label);
         match &row.meta {
@@ -151,12 +151,18 @@ pub(super) fn consumer(mark: &ConsumerMark, focusable: impl Fn(Shape) -> Shape) 
         ("leaderless", !mark.led),
     ];
     let Point { x, y } = mark.at;
-    let touch = |y: f64| focusable(Shape::circle(Point::new(x, y), 12.0).attr("class", "consumer__touch"));
+    let touch =
+        |y: f64| focusable(Shape::circle(Point::new(x, y), 12.0).attr("class", "consumer__touch"));
     let shapes = match mark.form {
         ConsumerForm::Bar(bar) => vec![focusable(Shape::rect("consumer__bar", bar, bar.h / 2.0))],
-        ConsumerForm::Dot => vec![touch(y), Shape::circle(mark.at, 3.5).attr("class", "consumer__caret")],
+        ConsumerForm::Dot => {
+            vec![touch(y), Shape::circle(mark.at, 3.5).attr("class", "consumer__caret")]
+        }
         ConsumerForm::Caret => {
-            vec![touch(y + 5.0), Shape::path("consumer__caret", format!("M{} {}l5.5 8.5h-11z", px(x), px(y)))]
+            vec![
+                touch(y + 5.0),
+                Shape::path("consumer__caret", format!("M{} {}l5.5 8.5h-11z", px(x), px(y))),
+            ]
         }
     };
     Shape::entity(&mark.entity, classes("consumer", &marks))

@@ -190,7 +190,10 @@ impl ViewState {
         let caption = caption(playback, is_playing);
         let lesson = self.lesson_panel(playback);
         let pins_lit = following != Some(Following::Published);
-        let stage = self.stage(playback, Subject { lit: lit.as_ref(), pins_lit, caption: &caption, lesson: lesson.as_deref() });
+        let stage = self.stage(
+            playback,
+            Subject { lit: lit.as_ref(), pins_lit, caption: &caption, lesson: lesson.as_deref() },
+        );
         let motion = self.motion(playback, runner, &stage, is_playing);
         let timeline = &playback.timeline;
         let details = self.details(timeline, runner.style);

@@ -282,11 +282,7 @@ fn messages(names: Names<'_>, client: &Client) -> Section {
         .collect();
     received.sort_by_key(|(id, at, _)| (std::cmp::Reverse(*at), *id));
     let rows = received.into_iter().take(ROWS).map(|(_, at, message)| {
-row(vec![
-            message.subject.to_string(),
-            escaped(&message.payload, DATA),
-            age(now.since(at)),
-        ])
+        row(vec![message.subject.to_string(), escaped(&message.payload, DATA), age(now.since(at))])
     });
     table("", vec!["Subject", "Data", "Age"], rows.collect(), "No messages received yet.")
 }

@@ -7,7 +7,11 @@ use windtunnel_engine::world::{StreamView, World};
 
 /// Returns the sequence of each chunk of an object; none for one that is missing. A missing chunk that the
 /// world no longer remembers comes first, as limits remove the oldest messages.
-pub(crate) fn chunk_sequences(world: &World, store: &StreamView<'_>, object: &Object) -> Vec<Option<u64>> {
+pub(crate) fn chunk_sequences(
+    world: &World,
+    store: &StreamView<'_>,
+    object: &Object,
+) -> Vec<Option<u64>> {
     let existing = object.chunks.iter().copied();
     if !object.is_broken() {
         return existing.map(Some).collect();

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use super::form::{CardSize, Form};
-use super::slots::{AppSlot, CardBody, ClusterSlots};
+use super::slots::{AppSlot, CardBody, ClusterSlots, Side};
 use crate::model::{Point, Rect, TextStyle};
 
 /// The height of a card with its name and one line of text, and of one with only its name.
@@ -34,12 +34,13 @@ impl CardGroup {
     /// Places apps in the middle of a width, from the height 0 down.
     pub(super) fn new(cluster: &ClusterSlots, slots: Vec<usize>, width: f64, form: &Form) -> Self {
         let apps: Vec<&AppSlot> = slots.iter().map(|slot| &cluster.apps[*slot]).collect();
-        let share = (width + APART) / apps.len().max(1) as f64 - APART;
         let widest = apps.iter().map(|app| least_width(app)).fold(0.0, f64::max);
         let mut group = Self { slots, ..Self::default() };
+        let sizes: Vec<Rect> = apps.iter().map(|app| size(app, form.cards)).collect();
+        let share = widest_share(&sizes, width);
         if form.cards != CardSize::Low && share >= widest.max(NARROWEST) {
-            let sizes = apps.iter().map(|app| size(app, form.cards));
-            group.add_row(sizes.map(|card| Rect { w: card.w.min(share), ..card }).collect(), width);
+            let narrowed = sizes.into_iter().map(|card| Rect { w: card.w.min(share), ..card });
+            group.add_row(narrowed.collect(), width);
             return group;
         }
         let low = |w: f64| Rect::new(0.0, 0.0, w.min(width), LOW);
@@ -107,6 +108,21 @@ impl CardGroup {
     }
 }
 
+/// Returns the width to which the wide ones among some cards must shrink, so that all fit side by side.
+fn widest_share(cards: &[Rect], width: f64) -> f64 {
+    let mut widths: Vec<f64> = cards.iter().map(|card| card.w + APART).collect();
+    widths.sort_by(f64::total_cmp);
+    let mut left = width + APART;
+    for (n, own) in widths.iter().enumerate() {
+        let share = left / (widths.len() - n) as f64;
+        if share < *own {
+            return share - APART;
+        }
+        left -= own;
+    }
+    f64::INFINITY
+}
+
 /// Returns the width of cards side by side.
 pub(super) fn row_width(cards: &[Rect]) -> f64 {
     cards.iter().map(|card| card.w + APART).sum::<f64>() - APART
@@ -115,17 +131,20 @@ pub(super) fn row_width(cards: &[Rect]) -> f64 {
 /// Returns the width of a low card: its name, and its button or the number of its task.
 pub(super) fn least_width(app: &AppSlot) -> f64 {
     let beside = match app.body {
- _ if app.has_button => 24.0,
- CardBody::Tasks => 32.0,
- _ => 0.0 };
+        _ if app.has_button => 24.0,
+        CardBody::Tasks => 32.0,
+        _ => 0.0,
+    };
     TextStyle::Name.width(&app.name) + 18.0 + beside
 }
 
 /// Returns the size that a card has if there is room.
 fn size(app: &AppSlot, cards: CardSize) -> Rect {
     let (w, h) = match app.body {
+        // A console has little to say.
+        CardBody::Text if app.side == Side::Any => (96.0, TWO_LINES),
+        CardBody::Text => (200.0, TWO_LINES),
         _ if cards != CardSize::Full => (230.0, TWO_LINES),
-        CardBody::Text => (210.0, TWO_LINES),
         CardBody::Chunks => (330.0, 72.0),
         CardBody::Values(lines) => (260.0, 32.0 + lines as f64 * VALUE_LINE),
         CardBody::Tasks => (240.0, 82.0),

@@ -7,7 +7,7 @@ use std::ops::Range;
 use super::cards::{self, CardGroup, name_order};
 use super::form::{Form, Lines, Stretch};
 use super::slots::{ClusterSlots, Side, StreamSlot};
-use super::streams::{LINE, TITLE, TapePlace, least_key_rows};
+use super::streams::{LINE, TITLE, TapePlace, USUAL_KEYS, key_rows};
 use super::{ClusterLayout, FOLD, INNER, Point, Rect, readers};
 use crate::model::TextStyle;
 
@@ -25,7 +25,7 @@ const TO_COPY: f64 = 30.0;
 /// The height of the label of an arrow.
 const LABEL: f64 = 18.0;
 /// The least width of a stream with another beside it, that of a bucket or line, and the space between two.
-const NARROWEST: f64 = 230.0;
+const NARROWEST: f64 = 208.0;
 const NARROWEST_BUCKET: f64 = 360.0;
 const GUTTER: f64 = 24.0;
 /// The space between two lines, and the least width of a line beside its name.
@@ -61,18 +61,42 @@ pub(super) struct Folded<'a> {
     writers: CardGroup,
     /// The height of the line with its name and servers.
     head: f64,
+    /// True if an arrow from a region above it would come down in its middle.
+    is_middle_taken: bool,
 }
 
 impl<'a> Folded<'a> {
-    /// Arranges a region in a width. In one that is below others, the writers keep to the left, away from the
-    /// arrows that come from above.
-    pub(super) fn new(cluster: &'a ClusterSlots, width: f64, form: &'a Form, is_lower: bool) -> Self {
+    /// Arranges a region in a width. If its middle is taken, the writers keep to the left.
+    pub(super) fn new(
+        cluster: &'a ClusterSlots,
+        width: f64,
+        form: &'a Form,
+        is_middle_taken: bool,
+    ) -> Self {
         let is_wrapped = beside_name(cluster, width) < cluster.servers as f64 * STEP.start;
         let head = HEAD + if is_wrapped { WRAPPED } else { 0.0 };
         let rows = stream_rows(cluster, width - 2.0 * INNER, form);
-        let mut region = Self { cluster, form, width, rows, writers: CardGroup::default(), head };
-        region.writers = region.place_writers(is_lower);
+        let mut region = Self {
+            cluster,
+            form,
+            width,
+            rows,
+            writers: CardGroup::default(),
+            head,
+            is_middle_taken,
+        };
+        region.writers = region.place_writers(true);
         region
+    }
+
+    /// Returns whether its writers stand below its name and servers.
+    pub(super) fn has_writers_below_head(&self) -> bool {
+        self.writers.cards.first().is_some_and(|card| card.y >= self.head)
+    }
+
+    /// Moves its writers there, as those of a region beside it are.
+    pub(super) fn move_writers_below_head(&mut self) {
+        self.writers = self.place_writers(false);
     }
 
     /// Returns the height at which its streams can begin.
@@ -85,15 +109,15 @@ impl<'a> Folded<'a> {
         }
     }
 
-    /// Returns the height by which its buckets have grown since they were empty.
+    /// Returns the height by which its buckets are higher than usual ones; negative if they are lower.
     pub(super) fn growth(&self) -> f64 {
         let grown = |column: &Column| {
             let stream = &self.cluster.streams[column.slot];
-            stream.needs.keys.min(self.form.most_keys).saturating_sub(least_key_rows(stream))
+            stream.bucket().map_or(0.0, |_| key_rows(stream, self.form) as f64 - USUAL_KEYS as f64)
         };
         let rows = self.rows.iter().filter(|row| !row.are_lines);
-        let keys: usize = rows.filter_map(|row| row.columns.iter().map(grown).max()).sum();
-        keys as f64 * self.form.key_row
+        let keys: f64 = rows.filter_map(|row| row.columns.iter().map(grown).reduce(f64::max)).sum();
+        keys * self.form.key_row
     }
 
     /// Places it in a cell, which it makes higher if need be, with its streams `top` below the margin.
@@ -101,10 +125,17 @@ impl<'a> Folded<'a> {
         let Self { cluster, form, .. } = *self;
         let left = cell.x + INNER;
         let mut tapes = vec![TapePlace::default(); cluster.streams.len()];
-        let mut apps = vec![self.writers.clone().moved(Point::new(cell.x, cell.y + stretch.margin))];
+        let mut apps =
+            vec![self.writers.clone().moved(Point::new(cell.x, cell.y + stretch.margin))];
         let mut y = cell.y + stretch.margin + top;
         for (n, row) in self.rows.iter().enumerate() {
-            let top = if n == 0 { y } else { y + self.gap_above(row, &self.rows[n - 1], stretch) };
+            let (top, above) = match n.checked_sub(1) {
+                None => (y, top - self.head.max(self.writers.bottom())),
+                Some(before) => {
+                    let gap = self.gap_above(row, &self.rows[before], stretch);
+                    (y + gap, gap - if self.has_label(row) { LABEL } else { 0.0 })
+                }
+            };
             for column in &row.columns {
                 let stream = &cluster.streams[column.slot];
                 let corner = Point::new(left + column.x, top);
@@ -112,11 +143,12 @@ impl<'a> Folded<'a> {
                     self.line(corner, column.w)
                 } else {
                     let cell_lines = form.cell_lines.max(if column.w < NARROW { 2 } else { 1 });
-                    let tape = TapePlace::new(stream, corner, column.w, &Form { cell_lines, ..*form });
+                    let tape =
+                        TapePlace::new(stream, corner, column.w, &Form { cell_lines, ..*form });
                     let below = readers::place(cluster, stream, tape.rect, form, stretch);
                     y = y.max(below.bottom);
                     apps.extend(below.groups);
-                    TapePlace { bars: below.bars, ..tape }
+                    TapePlace { bars: below.bars, above, ..tape }
                 };
                 y = y.max(tape.rect.bottom());
                 tapes[column.slot] = tape;
@@ -128,6 +160,7 @@ impl<'a> Folded<'a> {
         // Readers without a stream to stand below.
         let is_left_over = |slot: &usize| {
             cluster.apps[*slot].is_below
+                && !cluster.apps[*slot].is_gone
                 && !apps.iter().any(|group| group.slots.contains(slot))
         };
         let mut others: Vec<usize> = (0..cluster.apps.len()).filter(is_left_over).collect();
@@ -140,7 +173,10 @@ impl<'a> Folded<'a> {
             panel: Rect { h: cell.h.max(y + FOOT - cell.y), ..cell },
             folded: true,
             radius: RADIUS,
-            servers: self.servers().map(|x| Point::new(cell.x + x, cell.y + self.head - 15.0)).collect(),
+            servers: self
+                .servers()
+                .map(|x| Point::new(cell.x + x, cell.y + self.head - 15.0))
+                .collect(),
             row: true,
             tapes,
             vacant,
@@ -152,30 +188,37 @@ impl<'a> Folded<'a> {
     fn servers(&self) -> impl Iterator<Item = f64> {
         let count = self.cluster.servers;
         let is_wrapped = self.head > HEAD;
-        let room =
-            if is_wrapped { self.width - 2.0 * INNER } else { beside_name(self.cluster, self.width) };
+        let room = if is_wrapped {
+            self.width - 2.0 * INNER
+        } else {
+            beside_name(self.cluster, self.width)
+        };
         let step = (room / count.max(1) as f64).min(STEP.end);
         let left = if is_wrapped { INNER } else { self.width - 6.0 - FOLD - step * count as f64 };
         (0..count).map(move |n| left + RADIUS + n as f64 * step)
     }
 
     /// Places the writers above the streams that they write: between name and servers, or else below these.
-    fn place_writers(&self, is_lower: bool) -> CardGroup {
-        let Self { cluster, form, width, .. } = *self;
+    fn place_writers(&self, may_use_head: bool) -> CardGroup {
+        let Self { cluster, form, width, is_middle_taken, .. } = *self;
         let is_writer = |slot: &usize| {
-            !cluster.apps[*slot].is_below && !cluster.apps[*slot].is_unused
+            let app = &cluster.apps[*slot];
+            !app.is_below && !app.is_unused && !app.is_gone
         };
         let mut slots: Vec<usize> = (0..cluster.apps.len()).filter(is_writer).collect();
         let has_several = slots.len() > 1;
         let centre = |slot: &usize| {
-            let stream = cluster.apps[*slot].writes.as_ref().and_then(|it| cluster.stream_named(it));
+            let stream =
+                cluster.apps[*slot].writes.as_ref().and_then(|it| cluster.stream_named(it));
             let rows = self.rows.iter().filter(|row| !row.are_lines);
             match rows.flat_map(|row| &row.columns).find(|column| Some(column.slot) == stream) {
-                _ if is_lower => 0.0,
                 // A console comes late, and should not push the others aside.
                 _ if has_several && cluster.apps[*slot].side == Side::Any => 0.0,
-                Some(column) => INNER + column.x + column.w / 2.0,
-                None => width / 2.0,
+                Some(column) if !is_middle_taken || column.x > 0.0 => {
+                    INNER + column.x + column.w / 2.0
+                }
+                _ if is_middle_taken => 0.0,
+                _ => width / 2.0,
             }
         };
         slots.sort_by_key(|slot| {
@@ -194,13 +237,19 @@ impl<'a> Folded<'a> {
         let below = group(&whole);
         // They do not shrink much to get into the first line.
         let is_whole = |(slot, card): (&usize, &Rect)| {
-            card.w >= cards::least_width(&cluster.apps[*slot]) + if card.h > cards::LOW { 60.0 } else { 0.0 }
+            let app = &cluster.apps[*slot];
+            let words = if card.h > cards::LOW && app.side != Side::Any { 60.0 } else { 0.0 };
+            card.w >= cards::least_width(app) + words
         };
-        let fits_head = in_head.is_one_row()
+        let fits_head = may_use_head
+            && in_head.is_one_row()
             && in_head.bottom() == below.bottom()
             && in_head.slots.iter().zip(&in_head.cards).all(is_whole);
-        let (mut writers, range, y) =
-            if fits_head { (in_head, between, ABOVE_WRITERS) } else { (below, whole, self.head + 2.0) };
+        let (mut writers, range, y) = if fits_head {
+            (in_head, between, ABOVE_WRITERS)
+        } else {
+            (below, whole, self.head + 2.0)
+        };
         if writers.is_one_row() {
             writers.pull_towards(&centres, range);
         }
@@ -213,9 +262,13 @@ impl<'a> Folded<'a> {
             return if above.are_lines { LINES_APART } else { self.form.arrow };
         }
         let streams = || row.columns.iter().map(|column| &self.cluster.streams[column.slot]);
-        let label = if streams().any(|it| it.needs.labels > 0) { LABEL } else { 0.0 };
+        let label = if self.has_label(row) { LABEL } else { 0.0 };
         let further = if streams().any(|it| it.needs.is_copy) { TO_COPY } else { TO_COPY / 3.0 };
         self.form.arrow + 3.0 + label + further * stretch.below
+    }
+
+    fn has_label(&self, row: &StreamRow) -> bool {
+        row.columns.iter().any(|column| self.cluster.streams[column.slot].needs.labels > 0)
     }
 
     /// Places a stream as a line. If a name leaves too little room beside it, all stand above their lines.
@@ -252,12 +305,27 @@ fn stream_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Vec<StreamRow
         let are_lines = is_line(&cluster.streams[equals[0]]);
         let has_bucket = equals.iter().any(|slot| cluster.streams[*slot].bucket().is_some());
         let least = if has_bucket || are_lines { NARROWEST_BUCKET } else { NARROWEST };
+        // Arrows from other regions pass at both sides of these streams, to one below them.
+        let is_passed = cluster
+            .streams
+            .iter()
+            .any(|it| it.needs.has_remote_origin && it.rank > kind(&equals[0]).0);
+        let has_room = width / 2.0 >= equals.len() as f64 * (least + GUTTER);
+        let (left, width) = if is_passed && has_room && !are_lines {
+            (width / 4.0, width / 2.0)
+        } else {
+            (0.0, width)
+        };
         let most = (((width + GUTTER) / (least + GUTTER)) as usize).max(1);
         let across = equals.len().div_ceil(equals.len().div_ceil(most));
         for slots in equals.chunks(across) {
             let count = if are_lines { across } else { slots.len() };
             let w = (width + GUTTER) / count as f64 - GUTTER;
-            let column = |(n, slot): (usize, &usize)| Column { slot: *slot, x: n as f64 * (w + GUTTER), w };
+            let column = |(n, slot): (usize, &usize)| Column {
+                slot: *slot,
+                x: left + n as f64 * (w + GUTTER),
+                w,
+            };
             let columns = below_origins(cluster, slots, rows.last())
                 .filter(|_| !are_lines)
                 .unwrap_or_else(|| slots.iter().enumerate().map(column).collect());

@@ -65,9 +65,9 @@ const ROOMY: Form = Form {
     columns: 1,
 };
 const USUAL: Form = Form { key_row: 21.0, bar: 24.0, arrow: 14.0, link: 68.0, ..ROOMY };
-const TWO_LINES: Form = Form { cell_lines: 2, key_row: 19.0, link: 60.0, ..USUAL };
-const COMPACT: Form =
-    Form { cards: CardSize::TwoLines, key_row: 18.0, arrow: 12.0, link: 48.0, ..TWO_LINES };
+const SMALL_CARDS: Form =
+    Form { cards: CardSize::TwoLines, key_row: 19.0, arrow: 12.0, link: 58.0, ..USUAL };
+const COMPACT: Form = Form { cell_lines: 2, key_row: 18.0, link: 48.0, ..SMALL_CARDS };
 const LOW: Form = Form {
     status_rows: 1,
     shows_bucket_stream: false,
@@ -84,7 +84,7 @@ const LOWEST: Form = Form { cell_lines: 1, most_keys: 5, link: 28.0, columns: 3,
 pub(super) const DETAILED: [Form; 9] = [
     ROOMY,
     USUAL,
-    TWO_LINES,
+    SMALL_CARDS,
     COMPACT,
     Form { cards: CardSize::Low, most_keys: 8, ..COMPACT },
     Form { cards: CardSize::TwoLines, ..LOW },

@@ -98,13 +98,18 @@ pub(crate) fn chip(at: Point, text: &str, tone: Token, look: ChipLook, height: f
     let style = TextStyle::Mono;
     let w = style.width(text) + height / 2.0;
     let rect = Rect::new(at.x - w / 2.0, at.y - height / 2.0, w, height);
-    let label = Label { anchor: Anchor::Middle, ..in_row(text.to_owned(), rect, at.x, style, Token::Text) };
+    let label =
+        Label { anchor: Anchor::Middle, ..in_row(text.to_owned(), rect, at.x, style, Token::Text) };
     Chip { rect, label: Some(label), tone, look }
 }
 
 /// Returns the things for a number of places: the most urgent ones. Each keeps its own place if that is among
 /// them, and the others take the places that are left.
-pub(crate) fn shown_first<T, K: Ord>(all: &[T], places: usize, urgency: impl Fn(&T) -> K) -> Vec<&T> {
+pub(crate) fn shown_first<T, K: Ord>(
+    all: &[T],
+    places: usize,
+    urgency: impl Fn(&T) -> K,
+) -> Vec<&T> {
     let mut chosen: Vec<usize> = (0..all.len()).collect();
     chosen.sort_by_key(|n| std::cmp::Reverse(urgency(&all[*n])));
     chosen.truncate(places);

@@ -168,7 +168,8 @@ fn largest_scale(across: usize, has_folded: bool, stage: Rect) -> f64 {
         2 => 960.0,
         _ => 1100.0,
     };
-    (stage.w / width).min(stage.h / 390.0).min(LARGEST)
+    let height = if has_folded { 430.0 } else { 390.0 };
+    (stage.w / width).min(stage.h / height).min(LARGEST)
 }
 
 #[cfg(test)]

@@ -10,7 +10,8 @@ pub(crate) struct Copying {
 /// Returns a rank for each of `count` things: 0 without an origin, and else one more than its lowest origin
 /// has. Things that copy from each other have the same rank.
 pub(super) fn ranks(count: usize, all: &[Copying]) -> Vec<usize> {
-    let steps: Vec<usize> = all.iter().map(|it| usize::from(!reaches(all, it.to, it.from))).collect();
+    let steps: Vec<usize> =
+        all.iter().map(|it| usize::from(!reaches(all, it.to, it.from))).collect();
     let mut ranks = vec![0; count];
     let mut has_changed = true;
     while has_changed {

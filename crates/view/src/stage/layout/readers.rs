@@ -59,7 +59,8 @@ pub(super) fn place(
             let group = CardGroup::new(cluster, apps, share, form).moved(Point::new(x, apps_y));
             if let Some(name) = consumer {
                 let first_row = group.cards.iter().filter(|card| card.y == apps_y);
-                let w = first_row.map(|card| card.w + APART).sum::<f64>().max(WIDEST_BAR).min(share);
+                let w =
+                    first_row.map(|card| card.w + APART).sum::<f64>().max(WIDEST_BAR).min(share);
                 let rect = Rect::new(x + (share - w) / 2.0, bar_y, w, form.bar);
                 readers.bottom = readers.bottom.max(rect.bottom());
                 readers.bars.push(ConsumerBar { name: Arc::clone(name), rect });
@@ -81,6 +82,7 @@ fn branches<'a>(cluster: &'a ClusterSlots, stream: &'a StreamSlot) -> Vec<Branch
             let app = &cluster.apps[*slot];
             let reads = app.reads.as_ref().filter(|reads| reads.stream == stream.name);
             app.is_below
+                && !app.is_gone
                 && reads.is_some_and(|reads| {
                     reads.consumer.as_ref().filter(|it| stream.consumers.contains(it)) == consumer
                 })

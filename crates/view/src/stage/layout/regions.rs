@@ -62,15 +62,23 @@ impl<'a> Regions<'a> {
     ) -> Self {
         let pad = pad(all.len(), window.w);
         let row = |(rank, row): (usize, &Vec<usize>)| {
+            let is_middle_taken = rank > 0 && (rows[rank - 1].len() % 2 == 1 || row.len() > 1);
             let gap = gap(all, row);
             let w = ((window.w - 2.0 * pad + gap) / row.len() as f64 - gap).max(NARROWEST);
             let region = |(n, &cluster): (usize, &usize)| Region {
                 cluster,
                 x: pad + n as f64 * (w + gap),
                 w,
-                folded: is_folded[cluster].then(|| Folded::new(&all[cluster], w, form, rank > 0)),
+                folded: is_folded[cluster]
+                    .then(|| Folded::new(&all[cluster], w, form, is_middle_taken)),
             };
-            row.iter().enumerate().map(region).collect()
+            let mut row: Vec<Region<'a>> = row.iter().enumerate().map(region).collect();
+            if row.iter().flat_map(|it| &it.folded).any(Folded::has_writers_below_head) {
+                row.iter_mut()
+                    .flat_map(|it| &mut it.folded)
+                    .for_each(Folded::move_writers_below_head);
+            }
+            row
         };
         Self { all, rows: rows.iter().enumerate().map(row).collect(), window, form }
     }
@@ -98,7 +106,8 @@ impl<'a> Regions<'a> {
         placed
     }
 
-    /// Shares the spare height. What is above the streams gets its share as if all buckets were empty, so that
+    /// Shares the spare height. What is above the streams gets its share as if all buckets had the usual
+    /// height, so that
     /// a bucket grows downwards as long as there is room.
     fn stretch(&self) -> Stretch {
         let none = Stretch::default();
@@ -111,11 +120,11 @@ impl<'a> Regions<'a> {
         let above = self.height(Stretch { above: 1.0, ..none }) - least;
         let below = self.height(Stretch { below: 1.0, ..none }) - least;
         let grown = |row: &Vec<Region<'_>>| {
-            row.iter().flat_map(|it| &it.folded).map(Folded::growth).fold(0.0, f64::max)
+            row.iter().flat_map(|it| &it.folded).map(Folded::growth).reduce(f64::max).unwrap_or(0.0)
         };
-        let if_empty = spare + self.rows.iter().map(grown).sum::<f64>();
-        let part = share(if_empty, above + below);
-        let margins = (if_empty - part * (above + below)) / 2.0;
+        let if_usual = (spare + self.rows.iter().map(grown).sum::<f64>()).max(0.0);
+        let part = share(if_usual, above + below);
+        let margins = (if_usual - part * (above + below)) / 2.0;
         let wanted_above = part * above + margins;
         let granted = share(spare, wanted_above);
         Stretch {
@@ -130,7 +139,11 @@ impl<'a> Regions<'a> {
     }
 
     fn between_rows(&self, stretch: Stretch) -> f64 {
-        if self.has_unfolded() { UNFOLDED_APART } else { self.form.link + LONGER_LINK * stretch.below }
+        if self.has_unfolded() {
+            UNFOLDED_APART
+        } else {
+            self.form.link + LONGER_LINK * stretch.below
+        }
     }
 
     fn row_height(&self, row: &[Region<'_>], stretch: Stretch) -> f64 {
@@ -139,17 +152,28 @@ impl<'a> Regions<'a> {
     }
 
     /// Places a row. The streams of its folded regions begin at one height, and so do those of the others.
-    fn place_row(&self, row: &[Region<'_>], y: f64, h: f64, stretch: Stretch) -> Vec<ClusterLayout> {
-        let top = row.iter().flat_map(|it| &it.folded).map(|it| it.top(stretch)).fold(0.0, f64::max);
+    fn place_row(
+        &self,
+        row: &[Region<'_>],
+        y: f64,
+        h: f64,
+        stretch: Stretch,
+    ) -> Vec<ClusterLayout> {
+        let top =
+            row.iter().flat_map(|it| &it.folded).map(|it| it.top(stretch)).fold(0.0, f64::max);
         let others = row.iter().filter(|region| region.folded.is_none());
         let others: Vec<&ClusterSlots> = others.map(|region| &self.all[region.cluster]).collect();
         let place = |region: &Region<'_>| {
             let cell = Rect::new(region.x, y, region.w, h);
             match &region.folded {
                 Some(folded) => folded.place(cell, top, stretch),
-                None => {
-                    unfolded::place(&self.all[region.cluster], &others, cell, self.window, self.form)
-                }
+                None => unfolded::place(
+                    &self.all[region.cluster],
+                    &others,
+                    cell,
+                    self.window,
+                    self.form,
+                ),
             }
         };
         row.iter().map(place).collect()

@@ -37,13 +37,20 @@ impl Port {
     /// Returns ports in the middle of the left and the right side of a box.
     pub(crate) fn at_sides(rect: Rect, cost: f64) -> [Self; 2] {
         let y = rect.centre().y;
-        [(rect.x, -2.0 * LANE), (rect.right(), 2.0 * LANE)]
-            .map(|(x, out)| Self { at: Point::new(x, y), outside: Point::new(x + out, y), cost })
+        [(rect.x, -2.0 * LANE), (rect.right(), 2.0 * LANE)].map(|(x, out)| Self {
+            at: Point::new(x, y),
+            outside: Point::new(x + out, y),
+            cost,
+        })
     }
 
     /// Returns a port on the lower edge of a box.
     pub(crate) fn below(rect: Rect, x: f64, cost: f64) -> Self {
-        Self { at: Point::new(x, rect.bottom()), outside: Point::new(x, rect.bottom() + LANE), cost }
+        Self {
+            at: Point::new(x, rect.bottom()),
+            outside: Point::new(x, rect.bottom() + LANE),
+            cost,
+        }
     }
 }
 
@@ -62,12 +69,21 @@ impl Router {
 
     /// Returns the place nearest to `wanted` at which an arrow can leave the lower or upper edge of a box and
     /// go straight to a height. `walls` are solid too.
-    pub(crate) fn straight(&self, from: Rect, to_y: f64, wanted: f64, walls: &[Rect]) -> Option<f64> {
+    pub(crate) fn straight(
+        &self,
+        from: Rect,
+        to_y: f64,
+        wanted: f64,
+        walls: &[Rect],
+    ) -> Option<f64> {
         let (top, bottom) = if to_y > from.y { (from.bottom(), to_y) } else { (to_y, from.y) };
         let is_between = |solid: &&Rect| solid.y < bottom - 0.5 && solid.bottom() > top + 0.5;
         let between = self.solids.iter().chain(walls).filter(is_between);
         let mut taken: Vec<Rect> = between.map(|solid| solid.grow(2.0 * LANE)).collect();
-        let legs = self.drawn.iter().flat_map(|way| way.array_windows());
+        // Arrows with the same start may branch later.
+        let start = Point::new(wanted, from.bottom());
+        let others = self.drawn.iter().filter(|way| way.first() != Some(&start));
+        let legs = others.flat_map(|way| way.array_windows());
         let upright = legs.filter(|[a, b]| a.x == b.x).map(|[a, b]| Rect::between(*a, *b));
         taken.extend(upright.filter(|leg| is_between(&leg)).map(|leg| leg.grow(2.0 * APART)));
         let margin = CORNER.min(from.w / 2.0);
@@ -82,7 +98,13 @@ impl Router {
     }
 
     /// Returns the course down from a box and across to a port on top of something, if that is free.
-    pub(crate) fn down(&mut self, from: Rect, wanted: f64, to: Port, walls: &[Rect]) -> Option<Way> {
+    pub(crate) fn down(
+        &mut self,
+        from: Rect,
+        wanted: f64,
+        to: Port,
+        walls: &[Rect],
+    ) -> Option<Way> {
         if to.outside.y < from.bottom() {
             return None;
         }
@@ -122,13 +144,16 @@ const UPRIGHT: usize = 1;
 
 impl Grid {
     fn new(router: &Router, from: &[Port], to: &[Port], walls: &[Rect]) -> Self {
-        let solids = router.solids.iter().filter(|solid| !walls.iter().any(|it| it.contains(solid)));
+        let solids =
+            router.solids.iter().filter(|solid| !walls.iter().any(|it| it.contains(solid)));
         let solids: Vec<Rect> = solids.chain(walls).copied().collect();
         // Arrows with the same end may join.
-        let ends_elsewhere = |way: &&Vec<Point>| !to.iter().any(|port| way.last() == Some(&port.at));
+        let ends_elsewhere =
+            |way: &&Vec<Point>| !to.iter().any(|port| way.last() == Some(&port.at));
         let legs = router.drawn.iter().filter(ends_elsewhere).flat_map(|way| way.array_windows());
         let legs: Vec<Rect> = legs.map(|[a, b]| Rect::between(*a, *b)).collect();
-        let boxes = solids.iter().map(|it| it.grow(LANE)).chain(legs.iter().map(|it| it.grow(APART)));
+        let boxes =
+            solids.iter().map(|it| it.grow(LANE)).chain(legs.iter().map(|it| it.grow(APART)));
         let ports = from.iter().chain(to).map(|port| Rect::around(port.outside, 0.0));
         let boxes: Vec<Rect> = boxes.chain(ports).collect();
         let lines = |edges: fn(&Rect) -> [f64; 2]| {
@@ -254,10 +279,14 @@ mod tests {
         let mut router = Router::new(VIEW, vec![ORIGIN, between, COPY]);
         assert_eq!(router.down(ORIGIN, 400.0, TIP, &[]), None);
         let [_, right] = Port::at_sides(ORIGIN, 0.0);
-        let ways = [TIP, Port::at_sides(COPY, 0.0)[1]].map(|to| router.around(&[right], &[to], &[]));
+        let ways =
+            [TIP, Port::at_sides(COPY, 0.0)[1]].map(|to| router.around(&[right], &[to], &[]));
         for way in &ways {
             assert!(way.legs().all(|[a, b]| a.x == b.x || a.y == b.y), "{way:?}");
-            assert!(![ORIGIN, between, COPY].iter().any(|it| way.crosses(&it.grow(-0.5))), "{way:?}");
+            assert!(
+                ![ORIGIN, between, COPY].iter().any(|it| way.crosses(&it.grow(-0.5))),
+                "{way:?}"
+            );
         }
         let beside = |way: &Way| way.legs().find(|[a, b]| a.y < 230.0 && b.y > 230.0).unwrap()[0].x;
         assert!((beside(&ways[0]) - beside(&ways[1])).abs() >= APART, "{ways:?}");

@@ -60,6 +60,8 @@ pub(crate) struct AppSlot {
     pub(crate) body: CardBody,
     /// True for a console that has not been used: a folded region leaves it out.
     pub(crate) is_unused: bool,
+    /// True if it was removed, or has moved to another region.
+    pub(super) is_gone: bool,
     /// The stream of its region above which it stands.
     pub(crate) writes: Option<Arc<str>>,
     /// The stream of its region that it has last read.
@@ -71,6 +73,8 @@ pub(crate) struct AppSlot {
 pub(crate) struct StreamNeeds {
     /// True if an arrow from another stream enters it.
     pub(crate) is_copy: bool,
+    /// True if one of them comes from another region.
+    pub(crate) has_remote_origin: bool,
     /// The number of these arrows that have a label.
     pub(crate) labels: usize,
     /// True if an arrow to another stream leaves it.
@@ -151,9 +155,10 @@ impl StreamSlot {
     pub(crate) fn reserve(&mut self, now: StreamNeeds) {
         let needs = &mut self.needs;
         needs.is_copy |= now.is_copy;
+        needs.has_remote_origin |= now.has_remote_origin;
         needs.is_origin |= now.is_origin;
         needs.labels = needs.labels.max(now.labels);
-        needs.statuses = needs.statuses.max(now.statuses);
+        needs.statuses = needs.statuses.min(1).max(now.statuses);
         needs.consumers = needs.consumers.max(now.consumers);
         needs.keys = needs.keys.max(now.keys);
     }
@@ -255,7 +260,11 @@ impl Slots {
     }
 
     /// Returns the slot of a stream, with its index among those of its cluster.
-    pub(crate) fn stream(&mut self, cluster: usize, name: &str) -> Option<(usize, &mut StreamSlot)> {
+    pub(crate) fn stream(
+        &mut self,
+        cluster: usize,
+        name: &str,
+    ) -> Option<(usize, &mut StreamSlot)> {
         let places = self.clusters.get_mut(cluster)?;
         let index = places.stream_named(name)?;
         Some((index, places.streams.get_mut(index)?))
@@ -277,12 +286,21 @@ impl Slots {
                 has_button: false,
                 body: CardBody::Text,
                 is_unused: side == Side::Any,
+                is_gone: false,
                 writes: None,
                 reads: None,
             });
             apps.len() - 1
         });
         Some((index, apps.get_mut(index)?))
+    }
+
+    /// Marks the apps that have left their cluster, which are given by its index and their name. Unlike those
+    /// that are still to come, they keep no room in a folded region.
+    pub(crate) fn mark_gone_apps(&mut self, has_left: impl Fn(usize, &str) -> bool) {
+        for (index, cluster) in self.clusters.iter_mut().enumerate() {
+            cluster.apps.iter_mut().for_each(|app| app.is_gone = has_left(index, &app.name));
+        }
     }
 
     /// Ranks the streams by their origins. The regions are ranked by what they copy only when their number

@@ -2,8 +2,6 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::bucket::BucketKind;
-
 use super::form::Form;
 use super::slots::StreamSlot;
 use crate::model::{Point, Rect};
@@ -16,6 +14,8 @@ pub(crate) const STATUS_ROW: f64 = 19.0;
 pub(crate) const KEYS_HEADING: f64 = 19.0;
 /// The space above the first row of keys and below the last.
 pub(crate) const KEYS_PAD: f64 = 3.0;
+/// The number of keys that a bucket is expected to have.
+pub(super) const USUAL_KEYS: usize = 3;
 /// The height of a stream that is a line.
 pub(super) const LINE: f64 = 22.0;
 
@@ -36,6 +36,8 @@ pub struct TapePlace {
     pub key_rows: usize,
     /// The height of a row for a key or object.
     pub key_row: f64,
+    /// The free height above its name, in which arrows turn.
+    pub above: f64,
     /// In an unfolded region: the number of rows below it for its consumers.
     pub consumer_rows: usize,
     /// In a folded region: its consumers.
@@ -56,7 +58,7 @@ impl TapePlace {
     pub(super) fn new(stream: &StreamSlot, corner: Point, width: f64, form: &Form) -> Self {
         let mut place = Self { cells_height: cells_height(form.cell_lines), ..Self::default() };
         let height = if stream.bucket().is_some() {
-            place.key_rows = stream.needs.keys.clamp(least_key_rows(stream), form.most_keys);
+            place.key_rows = key_rows(stream, form);
             place.key_row = form.key_row;
             let keys = place.key_rows as f64 * form.key_row + 2.0 * KEYS_PAD;
             if form.shows_bucket_stream {
@@ -96,11 +98,9 @@ pub(crate) const fn cells_height(lines: usize) -> f64 {
     }
 }
 
-/// Returns the number of rows that a bucket or store has even if it is empty.
-pub(super) fn least_key_rows(stream: &StreamSlot) -> usize {
-    match stream.bucket() {
-        Some(BucketKind::Bucket(_)) => 3,
-        Some(BucketKind::Store(_)) => 2,
-        None => 0,
-    }
+/// Returns the number of rows that a bucket or store has for its keys or objects.
+pub(super) fn key_rows(stream: &StreamSlot, form: &Form) -> usize {
+    // Without its stream above them, it must be high enough for that in their place.
+    let least = if form.shows_bucket_stream { 1 } else { USUAL_KEYS };
+    stream.needs.keys.clamp(least, form.most_keys)
 }

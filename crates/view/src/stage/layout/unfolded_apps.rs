@@ -39,7 +39,12 @@ fn in_columns(apps: &[&AppSlot], w: f64) -> Vec<Rect> {
             Side::Any => all.min_by_key(|slot| (2 * slot + 1).abs_diff(slots)),
         };
         free.retain(|other| Some(*other) != slot);
-        Rect::new(slot.unwrap_or(0) as f64 * step, (n / slots) as f64 * (TWO_LINES + APART), width, TWO_LINES)
+        Rect::new(
+            slot.unwrap_or(0) as f64 * step,
+            (n / slots) as f64 * (TWO_LINES + APART),
+            width,
+            TWO_LINES,
+        )
     };
     apps.iter().enumerate().map(place).collect()
 }

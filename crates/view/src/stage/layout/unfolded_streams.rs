@@ -1,10 +1,10 @@
 //! The streams of an unfolded region: below each other, each with a row for every consumer. A bucket shows
 //! only its keys.
 
+use super::Point;
 use super::form::Form;
 use super::slots::{ClusterSlots, StreamSlot};
-use super::streams::{KEYS_PAD, TITLE, TapePlace, cells_height, least_key_rows};
-use super::Point;
+use super::streams::{KEYS_PAD, TITLE, TapePlace, USUAL_KEYS, cells_height};
 
 /// The least room below a stream.
 const FOOT: f64 = 23.0;
@@ -38,8 +38,13 @@ struct Column {
 impl StreamArea {
     /// Places each stream in the column that is shortest so far, with cells of this many lines.
     pub(super) fn new(cluster: &ClusterSlots, width: f64, form: &Form, cell_lines: usize) -> Self {
-        let form =
-            Form { cell_lines, status_rows: 0, shows_bucket_stream: false, key_row: KEY_ROW, ..*form };
+        let form = Form {
+            cell_lines,
+            status_rows: 0,
+            shows_bucket_stream: false,
+            key_row: KEY_ROW,
+            ..*form
+        };
         let count = form.columns.min(((width + GUTTER) / (COLUMN + GUTTER)) as usize).max(1);
         let w = (width + GUTTER) / count as f64 - GUTTER;
         let mut columns = vec![Column::default(); count];
@@ -53,7 +58,7 @@ impl StreamArea {
             let mut tape = TapePlace::new(stream, corner, w, &form);
             if stream.bucket().is_some() {
                 tape.consumer_rows = 1;
-                let empty = least_key_rows(stream) as f64 * KEY_ROW + 2.0 * KEYS_PAD;
+                let empty = USUAL_KEYS as f64 * KEY_ROW + 2.0 * KEYS_PAD;
                 column.least += TITLE + empty + FOOT;
             } else {
                 tape.consumer_rows = needs.consumers.max(1);

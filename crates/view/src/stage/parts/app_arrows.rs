@@ -1,7 +1,7 @@
 //! The arrows of a folded region: from writers down to the cell that is being written, and from a stream down
 //! to its consumers and readers. Streams that are lines have no room for them.
 
-use windtunnel_engine::world::{Role, StreamView};
+use windtunnel_engine::world::StreamView;
 
 use super::consumer_words::{has_bar, in_use};
 use super::consumers;
@@ -13,11 +13,20 @@ use crate::query::bucket::Watcher;
 use crate::stage::layout::TapePlace;
 use crate::stage::layout::routing::{Port, Router};
 
+/// The distance from left to right within which an arrow is drawn straight.
+const NEARLY_STRAIGHT: f64 = 18.0;
+/// The distance from its app at which a message appears, so that it covers none of its words.
+const TAKE_OFF: f64 = 8.0;
 /// The depth to which a message sinks into the frame when it lands at its cell.
 const LANDING: f64 = 14.0;
 
 /// Adds the arrows of all apps and consumers to the stage.
-pub(super) fn draw(view: StageContext<'_>, router: &mut Router, places: &[AppPlace], stage: &mut Stage) {
+pub(super) fn draw(
+    view: StageContext<'_>,
+    router: &mut Router,
+    places: &[AppPlace],
+    stage: &mut Stage,
+) {
     for (tape, placed) in stage.tapes.iter_mut().zip(view.placed) {
         let stream = placed.stream;
         let layout = &view.layout.clusters[stream.cluster];
@@ -31,19 +40,28 @@ pub(super) fn draw(view: StageContext<'_>, router: &mut Router, places: &[AppPla
             let way = straight_down(router, tape.rect, bar).unwrap_or_else(|| {
                 router.around(&exits(place, bar.centre().x), &Port::at_sides(bar, 0.0), &[])
             });
-            stage.arrows.push(AppArrow { stream: tape.entity.clone(), app: None, course: way.clone(), way: way.clone(), is_idle: false });
+            stage.arrows.push(AppArrow {
+                stream: tape.entity.clone(),
+                app: None,
+                course: way.clone(),
+                way: way.clone(),
+                is_idle: false,
+            });
             to_bars.push((bar, way));
         }
         for app in places.iter().filter(|app| app.cluster == stream.cluster) {
-            let Some(card) = stage.apps.iter().find(|card| card.process == app.process) else { continue };
+            let Some(card) = stage.apps.iter().find(|card| card.process == app.process) else {
+                continue;
+            };
             let reads = app.uses.reads.as_ref().filter(|reads| reads.stream == *stream.name);
             let ways = if card.rect.y > tape.rect.y && reads.is_some() {
                 let consumer = reads.and_then(|reads| reads.consumer.as_ref());
                 let bar = place.bars.iter().find(|bar| Some(&bar.name) == consumer);
                 match bar {
-                    Some(bar) => to_bars.iter().find(|(it, _)| *it == bar.rect).and_then(|(bar, before)| {
-                        through_bar(router, before, *bar, card.rect)
-                    }),
+                    Some(bar) => to_bars
+                        .iter()
+                        .find(|(it, _)| *it == bar.rect)
+                        .and_then(|(bar, before)| through_bar(router, before, *bar, card.rect)),
                     None => straight_down(router, tape.rect, card.rect).map(|way| {
                         add_consumer(view, stream, card, way.point(0.0), tape);
                         (way.clone(), way.reversed())
@@ -56,9 +74,7 @@ pub(super) fn draw(view: StageContext<'_>, router: &mut Router, places: &[AppPla
             } else {
                 None
             };
-            let is_console = view.names.spec(app.process).is_some_and(|it| it.role == Role::Console);
-            let is_at_rest = is_console && view.attention.actor != Some(app.process);
-            stage.arrows.extend(ways.filter(|_| !is_at_rest).map(|(way, course)| AppArrow {
+            stage.arrows.extend(ways.map(|(way, course)| AppArrow {
                 stream: tape.entity.clone(),
                 app: Some(app.process),
                 way,
@@ -71,7 +87,9 @@ pub(super) fn draw(view: StageContext<'_>, router: &mut Router, places: &[AppPla
 
 /// Returns the arrow from one box straight down to the middle of another, if nothing is between them.
 fn straight_down(router: &mut Router, from: Rect, to: Rect) -> Option<Way> {
-    let x = router.straight(from, to.y, to.centre().x, &[]).filter(|x| (to.x..to.right()).contains(x))?;
+    let x = router
+        .straight(from, to.y, to.centre().x, &[])
+        .filter(|x| (to.x..to.right()).contains(x))?;
     Some(router.add(&[Point::new(x, from.bottom()), Point::new(x, to.y)]))
 }
 
@@ -87,19 +105,25 @@ fn through_bar(router: &mut Router, to_bar: &Way, bar: Rect, card: Rect) -> Opti
 fn from_above(router: &mut Router, card: Rect, place: &TapePlace, tape: &Tape) -> (Way, Way) {
     let ports = entries(place, tape);
     let x = card.centre().x;
-    // An arrow that is nearly straight has no bends.
-    let x = if (ports[0].at.x - x).abs() < card.w / 8.0 { ports[0].at.x } else { x };
+    let x = if (ports[0].at.x - x).abs() < NEARLY_STRAIGHT { ports[0].at.x } else { x };
     let way = router.down(card, x, ports[0], &[]).unwrap_or_else(|| {
         let [left, right] = Port::at_sides(card, 20.0);
         router.around(&[Port::below(card, x, 0.0), left, right], &ports, &[])
     });
-    let course = way.extended(LANDING);
+    let course = way.advanced(TAKE_OFF, LANDING);
     (way, course)
 }
 
 /// Adds the consumer that a client library has created for an app: a dot at the start of its arrow.
-fn add_consumer(view: StageContext<'_>, stream: &StreamView<'_>, app: &AppPill, at: Point, tape: &mut Tape) {
+fn add_consumer(
+    view: StageContext<'_>,
+    stream: &StreamView<'_>,
+    app: &AppPill,
+    at: Point,
+    tape: &mut Tape,
+) {
     let mut all = in_use(view.consumers, stream).into_iter().filter(|it| !has_bar(it));
-    let own = all.find(|it| Watcher::of(view.names, it).is_some_and(|it| it.app == Some(app.process)));
+    let own =
+        all.find(|it| Watcher::of(view.names, it).is_some_and(|it| it.app == Some(app.process)));
     tape.consumers.extend(own.map(|it| consumers::mark(view, stream, it, at, ConsumerForm::Dot).0));
 }

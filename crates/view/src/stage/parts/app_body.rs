@@ -16,7 +16,10 @@ use crate::base::entity::Entity;
 use crate::base::format::{count, escaped, grouped, size};
 use crate::base::palette::Token;
 use crate::base::tints::Tinted;
-use crate::model::{Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText};
+use crate::model::{
+    Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText,
+    UpState,
+};
 use crate::query::holding::{Holding, Progress, Transfer};
 use crate::stage::layout::labels::{chip, fit};
 use crate::stage::layout::{TWO_LINES, VALUE_LINE};
@@ -49,7 +52,8 @@ pub(super) fn add(view: StageContext<'_>, place: &AppPlace, card: &mut AppPill) 
 fn add_summary(texts: impl IntoIterator<Item = String>, card: &mut AppPill) {
     let x = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - APART);
     let at = Point::new(x, card.name.at.y);
-    let label = |text| Label { text, at, anchor: Anchor::End, style: TextStyle::Small, tone: Token::Muted };
+    let label =
+        |text| Label { text, at, anchor: Anchor::End, style: TextStyle::Small, tone: Token::Muted };
     let taken = card.name.rect().right() + APART;
     card.words.extend(texts.into_iter().map(label).find(|label| label.rect().x > taken));
 }
@@ -57,7 +61,13 @@ fn add_summary(texts: impl IntoIterator<Item = String>, card: &mut AppPill) {
 /// Returns a line of a card's body, with its base line this far below the card's top.
 fn line(card: &AppPill, text: &str, y: f64, style: TextStyle, tone: Token) -> Label {
     let at = Point::new(card.rect.x + PAD, card.rect.y + y);
-    Label { text: fit(text, style, card.rect.w - 2.0 * PAD), at, anchor: Anchor::Start, style, tone }
+    Label {
+        text: fit(text, style, card.rect.w - 2.0 * PAD),
+        at,
+        anchor: Anchor::Start,
+        style,
+        tone,
+    }
 }
 
 fn add_values(pattern: &str, values: &BTreeMap<String, String>, card: &mut AppPill) {
@@ -88,7 +98,7 @@ fn add_tasks(
 ) {
     let rect = card.rect;
     let client = view.names.world().client(place.process);
-    let mut timer = work.map(|during| Timer {
+    let mut timer = work.filter(|_| card.state == UpState::Up).map(|during| Timer {
         owner: card.entity.clone(),
         kind: TimerKind::Work,
         bar: Rect::new(rect.x + PAD, rect.bottom() - 5.0, rect.w - 2.0 * PAD, 3.0),
@@ -107,7 +117,13 @@ fn add_tasks(
     }
     let finished = client.and_then(Client::app).map_or(0, |app| app.counters().finished);
     add_summary((finished > 0).then(|| format!("{} done", grouped(finished))), card);
-    add_chips(view, place, tasks, Rect::new(rect.x + PAD, rect.y + TOP, rect.w - 2.0 * PAD, 20.0), card);
+    add_chips(
+        view,
+        place,
+        tasks,
+        Rect::new(rect.x + PAD, rect.y + TOP, rect.w - 2.0 * PAD, 20.0),
+        card,
+    );
     let Some(does) = card.does.take() else { return };
     let status = |text: &str| line(card, text, rect.h - 11.0, does.style, does.tone);
     match (&mut timer, client.and_then(Client::activity)) {
@@ -115,13 +131,22 @@ fn add_tasks(
             timer.bar = Rect { y: rect.y + TOP + 25.0, h: 4.0, ..timer.bar };
             let words = match tasks.len() {
                 ..=1 => vec!["Working,".to_owned()],
-                held => vec![format!("Working, {} in its buffer,", held - 1), "Working,".to_owned()],
+                held => {
+                    vec![format!("Working, {} in its buffer,", held - 1), "Working,".to_owned()]
+                }
             };
             let fits = |text: &String| does.style.width(text) + TIME_LEFT <= rect.w - 2.0 * PAD;
             let label = status(&words.into_iter().find(fits).unwrap_or_default());
             timer.text = Some(TimerText { label, after: "left" });
         }
-        (_, Some(Activity::Idle)) => card.does = Some(status("Waits for a message")),
+        (_, Some(Activity::Idle)) => {
+            let long = "Waits for a message";
+            card.does = Some(status(if does.style.width(long) <= rect.w - 2.0 * PAD {
+                long
+            } else {
+                "Idle"
+            }));
+        }
         (_, Some(Activity::Crashed { tasks })) if !tasks.is_empty() => {
             card.does = Some(status("Crashed before its ack"));
         }
@@ -132,7 +157,13 @@ fn add_tasks(
 
 /// Adds a chip for each task that fits into a row, the first with its subject if there is room, and the number
 /// of the others.
-fn add_chips(view: StageContext<'_>, place: &AppPlace, tasks: &[Arc<Task>], row: Rect, card: &mut AppPill) {
+fn add_chips(
+    view: StageContext<'_>,
+    place: &AppPlace,
+    tasks: &[Arc<Task>],
+    row: Rect,
+    card: &mut AppPill,
+) {
     let jetstream = view.names.world().jetstream_of(place.process);
     let placed = |text: &str, x: f64, tone: Token, look: ChipLook| {
         let chip = chip(Point::new(0.0, row.centre().y), text, tone, look, row.h);
@@ -145,17 +176,29 @@ fn add_chips(view: StageContext<'_>, place: &AppPlace, tasks: &[Arc<Task>], row:
         let number = format!("#{}", task.seq);
         let room = row.right() + APART - x;
         let long = format!("{number} {}", task.subject);
-        let has_subject = n == 0 && row.h >= 20.0 && width(&long) + after as f64 * width(&number) <= room;
+        let has_subject =
+            n == 0 && row.h >= 20.0 && width(&long) + after as f64 * width(&number) <= room;
         let text = if has_subject { long } else { number };
-        if n > 0 && width(&text) + if after > 0 { width(&format!("+{after}")) } else { 0.0 } > room {
+        if n > 0 && width(&text) + if after > 0 { width(&format!("+{after}")) } else { 0.0 } > room
+        {
             let more = placed(&format!("+{}", after + 1), x, Token::Edge, ChipLook::Pale);
             card.chips.extend(Some(more).filter(|more| more.rect.right() <= row.right()));
             return;
         }
         let stream = StreamKey { jetstream, name: Arc::clone(&task.stream) };
-        let (tone, _) = view.tint(Tinted { stream: &stream, seq: Some(task.seq), subject: &task.subject, payload: &[] });
-        let message = Entity::Message { cluster: place.cluster, stream: stream.name, seq: task.seq };
-        let look = if view.attention.solid().contains(&message) { ChipLook::Solid } else { ChipLook::Pale };
+        let (tone, _) = view.tint(Tinted {
+            stream: &stream,
+            seq: Some(task.seq),
+            subject: &task.subject,
+            payload: &[],
+        });
+        let message =
+            Entity::Message { cluster: place.cluster, stream: stream.name, seq: task.seq };
+        let look = if view.attention.solid().contains(&message) {
+            ChipLook::Solid
+        } else {
+            ChipLook::Pale
+        };
         card.chips.push(placed(&text, x, tone, look));
         x += width(&text);
     }
@@ -173,26 +216,34 @@ fn add_transfer(view: StageContext<'_>, transfer: &Transfer, card: &mut AppPill)
         Progress::NotReceived => "could not get",
     };
     let chunks = count(transfer.chunks.len() as u64, "chunk");
-    let (status, tone) = match progress {
-        Progress::Sending | Progress::Sent => (format!("{whole} in {chunks}, then the metadata"), Token::Muted),
-        Progress::Receiving(bytes) => {
-            (format!("{} of {whole}. The digest is checked at the end.", size(*bytes)), Token::Muted)
+    let (brief, more, tone) = match progress {
+        Progress::Sending | Progress::Sent => {
+            (format!("{whole} in {chunks}"), ", then the metadata", Token::Muted)
         }
-        Progress::DigestMatches => (format!("The digest matches: {whole}."), Token::Ack),
-        Progress::DigestDiffers => ("The digest does not match.".to_owned(), Token::Fault),
-        Progress::NotSent | Progress::NotReceived => ("It got an error.".to_owned(), Token::Fault),
+        Progress::Receiving(bytes) => {
+            (format!("{} of {whole}", size(*bytes)), ", then it checks the digest", Token::Muted)
+        }
+        Progress::DigestMatches => ("The digest matches".to_owned(), "", Token::Ack),
+        Progress::DigestDiffers => ("The digest does not match".to_owned(), "", Token::Fault),
+        Progress::NotSent | Progress::NotReceived => {
+            ("It got an error".to_owned(), "", Token::Fault)
+        }
     };
+    let status = format!("{brief}{more}");
     card.a11y = format!(", {verb} {name}: {status}");
     let Some(does) = card.does.take() else { return };
     if card.rect.h <= TWO_LINES {
         let is_checked = matches!(progress, Progress::DigestMatches | Progress::DigestDiffers);
-        let text = if is_checked { status } else { format!("{verb} {name}") };
+        let text = if is_checked { brief } else { format!("{verb} {name}") };
         let room = card.rect.right() - does.at.x - PAD;
         card.does = Some(Label { text: fit(&text, does.style, room), tone, ..does });
         return;
     }
     add_summary([format!("{verb} {name}"), verb.to_owned()], card);
-    card.does = Some(line(card, &status, card.rect.h - 10.0, does.style, tone));
+    // Without room for all, the first clause is enough.
+    let fits = does.style.width(&status) <= card.rect.w - 2.0 * PAD;
+    let shown = if fits { &status } else { &brief };
+    card.does = Some(line(card, shown, card.rect.h - 10.0, does.style, tone));
     let tint = match transfer.nuid.as_str() {
         "" => view.tints.borrow().get(""),
         nuid => view.tints.borrow_mut().assign(nuid),

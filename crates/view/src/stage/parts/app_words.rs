@@ -1,17 +1,27 @@
 //! What the card of an app says about it: its icon, and its activity in a few words.
 
 use windtunnel_engine::client::app_config::Job;
+use windtunnel_engine::client::kv::KvResult;
 use windtunnel_engine::client::{Behaviour, Call, Client, Outcome};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{ClientSpec, Role, World};
 
+use crate::base::format::escaped;
 use crate::base::names::Names;
 use crate::model::caption_builder::inbox;
 use crate::model::{AppIcon, ProgramState, TextStyle};
 use crate::query::activity;
 
+/// The number of characters that are read of a value.
+const LONGEST_VALUE: usize = 24;
+
 /// Returns the icon of an app.
-pub(super) fn icon(names: Names<'_>, process: ProcId, client: Option<&Client>, leads: bool) -> AppIcon {
+pub(super) fn icon(
+    names: Names<'_>,
+    process: ProcId,
+    client: Option<&Client>,
+    leads: bool,
+) -> AppIcon {
     let does = client.and_then(Client::app).map(|program| &**program.behaviour());
     let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
     match does {
@@ -120,11 +130,17 @@ fn last_call(client: &Client) -> Option<String> {
     let asks_for = match &*op.call {
         Call::JsPublish { .. } => "ack",
         Call::Request { .. } => "answer",
+        Call::Kv(call) if !call.runs_until_cancelled() => "answer",
         _ => return None,
     };
     Some(match op.outcome.as_deref() {
         None => format!("no {asks_for} yet"),
         Some(outcome) if outcome.error().is_some() => "got an error".to_owned(),
+        Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => format!("got revision {revision}"),
+        Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) => {
+            format!("got {} = {}", entry.key, escaped(&entry.value, LONGEST_VALUE))
+        }
+        Some(Outcome::Kv(Err(_))) => "got an error".to_owned(),
         Some(Outcome::Replies(replies)) => format!("got {}", replies.first()?.text()),
         Some(Outcome::TimedOut { .. }) => format!("got no {asks_for}"),
         Some(Outcome::NoResponders) => "no responders".to_owned(),

@@ -12,29 +12,39 @@ use super::{app_body, up_state};
 use crate::base::entity::Entity;
 use crate::base::format::count;
 use crate::base::palette::Token;
-use crate::model::{Anchor, AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle, UpState};
+use crate::model::{
+    Anchor, AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle, UpState,
+};
 use crate::query::activity;
 use crate::query::holding::Holding;
-use crate::stage::layout::labels::{LabelPlacer, fit, plate, shown_first};
 use crate::stage::layout::TWO_LINES;
+use crate::stage::layout::labels::{LabelPlacer, fit, plate, shown_first};
 use crate::text::caption::a11y;
 
 /// The side of the button.
 const BUTTON: f64 = 26.0;
 
 /// Adds all apps to the stage, and the counts of those without a card.
-pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer, places: &[AppPlace], stage: &mut Stage) {
+pub(super) fn draw(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    places: &[AppPlace],
+    stage: &mut Stage,
+) {
     for (cluster, layout) in view.layout.clusters.iter().enumerate() {
-        let in_slot = |slot: &usize| places.iter().find(|it| it.cluster == cluster && it.slot == *slot);
+        let in_slot =
+            |slot: &usize| places.iter().find(|it| it.cluster == cluster && it.slot == *slot);
         for group in &layout.apps {
             let all: Vec<Option<&AppPlace>> = group.slots.iter().map(in_slot).collect();
-            let shown = shown_first(&all, group.cards.len(), |place| place.map(|it| urgency(view, it)));
+            let shown =
+                shown_first(&all, group.cards.len(), |place| place.map(|it| urgency(view, it)));
             for (place, rect) in shown.iter().zip(&group.cards) {
                 stage.apps.extend(place.map(|place| app(view, placer, place, *rect)));
             }
             let Some(rect) = group.count else { continue };
             let processes = all.iter().flatten().map(|place| place.process);
-            let apps: Vec<_> = processes.filter(|it| !stage.apps.iter().any(|app| app.process == *it)).collect();
+            let apps: Vec<_> =
+                processes.filter(|it| !stage.apps.iter().any(|app| app.process == *it)).collect();
             if !apps.is_empty() {
                 let text = format!("+{}", count(apps.len() as u64, "app"));
                 let pill = plate(rect.centre(), &text, Token::Text);
@@ -105,7 +115,8 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect:
         is_off: client.and_then(Client::activity) == Some(Activity::Off),
         connected_to: world.connected_to(process),
         button,
-        mark: mark(view.names, view.faults, process, rect.w).map(|text| on_edge(rect, others, &text)),
+        mark: mark(view.names, view.faults, process, rect.w)
+            .map(|text| on_edge(rect, others, &text)),
         received: client.and_then(received),
         a11y: String::new(),
     };
@@ -119,12 +130,17 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect:
     pill
 }
 
-/// Returns a plate with an app's faults: on its lower edge or, if another app is there, on its upper edge.
+/// Returns a plate with an app's faults: on its lower edge or, if another app is there or the card is
+/// high, on its upper edge.
 fn on_edge(rect: Rect, mut others: impl Iterator<Item = Rect>, text: &str) -> Pill {
     let at = |y: f64| plate(Point::new(rect.centre().x, y), text, Token::Fault);
+    if rect.h > TWO_LINES {
+        // Its lower edge is at the edge of the region.
+        let above = at(rect.y - 2.0);
+        return above.moved(Point::new((rect.w - above.rect.w) / 2.0 - 6.0, 0.0));
+    }
     let below = at(rect.bottom() + 5.0);
-    let is_covered =
-        others.any(|other| other != rect && other.overlaps(&below.rect));
+    let is_covered = others.any(|other| other != rect && other.overlaps(&below.rect));
     if is_covered { at(rect.y - 1.0) } else { below }
 }
 

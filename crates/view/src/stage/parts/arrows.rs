@@ -8,16 +8,24 @@ use crate::stage::layout::labels::LabelPlacer;
 use crate::stage::layout::routing::Router;
 
 /// Adds the arrows between streams and those of apps, with their labels and the words above the streams.
-pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer, apps: &[AppPlace], stage: &mut Stage) {
+pub(super) fn draw(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    apps: &[AppPlace],
+    stage: &mut Stage,
+) {
     let mut router = Router::new(stage.view, solids(view, stage));
     stage.flows = flows::draw(view, &mut router, stage);
     app_arrows::draw(view, &mut router, apps, stage);
-    let ways = stage.flows.iter().map(|flow| &flow.way).chain(stage.arrows.iter().map(|it| &it.way));
+    let ways =
+        stage.flows.iter().map(|flow| &flow.way).chain(stage.arrows.iter().map(|it| &it.way));
     let legs: Vec<Rect> = ways.flat_map(Way::legs).map(|[a, b]| Rect::between(a, b)).collect();
     legs.iter().for_each(|leg| placer.take(leg.grow(1.0)));
-    for (tape, place) in stage.tapes.iter_mut().zip(view.placed).filter(|(it, _)| it.line.is_none()) {
+    for (tape, place) in stage.tapes.iter_mut().zip(view.placed).filter(|(it, _)| it.line.is_none())
+    {
         let line = Rect { x: tape.rect.x, w: tape.rect.w, ..tape.name.rect() };
-        let crossing: Vec<f64> = legs.iter().filter(|leg| leg.overlaps(&line)).map(|leg| leg.x).collect();
+        let crossing: Vec<f64> =
+            legs.iter().filter(|leg| leg.overlaps(&line)).map(|leg| leg.x).collect();
         stream_title::add(view, placer, place.stream, &crossing, tape);
     }
     flows::add_labels(view, placer, &mut stage.flows);

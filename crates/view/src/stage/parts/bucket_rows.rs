@@ -3,17 +3,23 @@
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::{Call, OpRecord, object};
 use windtunnel_engine::kernel::{ProcId, ProcState, Time};
-use windtunnel_engine::world::bucket::{Bucket, BucketKind, Key, Object, ObjectStore, SubjectKind, Upload};
+use windtunnel_engine::world::bucket::{
+    Bucket, BucketKind, Key, Object, ObjectStore, SubjectKind, Upload,
+};
 use windtunnel_engine::world::results::Outcome;
 use windtunnel_engine::world::{StreamView, World};
 
 use super::cell_text::CellWords;
 use super::context::StreamPlace;
 use crate::base::names::Names;
+use crate::model::TextStyle;
 use crate::query::bucket::{self, Loss, chunk_sequences};
 use crate::query::stream_content::{Stream, get};
 use crate::stage::layout::{Row, Slots};
 
+/// The width of a revision below its message without its value, and the largest width of that value.
+const REVISION: f64 = 60.0;
+const VALUE: f64 = 100.0;
 /// The length of the unique id of an upload.
 const NUID: usize = 22;
 
@@ -81,10 +87,16 @@ impl Contents {
     /// Adds to the words of a cell what only the whole bucket tells: the kind of a marker, or the place of a
     /// chunk in its object.
     pub(super) fn explain(&self, seq: u64, words: &mut CellWords) {
+        if matches!(self.entries.first(), Some(Entry::Key { .. })) {
+            words.least_width = TextStyle::SmallMono.width(&words.detail).min(VALUE) + REVISION;
+        }
         for entry in &self.entries {
             match entry {
                 Entry::Key { key, .. } => {
-                    let marker = key.revisions.iter().find(|it| it.number() == seq && it.operation != Operation::Put);
+                    let marker = key
+                        .revisions
+                        .iter()
+                        .find(|it| it.number() == seq && it.operation != Operation::Put);
                     if let Some(word) = marker.and_then(bucket::word) {
                         word.clone_into(&mut words.detail);
                     }
@@ -107,7 +119,11 @@ impl Contents {
 }
 
 /// Returns the contents of all buckets and stores, and assigns rows to new keys and objects.
-pub(super) fn contents(names: Names<'_>, placed: &[StreamPlace<'_>], slots: &mut Slots) -> Vec<Contents> {
+pub(super) fn contents(
+    names: Names<'_>,
+    placed: &[StreamPlace<'_>],
+    slots: &mut Slots,
+) -> Vec<Contents> {
     let of = |&StreamPlace { stream, slot }: &StreamPlace<'_>| {
         let kind = BucketKind::of(stream.config()?)?;
         let mut entries = match kind {
@@ -148,7 +164,8 @@ fn objects(world: &World, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry>
     let uploads = store.orphans.into_iter().map(|upload| {
         // Chunks that were stored since a running upload began belong to it.
         let newest = upload.chunks.last().and_then(|seq| get(stream, *seq));
-        let grows = upload_began(world).is_some_and(|began| newest.is_some_and(|it| it.at >= began));
+        let grows =
+            upload_began(world).is_some_and(|began| newest.is_some_and(|it| it.at >= began));
         Entry::Upload { upload, grows }
     });
     objects.chain(uploads).collect()
@@ -179,4 +196,3 @@ fn last_chunks_began(world: &World, app: ProcId) -> Option<Time> {
     let first = own.take_while(|one| one.subject == last.subject).last().unwrap_or(last);
     is_chunk(&last.subject).then_some(first.published.at)
 }
-

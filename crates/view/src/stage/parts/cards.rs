@@ -42,7 +42,9 @@ pub(super) fn fill(
     let mut card = Card::default();
     let has_stream = place.cells_height > 0.0;
     let top = rect.y + KEYS_PAD + if has_stream { place.cells_height + KEYS_HEADING } else { 0.0 };
-    let row = |n: usize| Rect::new(rect.x + PAD, top + n as f64 * place.key_row, rect.w - 2.0 * PAD, place.key_row);
+    let row = |n: usize| {
+        Rect::new(rect.x + PAD, top + n as f64 * place.key_row, rect.w - 2.0 * PAD, place.key_row)
+    };
     let (shown, hidden) = visible(view, contents, place.key_rows);
     let entries = || shown.iter().filter_map(|(_, entry)| *entry);
     let keys = KeyColumns::new(sequences.stream, entries(), row(0));
@@ -51,7 +53,7 @@ pub(super) fn fill(
     if has_stream {
         let left = if is_aligned { keys.revisions() } else { rect.x };
         let area = Rect::new(left, rect.y, rect.right() - left, place.cells_height);
-        strip = cells::draw(view, sequences, &[], area);
+        strip = cells::draw(view, sequences, &[], area, 0.0);
         add_headings(owner, noun, Rect { h: place.cells_height, ..rect }, area.x, &mut card);
     }
     let objects = ObjectColumns::new(entries(), row(0), has_stream);
@@ -71,7 +73,8 @@ pub(super) fn fill(
             card.rules.push([Point::new(rect.x, row(n).y), Point::new(rect.right(), row(n).y)]);
         }
         let lit = drawn.cells.iter().find(|cell| cell.is_lit && is_aligned);
-        let above = lit.and_then(|lit| Some((lit, strip.cells.iter().find(|it| it.seq == lit.seq)?)));
+        let above =
+            lit.and_then(|lit| Some((lit, strip.cells.iter().find(|it| it.seq == lit.seq)?)));
         card.tie = card.tie.or(above.map(|(lit, cell)| {
             [cell.rect.bottom(), lit.rect.y].map(|y| Point::new(cell.rect.centre().x, y))
         }));
@@ -131,7 +134,8 @@ fn add_headings(owner: &StreamView<'_>, noun: &str, strip: Rect, cells: f64, car
 fn gone(name: &str, row: Rect) -> CardRow {
     let style = TextStyle::SmallMono;
     let label = in_row(fit_name(name, style, row.w * 0.6), row, row.x, style, Token::Faint);
-    let word = in_row("gone".to_owned(), row, label.rect().right() + 10.0, TextStyle::Small, Token::Muted);
+    let word =
+        in_row("gone".to_owned(), row, label.rect().right() + 10.0, TextStyle::Small, Token::Muted);
     CardRow { words: vec![label, word], a11y: format!("{name}: gone"), ..CardRow::default() }
 }
 

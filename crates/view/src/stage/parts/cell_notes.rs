@@ -82,13 +82,16 @@ pub(super) fn relation(
     }
     let flows =
         view.flows.iter().filter(|it| (it.cluster, it.stream) == (owner.cluster, owner.name));
-    let is_aggregate = flows.clone().nth(1).is_some();
-    if let Some((flow, origin)) = flows.clone().find_map(|flow| Some((flow, flow.origin_seq(message)?))) {
-        if !is_aggregate {
+    if let Some((flow, origin)) =
+        flows.clone().find_map(|flow| Some((flow, flow.origin_seq(message)?)))
+    {
+        let mut others =
+            flows.filter(|other| other.origin_entity() != flow.origin_entity()).peekable();
+        if others.peek().is_none() {
             return (origin != message.seq).then(|| format!("was #{origin}"));
         }
         // Origins of the same name differ in their region.
-        let is_ambiguous = flows.filter(|other| other.source.name == flow.source.name).count() > 1;
+        let is_ambiguous = others.any(|other| other.source.name == flow.source.name);
         let region = flow.origin_cluster.filter(|_| is_ambiguous).map(|it| view.names.cluster(it));
         return Some(format!("from {} #{origin}", short(region.unwrap_or(&flow.source.name), 20)));
     }

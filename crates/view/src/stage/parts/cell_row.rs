@@ -19,8 +19,17 @@ pub(super) struct Widths {
 /// A part of a tape.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Piece {
-    Range { range: RangeInclusive<u64>, width: f64 },
-    Cell { seq: u64, width: f64, is_detailed: bool },
+    Range {
+        range: RangeInclusive<u64>,
+        width: f64,
+    },
+    Cell {
+        seq: u64,
+        width: f64,
+        is_detailed: bool,
+        /// True if it has details, but no room for them.
+        is_shortened: bool,
+    },
 }
 
 impl Piece {
@@ -84,11 +93,7 @@ pub(super) fn pieces(
     row
 }
 
-fn newest(
-    all: RangeInclusive<u64>,
-    room: Room,
-    widths: &impl Fn(u64) -> Widths,
-) -> Vec<Piece> {
+fn newest(all: RangeInclusive<u64>, room: Room, widths: &impl Fn(u64) -> Widths) -> Vec<Piece> {
     let first = *all.start();
     let number = widths(first).bare + APART;
     let mut row = Vec::new();
@@ -100,12 +105,20 @@ fn newest(
         let range = if seq > first { room.range(first..=seq - 1).span() } else { 0.0 };
         let kept = if numbers <= room.for_numbers && !row.is_empty() { numbers } else { range };
         has_details &= detailed.is_none_or(|width| width + APART + kept <= left);
+        let is_shortened = detailed.is_some() && !has_details;
         let detailed = detailed.filter(|_| has_details);
-        let cell =
-            Piece::Cell { seq, width: detailed.unwrap_or(bare), is_detailed: detailed.is_some() };
+        let cell = Piece::Cell {
+            seq,
+            width: detailed.unwrap_or(bare),
+            is_detailed: detailed.is_some(),
+            is_shortened,
+        };
         // Beside a wide range, a few bare numbers would say nothing more.
-        let is_left_over = room.range > 0.0 && !has_details && !row.is_empty() && numbers + cell.span() > left;
-        if is_left_over || cell.span() + if row.is_empty() { 0.0 } else { range.min(numbers) } > left {
+        let is_left_over =
+            room.range > 0.0 && !has_details && !row.is_empty() && numbers + cell.span() > left;
+        if is_left_over
+            || cell.span() + if row.is_empty() { 0.0 } else { range.min(numbers) } > left
+        {
             row.extend(Some(room.range(first..=seq)).filter(|range| range.span() <= left));
             break;
         }
@@ -119,7 +132,11 @@ fn newest(
 /// Widens the detailed cells of a row that has no room for all its messages, so that they fill its width.
 pub(super) fn fill(row: &mut [Piece], width: f64) {
     let is_detailed = |piece: &Piece| matches!(piece, Piece::Cell { is_detailed: true, .. });
-    if !row.iter().any(|piece| matches!(piece, Piece::Range { .. })) {
+    let is_full = |piece: &Piece| match piece {
+        Piece::Range { .. } => true,
+        Piece::Cell { is_shortened, .. } => *is_shortened,
+    };
+    if !row.iter().any(is_full) {
         return;
     }
     let left = width - APART - row.iter().map(Piece::span).sum::<f64>();

@@ -6,46 +6,105 @@ use windtunnel_engine::world::{Holder, MessageStatus, StreamReader, StreamView};
 use super::consumer_words::{entity, has_bar, in_use};
 use super::context::StageContext;
 use crate::base::palette::Token;
-use crate::model::{Anchor, Cell, Label, Point, Rect, Tape, TextStyle, Timer, TimerKind, TimerText};
-use crate::query::stream_content::get;
-use crate::stage::layout::labels::fit;
+use crate::model::{
+    Anchor, Cell, Label, Point, Rect, Tape, TextStyle, Timer, TimerKind, TimerText,
+};
+use crate::query::flow::Flow;
+use crate::query::stream_content::{StoredMessage, Stream, get};
+use crate::stage::layout::labels::{fit, fit_name};
 use crate::stage::layout::{STATUS_ROW, TapePlace};
 
 /// The least width of a cell that has its status in words.
 const WORDS: f64 = 56.0;
 /// The width of the longest time that is left.
 const TIME: f64 = 34.0;
+/// The distance from the top of a row to the base line of its words.
+const BASE_LINE: f64 = 14.0;
+/// The least width of a stream that has the names of several readers at the left of their rows.
+const WIDE: f64 = 420.0;
+/// The largest width of such a name.
+const NAME: f64 = 130.0;
 
 /// Someone for whom the status is shown.
 struct Reader<'a> {
     name: &'a str,
-    reader: StreamReader<'a>,
+    /// A consumer, or all sources by which one stream copies from this one.
+    ways: Vec<StreamReader<'a>>,
+}
+
+impl Reader<'_> {
+    fn status(
+        &self,
+        view: StageContext<'_>,
+        stream: &Stream,
+        message: &StoredMessage,
+    ) -> MessageStatus {
+        let mut all = self.ways.iter().map(|way| view.statuses.of(stream, message, *way));
+        all.find(|status| *status != MessageStatus::FilteredOut)
+            .unwrap_or(MessageStatus::FilteredOut)
+    }
+}
+
+/// Returns the width that the names of a stream's readers need before its first cell.
+pub(super) fn names_width(
+    view: StageContext<'_>,
+    owner: &StreamView<'_>,
+    place: &TapePlace,
+) -> f64 {
+    if place.status_rows < 2 || place.rect.w < WIDE {
+        return 0.0;
+    }
+    let names = readers(view, owner, place)
+        .into_iter()
+        .map(|it| TextStyle::Strong.width(it.name).min(NAME));
+    names.fold(0.0, f64::max) + 10.0
 }
 
 /// Adds the status of its cells to a stream. Without a row for that, it only gets the ack waits.
-pub(super) fn add(view: StageContext<'_>, owner: &StreamView<'_>, place: &TapePlace, tape: &mut Tape) {
+pub(super) fn add(
+    view: StageContext<'_>,
+    owner: &StreamView<'_>,
+    place: &TapePlace,
+    tape: &mut Tape,
+) {
     let Some(best) = owner.best().filter(|_| !tape.dark) else { return };
     let readers = readers(view, owner, place);
-    let has_names = readers.len() > 1;
+    let has_names = names_width(view, owner, place) > 0.0;
+    let top = |row: usize| place.rect.y + place.cells_height - 2.0 + row as f64 * STATUS_ROW;
+    for (row, reader) in readers.iter().take(place.status_rows).enumerate().filter(|_| has_names) {
+        let style = TextStyle::Strong;
+        let at = Point::new(place.rect.x + 9.0, top(row) + BASE_LINE);
+        let text = fit_name(reader.name, style, NAME);
+        tape.statuses.push(Label { text, at, anchor: Anchor::Start, style, tone: Token::Muted });
+    }
     for cell in &tape.cells {
         let Some(message) = get(best.stream, cell.seq) else { continue };
-        let status = |it: &Reader<'_>| view.statuses.of(best.stream, message, it.reader);
+        let status = |reader: &Reader<'_>| reader.status(view, best.stream, message);
         if place.status_rows == 0 {
-            let bar = Rect::new(cell.rect.x + 2.0, cell.rect.bottom() - 1.0, cell.rect.w - 4.0, 3.0);
+            let bar =
+                Rect::new(cell.rect.x + 2.0, cell.rect.bottom() - 1.0, cell.rect.w - 4.0, 3.0);
             let timers = readers.iter().filter_map(|it| timer(cell, status(it), bar));
             tape.timers.extend(timers.min_by_key(|timer| timer.during.end));
         }
         for (row, reader) in readers.iter().take(place.status_rows).enumerate() {
             let status = status(reader);
-            let top = cell.rect.bottom() + 2.0 + row as f64 * STATUS_ROW;
-            let mut timer = timer(cell, status, Rect::new(cell.rect.x + 1.0, top, cell.rect.w - 2.0, 3.0));
-            let (words, tone) = words(view, status, reader.reader);
-            let at = Point::new(cell.rect.x + 7.0, top + 14.0);
+            let mut timer =
+                timer(cell, status, Rect::new(cell.rect.x + 1.0, top(row), cell.rect.w - 2.0, 3.0));
+            let (mut text, tone) = words(view, status, reader);
+            // The name of an app says more than that of its consumer.
+            let names_app = matches!(status, MessageStatus::AckPending { holder: Some(_), .. });
+            if readers.len() > 1 && !has_names && !names_app {
+                text = format!(
+                    "{}: {text}",
+                    fit_name(reader.name, TextStyle::Small, cell.rect.w / 2.0)
+                );
+            }
             let is_counted = counts_down(status) && timer.is_some();
             let room = cell.rect.w - 7.0 - if is_counted { TIME } else { 0.0 };
-            let text = if has_names { format!("{}: {words}", reader.name) } else { words };
+            let at = Point::new(cell.rect.x + 7.0, top(row) + BASE_LINE);
             let style = TextStyle::Small;
-            let label = Label { text: fit(&text, style, room), at, anchor: Anchor::Start, style, tone };
+            let label =
+                Label { text: fit(&text, style, room), at, anchor: Anchor::Start, style, tone };
             match &mut timer {
                 _ if cell.rect.w < WORDS => {}
                 Some(timer) if is_counted => timer.text = Some(TimerText { label, after: "" }),
@@ -56,29 +115,49 @@ pub(super) fn add(view: StageContext<'_>, owner: &StreamView<'_>, place: &TapePl
     }
 }
 
+/// Returns the streams that copy only some subjects of one.
+pub(super) fn filtered_copies<'a>(
+    flows: &'a [Flow<'a>],
+    streams: &'a [StreamView<'a>],
+    origin: &StreamView<'_>,
+) -> impl Iterator<Item = &'a StreamView<'a>> + use<'a> {
+    let filtered: Vec<&Flow<'_>> =
+        flows.iter().filter(|flow| flow.has_filter() && flow.leaves(origin)).collect();
+    streams.iter().filter(move |copy| filtered.iter().any(|flow| flow.enters(copy)))
+}
+
 /// Returns the consumers of a stream, the selected one first if not all have a row, and its filtered copies.
-fn readers<'a>(view: StageContext<'a>, owner: &StreamView<'_>, place: &TapePlace) -> Vec<Reader<'a>> {
+fn readers<'a>(
+    view: StageContext<'a>,
+    owner: &StreamView<'_>,
+    place: &TapePlace,
+) -> Vec<Reader<'a>> {
     let mut consumers = in_use(view.consumers, owner);
     consumers.retain(|it| has_bar(it) || place.status_rows == 0 && it.serves().is_none());
     if consumers.len() > place.status_rows {
         consumers.sort_by_key(|it| !view.selected.is_focus(&entity(owner, it)));
     }
-    let consumers = consumers.into_iter().map(|it| Reader { name: it.name, reader: StreamReader::Consumer(it) });
-    let filtered = view.flows.iter().filter(|flow| flow.leaves(owner) && flow.has_filter());
-    let copies = filtered.filter_map(|flow| {
-        let stream = view.streams.iter().find(|it| flow.enters(it))?.best()?.stream;
-        Some(Reader { name: flow.stream, reader: StreamReader::Copy { stream, source: flow.source } })
+    let consumers = consumers
+        .into_iter()
+        .map(|it| Reader { name: it.name, ways: vec![StreamReader::Consumer(it)] });
+    let copies = filtered_copies(view.flows, view.streams, owner).filter_map(|copy| {
+        let stream = copy.best()?.stream;
+        let flows = view.flows.iter().filter(|flow| flow.leaves(owner) && flow.enters(copy));
+        let ways = flows.map(|flow| StreamReader::Copy { stream, source: flow.source }).collect();
+        Some(Reader { name: copy.name, ways })
     });
     consumers.chain(copies).collect()
 }
 
 /// Returns a status in a few words, with their colour. The time that is left may follow them.
-fn words(view: StageContext<'_>, status: MessageStatus, reader: StreamReader<'_>) -> (String, Token) {
+fn words(view: StageContext<'_>, status: MessageStatus, reader: &Reader<'_>) -> (String, Token) {
     let name = |holder: Holder| view.names.name(holder.app());
     let (words, tone) = match status {
         MessageStatus::FilteredOut => ("filtered out", Token::Faint),
         MessageStatus::BeforeStart => ("before its start", Token::Faint),
-        MessageStatus::Waiting if matches!(reader, StreamReader::Copy { .. }) => {
+        MessageStatus::Waiting
+            if matches!(reader.ways.first(), Some(StreamReader::Copy { .. })) =>
+        {
             ("not copied yet", Token::Muted)
         }
         MessageStatus::Waiting => ("waiting", Token::Muted),
@@ -92,7 +171,9 @@ fn words(view: StageContext<'_>, status: MessageStatus, reader: StreamReader<'_>
         MessageStatus::AckPending { holder: Some(holder @ Holder::Holding(_)), .. } => {
             return (format!("with {}", name(holder)), Token::Muted);
         }
-        MessageStatus::AckPending { wait, .. } if wait.deadline.is_none() => ("no ack yet", Token::Muted),
+        MessageStatus::AckPending { wait, .. } if wait.deadline.is_none() => {
+            ("no ack yet", Token::Muted)
+        }
         MessageStatus::AckPending { holder: Some(_), is_last_delivery: false, .. } => {
             ("again in", Token::Deliver)
         }
@@ -107,7 +188,9 @@ fn words(view: StageContext<'_>, status: MessageStatus, reader: StreamReader<'_>
 /// Returns whether the words of a status end with the time that is left: no one works on the message.
 const fn counts_down(status: MessageStatus) -> bool {
     match status {
-        MessageStatus::AckPending { wait, holder: None | Some(Holder::Crashed(_)), .. } => !wait.queued,
+        MessageStatus::AckPending { wait, holder: None | Some(Holder::Crashed(_)), .. } => {
+            !wait.queued
+        }
         _ => false,
     }
 }

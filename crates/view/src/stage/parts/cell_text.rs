@@ -10,6 +10,8 @@ use crate::stage::layout::labels::{fit, fit_name};
 /// The largest widths of a subject and of a payload.
 const SUBJECT: f64 = 210.0;
 const PAYLOAD: f64 = 170.0;
+/// The least width in which a word that is cut short says something.
+const SHORTEST: f64 = 40.0;
 /// The number of characters of a payload that are read.
 const HEAD: usize = 26;
 /// The space at the ends of a line and between its words, and the height of a line.
@@ -26,6 +28,8 @@ pub(super) struct CellWords {
     /// The payload, or its size.
     pub(super) detail: String,
     pub(super) note: Option<String>,
+    /// The width that something below the cell needs, in pixels.
+    pub(super) least_width: f64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -75,7 +79,7 @@ impl CellWords {
         for (role, text, line) in self.arranged(height) {
             lines[line] += role.style().width(text) + BETWEEN;
         }
-        lines.into_iter().fold(0.0, f64::max) - BETWEEN + 2.0 * PAD
+        (lines.into_iter().fold(0.0, f64::max) - BETWEEN + 2.0 * PAD).max(self.least_width)
     }
 
     /// Writes them on a cell, as far as they fit.
@@ -87,7 +91,11 @@ impl CellWords {
         for (role, text, line) in self.arranged(rect.h) {
             let style = role.style();
             let at = Point::new(ends[line], top + line as f64 * LINE);
-            let text = fit(text, style, rect.right() - at.x - 1.0);
+            let room = rect.right() - at.x - 1.0;
+            if role != Role::Number && room < SHORTEST.min(style.width(text)) {
+                continue;
+            }
+            let text = fit(text, style, room);
             ends[line] += style.width(&text) + BETWEEN;
             let label = |tone: Token| Label { text, at, anchor: Anchor::Start, style, tone };
             match role {
@@ -97,8 +105,6 @@ impl CellWords {
                 Role::Detail => cell.content.push(label(Token::Text)),
             }
         }
-        cell.content.retain(|label| !label.text.is_empty());
-        cell.note.take_if(|note| note.text.is_empty());
     }
 }
 

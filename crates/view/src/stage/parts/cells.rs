@@ -23,7 +23,7 @@ const REMARK: f64 = 190.0;
 /// The part of a tape that bare numbers may take, so that no message has to be folded away.
 const NUMBERS: f64 = 0.3;
 /// The least width of a cell with several lines, if there is room.
-const ROOMY: f64 = 112.0;
+const ROOMY: f64 = 124.0;
 /// The width of the words for the removed messages before the first cell.
 const REMOVED: f64 = 62.0;
 
@@ -39,12 +39,14 @@ pub(super) struct CellRow {
     pub(super) inlet: f64,
 }
 
-/// Returns the cells that fit into a box. `relatives` are streams with the same columns.
+/// Returns the cells that fit into a box. `relatives` are streams with the same columns, and `indent` is the
+/// least room before the first cell.
 pub(super) fn draw(
     view: StageContext<'_>,
     own: &Sequences<'_>,
     relatives: &[Sequences<'_>],
     rect: Rect,
+    indent: f64,
 ) -> CellRow {
     let family: Vec<&Sequences<'_>> = std::iter::once(own).chain(relatives).collect();
     let first = family.iter().map(|it| it.first).min().unwrap_or(1);
@@ -59,10 +61,13 @@ pub(super) fn draw(
         let has_limit = family.iter().any(|it| it.stream.config().max_msgs > 0);
         if is_high && (rect.w >= 6.0 * w || first > end) && !has_limit {
             let own = removed_before(own, first);
-            row.older.extend(own.into_iter().flat_map(|it| two_lines(it, "removed", Rect { w, ..place })));
+            row.older.extend(
+                own.into_iter().flat_map(|it| two_lines(it, "removed", Rect { w, ..place })),
+            );
             place.x += w + APART;
         }
     }
+    place.x = place.x.max(rect.x + APART + indent);
     let room = Rect { x: place.x - APART, w: rect.right() - place.x + APART, ..rect };
     let origins = flow_status::origins(view, own.owner);
     let flushed = flushed(view, own.owner);
@@ -71,12 +76,21 @@ pub(super) fn draw(
         place.w = piece.span() - APART;
         match piece {
             Piece::Range { range, .. } if is_high => {
-                let word = if *range.end() == end { "newer" } else { "older" };
+                let word = match own.at(*range.end()) {
+                    Content::Expected { .. } if *range.start() > last_seq(own.stream) => "to copy",
+                    _ if *range.end() == end => "newer",
+                    _ => "older",
+                };
                 row.older.extend(two_lines(format!("#{}", range_text(&range)), word, place));
                 row.range.get_or_insert(place);
             }
             Piece::Range { range, .. } => {
-                row.older.push(centred(range_text(&range), place, TextStyle::SmallMono, Token::Muted));
+                row.older.push(centred(
+                    range_text(&range),
+                    place,
+                    TextStyle::SmallMono,
+                    Token::Muted,
+                ));
             }
             Piece::Cell { seq, is_detailed, .. } => {
                 if let Some(mut cell) = cell(view, own, seq, place) {
@@ -85,9 +99,14 @@ pub(super) fn draw(
                         true => own.words(seq, rect.h >= cells_height(1)),
                         false => trouble(own, seq),
                     };
-                    if let Some(words) = words {
- words.write(&mut cell);
-}
+                    // A gap is wide where another stream has the message.
+                    let removed =
+                        || CellWords { title: "removed".to_owned(), ..CellWords::numbered(seq) };
+                    let is_wide_gap =
+                        cell.kind == CellKind::Gap && removed().width(place.h) <= place.w;
+                    if let Some(words) = words.or_else(|| is_wide_gap.then(removed)) {
+                        words.write(&mut cell);
+                    }
                     cell.a11y.extend(cell.note.iter().map(|note| format!(", {}", note.text)));
                     row.cells.push(cell);
                 }
@@ -97,7 +116,7 @@ pub(super) fn draw(
         next.x = place.x;
     }
     row.inlet = inlet(view, own, &row.cells, Some(next).filter(|it| it.right() <= rect.right()))
-        .unwrap_or_else(|| rect.x + ROOMY.min(rect.w) / 2.0);
+        .unwrap_or_else(|| next.centre().x.min(rect.right() - APART));
     row
 }
 
@@ -127,7 +146,7 @@ fn columns(
     });
     let keeps_room = has_remark && share < number && rect.w >= 3.0 * REMARK;
     let room = if keeps_room { rect.w - REMARK } else { rect.w };
-    let roomy = if is_high { ROOMY } else { 0.0 };
+    let roomy = if is_high { ROOMY.min(share_of(total as f64, room)) } else { 0.0 };
     let widest = |words: &dyn Fn(&Sequences<'_>) -> Option<CellWords>| {
         let widths = family.iter().filter_map(|it| words(it)).map(|words| words.width(height));
         widths.reduce(f64::max).map(|width| width.min(room - 2.0 * APART))
@@ -138,7 +157,7 @@ fn columns(
         match detailed {
             Some(width) if share >= width => Widths { bare: share, detailed: Some(share) },
             None if share >= bare => Widths { bare: share, detailed },
-            _ => Widths { bare, detailed: detailed.map(|width| width.max(roomy.min(room / 4.0))) },
+            _ => Widths { bare, detailed: detailed.map(|width| width.max(roomy)) },
         }
     };
     // The signs on older cells then matter more than the words on newer ones.
@@ -156,8 +175,14 @@ fn trouble(own: &Sequences<'_>, seq: u64) -> Option<CellWords> {
 }
 
 /// Returns the middle of the cell that a message on its way will get, or else of the newest one.
-fn inlet(view: StageContext<'_>, own: &Sequences<'_>, cells: &[Cell], next: Option<Rect>) -> Option<f64> {
-    let is_stored = |wanted: &&str| own.stream.config().subjects.iter().any(|it| subject::matches(it, wanted));
+fn inlet(
+    view: StageContext<'_>,
+    own: &Sequences<'_>,
+    cells: &[Cell],
+    next: Option<Rect>,
+) -> Option<f64> {
+    let is_stored =
+        |wanted: &&str| own.stream.config().subjects.iter().any(|it| subject::matches(it, wanted));
     let is_behind = view.flows.iter().any(|flow| flow.enters(own.owner) && flow.behind() > 0);
     let last = cells.last().filter(|cell| cell.kind != CellKind::Lost);
     let awaits = (is_behind || view.publishes.iter().any(is_stored))
@@ -186,13 +211,17 @@ fn cell(view: StageContext<'_>, own: &Sequences<'_>, seq: u64, rect: Rect) -> Op
     cell.a11y = format!("sequence {seq}, {said}");
     let stream = &key_of(own.owner);
     let tinted = match content {
-        Content::Stored(it) => Some(Tinted { stream, seq: Some(seq), subject: &it.subject, payload: &it.payload }),
+        Content::Stored(it) => {
+            Some(Tinted { stream, seq: Some(seq), subject: &it.subject, payload: &it.payload })
+        }
         Content::InLog(Some(it)) => {
             // A mirror's message has the colour that it has in the origin.
             let origin = view.flows.iter().find(|flow| flow.is_mirror() && flow.enters(own.owner));
             let origin = origin.and_then(|flow| view.streams.iter().find(|it| flow.leaves(it)));
             let (key, seq) = origin.map_or((stream.clone(), None), |it| (key_of(it), Some(seq)));
-            cell.tone = view.tint(Tinted { stream: &key, seq, subject: &it.subject, payload: &it.payload }).0;
+            cell.tone = view
+                .tint(Tinted { stream: &key, seq, subject: &it.subject, payload: &it.payload })
+                .0;
             None
         }
         _ => None,
@@ -250,7 +279,8 @@ fn add_signs(
     cell: &mut Cell,
 ) {
     let Content::Stored(message) = own.at(cell.seq) else { return };
-    let mut damaged = own.owner.replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
+    let mut damaged =
+        own.owner.replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
     if let Some(replica) = damaged.next() {
         cell.kind = CellKind::Damaged;
         let server = view.names.name(replica.server);
@@ -277,13 +307,20 @@ fn flushed(view: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64> {
 
 /// Returns a text for the room after the last cell: how many are lost, or else the words for those that
 /// differ from another stream, or else how many are only in memory, or else which are gone before the first.
-pub(super) fn remark(own: &Sequences<'_>, row: &CellRow, rect: Rect, lost: u64, differing: &[String]) -> Option<Label> {
+pub(super) fn remark(
+    own: &Sequences<'_>,
+    row: &CellRow,
+    rect: Rect,
+    lost: u64,
+    differing: &[String],
+) -> Option<Label> {
     let of_kind = |kind: CellKind| row.cells.iter().filter(|cell| cell.kind == kind).count() as u64;
     let (texts, tone) = match of_kind(CellKind::Unflushed) {
         _ if of_kind(CellKind::Lost) > 0 => {
             (vec![format!("{} lost", count(lost, "message"))], Token::Fault)
         }
         _ if !differing.is_empty() => (differing.to_vec(), Token::Fault),
+        0 if own.end() == 0 => (vec!["no messages yet".to_owned()], Token::Faint),
         0 if row.older.is_empty() => {
             let first = row.cells.first().map_or(own.first, |cell| cell.seq);
             (vec![format!("{} removed", removed_before(own, first)?)], Token::Muted)

@@ -21,11 +21,20 @@ const HEIGHT: f64 = 20.0;
 const LONGEST: usize = 24;
 
 /// Returns the chip of a message that comes from a stream or goes to it. One that `is_brief` has only its number.
-pub(super) fn of(world: &World, stage: &Stage, tape: &Tape, message: &Message, at: Point, is_brief: bool) -> Option<Chip> {
+pub(super) fn of(
+    world: &World,
+    stage: &Stage,
+    tape: &Tape,
+    message: &Message,
+    at: Point,
+    is_brief: bool,
+) -> Option<Chip> {
     let Entity::Stream { cluster, name } = &tape.entity else { return None };
-    let stream = StreamKey { jetstream: world.topology().jetstream_of(*cluster), name: Arc::clone(name) };
+    let stream =
+        StreamKey { jetstream: world.topology().jetstream_of(*cluster), name: Arc::clone(name) };
     let seq = Delivery::of(message).map(|delivery| delivery.stream_seq);
-    let tinted = Tinted { stream: &stream, seq, subject: &message.subject, payload: &message.payload };
+    let tinted =
+        Tinted { stream: &stream, seq, subject: &message.subject, payload: &message.payload };
     let tone = stage.tints.get(&stage.tints.topic(world, tinted));
     let what = match SubjectKind::of(&message.subject) {
         Some(SubjectKind::Key { key, .. }) if message.payload.is_empty() => key.to_owned(),

@@ -30,12 +30,17 @@ pub(super) fn runs(chunks: &[bool], rect: Rect, widest: f64) -> Vec<Run> {
     let mut x = rect.x;
     let mut first = 0;
     let run = |group: &[bool]| {
-        let share = span * NARROWEST / (NARROWEST + APART) + rest * group.len() as f64 / chunks.len() as f64;
+        let share = span * NARROWEST / (NARROWEST + APART)
+            + rest * group.len() as f64 / chunks.len() as f64;
         let (w, apart) = match single >= NARROWEST {
             true => (single, APART),
             false => (share, span * APART / (NARROWEST + APART)),
         };
-        let run = Run { chunks: first..first + group.len(), is_there: group[0], rect: Rect { x, w, ..rect } };
+        let run = Run {
+            chunks: first..first + group.len(),
+            is_there: group[0],
+            rect: Rect { x, w, ..rect },
+        };
         x += w + apart;
         first = run.chunks.end;
         run

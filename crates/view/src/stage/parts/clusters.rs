@@ -10,18 +10,13 @@ use super::StageContext;
 use crate::base::entity::Entity;
 use crate::base::format::{count, list};
 use crate::base::palette::Token;
-use crate::model::{
-    Anchor, ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle,
-};
+use crate::model::{Anchor, ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle};
 use crate::query::flow::FlowState;
 use crate::stage::layout::ClusterLayout;
 use crate::stage::layout::labels::{LabelPlacer, fit, in_row, plate};
 
 /// Draws the panels.
-pub(super) fn draw(
-    view: StageContext<'_>,
-    placer: &mut LabelPlacer,
-) -> Vec<ClusterPanel> {
+pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
     let world = view.names.world();
     let panel = |(cluster, layout): (usize, &ClusterLayout)| {
         let entity = Entity::Cluster(cluster);
@@ -93,12 +88,15 @@ pub(super) fn add_note(
     let at = Point::new(x, panel.name.at.y);
     let note = Label { text: words.join(" · "), at, anchor, style: TextStyle::Small, tone };
     let below_name = Label { at: Point::new(panel.name.at.x, at.y + 14.0), ..note.clone() };
-    panel.note = placer.label(note).or_else(|| placer.label(below_name).filter(|_| panel.fold.folded));
+    panel.note =
+        placer.label(note).or_else(|| placer.label(below_name).filter(|_| panel.fold.folded));
     let warning = match words.as_slice() {
         _ if panel.health == Health::Dark => dark_plate(&format!("{} is down", panel.name.text)),
-        [_, problem] if panel.note.is_none() && panel.warning.is_none() => {
-            plate(Point::default(), &fit(problem, TextStyle::SmallMono, panel.rect.w - 16.0), Token::Fault)
-        }
+        [_, problem] if panel.note.is_none() && panel.warning.is_none() => plate(
+            Point::default(),
+            &fit(problem, TextStyle::SmallMono, panel.rect.w - 16.0),
+            Token::Fault,
+        ),
         _ => return,
     };
     panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));

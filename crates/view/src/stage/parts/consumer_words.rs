@@ -85,7 +85,11 @@ pub(super) fn progress(consumer: &ConsumerView<'_>, info: Option<&ConsumerInfo>)
     words.extend(info.paused.then(|| "paused".to_owned()));
     let pending = info.num_ack_pending;
     if pending > 0 {
-        words.push(format!("{} {} for an ack", grouped(pending), if pending == 1 { "waits" } else { "wait" }));
+        words.push(format!(
+            "{} {} for an ack",
+            grouped(pending),
+            if pending == 1 { "waits" } else { "wait" }
+        ));
         match u64::try_from(info.config.max_ack_pending) {
             Ok(limit @ 1..) if pending >= limit => words.push("at its limit".to_owned()),
             Ok(limit @ 1..) if limit - pending <= limit / NEAR_LIMIT => {
@@ -98,9 +102,16 @@ pub(super) fn progress(consumer: &ConsumerView<'_>, info: Option<&ConsumerInfo>)
         words.push(format!("{} not yet delivered", grouped(info.num_pending)));
     }
     let has_acks = info.config.ack_policy != AckPolicy::None;
-    // The floor also passes messages that were terminated, or delivered too often.
-    if has_acks && info.ack_floor.consumer_seq > 0 {
-        words.push(format!("done up to #{}", info.ack_floor.stream_seq));
+    let replica = consumer.best().map(|best| best.consumer);
+    let given_up =
+        replica.map_or(0, |it| it.redelivered().filter(|(seq, _)| it.has_given_up(*seq)).count());
+    // The floor is reported only when the last ack is replicated, which the cells do not wait for.
+    let floor = if pending == 0 { &info.delivered } else { &info.ack_floor };
+    if given_up > 0 {
+        // The floor passes these too.
+        words.push(format!("{given_up} given up"));
+    } else if has_acks && floor.consumer_seq > 0 {
+        words.push(format!("done up to #{}", floor.stream_seq));
     }
     if has_acks {
         words.extend(info.config.filters().map(|filter| format!("takes {filter}")));

@@ -70,15 +70,22 @@ pub(super) fn mark(
     (mark, info)
 }
 
-fn bar(view: StageContext<'_>, stream: &StreamView<'_>, consumer: &ConsumerView<'_>, rect: Rect) -> ConsumerMark {
+fn bar(
+    view: StageContext<'_>,
+    stream: &StreamView<'_>,
+    consumer: &ConsumerView<'_>,
+    rect: Rect,
+) -> ConsumerMark {
     let (mut mark, info) = mark(view, stream, consumer, rect.centre(), ConsumerForm::Bar(rect));
     let name = fit_name(consumer.name, TextStyle::Name, rect.w - 2.0 * PAD);
     let name = in_row(name, rect, rect.x + PAD, TextStyle::Name, Token::Text);
     let style = TextStyle::Small;
-    let kind = in_row("consumer".to_owned(), rect, name.rect().right() + PAD / 2.0, style, Token::Muted);
+    let kind =
+        in_row("consumer".to_owned(), rect, name.rect().right() + PAD / 2.0, style, Token::Muted);
     let mut end = rect.right() - PAD;
     let words = progress(consumer, info.as_ref());
-    let fits_after = |label: &Label, text: &String| label.rect().right() + PAD + style.width(text) <= end;
+    let fits_after =
+        |label: &Label, text: &String| label.rect().right() + PAD + style.width(text) <= end;
     let text = shortened(&words).find(|text| fits_after(&kind, text));
     if let Some(text) = text.or_else(|| shortened(&words).find(|text| fits_after(&name, text))) {
         let tone = if mark.led { Token::Muted } else { Token::Fault };

@@ -39,7 +39,11 @@ pub struct Attention<'a> {
 impl<'a> Attention<'a> {
     /// Returns the copies of the one message that is drawn solid.
     pub(super) const fn solid(&self) -> &'a [Entity] {
-        if self.pins_lit && !self.lit.is_empty() || self.told.is_empty() { self.lit } else { self.told }
+        if self.pins_lit && !self.lit.is_empty() || self.told.is_empty() {
+            self.lit
+        } else {
+            self.told
+        }
     }
 }
 
@@ -101,8 +105,13 @@ impl<'a> StageContext<'a> {
     }
 
     /// Returns a stream with its place.
-    pub(super) fn tape(&self, cluster: usize, name: &str) -> Option<(&'a StreamView<'a>, &'a TapePlace)> {
-        let is_it = |it: &&StreamPlace<'_>| it.stream.cluster == cluster && **it.stream.name == *name;
+    pub(super) fn tape(
+        &self,
+        cluster: usize,
+        name: &str,
+    ) -> Option<(&'a StreamView<'a>, &'a TapePlace)> {
+        let is_it =
+            |it: &&StreamPlace<'_>| it.stream.cluster == cluster && **it.stream.name == *name;
         let StreamPlace { stream, slot } = self.placed.iter().find(is_it)?;
         Some((stream, self.layout.clusters.get(cluster)?.tapes.get(*slot)?))
     }

@@ -27,7 +27,8 @@ pub(super) fn status_texts(
     }
     let flows: Vec<&Flow<'_>> = of(view, stream).collect();
     // What its servers have in their logs has arrived, and is stored a moment later.
-    let in_log = stream.best().map_or(0, |best| held_until(best).saturating_sub(last_seq(best.stream)));
+    let in_log =
+        stream.best().map_or(0, |best| held_until(best).saturating_sub(last_seq(best.stream)));
     let behind: u64 = flows.iter().map(|flow| flow.behind()).sum();
     if behind > 0 && flows.iter().all(|flow| flow.state <= FlowState::CatchingUp) {
         let words = match behind.saturating_sub(in_log) {
@@ -76,10 +77,7 @@ fn of<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> impl Iterator<Item
 pub(super) type Origins<'a> = Vec<(&'a Flow<'a>, &'a Stream)>;
 
 /// Returns the existing origins of a stream, to check whether they still have a message.
-pub(super) fn origins<'a>(
-    view: StageContext<'a>,
-    stream: &StreamView<'_>,
-) -> Origins<'a> {
+pub(super) fn origins<'a>(view: StageContext<'a>, stream: &StreamView<'_>) -> Origins<'a> {
     let origin = |flow: &'a Flow<'a>| {
         let mut all = view.streams.iter();
         let found = all.find(|origin| {

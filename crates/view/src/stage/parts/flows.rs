@@ -42,33 +42,42 @@ pub(super) fn draw(view: StageContext<'_>, router: &mut Router, stage: &Stage) -
         let (_, place) = view.tape(cluster, name)?;
         Some(End { cluster, place, tape: stage.tapes.iter().find(|tape| tape.rect == place.rect)? })
     };
-    let mut all: Vec<_> = view.flows.iter().filter_map(|flow| {
-        let to = end(flow.cluster, flow.stream)?;
-        let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
-        let highlighted =
-            is_near(view.selected, flow) || is_near(view.pointed, flow) || carries_lit(view, flow);
-        let has_line = to.place.is_line || from.is_some_and(|it| it.place.is_line);
-        let is_optional = has_line && view.flows.len() > FEW && flow.origin_cluster != Some(flow.cluster);
-        (highlighted || !is_optional).then_some((flow, from, to, highlighted, is_optional))
-    }).collect();
+    let mut all: Vec<_> = view
+        .flows
+        .iter()
+        .filter_map(|flow| {
+            let to = end(flow.cluster, flow.stream)?;
+            let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
+            let highlighted = is_near(view.selected, flow)
+                || is_near(view.pointed, flow)
+                || carries_lit(view, flow);
+            let has_line = to.place.is_line || from.is_some_and(|it| it.place.is_line);
+            let is_optional =
+                has_line && view.flows.len() > FEW && flow.origin_cluster != Some(flow.cluster);
+            (highlighted || !is_optional).then_some((flow, from, to, highlighted, is_optional))
+        })
+        .collect();
     // Those that come and go with the pointer are last, so that they move no other.
     all.sort_by_key(|(.., is_optional)| *is_optional);
-    let line = |(flow, from, to, highlighted, _): (&Flow<'_>, Option<End<'_>>, End<'_>, bool, bool)| FlowLine {
-        entity: flow.entity(),
-        origin: from.and(flow.origin_entity()),
-        consumer: flow.view.and_then(|view| view.consumer().cloned()),
-        way: match from {
-            Some(from) => route(view, router, from, to),
-            None => stub(router, to),
-        },
-        joins_lines: to.place.is_line || from.is_some_and(|it| it.place.is_line),
-        state: flow.state,
-        plate: None,
-        count: None,
-        selected: view.selected.is_focus(&flow.entity()),
-        highlighted,
-        a11y: flow.a11y(view.names.world()),
-    };
+    let line =
+        |(flow, from, to, highlighted, _): (&Flow<'_>, Option<End<'_>>, End<'_>, bool, bool)| {
+            FlowLine {
+                entity: flow.entity(),
+                origin: from.and(flow.origin_entity()),
+                consumer: flow.view.and_then(|view| view.consumer().cloned()),
+                way: match from {
+                    Some(from) => route(view, router, from, to),
+                    None => stub(router, to),
+                },
+                joins_lines: to.place.is_line || from.is_some_and(|it| it.place.is_line),
+                state: flow.state,
+                plate: None,
+                count: None,
+                selected: view.selected.is_focus(&flow.entity()),
+                highlighted,
+                a11y: flow.a11y(view.names.world()),
+            }
+        };
     all.into_iter().take(MOST).map(line).collect()
 }
 
@@ -122,7 +131,7 @@ pub(super) fn entries(place: &TapePlace, tape: &Tape) -> Vec<Port> {
         return ports;
     }
     let x = tape.inlet.max(title_end(tape) + 10.0).min(place.rect.right() - 8.0);
-    let outside = Point::new(x, place.with_title().y - LANE);
+    let outside = Point::new(x, place.with_title().y - (place.above / 2.0).clamp(LANE, 3.0 * LANE));
     ports.insert(0, Port { at: Point::new(x, place.rect.y), outside, cost: 0.0 });
     ports.push(Port::below(place.rect, x, AT_SIDE + FROM_BELOW));
     ports
@@ -141,11 +150,12 @@ fn title_end(tape: &Tape) -> f64 {
     tape.switch.as_ref().map_or_else(|| tape.name.rect(), |switch| switch.rect).right()
 }
 
-/// Adds their filters and transforms to arrows, beside a part that each shares with no other, and how many
-/// messages a filter has left out.
+/// Adds their filters and transforms to arrows, beside a part that each shares with no other.
 pub(super) fn add_labels(view: StageContext<'_>, placer: &mut LabelPlacer, lines: &mut [FlowLine]) {
     for n in 0..lines.len() {
-        let Some(flow) = view.flows.iter().find(|flow| flow.entity() == lines[n].entity) else { continue };
+        let Some(flow) = view.flows.iter().find(|flow| flow.entity() == lines[n].entity) else {
+            continue;
+        };
         // A line has its only filter inside.
         let is_said = view.tape(flow.cluster, flow.stream).is_some_and(|(stream, place)| {
             place.is_line && view.flows.iter().filter(|it| it.enters(stream)).count() == 1
@@ -159,7 +169,6 @@ pub(super) fn add_labels(view: StageContext<'_>, placer: &mut LabelPlacer, lines
             let pill = plate(Point::default(), &text, tone);
             spots.iter().map(|spot| spot.place(&pill)).find(|pill| placer.try_take(pill.rect))
         });
-        lines[n].count = lines[n].plate.as_ref().and_then(|plate| count(view, placer, flow, plate, &lines[n].way));
     }
 }
 
@@ -200,7 +209,8 @@ fn spots(view: StageContext<'_>, lines: &[FlowLine], own: usize) -> Vec<Spot> {
         for at in points.into_iter().take(40) {
             let by = if is_upright && is_outside(at) { BESIDE_LINK } else { BESIDE };
             for side in [-1.0, 1.0] {
-                let towards = if is_upright { Point::new(side, 0.0) } else { Point::new(0.0, side) };
+                let towards =
+                    if is_upright { Point::new(side, 0.0) } else { Point::new(0.0, side) };
                 let edge = Point::new(at.x + by * towards.x, at.y + by * towards.y);
                 spots.push((!is_upright, !is_outside(at), Spot { at: edge, towards }));
             }
@@ -210,19 +220,40 @@ fn spots(view: StageContext<'_>, lines: &[FlowLine], own: usize) -> Vec<Spot> {
     spots.into_iter().map(|(.., spot)| spot).collect()
 }
 
-/// Returns the numbers of messages that a flow's filter takes and leaves out, across the arrow from its label.
-fn count(view: StageContext<'_>, placer: &mut LabelPlacer, flow: &Flow<'_>, plate: &Pill, way: &Way) -> Option<Label> {
+/// Adds the numbers of messages that a filter takes and leaves out: below its label, or across the arrow.
+pub(super) fn add_counts(view: StageContext<'_>, placer: &mut LabelPlacer, lines: &mut [FlowLine]) {
+    for line in lines {
+        let flow = view.flows.iter().find(|flow| flow.entity() == line.entity);
+        let (Some(text), Some(plate)) = (flow.and_then(|flow| count(view, flow)), &line.plate)
+        else {
+            continue;
+        };
+        let label = plate.label.rect();
+        let y = plate.label.at.y;
+        let places = [
+            (Point::new(plate.rect.right() + 2.0 * LANE + BESIDE, y), Anchor::Start),
+            (Point::new(label.right(), y + 14.0), Anchor::End),
+            (Point::new(label.x, y + 14.0), Anchor::Start),
+            (Point::new(plate.rect.x, y), Anchor::End),
+        ];
+        line.count = places.into_iter().find_map(|(at, anchor)| {
+            placer.label(Label {
+                text: text.clone(),
+                at,
+                anchor,
+                style: TextStyle::Small,
+                tone: Token::Muted,
+            })
+        });
+    }
+}
+
+/// Returns how many of its origin's messages a flow takes, unless it takes all.
+fn count(view: StageContext<'_>, flow: &Flow<'_>) -> Option<String> {
     let origin = view.streams.iter().find(|stream| flow.leaves(stream))?.best()?.stream.store();
     let matched = origin.pending_of_any(&flow.view?.sourcing.filters(), 0);
     let left_out = origin.len().checked_sub(matched).filter(|count| *count > 0)?;
-    let text = format!("{} matched, {} did not", grouped(matched), grouped(left_out));
-    let beside = Rect { w: plate.rect.w + 2.0 * BESIDE_LINK, ..plate.rect };
-    let arrow = way.legs().find(|[a, b]| a.x == b.x && Rect::between(*a, *b).overlaps(&beside));
-    let after = arrow.map_or(plate.rect.right(), |[a, _]| a.x.max(plate.rect.right())) + 2.0 * LANE;
-    [(after, Anchor::Start), (plate.rect.x, Anchor::End)].into_iter().find_map(|(x, anchor)| {
-        let at = Point::new(x, plate.label.at.y);
-        placer.label(Label { text: text.clone(), at, anchor, style: TextStyle::Small, tone: Token::Muted })
-    })
+    Some(format!("{} matched, {} did not", grouped(matched), grouped(left_out)))
 }
 
 /// Returns whether a flow, or the stream at one of its ends, is one of those things.

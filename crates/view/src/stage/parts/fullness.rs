@@ -43,8 +43,8 @@ impl Usage {
         Self { part: (used as f64 / most as f64).min(1.0), texts }
     }
 
-    /// Returns the part of a row that is filled.
+    /// Returns a bar on the upper edge of a frame, as long as the used part.
     pub(super) fn level(&self, row: Rect) -> Rect {
-        Rect { w: row.w * self.part, ..row }
+        Rect::new(row.x + 6.0, row.y - 1.0, (row.w - 12.0) * self.part, 2.5)
     }
 }

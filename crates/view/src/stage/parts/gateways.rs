@@ -69,8 +69,8 @@ fn gateway(
     let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
     let sides = if has_sign { [-BESIDE, BESIDE] } else { [0.0, -BESIDE] };
     let pill = [format!("{prefix}{said}"), said].iter().find_map(|text| {
-        if line.is_band {
-            return beside_band(placer, &line, text, tone);
+        if let Some(band) = line.band {
+            return beside_band(placer, &line, band, text, tone);
         }
         let mut places = sides.into_iter().flat_map(|by| PLACES.map(|t| line.way.beside(t, by)));
         let on_line = places.find_map(|at| placer.plate_at(at, text, tone));

@@ -1,5 +1,7 @@
 //! The row of a key: its name, its current value, the time until that expires, and its revisions.
 
+use std::ops::Range;
+
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::StreamView;
@@ -11,7 +13,9 @@ use super::context::{StageContext, message_of};
 use super::sequences::Sequences;
 use crate::base::format::escaped;
 use crate::base::palette::Token;
-use crate::model::{Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText};
+use crate::model::{
+    Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerText,
+};
 use crate::query::bucket;
 use crate::query::stream_content::Stream;
 use crate::stage::layout::labels::{fit, fit_name, in_row};
@@ -40,7 +44,11 @@ pub(super) struct KeyColumns {
 
 impl KeyColumns {
     /// Shares the width of a row among the columns that these keys need.
-    pub(super) fn new<'a>(stream: &Stream, entries: impl Iterator<Item = &'a Entry>, row: Rect) -> Self {
+    pub(super) fn new<'a>(
+        stream: &Stream,
+        entries: impl Iterator<Item = &'a Entry>,
+        row: Rect,
+    ) -> Self {
         let mut names = 0.0_f64;
         let mut values = 0.0_f64;
         let mut expiry = 0.0;
@@ -58,7 +66,12 @@ impl KeyColumns {
         let all = (names + values + expiry + 2.0 * GUTTER).max(least).min(most);
         let text = all - expiry - 2.0 * GUTTER;
         let names = names.min((text - values).max(text / 2.0));
-        Self { name: row.x, value: row.x + names + GUTTER, expiry: row.x + all - expiry, revisions: row.x + all }
+        Self {
+            name: row.x,
+            value: row.x + names + GUTTER,
+            expiry: row.x + all - expiry,
+            revisions: row.x + all,
+        }
     }
 
     /// Returns the place at which the revisions begin.
@@ -90,18 +103,28 @@ impl KeyColumns {
             ..CardRow::default()
         };
         let h = (row.h - 3.0).min(22.0);
-        let room = Rect::new(self.revisions + APART, row.centre().y - h / 2.0, row.right() - self.revisions, h);
+        let room = Rect::new(
+            self.revisions + APART,
+            row.centre().y - h / 2.0,
+            row.right() - self.revisions,
+            h,
+        );
         let places = match above {
             Some(strip) => below_messages(key, strip, room),
             None => side_by_side(key, room, !too_late.is_empty()),
         };
         let tint = view.tints.borrow_mut().assign(&key.name);
-        drawn.cells = places.into_iter().map(|(it, rect)| revision(view, owner, key, it, rect, tint)).collect();
+        drawn.cells = places
+            .into_iter()
+            .map(|(it, rect)| revision(view, owner, key, it, rect, tint))
+            .collect();
         if !too_late.is_empty() {
             let names: Vec<String> = too_late.iter().map(|app| view.names.name(*app)).collect();
             let words = format!("{} too late", names.join(", "));
             drawn.a11y.push_str(&format!(", {words}"));
-            add_refusal(words, room, &mut drawn);
+            let after_value =
+                drawn.words.last().map_or(self.value, |value| value.rect().right())..self.expiry;
+            add_refusal(words, room, after_value, &mut drawn);
         }
         drawn
     }
@@ -110,7 +133,8 @@ impl KeyColumns {
     pub(super) fn expiry(&self, sequences: &Sequences<'_>, key: &Key, row: Rect) -> Option<Timer> {
         let last = key.last()?;
         let (at, span) = last.expires(sequences.stream.config())?;
-        let label = in_row(String::new(), row, self.expiry + BAR + 4.0, TextStyle::Small, Token::Muted);
+        let label =
+            in_row(String::new(), row, self.expiry + BAR + 4.0, TextStyle::Small, Token::Muted);
         Some(Timer {
             owner: message_of(sequences.owner, last.number()),
             kind: TimerKind::Expiry,
@@ -134,7 +158,8 @@ fn value(key: &Key) -> (String, Token) {
 /// Returns the places of the revisions whose messages have cells. The newest has one below the older ones.
 fn below_messages<'a>(key: &'a Key, strip: &CellRow, room: Rect) -> Vec<(&'a Revision, Rect)> {
     let place = |revision: &'a Revision| {
-        let cell = strip.cells.iter().find(|cell| cell.seq == revision.number()).map(|cell| cell.rect);
+        let cell =
+            strip.cells.iter().find(|cell| cell.seq == revision.number()).map(|cell| cell.rect);
         let above = cell.or(strip.range.filter(|_| key.last() == Some(revision)))?;
         Some((revision, Rect { x: above.x, w: above.w, ..room }))
     };
@@ -176,15 +201,17 @@ fn revision(
     let style = TextStyle::Strong;
     let long = format!("rev {seq}{}", if kind == CellKind::Old { ", old" } else { "" });
     let fits = |text: &String, beside: f64| style.width(text) + beside + 14.0 <= rect.w;
-    let least = TextStyle::SmallMono.width(&value).min(46.0) + APART;
-    if let Some(text) = [long, format!("rev {seq}")].into_iter().find(|text| fits(text, least)) {
+    let least = TextStyle::SmallMono.width(&value) + APART;
+    let short = Some(format!("rev {seq}")).filter(|text| fits(text, least.min(50.0)));
+    if let Some(text) = Some(long).filter(|text| fits(text, least)).or(short) {
         cell.label = in_row(text, rect, rect.x + 7.0, style, cell.label.tone);
         let room = rect.right() - cell.label.rect().right() - APART - 7.0;
         let value = fit(&value, TextStyle::SmallMono, room);
         let label = in_row(value, rect, rect.right() - 7.0, TextStyle::SmallMono, Token::Text);
         cell.content.push(Label { anchor: Anchor::End, ..label });
     } else {
-        let texts = marker.map(str::to_owned).into_iter().chain([format!("rev {seq}"), seq.to_string()]);
+        let texts =
+            marker.map(str::to_owned).into_iter().chain([format!("rev {seq}"), seq.to_string()]);
         let text = texts.into_iter().find(|text| fits(text, -10.0)).unwrap_or_default();
         cell.label = Label { text, style, ..cell.label };
     }
@@ -192,15 +219,18 @@ fn revision(
 }
 
 /// Adds a red cross beside the revisions, and the names of those who were too late if there is room.
-fn add_refusal(words: String, room: Rect, row: &mut CardRow) {
+fn add_refusal(words: String, room: Rect, after_value: Range<f64>, row: &mut CardRow) {
     let style = TextStyle::Small;
     let width = style.width(&words) + 20.0;
     // The free stretches of the row, from right to left.
     let starts = row.cells.iter().rev().map(|cell| cell.rect.right()).chain([room.x - APART]);
     let ends = std::iter::once(room.right()).chain(row.cells.iter().rev().map(|cell| cell.rect.x));
-    let free: Vec<_> = starts.zip(ends).map(|(start, end)| start..end).collect();
+    let free: Vec<_> =
+        starts.zip(ends).map(|(start, end)| start..end).chain([after_value]).collect();
     let roomy = free.iter().find(|it| it.end - it.start >= width);
-    let x = roomy.or(free.iter().find(|it| it.end - it.start >= 16.0)).map_or(room.x - 18.0, |it| it.start);
+    let x = roomy
+        .or(free.iter().find(|it| it.end - it.start >= 16.0))
+        .map_or(room.x - 18.0, |it| it.start);
     row.lost = Some(Point::new(x + 10.0, room.centre().y));
     if roomy.is_some() {
         row.words.push(in_row(words, room, x + 19.0, style, Token::Fault));

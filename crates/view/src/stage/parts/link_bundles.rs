@@ -5,12 +5,15 @@ use windtunnel_engine::kernel::{LinkSpec, ProcId};
 use windtunnel_engine::world::{self, ClusterLink, World};
 
 use super::StageContext;
-use super::links::{leaf_line, line, state, with_label};
+use super::links::{BAND_EDGE, leaf_line, line, state, with_label};
 use crate::base::entity::Entity;
 use crate::base::format::{count, link_properties};
-use crate::model::{FlowLine, LinkKind, LinkLine, LinkState, Point, Rect, Way};
+use crate::model::{Band, FlowLine, LinkKind, LinkLine, LinkState, Point, Rect, Way};
 use crate::stage::layout::edges::EdgeRouter;
 use crate::stage::layout::labels::LabelPlacer;
+
+/// The distance from an arrow that a message with its subject leaves free.
+const BESIDE_CHIPS: f64 = 64.0;
 
 /// Two regions that one line joins.
 pub(super) struct Join<'a> {
@@ -18,8 +21,7 @@ pub(super) struct Join<'a> {
     /// The regions, the lower index first.
     pub(super) clusters: [usize; 2],
     pub(super) way: Way,
-    /// True if the arrow of a mirror or source runs along it.
-    pub(super) is_band: bool,
+    pub(super) band: Option<Band>,
 }
 
 impl Join<'_> {
@@ -51,17 +53,25 @@ pub(super) fn joins<'a>(view: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<
     let all = links.into_iter().zip(ends).zip(ways);
     let join = |((link, (first, second)), way)| {
         let clusters = [first, second];
-        let shared = along_flow(view, clusters, flows);
-        Join { link, clusters, is_band: shared.is_some(), way: Way::Legs(shared.unwrap_or(way)) }
+        let (shared, band) = along_flow(view, clusters, flows).unzip();
+        Join { link, clusters, band, way: Way::Legs(shared.unwrap_or(way)) }
     };
     all.map(join).collect()
 }
 
 /// Returns the line from one folded region to another above or below it, where an arrow between their streams
 /// goes straight across the gap. Those between lines come and go with the pointer, and do not count.
-fn along_flow(view: StageContext<'_>, clusters: [usize; 2], flows: &[FlowLine]) -> Option<Vec<Point>> {
+fn along_flow(
+    view: StageContext<'_>,
+    clusters: [usize; 2],
+    flows: &[FlowLine],
+) -> Option<(Vec<Point>, Band)> {
     let [a, b] = clusters.map(|cluster| &view.layout.clusters[cluster]);
-    let edges = if a.panel.y < b.panel.y { [a.panel.bottom(), b.panel.y] } else { [a.panel.y, b.panel.bottom()] };
+    let edges = if a.panel.y < b.panel.y {
+        [a.panel.bottom(), b.panel.y]
+    } else {
+        [a.panel.y, b.panel.bottom()]
+    };
     let joins_them = |flow: &&FlowLine| match (&flow.origin, &flow.entity) {
         (Some(Entity::Stream { cluster: from, .. }), Entity::Flow { cluster: to, .. }) => {
             !flow.joins_lines && clusters == [*from.min(to), *from.max(to)]
@@ -72,9 +82,12 @@ fn along_flow(view: StageContext<'_>, clusters: [usize; 2], flows: &[FlowLine]) 
         edges.iter().all(|y| leg.y < *y && *y < leg.bottom())
             && [a, b].iter().all(|it| it.folded && it.panel.x < leg.x && leg.x < it.panel.right())
     };
-    let legs = flows.iter().filter(joins_them).flat_map(|flow| flow.way.legs());
-    let leg = legs.map(|[from, to]| Rect::between(from, to)).find(is_across)?;
-    Some(edges.map(|y| Point::new(leg.x, y)).into())
+    flows.iter().filter(joins_them).find_map(|flow| {
+        let leg = flow.way.legs().map(|[from, to]| Rect::between(from, to)).find(is_across)?;
+        // Beside a label, messages show only their numbers.
+        let clearance = if flow.plate.is_some() { BAND_EDGE } else { BESIDE_CHIPS };
+        Some((edges.map(|y| Point::new(leg.x, y)).into(), Band { clearance }))
+    })
 }
 
 /// Draws the lines of leaf links.
@@ -128,8 +141,12 @@ pub(super) fn bundled(
         }
         _ => LinkState::Lossy,
     };
-    let mut drawn =
-        LinkLine { bundled: others.to_vec(), state: told, is_band: join.is_band, ..line(view, a, b, join.way.clone(), None) };
+    let mut drawn = LinkLine {
+        bundled: others.to_vec(),
+        state: told,
+        band: join.band,
+        ..line(view, a, b, join.way.clone(), None)
+    };
     for [a, b] in others {
         let entity = Entity::link(*a, *b);
         drawn.selected |= view.selected.is_focus(&entity);

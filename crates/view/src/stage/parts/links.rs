@@ -11,10 +11,13 @@ use crate::base::entity::Entity;
 use crate::base::format::{link_properties, loss};
 use crate::base::palette::Token;
 use crate::model::{
-    AppPill, LinkKind, LinkLine, LinkState, Pill, Point, Rect, ServerHex, UpState, Way,
+    AppPill, Band, LinkKind, LinkLine, LinkState, Pill, Point, Rect, ServerHex, UpState, Way,
 };
 use crate::stage::layout::labels::{LabelPlacer, plate};
 use crate::text::caption::a11y;
+
+/// The least distance from the middle of a band to its label.
+pub(super) const BAND_EDGE: f64 = 24.0;
 
 /// Draws the links between single processes. In a folded region, only broken and selected ones are drawn.
 pub(super) fn draw(
@@ -217,7 +220,7 @@ pub(super) fn line(
         bundled: Vec::new(),
         names: [Arc::from(world.name(a)), Arc::from(world.name(b))],
         way,
-        is_band: false,
+        band: None,
         state: link.map_or(LinkState::Ok, |link| state(link, a < b)),
         connected: false,
         pill: None,
@@ -302,8 +305,8 @@ fn pill(
 ) -> Option<Pill> {
     let fault = !matches!(line.state, LinkState::Ok);
     let tone = if fault { Token::Fault } else { Token::Text };
-    if line.is_band {
-        return beside_band(placer, line, text, tone);
+    if let Some(band) = line.band {
+        return beside_band(placer, line, band, text, tone);
     }
     // Not all in the middle, so that the pills of crossing links do not meet. The sign of a broken link is in
     // its middle, so the text is beside it.
@@ -321,11 +324,19 @@ fn pill(
 }
 
 /// Returns a plate beside the band of a link, if possible clear of the messages that travel in it.
-pub(super) fn beside_band(placer: &mut LabelPlacer, line: &LinkLine, text: &str, tone: Token) -> Option<Pill> {
-    const DISTANCES: [f64; 4] = [72.0, 24.0, -72.0, -24.0];
-    let pill = plate(line.way.point(0.5), text, tone);
-    let at = |by: f64| pill.moved(Point::new(by + by.signum() * pill.rect.w / 2.0, 0.0));
-    DISTANCES.into_iter().map(at).find(|pill| placer.try_take(pill.rect))
+pub(super) fn beside_band(
+    placer: &mut LabelPlacer,
+    line: &LinkLine,
+    band: Band,
+    text: &str,
+    tone: Token,
+) -> Option<Pill> {
+    let distances = [band.clearance, BAND_EDGE, -band.clearance, -BAND_EDGE];
+    [0.5, 0.2, 0.8].into_iter().find_map(|t| {
+        let pill = plate(line.way.point(t), text, tone);
+        let at = |by: f64| pill.moved(Point::new(by + by.signum() * pill.rect.w / 2.0, 0.0));
+        distances.into_iter().map(at).find(|pill| placer.try_take(pill.rect))
+    })
 }
 
 /// Returns the places of a line that are outside all panels, the one with the most room first; none if its

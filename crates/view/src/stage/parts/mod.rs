@@ -133,6 +133,12 @@ pub fn build(
     stage.links = gateways::draw(view, &mut placer, &joins);
     stage.links.extend(link_bundles::draw(view, &mut placer, &joins));
     stage.links.extend(links::draw(view, &mut placer, &stage.servers, &stage.apps));
+    for link in stage.links.iter().filter(|link| link.band.is_some()) {
+        let [from, to] = [0.0, 1.0].map(|end| link.way.point(end));
+        let middle = Rect::between(from, to);
+        placer.take(Rect { x: middle.x - links::BAND_EDGE / 2.0, w: links::BAND_EDGE, ..middle });
+    }
+    flows::add_counts(view, &mut placer, &mut stage.flows);
     links::label_pointed(view, &mut placer, &mut stage.links);
     stage.vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
     stage.summary = a11y::summary(names, &stage);

@@ -86,7 +86,10 @@ pub fn packets(
         let Some(sent) = names.sent(flight.sent) else { continue };
         let SentFrame { event, to, frame } = sent;
         let from = event.place;
-        let Some(Course { way, part, stream, is_brief }) = packet_way::of(names, stage, &sent) else { continue };
+        let Some(Course { way, part, stream, is_brief }) = packet_way::of(names, stage, &sent)
+        else {
+            continue;
+        };
         let held = flight.arrives == Time::MAX;
         let progress = match held {
             true => HELD_AT,
@@ -103,11 +106,16 @@ pub fn packets(
         let on_way = |t: f64| pose(&way, t);
         let Pose { mut at, heading } = on_way(place);
         let mut chip = None;
+        let mut tone = flight.class.token();
         if let (Some(tape), Some(message)) = (stream, frame.message()) {
             at = way.point_in_time(place);
             // One that would cover another stays a dot.
-            let is_free = |own: &Chip| !packets.iter().flat_map(|it| &it.chip).any(|it| it.rect.overlaps(&own.rect));
-            chip = chips::of(world, stage, tape, message, at, is_brief).filter(is_free);
+            let is_free = |own: &Chip| {
+                !packets.iter().flat_map(|it| &it.chip).any(|it| it.rect.overlaps(&own.rect))
+            };
+            chip = chips::of(world, stage, tape, message, at, is_brief);
+            tone = chip.as_ref().map_or(tone, |chip| chip.tone);
+            chip = chip.filter(is_free);
         }
         let highlighted =
             is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
@@ -118,6 +126,7 @@ pub fn packets(
         packets.push(Packet {
             sent: flight.sent,
             class: flight.class,
+            tone,
             shape: flight.class.shape(),
             at,
             heading,
@@ -243,6 +252,8 @@ pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<P
     let event = names.event(event)?;
     let appearance = Appearance::of(names.trace(), event)?;
     let tone = match appearance {
+        // The colour of deliveries would look like a warning.
+        Appearance::Arrives(Class::Deliver) => Token::Edge,
         Appearance::Arrives(class) => class.token(),
         Appearance::Lost(_) => Token::Fault,
         Appearance::Mark { kind, .. } => kind.tone(),

@@ -46,7 +46,11 @@ struct Words<'a> {
 
 impl ObjectColumns {
     /// Shares the width of a row among the columns that these objects need.
-    pub(super) fn new<'a>(entries: impl Iterator<Item = &'a Entry>, row: Rect, has_stream: bool) -> Self {
+    pub(super) fn new<'a>(
+        entries: impl Iterator<Item = &'a Entry>,
+        row: Rect,
+        has_stream: bool,
+    ) -> Self {
         let names = entries.map(|entry| match entry {
             Entry::Object { object, .. } => TextStyle::Mono.width(&object.name),
             _ => TextStyle::Mono.width("no metadata"),
@@ -56,14 +60,24 @@ impl ObjectColumns {
         Self { name_end, chunks, chunks_width: 0.4 * (row.right() - chunks), has_meta: !has_stream }
     }
 
-    pub(super) fn draw(&self, view: StageContext<'_>, owner: &StreamView<'_>, entry: &Entry, row: Rect) -> CardRow {
+    pub(super) fn draw(
+        &self,
+        view: StageContext<'_>,
+        owner: &StreamView<'_>,
+        entry: &Entry,
+        row: Rect,
+    ) -> CardRow {
         let Some(words) = words(entry) else { return CardRow::default() };
         let style = TextStyle::Small;
         let name = fit_name(words.name, TextStyle::Mono, self.name_end - row.x + 0.1);
         let bytes = words.size.map(size).unwrap_or_default();
         let mut drawn = CardRow {
             words: vec![in_row(name, row, row.x, TextStyle::Mono, Token::Text)],
-            a11y: format!("{}: {}", words.name, [&*bytes, &words.note].join(", ").trim_matches([',', ' '])),
+            a11y: format!(
+                "{}: {}",
+                words.name,
+                [&*bytes, &words.note].join(", ").trim_matches([',', ' '])
+            ),
             ..CardRow::default()
         };
         let mut note = words.note.clone();
@@ -80,8 +94,13 @@ impl ObjectColumns {
         if let Entry::Object { object, .. } = entry {
             drawn.meta = Some(message_of(owner, object.meta.seq));
             if self.has_meta {
-                let (kind, word) = if object.info.deleted { (CellKind::Tombstone, "DEL") } else { (CellKind::Old, "meta") };
-                let mut cell = plain_cell(view, owner, object.meta.seq, kind, Rect { x, w: META, ..bar });
+                let (kind, word) = if object.info.deleted {
+                    (CellKind::Tombstone, "DEL")
+                } else {
+                    (CellKind::Old, "meta")
+                };
+                let mut cell =
+                    plain_cell(view, owner, object.meta.seq, kind, Rect { x, w: META, ..bar });
                 cell.tone = view.tints.borrow_mut().assign(words.nuid);
                 word.clone_into(&mut cell.label.text);
                 cell.a11y.insert_str(0, "meta message, ");
@@ -89,7 +108,10 @@ impl ObjectColumns {
                 x += META + 3.0;
             }
             if let Some(digest) = digest(object) {
-                let label = Label { anchor: Anchor::End, ..in_row(digest, row, end, TextStyle::SmallMono, Token::Muted) };
+                let label = Label {
+                    anchor: Anchor::End,
+                    ..in_row(digest, row, end, TextStyle::SmallMono, Token::Muted)
+                };
                 if label.rect().x > x + style.width(&note) + 2.0 * GUTTER {
                     end = label.rect().x - GUTTER;
                     drawn.words.push(label);
@@ -111,18 +133,30 @@ fn words(entry: &Entry) -> Option<Words<'_>> {
             let (note, tone) = match info.link() {
                 _ if info.deleted => ("deleted".to_owned(), Token::Muted),
                 Some(to) => (format!("→ {}", bucket::link(to)), Token::Muted),
-                None if missing > 0 => (format!("{} missing", count(missing, "chunk")), Token::Fault),
+                None if missing > 0 => {
+                    (format!("{} missing", count(missing, "chunk")), Token::Fault)
+                }
                 None if object.is_broken() => ("damaged".to_owned(), Token::Fault),
                 None => (chunks_and_metadata(object), Token::Muted),
             };
             let size = (!info.deleted && info.link().is_none()).then_some(info.size);
-            Words { name: &object.name, nuid: &info.nuid, size, chunks: chunks.clone(), kind: CellKind::Live, note, tone }
+            Words {
+                name: &object.name,
+                nuid: &info.nuid,
+                size,
+                chunks: chunks.clone(),
+                kind: CellKind::Live,
+                note,
+                tone,
+            }
         }
         Entry::Upload { upload, grows } => {
             let chunks = count(upload.chunks.len() as u64, "chunk");
             let (name, kind, note, tone) = match grows {
                 true => ("upload", CellKind::Live, format!("{chunks} so far"), Token::Text),
-                false => ("no metadata", CellKind::Orphan, format!("{chunks}, orphaned"), Token::Fault),
+                false => {
+                    ("no metadata", CellKind::Orphan, format!("{chunks}, orphaned"), Token::Fault)
+                }
             };
             let chunks = upload.chunks.iter().copied().map(Some).collect();
             Words { name, nuid: &upload.nuid, size: Some(upload.bytes), chunks, kind, note, tone }
@@ -131,7 +165,13 @@ fn words(entry: &Entry) -> Option<Words<'_>> {
 }
 
 /// Adds the chunks to a row, and returns the place after them.
-fn add_chunks(view: StageContext<'_>, owner: &StreamView<'_>, words: &Words<'_>, bar: Rect, row: &mut CardRow) -> f64 {
+fn add_chunks(
+    view: StageContext<'_>,
+    owner: &StreamView<'_>,
+    words: &Words<'_>,
+    bar: Rect,
+    row: &mut CardRow,
+) -> f64 {
     let there: Vec<bool> = words.chunks.iter().map(Option::is_some).collect();
     let mut end = bar.x;
     for run in runs(&there, bar, CHUNK) {
@@ -144,7 +184,11 @@ fn add_chunks(view: StageContext<'_>, owner: &StreamView<'_>, words: &Words<'_>,
         let mut cell = plain_cell(view, owner, *first, words.kind, run.rect);
         let text = if first == last { format!("#{first}") } else { format!("#{first}–{last}") };
         let fits = TextStyle::Small.width(&text) + 2.0 <= run.rect.w;
-        cell.label = Label { text: if fits { text } else { String::new() }, style: TextStyle::Small, ..cell.label };
+        cell.label = Label {
+            text: if fits { text } else { String::new() },
+            style: TextStyle::Small,
+            ..cell.label
+        };
         cell.is_lit &= first == last;
         if words.kind == CellKind::Orphan {
             cell.tone = Token::Fault;

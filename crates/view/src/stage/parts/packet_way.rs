@@ -35,7 +35,11 @@ impl Course<'_> {
 }
 
 /// Returns the way of a frame; none if one of its ends is not on the stage.
-pub(super) fn of<'a>(names: Names<'_>, stage: &'a Stage, sent: &SentFrame<'_>) -> Option<Course<'a>> {
+pub(super) fn of<'a>(
+    names: Names<'_>,
+    stage: &'a Stage,
+    sent: &SentFrame<'_>,
+) -> Option<Course<'a>> {
     let from = sent.event.place;
     let hex = |process: ProcId| stage.servers.iter().find(|hex| hex.process == process);
     let on_link = || {
@@ -45,19 +49,25 @@ pub(super) fn of<'a>(names: Names<'_>, stage: &'a Stage, sent: &SentFrame<'_>) -
         })
     };
     match (hex(from), hex(sent.to)) {
-        (Some(a), Some(b)) => on_flow(names, stage, sent).or_else(|| at_inlet(names, stage, sent)).or_else(|| {
-            let way = match on_link() {
-                // The line between two regions does not show which servers it passes.
-                Some(Way::Legs(points)) => {
-                    let end = |hex: &ServerHex| (!is_folded(names, stage, hex.process)).then_some(hex.centre);
-                    Way::Legs(end(a).into_iter().chain(points).chain(end(b)).collect())
-                }
-                None if is_in_row(names, stage, from, sent.to) => arc(a, b),
-                other => other?,
-            };
-            Some(Course::along(way))
-        }),
-        (None, Some(server)) => on_link().map(Course::along).or_else(|| of_app(names, stage, sent, from, server)),
+        (Some(a), Some(b)) => {
+            on_flow(names, stage, sent).or_else(|| at_inlet(names, stage, sent)).or_else(|| {
+                let way = match on_link() {
+                    // The line between two regions does not show which servers it passes.
+                    Some(Way::Legs(points)) => {
+                        let end = |hex: &ServerHex| {
+                            (!is_folded(names, stage, hex.process)).then_some(hex.centre)
+                        };
+                        Way::Legs(end(a).into_iter().chain(points).chain(end(b)).collect())
+                    }
+                    None if is_in_row(names, stage, from, sent.to) => arc(a, b),
+                    other => other?,
+                };
+                Some(Course::along(way))
+            })
+        }
+        (None, Some(server)) => {
+            on_link().map(Course::along).or_else(|| of_app(names, stage, sent, from, server))
+        }
         (Some(server), None) => on_link().map(Course::along).or_else(|| {
             let course = of_app(names, stage, sent, sent.to, server)?;
             Some(Course { way: course.way.reversed(), ..course })
@@ -77,22 +87,33 @@ fn of_app<'a>(
     let card = stage.place_of(&Entity::App(app))?;
     let cluster = names.world().cluster_of(app)?;
     let message = sent.frame.message();
-    let Some(tape) = message.and_then(|it| concerned(stage, cluster, it, app == sent.event.place)) else {
+    let Some(tape) = message.and_then(|it| concerned(stage, cluster, it, app == sent.event.place))
+    else {
         return Some(Course::along(Way::Legs(vec![card.centre(), server.centre])));
     };
     let arrow = stage.arrows.iter().find(|it| it.app == Some(app) && it.stream == tape.entity);
     let way = arrow.map_or_else(|| shortest(card, tape.rect), |arrow| arrow.course.clone());
     let is_message = matches!(Class::of_frame(sent.frame), Class::Publish | Class::Deliver);
-    Some(Course { stream: is_message.then_some(tape), is_brief: tape.line.is_some(), ..Course::along(way) })
+    Some(Course {
+        stream: is_message.then_some(tape),
+        is_brief: tape.line.is_some(),
+        ..Course::along(way)
+    })
 }
 
 /// Returns the place at which a publish waits while the servers of a folded region pass it to the leader.
 fn at_inlet<'a>(names: Names<'_>, stage: &'a Stage, sent: &SentFrame<'_>) -> Option<Course<'a>> {
-    if Class::of_frame(sent.frame) != Class::Publish || !is_in_row(names, stage, sent.event.place, sent.to) {
+    if Class::of_frame(sent.frame) != Class::Publish
+        || !is_in_row(names, stage, sent.event.place, sent.to)
+    {
         return None;
     }
     let tape = concerned(stage, names.world().cluster_of(sent.to)?, sent.frame.message()?, true)?;
-    let landed = |arrow: &&AppArrow| arrow.stream == tape.entity && arrow.course.point(0.0).y < tape.rect.y && arrow.app.is_some();
+    let landed = |arrow: &&AppArrow| {
+        arrow.stream == tape.entity
+            && arrow.course.point(0.0).y < tape.rect.y
+            && arrow.app.is_some()
+    };
     let way = stage.arrows.iter().find(landed)?.course.clone();
     Some(Course { way, part: 1.0..1.0, stream: Some(tape), is_brief: false })
 }
@@ -147,7 +168,9 @@ fn concerned<'a>(
     }
     match Pull::of(message) {
         Some(pull) => named(&pull.stream),
-        None => find(&|_, tape| tape.subjects.iter().any(|it| subject::matches(it, &message.subject))),
+        None => {
+            find(&|_, tape| tape.subjects.iter().any(|it| subject::matches(it, &message.subject)))
+        }
     }
 }
 
@@ -163,7 +186,8 @@ fn on_flow<'a>(names: Names<'_>, stage: &'a Stage, sent: &SentFrame<'_>) -> Opti
     let consumer = Delivery::of(sent.frame.message()?)?.consumer;
     let line = stage.flows.iter().find(|line| line.consumer.as_ref() == Some(&consumer))?;
     let origin = stage.tapes.iter().find(|tape| Some(&tape.entity) == line.origin.as_ref())?;
-    let (Entity::Stream { cluster: first, .. }, Entity::Flow { cluster: last, .. }) = (&origin.entity, &line.entity)
+    let (Entity::Stream { cluster: first, .. }, Entity::Flow { cluster: last, .. }) =
+        (&origin.entity, &line.entity)
     else {
         return None;
     };

@@ -7,6 +7,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClientSpec, ConsumerView, Role, StreamView};
 
+use super::cell_status::filtered_copies;
 use super::consumer_words::{has_bar, in_use};
 use super::context::{Attention, StreamPlace, key_of};
 use crate::base::entity::Entity;
@@ -46,6 +47,10 @@ impl<'a> Things<'a> {
     /// Assigns slots to all apps.
     pub(super) fn place_apps(self, slots: &mut Slots, attention: Attention<'_>) -> Vec<AppPlace> {
         let world = self.names.world();
+        slots.mark_gone_apps(|cluster, name| {
+            let app = world.process(name);
+            app.is_some_and(|app| world.is_removed(app) || world.cluster_of(app) != Some(cluster))
+        });
         let is_alone = world.apps().nth(1).is_none();
         let place = |process: ProcId| {
             let cluster = world.cluster_of(process)?;
@@ -108,17 +113,22 @@ impl<'a> Things<'a> {
             let entering = self.flows.iter().filter(|flow| flow.enters(stream));
             let consumers = in_use(self.consumers, stream);
             let bars = consumers.iter().filter(|it| has_bar(it)).map(|it| it.name);
-            let leaving = self.flows.iter().filter(|flow| flow.leaves(stream));
+            let mut leaving = self.flows.iter().filter(|flow| flow.leaves(stream));
             slot.reserve(StreamNeeds {
                 is_copy: entering.clone().next().is_some(),
+                has_remote_origin: entering
+                    .clone()
+                    .any(|flow| flow.origin_cluster != Some(stream.cluster)),
                 labels: entering.clone().filter_map(Flow::label).count().min(MOST_ROWS),
-                is_origin: leaving.clone().next().is_some(),
-                statuses: bars.clone().count() + leaving.filter(|flow| flow.has_filter()).count(),
+                is_origin: leaving.next().is_some(),
+                statuses: bars.clone().count()
+                    + filtered_copies(self.flows, self.streams, stream).count(),
                 consumers: consumers.len().min(MOST_ROWS),
                 keys: 0,
             });
             let local = entering.filter(|flow| flow.origin_cluster == Some(stream.cluster));
-            let origins: Vec<Arc<str>> = local.map(|flow| flow.source.name.as_str().into()).collect();
+            let origins: Vec<Arc<str>> =
+                local.map(|flow| flow.source.name.as_str().into()).collect();
             if !origins.is_empty() {
                 slot.origins = origins;
             }
@@ -126,14 +136,16 @@ impl<'a> Things<'a> {
             let readers = apps.iter().filter(|app| {
                 app.cluster == stream.cluster && matches!(app.holding, Some(Holding::Tasks { .. }))
             });
-            let reads = readers.flat_map(|app| &app.uses.reads).filter(|it| it.stream == *stream.name);
+            let reads =
+                readers.flat_map(|app| &app.uses.reads).filter(|it| it.stream == *stream.name);
             let mut named: Vec<&Arc<str>> = reads.flat_map(|it| &it.consumer).collect();
             named.sort();
             named.dedup();
             let others: Vec<&Arc<str>> = bars.filter(|name| !named.contains(name)).collect();
             named.extend(others);
             named.truncate(MOST_ROWS);
-            if named.iter().any(|name| !slot.consumers.contains(name)) {
+            // The last one leaves its place, so that the stream does not move.
+            if !named.is_empty() {
                 slot.consumers = named.into_iter().cloned().collect();
             }
             if !topics.is_empty() {
@@ -176,10 +188,12 @@ impl<'a> Things<'a> {
         let mut origins: Vec<Origin> = Vec::new();
         for stream in self.streams {
             let sources = self.flows.iter().filter(|flow| flow.enters(stream));
-            if sources.clone().count() < 2 {
+            let sourced =
+                self.streams.iter().filter(|it| sources.clone().any(|flow| flow.leaves(it)));
+            if sources.clone().nth(1).is_none() || sourced.clone().nth(1).is_none() {
                 continue;
             }
-            for origin in sources.filter_map(|flow| self.streams.iter().find(|it| flow.leaves(it))) {
+            for origin in sourced {
                 let name = format!("{} in {}", origin.name, self.names.cluster(origin.cluster));
                 let origin = Origin { stream: key_of(origin), name: name.into() };
                 if !origins.contains(&origin) {

@@ -11,7 +11,7 @@ use super::cell_notes;
 use super::cell_text::{CellWords, describe, describe_plainly, payload};
 use super::context::{StageContext, key_of};
 use super::stream_health::rivals;
-use crate::query::flow::Flow;
+use crate::query::flow::{Flow, FlowState};
 use crate::query::stream_content::{self, StoredMessage, Stream, last_seq};
 
 /// What is under a sequence.
@@ -26,7 +26,9 @@ pub(super) enum Content<'a> {
     /// A message that was acknowledged, and that no server has.
     Lost,
     /// A message that the origin of a mirror has, and the mirror has yet to copy.
-    Expected { is_on_its_way: bool },
+    Expected {
+        is_on_its_way: bool,
+    },
     Nothing,
 }
 
@@ -63,7 +65,8 @@ impl<'a> Sequences<'a> {
             let held = stream_content::held_until(replica);
             let leads = rivals.iter().any(|rival| rival.server == replica.server);
             if leads && !std::ptr::eq(replica.stream, stream) {
-                with_rivals = with_rivals.saturating_add(held.saturating_sub(last_seq(replica.stream)));
+                with_rivals =
+                    with_rivals.saturating_add(held.saturating_sub(last_seq(replica.stream)));
             } else {
                 last_in_log = last_in_log.max(held);
             }
@@ -105,7 +108,9 @@ impl<'a> Sequences<'a> {
         } else if seq <= last_seq(self.stream) {
             Content::Removed
         } else if seq <= self.last_in_log {
-            Content::InLog(self.owner.replicas.iter().find_map(|it| stream_content::in_log(it, seq)))
+            Content::InLog(
+                self.owner.replicas.iter().find_map(|it| stream_content::in_log(it, seq)),
+            )
         } else if seq <= self.last_lost {
             Content::Lost
         } else if seq <= self.last_with_rival {
@@ -119,7 +124,8 @@ impl<'a> Sequences<'a> {
         let (flow, origin) = self.origin?;
         let reader = StreamReader::Copy { stream: self.stream, source: flow.source };
         let status = self.view.statuses.of(origin, stream_content::get(origin, seq)?, reader);
-        let is_on_its_way = !flow.state.is_bad() && !flow.is_cut_off(self.view.names.world());
+        let is_on_its_way =
+            flow.state == FlowState::CatchingUp && !flow.is_cut_off(self.view.names.world());
         (status == MessageStatus::Waiting).then_some(Content::Expected { is_on_its_way })
     }
 
@@ -129,7 +135,8 @@ impl<'a> Sequences<'a> {
         let only = |title: &str| CellWords { title: title.to_owned(), ..CellWords::numbered(seq) };
         Some(match self.at(seq) {
             Content::Stored(message) => {
-                let relation = || cell_notes::relation(view, owner, message).filter(|_| has_room_for_relation);
+                let relation =
+                    || cell_notes::relation(view, owner, message).filter(|_| has_room_for_relation);
                 let mut words = self.describe(seq, &message.subject, &message.payload);
                 match self.contents {
                     Some(contents) => contents.explain(seq, &mut words),

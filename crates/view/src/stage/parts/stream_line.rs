@@ -1,8 +1,8 @@
 //! A stream that has shrunk to a line: its newest cells, or its keys or objects, and its state.
 
 use super::bucket_rows::{Contents, Entry};
-use super::sequences::Sequences;
 use super::fullness::Usage;
+use super::sequences::Sequences;
 use super::{StageContext, cell_notes, cells, flow_status};
 use crate::base::format::escaped;
 use crate::base::palette::Token;
@@ -60,7 +60,8 @@ pub(super) fn fill(
     let rest =
         Rect { w: rect.w - status.as_ref().map_or(0.0, |it| it.rect().w + 8.0).max(least), ..rect };
     let mut words: Vec<Label> = status.into_iter().collect();
-    match contents.map(names).filter(|_| view.lit_in(stream.cluster, stream.name).next().is_none()) {
+    match contents.map(names).filter(|_| view.lit_in(stream.cluster, stream.name).next().is_none())
+    {
         Some(text) => words.push(label(
             fit(&text, style, rest.w - 10.0),
             rect.x + 6.0,
@@ -68,10 +69,10 @@ pub(super) fn fill(
             Token::Text,
         )),
         None => {
-let row = cells::draw(view, sequences, &[], rest);
-tape.cells = row.cells;
-tape.older = row.older;
-}
+            let row = cells::draw(view, sequences, &[], rest, 0.0);
+            tape.cells = row.cells;
+            tape.older = row.older;
+        }
     }
     tape.line = Some(words);
     let state = states.first().filter(|_| tape.leader.is_some());

@@ -47,7 +47,8 @@ pub(super) fn add(
     for (n, room) in free.into_iter().enumerate() {
         let width = room.end - room.start;
         let mut text = String::new();
-        let joined = |text: &str, word: &str| [text, word].join(if text.is_empty() { "" } else { " · " });
+        let joined =
+            |text: &str, word: &str| [text, word].join(if text.is_empty() { "" } else { " · " });
         while let Some(word) = words.next_if(|word| style.width(&joined(&text, word)) <= width) {
             text = joined(&text, &word);
         }
@@ -66,7 +67,8 @@ pub(super) fn add(
 fn between(range: Range<f64>, arrows: &[f64]) -> Vec<Range<f64>> {
     let mut arrows = arrows.to_vec();
     arrows.sort_by(f64::total_cmp);
-    let starts = std::iter::once(range.start).chain(arrows.iter().map(|x| range.start.max(x + APART)));
+    let starts =
+        std::iter::once(range.start).chain(arrows.iter().map(|x| range.start.max(x + APART)));
     let ends = arrows.iter().map(|x| range.end.min(x - APART)).chain([range.end]);
     starts.zip(ends).map(|(start, end)| start..end).filter(|part| !part.is_empty()).collect()
 }
@@ -113,7 +115,12 @@ fn stream_words(config: &StreamConfig) -> Vec<String> {
 }
 
 /// Describes a bucket or store: "bucket", "5 values for each key", "expire after 30 s", "3 replicas".
-fn bucket_words(kind: BucketKind<'_>, config: &StreamConfig, usage: Option<String>, tape: &Tape) -> Vec<String> {
+fn bucket_words(
+    kind: BucketKind<'_>,
+    config: &StreamConfig,
+    usage: Option<String>,
+    tape: &Tape,
+) -> Vec<String> {
     let mut words = Vec::new();
     if tape.switch.is_none() {
         words.push(kind.word().to_owned());

@@ -23,7 +23,11 @@ const SIGN: f64 = 44.0;
 const APART: f64 = 9.0;
 
 /// Draws all streams. The words after their names come later, between the arrows.
-pub(super) fn draw(view: StageContext<'_>, placer: &mut LabelPlacer, contents: &[Contents]) -> Vec<Tape> {
+pub(super) fn draw(
+    view: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    contents: &[Contents],
+) -> Vec<Tape> {
     let mut all = Vec::new();
     for &StreamPlace { stream, slot } in view.placed {
         let place = &view.layout.clusters[stream.cluster].tapes[slot];
@@ -56,7 +60,9 @@ fn tape<'a>(
     if let Some((kind, _)) = bucket.filter(|_| !place.is_line) {
         if has_switch {
             // It follows the name, where arrows do not come down.
-            let switch = |x: f64| cards::switch(stream.name, kind, is_plain, Point::new(x, place.rect.y - 18.0));
+            let switch = |x: f64| {
+                cards::switch(stream.name, kind, is_plain, Point::new(x, place.rect.y - 18.0))
+            };
             let room = place.rect.w - SIGN - switch(0.0).rect.w - APART;
             tape.name.text = fit_name(stream.name, tape.name.style, room);
             tape.switch = Some(switch(tape.name.rect().right() + APART));
@@ -77,9 +83,19 @@ fn tape<'a>(
         }
         (Some(sequences), None) => {
             // A stream that only has the name of a bucket has the place of one too.
-            let height = if place.key_rows > 0 { cells_height(3).min(place.rect.h) } else { place.cells_height };
+            let height = if place.key_rows > 0 {
+                cells_height(3).min(place.rect.h)
+            } else {
+                place.cells_height
+            };
             let area = Rect { h: height, ..place.rect };
-            let row = cells::draw(view, &sequences, &relatives(view, stream, place), area);
+            let relatives = relatives(view, stream, place);
+            let places =
+                relatives.iter().filter_map(|it| view.tape(it.owner.cluster, it.owner.name));
+            let names = places
+                .chain([(stream, place)])
+                .map(|(it, place)| cell_status::names_width(view, it, place));
+            let row = cells::draw(view, &sequences, &relatives, area, names.fold(0.0, f64::max));
             tape.remark = cells::remark(&sequences, &row, area, lost.len() as u64, &differing);
             tape.inlet = row.inlet;
             tape.cells = row.cells;
@@ -94,8 +110,11 @@ fn tape<'a>(
     tape.a11y = a11y::stream(view.names, stream, &tape);
     tape.a11y.extend(Usage::of(stream).map(|usage| format!(", {}", usage.texts[0])));
     tape.a11y.push_str(&said);
-    let remark =
-        tape.remark.as_ref().map(|remark| &remark.text).filter(|text| !differing.contains(text));
+    let remark = tape
+        .remark
+        .as_ref()
+        .map(|remark| &remark.text)
+        .filter(|text| !differing.contains(text) && tape.last_seq > 0);
     let remarks = remark.into_iter().chain(differing.first().filter(|_| !place.is_line));
     tape.a11y.extend(remarks.map(|text| format!(", {text}")));
     // The keyboard does not stop at cells.
@@ -115,7 +134,13 @@ fn frame(view: StageContext<'_>, stream: &StreamView<'_>, place: &TapePlace, dar
         in_row(text, rect, rect.x - place.beside, style, Token::Text)
     } else {
         let text = fit_name(stream.name, style, rect.w - if place.is_line { 0.0 } else { SIGN });
-        Label { text, at: Point::new(rect.x, rect.y - 6.0), anchor: Anchor::Start, style, tone: Token::Text }
+        Label {
+            text,
+            at: Point::new(rect.x, rect.y - 6.0),
+            anchor: Anchor::Start,
+            style,
+            tone: Token::Text,
+        }
     };
     Tape {
         selected: view.selected.is_focus(&entity),
@@ -149,7 +174,11 @@ fn frame(view: StageContext<'_>, stream: &StreamView<'_>, place: &TapePlace, dar
 
 /// Returns the streams above or below one that have its sequences: its origin and the mirrors of that, and
 /// after a failover the promoted mirror or its former origin.
-fn relatives<'a>(view: StageContext<'a>, own: &StreamView<'_>, place: &TapePlace) -> Vec<Sequences<'a>> {
+fn relatives<'a>(
+    view: StageContext<'a>,
+    own: &StreamView<'_>,
+    place: &TapePlace,
+) -> Vec<Sequences<'a>> {
     let mirrors = || view.flows.iter().filter(|flow| flow.is_mirror());
     let origin = mirrors().find(|flow| flow.enters(own));
     let is_relative = |other: &StreamView<'_>| {
@@ -189,4 +218,3 @@ fn drop_hint(view: StageContext<'_>, stream: &StreamView<'_>, rect: Rect) -> Opt
         label: Label { text, at, anchor: Anchor::Middle, style, tone: Token::Text },
     })
 }
-

@@ -68,8 +68,7 @@ impl EdgeRouter<'_> {
             let aside = (place - (shared.len().max(1) - 1) as f64 / 2.0) * BESIDE;
             let at = places.get(n).copied().unwrap_or_default();
             // Moved aside for other lines, it may miss the gap that it was planned for.
-            let spread =
-                self.way(plan, at, aside).filter(|way| self.cost(way) < THROUGH);
+            let spread = self.way(plan, at, aside).filter(|way| self.cost(way) < THROUGH);
             spread.or_else(|| self.way(plan, self.middles(plan), 0.0)).unwrap_or_default()
         };
         plans.iter().enumerate().map(way).collect()
