@@ -24,9 +24,12 @@ impl OpRecord {
         let Call::Upload(upload) = &*self.call else { return None };
         let awaited = &self.progress.awaited;
         let came = awaited.iter().filter(|(_, came)| came.is_some()).count();
-        let all = upload.messages();
-        let done = (self.progress.replies.len() + came) as u64;
-        Some((if self.outcome.is_some() { all } else { done }, all))
+        let done = match self.outcome.as_deref() {
+            Some(Outcome::Acked { acks, .. }) => acks.iter().filter(|ack| !is_error(ack)).count(),
+            Some(Outcome::TimedOut { replies, .. }) => replies.len(),
+            _ => self.progress.replies.len() + came,
+        };
+        Some((done as u64, upload.messages()))
     }
 }
 

@@ -8,7 +8,7 @@ use windtunnel_engine::world::scenes::{config_bucket, object_store};
 use windtunnel_engine::world::{Input, Topology, World};
 use windtunnel_view::Entity;
 use windtunnel_view::base::names::Names;
-use windtunnel_view::model::{CellKind, Rect, Stage, Tape};
+use windtunnel_view::model::{CellKind, Label, LayoutHints, Rect, Stage};
 use windtunnel_view::query::bucket::{Loss, word};
 
 use crate::{Player, PlayerCommand};
@@ -39,10 +39,11 @@ fn bucket(player: &Player) -> Bucket {
     Bucket::of(player.world().stream(0, "KV_config").unwrap().best().unwrap().stream)
 }
 
+/// Returns the words on the cells of a stream, each with the kind of its cell.
 fn cell_kinds(stage: &Stage, stream: &str) -> Vec<(String, CellKind)> {
-    let named = |tape: &&Tape| tape.name.text == stream;
-    let tape = stage.tapes.iter().find(named).unwrap();
-    tape.cells.iter().map(|cell| (cell.label.text.clone(), cell.kind)).collect()
+    let tape = stage.tapes.iter().find(|tape| tape.stream_name() == stream).unwrap();
+    let words = tape.cells.iter().flat_map(|cell| cell.content.iter().map(|it| (it, cell.kind)));
+    words.map(|(label, kind)| (label.text.clone(), kind)).collect()
 }
 
 #[test]
@@ -70,8 +71,9 @@ fn what_runs_out_is_marked_with_its_reason() {
     let mut player = player(config_bucket());
     publish(&mut player, "$KV.config.lease", &[("Nats-TTL", "8s")], "mine");
     let model = player.view_model();
-    let [running] = model.motion.expiries.as_slice() else { panic!("{:?}", model.motion.expiries) };
-    assert!(running.left > 0.8 && running.label.text == "8 s", "{running:?}");
+    let [running] = model.motion.countdowns.as_slice() else { panic!("{:?}", model.motion) };
+    assert!(running.filled > 0.8, "{running:?}");
+    assert_eq!(running.label.as_ref().unwrap().text, "8 s");
     let marker = [("Nats-Marker-Reason", "MaxAge"), ("Nats-Rollup", "sub")];
     publish(&mut player, "$KV.config.lease", &marker, "");
     let lease = bucket(&player).key("lease").cloned().unwrap();
@@ -114,11 +116,19 @@ fn a_key_keeps_its_row_when_others_come() {
     let before = row_of(&mut player, "db.port");
     publish(&mut player, "$KV.config.a.first.by.name", &[], "x");
     assert_eq!(row_of(&mut player, "db.port"), before);
+    // Then the rows get lower, and at last those keys that changed longest ago give up their rows.
+    let mut all = ["db.host", "db.port", "log.level", "a.first.by.name"].map(String::from).to_vec();
     for n in 0..30 {
+        all.push(format!("many.{n:02}"));
         publish(&mut player, &format!("$KV.config.many.{n:02}"), &[], "x");
-        let now = row_of(&mut player, "db.port");
-        // With more than ten keys the panel is full, and the whole card moves to get more room.
-        assert!(now == before || n >= 6 && (now.0, now.2) == (before.0, before.2), "{n}: {now:?}");
+        let stage = player.view_model().stage;
+        let rows = &stage.tapes[0].card.as_ref().unwrap().rows;
+        let names: Vec<&Label> = rows.iter().map(|row| &row.words[0]).collect();
+        let order = names.iter().map(|name| all.iter().position(|it| *it == name.text));
+        assert!(order.is_sorted(), "{names:?}");
+        assert_eq!(names.last().map(|name| &name.text), all.last());
+        assert!(names.iter().all(|name| name.at.x == before.0), "{n}: there is one column");
+        assert!(n > 7 || names.len() == all.len(), "{n}: twelve keys all have a row");
     }
     let stage = player.view_model().stage;
     let card = stage.tapes[0].card.clone().unwrap();
@@ -127,8 +137,11 @@ fn a_key_keeps_its_row_when_others_come() {
 }
 
 #[test]
-fn the_switch_shows_the_plain_stream_and_the_bucket_again() {
+fn with_little_height_a_switch_shows_the_plain_stream_and_the_bucket_again() {
     let mut player = player(config_bucket());
+    let both = &player.view_model().stage.tapes[0];
+    assert!(both.switch.is_none() && both.card.is_some() && both.cells.len() == 4);
+    player.dispatch(PlayerCommand::SetHints(LayoutHints { height: 220.0, ..player.hints() }));
     let stream = Entity::Stream { cluster: 0, name: "KV_config".into() };
     let as_bucket = player.view_model().stage;
     player.dispatch(PlayerCommand::SwitchView(stream.clone()));
@@ -153,8 +166,9 @@ fn a_store_is_its_objects_with_their_chunks_and_what_belongs_to_none() {
     let [orphan] = seen.orphans.as_slice() else { panic!("{seen:?}") };
     assert_eq!((orphan.chunks.as_slice(), orphan.bytes), (&[7, 8][..], 128));
     let kinds = cell_kinds(&player.view_model().stage, "OBJ_assets");
-    assert!(kinds.contains(&("meta".to_owned(), CellKind::Old)), "{kinds:?}");
-    assert_eq!(kinds.iter().filter(|(_, kind)| *kind == CellKind::Orphan).count(), 2);
+    assert!(kinds.contains(&("metadata".to_owned(), CellKind::Live)), "{kinds:?}");
+    assert!(kinds.contains(&("chunk 3/3".to_owned(), CellKind::Live)), "{kinds:?}");
+    assert_eq!(kinds.iter().filter(|it| **it == ("chunk".to_owned(), CellKind::Orphan)).count(), 2);
 }
 
 #[test]

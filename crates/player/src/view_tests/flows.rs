@@ -106,12 +106,17 @@ fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
     };
     let first = line.way.point(0.0);
     let last = line.way.point(1.0);
-    assert!((tape(0).right() - first.x).abs() < 5.0, "it leaves the origin's tape at its right");
-    assert!((tape(1).x - last.x).abs() < 5.0, "and comes to the mirror's at its left");
+    assert_eq!(
+        (first.y, last.y),
+        (tape(0).bottom(), tape(1).y),
+        "from the origin down to the mirror"
+    );
     assert_eq!(line.a11y, "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date");
     assert_eq!(badge(&model), "up to date");
-    let words = model.stage.tapes.iter().filter_map(|tape| tape.kind.as_ref());
-    assert!(words.map(|kind| kind.text.as_str()).any(|text| text == "mirror · R3"));
+    let words = model.stage.tapes.iter().flat_map(|tape| &tape.kind);
+    assert!(
+        words.map(|kind| kind.text.as_str()).any(|text| text == "mirror, read-only · 3 replicas")
+    );
 }
 
 #[test]
@@ -122,7 +127,6 @@ fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
     let model = player.view_model();
     let line = &model.stage.flows[0];
     assert!(line.selected);
-    assert!(line.plate.as_ref().unwrap().label.text.ends_with("mirror"), "{:?}", line.plate);
     let inspection = model.inspection.as_ref().unwrap();
     assert_eq!(inspection.title, "ORDERS → ORDERS_MIRROR");
     assert_eq!(inspection.place, "from us-east to eu-west");
@@ -240,7 +244,7 @@ fn badges_are_on_their_tapes_and_nothing_is_written_over_anything() {
         assert!(badge.rect.contains(&badge.label.rect()), "{width}: {badge:?}");
         assert!(!badge.rect.overlaps(&tape.name.rect()), "{width}: {badge:?}");
         assert!(tape.cells.iter().all(|cell| !cell.rect.overlaps(&badge.rect)), "{width}");
-        if let Some(kind) = &tape.kind {
+        for kind in &tape.kind {
             assert!(!badge.rect.overlaps(&kind.rect()), "{width}: {kind:?}");
         }
     }

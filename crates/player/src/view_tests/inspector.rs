@@ -5,6 +5,7 @@ use windtunnel_engine::kernel::{EventId, ProcId};
 use windtunnel_engine::world::scenes::one_order;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_view::base::entity::Entity;
+use windtunnel_view::model::TimerKind;
 use windtunnel_view::model::{LogMark, Section, StripState, Tab};
 use windtunnel_view::panels::inspect::{FEW_ROWS, inspect};
 
@@ -174,10 +175,9 @@ fn a_consumer_is_seen_on_its_tape_and_in_its_inspection() {
     // One message is acknowledged, one waits for its ack, the caret is at the third.
     assert!(mark.floor.is_some_and(|floor| floor.right() == tape.cells[0].rect.right()));
     assert!(mark.at.x > tape.cells[1].rect.x && mark.at.x <= tape.cells[2].rect.x);
-    assert_eq!(model.motion.rings.len(), 1);
-    let ring = &model.motion.rings[0];
-    assert_eq!(ring.rect, tape.cells[1].rect);
-    assert!(ring.left > 0.9 && !ring.queued, "{ring:?}");
+    let [wait] = model.motion.countdowns.as_slice() else { panic!("{:?}", model.motion) };
+    assert_eq!((&wait.owner, wait.kind), (&tape.cells[1].entity, TimerKind::AckWait));
+    assert!(wait.filled > 0.9, "{wait:?}");
     let inspection = model.inspection.unwrap();
     let stats: Vec<&str> = inspection.stats.iter().map(|stat| stat.value.as_str()).collect();
     assert_eq!(stats, ["1", "1", "0", "0"]);
@@ -195,9 +195,9 @@ fn an_ack_wait_that_runs_is_something_to_come() {
         player.tick(50.0);
     }
     assert!(player.view_model().playback.hops > before, "the ack wait ends by itself");
-    let ring = player.view_model().motion.rings[0].clone();
+    let wait = player.view_model().motion.countdowns[0].clone();
     let again = player.view_model().stage.tapes[0].cells[0].note.is_some();
-    assert!(ring.queued || again, "{ring:?}");
+    assert!(wait.kind == TimerKind::Overdue || again, "{wait:?}");
 }
 
 #[test]

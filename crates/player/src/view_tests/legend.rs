@@ -37,10 +37,11 @@ fn a_colour_is_named_after_its_subjects() {
     }
     let stage = player.view_model().stage;
     let cells = stage.tapes.iter().flat_map(|tape| &tape.cells);
-    for cell in cells.filter(|cell| !cell.subject.is_empty()) {
+    for cell in cells {
+        let Some(topic) = cell.topic.as_deref() else { continue };
         let found = stage.legend.subjects.iter().find(|(tone, _)| *tone == cell.tone);
         let (_, subjects) = found.unwrap();
-        assert!(subjects.contains(&cell.subject) || subjects.ends_with('…'), "{subjects}");
+        assert!(subjects.contains(topic) || subjects.ends_with('…'), "{subjects}");
     }
     assert!(!stage.legend.subjects.is_empty());
 }

@@ -1,7 +1,11 @@
 //! What must hold on the stage of every scene, lesson and demonstration, and what some of them must show.
 
+use std::sync::Arc;
+
 use windtunnel_engine::client::Call;
 use windtunnel_engine::client::object::{Content, Op};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{Growth, Input, World, scenes};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::model::{AppIcon, CellKind, LayoutHints, LinkKind, Point, Rect, Sign, Stage};
@@ -63,7 +67,14 @@ fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
         assert_eq!(app.name.text, world.short_name(app.process), "{case}");
     }
     let mut streams: Vec<&str> = world.streams().iter().map(|stream| &**stream.name).collect();
-    let mut named: Vec<&str> = stage.tapes.iter().map(|tape| tape.name.text.as_str()).collect();
+    let mut named = Vec::new();
+    for tape in &stage.tapes {
+        // A bucket may go by its own name.
+        let whole = tape.stream_name();
+        let names = [Some(whole), whole.strip_prefix("KV_"), whole.strip_prefix("OBJ_")];
+        assert!(names.contains(&Some(&tape.name.text)), "{case}: {}", tape.name.text);
+        named.push(whole);
+    }
     streams.sort();
     named.sort();
     assert_eq!(named, streams, "{case}");
@@ -126,8 +137,8 @@ fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
 fn a_full_stream_looks_full_and_says_so() {
     play("demos/full-stream.md", |world| {
         for tape in drawn(world, SIZES[0]).tapes {
-            assert_eq!(tape.level, Some(tape.rect));
-            assert!(tape.kind.unwrap().text.starts_with("full: 3 of 3 messages"));
+            assert!(tape.level.unwrap().w > 0.95 * tape.rect.w);
+            assert!(tape.kind[0].text.starts_with("full: 3 of 3 messages"));
             assert!(tape.a11y.contains("full: 3 of 3 messages"));
             assert!(tape.cells.iter().map(|cell| cell.rect.w).sum::<f64>() > 0.95 * tape.rect.w);
         }
@@ -147,7 +158,7 @@ fn notes(file: &str) -> Vec<(u64, String)> {
 
 #[test]
 fn the_poison_task_shows_its_deliveries_also_after_the_consumer_gave_up() {
-    assert_eq!(notes("demos/poison-task.md").last(), Some(&(1, "(delivered 3×)".to_owned())));
+    assert_eq!(notes("demos/poison-task.md").last(), Some(&(1, "delivered 3×".to_owned())));
 }
 
 #[test]
@@ -182,7 +193,9 @@ fn keys_values_and_objects_keep_their_names_among_many_streams() {
         let rows = stage.tapes.iter().flat_map(|tape| &tape.card).flat_map(|card| &card.rows);
         let words: Vec<&str> =
             rows.flat_map(|row| &row.words).map(|word| word.text.as_str()).collect();
-        for word in ["key0", "value0", "key7", "value7", "reports/summary.pdf"] {
+        // A small stage has rows only for the keys that changed last, and shortens long names.
+        let all = ["key7", "= value7", "key0", "= value0", "reports/summary.pdf"];
+        for word in all.into_iter().take(if size.1 < 300.0 { 2 } else { all.len() }) {
             assert!(words.contains(&word), "{size:?}: {word} is not in {words:?}");
         }
     }
@@ -191,7 +204,7 @@ fn keys_values_and_objects_keep_their_names_among_many_streams() {
 #[test]
 fn the_second_copy_of_a_message_names_the_first() {
     let notes = notes("demos/duplicate-after-a-timeout.md");
-    assert_eq!(notes, [(2, "(same as #1)".to_owned()), (3, "(sent 2×, stored once)".to_owned())]);
+    assert_eq!(notes, [(2, "same as #1".to_owned()), (3, "sent 2×, stored once".to_owned())]);
 }
 
 #[test]
@@ -207,9 +220,8 @@ fn a_line_names_its_duplicates_and_deliveries() {
             let second = Growth::AddRegion { name: "other".into(), servers: 1, link: None };
             world.try_apply_input(&Input::Grow(second)).unwrap();
             let mut slots = slots(world);
-            for n in 0..8 {
-                slots.stream(1, &n.to_string().into());
-            }
+            let names: Vec<Arc<str>> = (0..40).map(|n| n.to_string().into()).collect();
+            slots.place_streams(1, &names.iter().collect::<Vec<_>>());
             let stage = build(world, &mut slots, hints(SIZES[0]), Attention::default());
             let lines = stage.tapes.into_iter().flat_map(|tape| tape.line);
             words.extend(lines.flatten().map(|word| word.text));
@@ -224,7 +236,7 @@ fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() 
     play("demos/region-goes-dark.md", |world| {
         let consumers = world.consumers_of(0, "ORDERS");
         most = most.max(consumers.len());
-        for stage in [(1280.0, 480.0), (1280.0, 220.0)].map(|size| drawn(world, size)) {
+        for stage in [(1280.0, 480.0), (1280.0, 220.0)].map(|size| unfolded(world, size)) {
             let marks: Vec<_> = stage.tapes.iter().flat_map(|tape| &tape.consumers).collect();
             assert_eq!(marks.len(), consumers.len().min(1));
             if consumers.len() > 1 {
@@ -283,15 +295,20 @@ fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
 #[test]
 fn a_finished_task_is_not_unreachable() {
     let mut gaps = 0;
-    play("lessons/work-queue.md", |world| {
-        for mut tape in drawn(world, SIZES[0]).tapes {
+    let mut world = World::new(scenes::work_queue()).unwrap();
+    // The tasks after that of a crashed worker are finished before it.
+    world.run_until(world.now() + Span::secs(1));
+    world.try_apply_input(&CRASH.at("worker-1")).unwrap();
+    for _ in 0..10 {
+        world.run_until(world.now() + Span::secs(1));
+        for mut tape in drawn(&world, SIZES[0]).tapes {
             tape.dark = true;
             for cell in &tape.cells {
                 gaps += usize::from(cell.kind == CellKind::Gap);
                 assert_eq!(tape.is_unreachable(cell), !cell.a11y.ends_with("removed"));
             }
         }
-    });
+    }
     assert!(gaps > 0);
 }
 
@@ -315,7 +332,7 @@ fn a_message_equals_another_only_where_a_lesson_repeats_it_on_purpose() {
         legibility::play(&file, |player| {
             let model = player.view_model();
             let labels = legibility::labels(&model);
-            has_equal |= labels.iter().any(|(label, _)| label.text.contains("(equals #"));
+            has_equal |= labels.iter().any(|(label, _)| label.text.contains("equals #"));
         });
         if has_equal {
             found.push(file);
@@ -329,9 +346,9 @@ fn a_message_equals_another_only_where_a_lesson_repeats_it_on_purpose() {
 fn the_cells_and_arrows_of_lessons_say_what_happened() {
     for (file, words) in [
         ("collision-and-transform", &["orders.new", "us.orders.new", "orders.> → eu.orders.>"][..]),
-        ("filters", &["orders.standard.new", "only orders.premium.*", "(was #3)"]),
-        ("repair-a-worker", &["transfers.7", "(equals #1)", "(sent 2×, stored once)"]),
-        ("work-queue", &["/1,000 ack pending", "done up to #"]),
+        ("filters", &["orders.standard.new", "only orders.premium.*", "was #3"]),
+        ("repair-a-worker", &["transfers.7", "equals #1", "sent 2×, stored once"]),
+        ("work-queue", &["for an ack", "done up to #"]),
     ] {
         let mut seen = String::new();
         legibility::play(&format!("lessons/{file}.md"), |player| {

@@ -10,7 +10,7 @@ use windtunnel_view::actions::add_app::new_app;
 use windtunnel_view::actions::add_menu::AddTarget;
 use windtunnel_view::actions::quick_faults::quick_faults;
 use windtunnel_view::model::{LayoutHints, Rect, ServerHex, Tape, UpState};
-use windtunnel_view::{Class, Symbol, Token};
+use windtunnel_view::{Class, Entity, Symbol, Token};
 
 use crate::{Player, PlayerCommand};
 
@@ -72,7 +72,7 @@ fn consumers_at_the_same_message_are_all_named() {
     let stage = player.view_model().stage;
     let named = |tape: &&Tape| tape.name.text == "INTEREST";
     let tape = stage.tapes.iter().find(named).unwrap();
-    let labels: Vec<_> = tape.consumers.iter().filter_map(|c| c.label.as_ref()).collect();
+    let labels: Vec<_> = tape.consumers.iter().flat_map(|c| &c.labels).collect();
     let said = labels.iter().map(|label| label.text.as_str()).collect::<Vec<_>>().join(" | ");
     assert!(said.contains("billing") && said.contains("mail"), "{said}");
     apart(&labels.iter().map(|label| (label.text.as_str(), label.rect())).collect::<Vec<_>>());
@@ -104,11 +104,11 @@ fn a_server_has_what_is_in_its_log() {
     assert!(stage.servers.iter().filter(full).count() >= 2, "{:?}", stage.servers);
 }
 
-/// Returns the texts below a bucket or store, with its watchers.
-fn watchers(player: &mut Player) -> Vec<String> {
+/// Returns the consumers that are drawn below a bucket or store.
+fn watchers(player: &mut Player) -> Vec<Entity> {
     let stage = player.view_model().stage;
     let consumers = stage.tapes.iter().flat_map(|tape| &tape.consumers);
-    consumers.filter_map(|mark| Some(mark.label.as_ref()?.text.clone())).collect()
+    consumers.map(|mark| mark.entity.clone()).collect()
 }
 
 #[test]
@@ -231,7 +231,8 @@ fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
     while player.tick(50.0) {
         packets.extend(player.view_model().motion.packets);
     }
-    let publish = &stage.arrows.iter().find(|it| it.tone == Token::Publish).unwrap().way;
+    let checkout = player.world().process("checkout");
+    let publish = &stage.arrows.iter().find(|it| it.app == checkout).unwrap().way;
     for (class, way) in
         [(Class::Publish, publish), (Class::Ack, publish), (Class::Mirror, &stage.flows[0].way)]
     {

@@ -275,8 +275,8 @@ mod tests {
         assert_eq!(grouped(1_000_000), "1,000,000");
         assert_eq!(size(210), "210 B");
         assert_eq!(size(1_536), "1.5 KiB");
-        assert_eq!(size(200 << 10), "200.0 KiB");
-        assert_eq!(size(64 << 20), "64.0 MiB");
+        assert_eq!(size(200 << 10), "200 KiB");
+        assert_eq!(size(64 << 20), "64 MiB");
         assert_eq!(count(1, "message"), "1 message");
         assert_eq!([1, 2].map(|n| count(n, "retry")), ["1 retry", "2 retries"]);
         assert_eq!(list(&["a".into(), "b".into(), "c".into()]), "a, b and c");

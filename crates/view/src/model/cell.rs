@@ -23,11 +23,11 @@ pub enum CellKind {
     Expected,
     /// A lost message that an app got an ack for: solid red.
     Lost,
-    /// A delete marker: hollow.
+    /// A delete marker, with a dashed outline.
     Tombstone,
-    /// An earlier value of a key: grey.
+    /// An earlier value of a key: hollow, with a grey outline.
     Old,
-    /// A chunk that no object owns: hollow, hatched.
+    /// A chunk that no object owns: red, with a dashed outline.
     Orphan,
     /// A message that some server cannot read on its disk: with a crack.
     Damaged,

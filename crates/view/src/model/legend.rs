@@ -1,4 +1,4 @@
-//! The legend: the meanings of the signs on the stage, and the colours of the subjects. It explains only
+//! The legend: the meanings of the signs on the stage, and the colours of messages. It explains only
 //! what is visible.
 
 use crate::base::palette::Token;
@@ -51,11 +51,11 @@ pub enum Sign {
     LostMessage,
     /// The gap left by a removed message.
     Removed,
-    /// A grey cell of a key: an old value.
+    /// A hollow cell of a key: an old value.
     Old,
-    /// A hollow cell of a key: a marker.
+    /// A dashed cell of a key: a marker.
     Marker,
-    /// A hatched cell of an object store: an orphaned chunk.
+    /// A red, dashed cell of an object store: an orphaned chunk.
     Orphan,
     /// The cross beside a key: a rejected update.
     Lost,

@@ -18,7 +18,7 @@ use crate::base::format::escaped;
 
 /// The number of characters that are read of a value.
 const VALUE: usize = 40;
-/// The number of an application's latest calls among which a transfer or a watch is searched.
+/// The number of an application's latest calls among which a running transfer or watch is searched.
 const LATEST: usize = 12;
 
 /// What an application has.
@@ -44,7 +44,7 @@ pub(crate) struct Transfer {
     pub(crate) nuid: String,
     /// The size of the object in bytes.
     pub(crate) size: u64,
-    /// For each chunk, whether the application has it.
+    /// For each chunk, whether the application has it, or the ack for it.
     pub(crate) chunks: Vec<bool>,
     pub(crate) progress: Progress,
 }
@@ -68,7 +68,11 @@ impl Holding {
         let client = world.client(app)?;
         let Some(running) = client.app() else {
             let calls = client.ops().rev().filter(|(_, op)| op.part_of.is_none()).take(LATEST);
-            return calls.filter_map(|(id, op)| Self::of_call(world, app, id, op)).next();
+            return calls.enumerate().find_map(|(later_calls, (id, op))| {
+                // A watch goes on beside later calls, but a transfer is over.
+                let is_over = later_calls > 0 && op.outcome.is_some();
+                if is_over { None } else { Self::of_call(world, app, id, op) }
+            });
         };
         match &**running.behaviour() {
             Behaviour::Worker(_) => Some(match client.activity()? {
@@ -149,13 +153,12 @@ fn upload(client: &Client, id: OpId, op: &OpRecord, put: &object::Op) -> Transfe
         Some(_) => (steps(client, id).find_map(of_step), Progress::NotSent),
         None => (steps(client, id).find_map(of_step), Progress::Sending),
     };
-    Transfer {
-        name: put.name.clone(),
-        nuid: nuid.unwrap_or_default(),
-        size,
-        chunks: all_chunks(chunks),
-        progress,
+    let mut chunks = all_chunks(chunks);
+    if progress != Progress::Sent {
+        let (stored, _) = steps(client, id).find_map(OpRecord::upload_progress).unwrap_or_default();
+        chunks.iter_mut().skip(stored as usize).for_each(|is_there| *is_there = false);
     }
+    Transfer { name: put.name.clone(), nuid: nuid.unwrap_or_default(), size, chunks, progress }
 }
 
 fn download(

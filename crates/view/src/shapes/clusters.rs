@@ -26,7 +26,13 @@ pub(super) fn cluster(cluster: &ClusterPanel, focusable: impl Fn(Shape) -> Shape
         .children(cluster.note.as_ref().map(Shape::label))
         .child(health(cluster.health, cluster.rect))
         .children(cluster.more_apps.iter().map(|count| Shape::pill("cluster__apps", &count.pill)))
-        .children(cluster.warning.as_ref().map(|warning| Shape::pill("wrong", warning)))
+}
+
+/// Draws what is wrong with a cluster. Nothing may cover that.
+pub(super) fn warning(cluster: &ClusterPanel) -> Option<Shape> {
+    let plate = Shape::pill("wrong", cluster.warning.as_ref()?);
+    let group = Shape::new("g").attr("class", classes("cluster__warning", &marks(cluster)));
+    Some(group.key(format!("warning {}", cluster.entity.id())).child(plate))
 }
 
 /// Draws a cluster's state: a disc, a triangle, or a cross.

@@ -1,10 +1,13 @@
 //! The lines on the stage: links between processes, and flows between streams.
 
 use crate::base::format::px;
-use crate::model::{AppArrow, FlowLine, LinkKind, LinkLine, LinkState};
+use crate::model::{AppArrow, FlowLine, LinkKind, LinkLine, LinkState, Point, Way};
 use crate::query::flow::FlowState;
 
 use super::shape::{Shape, classes};
+
+/// Half the width of a band, as the style sheet draws it.
+const HALF_BAND: f64 = 15.0;
 
 pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let kind = match link.kind {
@@ -24,15 +27,27 @@ pub(super) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     ];
     let path = link.way.path();
     let (gap, ticks) = fault_sign(link);
+    // A gateway is a double line. Those of a band are its edges, so that the arrow runs between them.
+    let core = match (link.kind, link.band) {
+        (LinkKind::Gateway, None) => Some(Shape::path("link__core", path.clone())),
+        (LinkKind::Gateway, Some(_)) => Some(Shape::path("link__edges", band_edges(link))),
+        _ => None,
+    };
     Shape::entity(&link.entity, classes(kind, &state))
         .child(focusable(Shape::path("link__hit", path.clone())))
-        .child(Shape::path("link__line", path.clone()))
-        .children(
-            (link.kind == LinkKind::Gateway && link.band.is_none())
-                .then(|| Shape::path("link__core", path)),
-        )
+        .child(Shape::path("link__line", path))
+        .children(core)
         .child(Shape::path("link__gap", gap))
         .child(Shape::path("link__ticks", ticks))
+}
+
+/// Returns the path of both edges of a link's band, which is upright.
+fn band_edges(link: &LinkLine) -> String {
+    let edge = |by: f64| {
+        let ends = [0.0, 1.0].map(|end| link.way.point(end));
+        Way::Legs(ends.map(|at| Point::new(at.x + by, at.y)).into()).path()
+    };
+    edge(-HALF_BAND) + &edge(HALF_BAND)
 }
 
 /// Draws the text on a link. It is apart from the link, so that it can lie above all lines.

@@ -7,7 +7,7 @@ use crate::Entity;
 use crate::model::{Point, Stage};
 
 use super::apps::app;
-use super::clusters::{cluster, fold, panel};
+use super::clusters::{cluster, fold, panel, warning};
 use super::links::{arrow, flow, link, link_label};
 use super::servers::server;
 use super::shape::Shape;
@@ -79,6 +79,7 @@ pub fn topology(stage: &Stage, focused: &str, over: &str) -> Vec<Shape> {
         .chain(tapes)
         .chain(consumers)
         .chain(apps)
+        .chain(stage.clusters.iter().filter_map(warning))
         .collect()
 }
 

@@ -19,7 +19,7 @@ pub(super) const SCENE: Scene = Scene {
     },
     tries: &[
         "Press Publish on admin. db.host gets a new revision, and api sees it.",
-        "Press Stream on the card to see the messages that the bucket is made of.",
+        "Select a revision of db.host. Which message of the stream is it?",
         "Delete a key: `nats kv del config db.port -f`. What is left of it? And after `nats kv purge config db.port -f`?",
         "Update an old revision: `nats kv update config db.host mine 1`. Why is it rejected?",
         "Let a key expire: `nats kv create config lease me --ttl 8s`. Who sees that it is gone?",

@@ -17,9 +17,9 @@ pub(super) const SCENE: Scene = Scene {
         action: FirstAction::Command("object put assets notes.txt --text Hello"),
     },
     tries: &[
-        "Select the card. Which server has which chunk?",
+        "Select the store. Which server has which chunk?",
         "Add an object: `nats object put assets notes.txt --text Hello`. The chunk comes first, then the meta message.",
-        "Press Stream on the card to see the messages that the store is made of.",
+        "Select a chunk of logo.svg. Which message of the stream is it?",
         "Kill a server, add an object, and restart the server. Which chunks did it miss?",
         "Find the chunks without a meta message. What could ever remove them?",
     ],

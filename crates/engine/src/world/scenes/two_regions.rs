@@ -24,7 +24,7 @@ pub(super) const SCENE: Scene = Scene {
         "Press Publish on checkout and follow the order across the ocean into the mirror.",
         "Press Publish on web in eu-west. The order crosses the ocean, and so does its ack.",
         "Open Faults and press Cut us-east–eu-west. Publish an order, then heal the link. The mirror catches up.",
-        "Select a leaf link to see which subjects each side wants.",
+        "Select the leaf link and raise its latency. How long does the next copy take?",
     ],
     topology: two_regions,
 };

@@ -6,6 +6,7 @@ use windtunnel_engine::world::{Input, scenes};
 use windtunnel_view::model::{AppPill, KnobPanel, ViewModel};
 
 use super::*;
+use windtunnel_view::model::TimerKind;
 
 fn player(scene: &str) -> Player {
     Player::new(World::new(scenes::named(scene).unwrap()).unwrap())
@@ -40,17 +41,21 @@ fn pill<'a>(model: &'a ViewModel, name: &str) -> &'a AppPill {
     model.stage.apps.iter().find(|app| app.name.text == name).unwrap()
 }
 
+/// Returns the words on the first task that a worker has.
+fn task(worker: &AppPill) -> &str {
+    &worker.chips[0].label.as_ref().unwrap().text
+}
+
 #[test]
 fn a_worker_shows_how_far_its_work_is_and_playing_goes_on() {
     let mut player = player("work-queue");
     let said = player.view_model().caption.text();
     assert!(said.starts_with("The apps are ready: n2 leads TASKS"), "{said}");
     let model = play_until(&mut player, |model| {
-        pill(model, "worker-1").work.as_ref().is_some_and(|work| work.fraction > 0.3)
+        model.motion.countdowns.iter().any(|it| it.kind == TimerKind::Work && it.filled > 0.3)
     });
     let worker = pill(&model, "worker-1");
-    assert_eq!(worker.does.as_ref().unwrap().text, "working on 1");
-    assert_eq!(worker.work.as_ref().unwrap().label.text, "1");
+    assert!(task(worker).starts_with("#1 tasks."), "{worker:?}");
     assert!(worker.a11y.contains("working on 1"), "{}", worker.a11y);
     // A publisher at work is never at rest.
     play_until(&mut player, |model| {
@@ -61,13 +66,14 @@ fn a_worker_shows_how_far_its_work_is_and_playing_goes_on() {
 #[test]
 fn a_killed_worker_shows_what_it_had_in_hand() {
     let mut player = player("work-queue");
-    play_until(&mut player, |model| pill(model, "worker-1").work.is_some());
+    play_until(&mut player, |model| pill(model, "worker-1").timer.is_some());
     player.dispatch(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
     let model = first_picture(&mut player);
     let said = model.caption.text();
     assert!(said.contains("crashes while it works on task 1"), "{said}");
     let worker = pill(&model, "worker-1");
-    assert_eq!(worker.does.as_ref().unwrap().text, "crashed on 1");
+    assert_eq!(worker.does.as_ref().unwrap().text, "Crashed before its ack");
+    assert!(task(worker).starts_with("#1 tasks."), "{worker:?}");
     assert!(worker.a11y.contains("crashed while working on 1"), "{}", worker.a11y);
     // Another gets it when the ack wait is over.
     play_until(&mut player, |model| {
@@ -79,7 +85,7 @@ fn a_killed_worker_shows_what_it_had_in_hand() {
 #[test]
 fn a_removed_app_is_off_the_stage_and_its_work_goes_to_the_others() {
     let mut player = player("work-queue");
-    play_until(&mut player, |model| pill(model, "worker-1").work.is_some());
+    play_until(&mut player, |model| pill(model, "worker-1").timer.is_some());
     let lanes = player.view_model().diagram.lanes.len();
     player
         .dispatch(PlayerCommand::ApplyInput(Input::RemoveClient { client: "worker-1".to_owned() }));

@@ -60,7 +60,7 @@ fn a_lost_update_is_marked_and_a_watch_does_not_replace_its_caption() {
     let moments = player.playback.timeline.moments().all();
     assert!(moments.iter().any(|moment| moment.label() == "update lost" && moment.is_fault()));
     let row = first_row(&mut player);
-    assert!(matches!(words(&row)[..], ["count", "rev", .., "value", _]), "{row:?}");
+    assert!(matches!(words(&row)[..], ["count", value, ..] if value.starts_with("= ")), "{row:?}");
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn a_click_on_an_object_shows_its_metadata_first() {
     let told = run(&mut player, &["nats object add files", put]);
     assert!(told.last().unwrap().0.ends_with("with its metadata: owner."), "{told:#?}");
     let row = first_row(&mut player);
-    assert_eq!(words(&row), ["a.bin", "1.0 KiB · owner=ana"]);
+    assert_eq!(words(&row), ["a.bin", "1 KiB", "SHA-256 ebhXY…", "1 chunk · owner=ana"]);
     let chunk = Entity::Message { cluster: 0, stream: "OBJ_files".into(), seq: 1 };
     for clicked in [row.meta.unwrap(), chunk] {
         player.dispatch(PlayerCommand::Select(Some(clicked)));

@@ -53,33 +53,29 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
         pills.extend(&server.mark);
     }
     for app in &stage.apps {
-        all.extend(app.does.iter().chain([&app.name]).map(|it| (it, app.rect)));
+        let words = app.does.iter().chain(&app.words).chain(times(model, app.rect));
+        all.extend(words.chain([&app.name]).map(|it| (it, app.rect)));
+        all.extend(app.chips.iter().filter_map(|chip| Some((chip.label.as_ref()?, chip.rect))));
         pills.extend(&app.mark);
     }
     for tape in &stage.tapes {
         let panel = stage.clusters[cluster_of(&tape.entity)].rect;
-        let consumers = tape.consumers.iter().flat_map(|mark| &mark.label);
+        let consumers = tape.consumers.iter().flat_map(|mark| &mark.labels);
         let switch = tape.switch.iter().flat_map(|it| &it.words);
         all.extend(
             consumers.chain(switch).chain(&tape.kind).chain([&tape.name]).map(|it| (it, panel)),
         );
-        let card = tape
-            .card
-            .iter()
-            .flat_map(|card| card.rows.iter().flat_map(|row| &row.words).chain(&card.more));
-        let times = model
-            .motion
-            .expiries
-            .iter()
-            .filter(|it| tape.rect.overlaps(&it.bar))
-            .map(|it| &it.label);
+        let card = tape.card.iter().flat_map(|card| {
+            card.rows.iter().flat_map(|row| &row.words).chain(&card.more).chain(&card.headings)
+        });
         let inside = card
-            .chain(times)
+            .chain(times(model, tape.rect))
+            .chain(&tape.statuses)
             .chain(&tape.older)
             .chain(&tape.remark)
             .chain(tape.line.iter().flatten());
         all.extend(inside.map(|it| (it, tape.rect)));
-        for cell in &tape.cells {
+        for cell in tape.all_cells() {
             let room =
                 Rect { w: cell.rect.right().min(tape.rect.right()) - cell.rect.x, ..cell.rect };
             all.extend(
@@ -90,10 +86,17 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
     }
     pills.extend(stage.links.iter().flat_map(|link| &link.pill));
     pills.extend(stage.flows.iter().flat_map(|flow| &flow.plate));
+    all.extend(stage.flows.iter().flat_map(|flow| &flow.count).map(|it| (it, stage.view)));
     pills.extend(model.motion.packets.iter().flat_map(|packet| &packet.tag));
     all.extend(pills.into_iter().map(|pill| (&pill.label, stage.view)));
     all.retain(|(label, _)| !label.text.is_empty());
     all
+}
+
+/// Returns the words of the countdowns in a box.
+fn times(model: &ViewModel, rect: Rect) -> impl Iterator<Item = &Label> {
+    let inside = model.motion.countdowns.iter().filter(move |it| rect.overlaps(&it.bar));
+    inside.flat_map(|it| &it.label)
 }
 
 fn cluster_of(entity: &Entity) -> usize {

@@ -48,6 +48,9 @@ fn a_forgotten_moment_looks_as_in_a_player_that_forgets_nothing() {
     let mut forgets = player(INTERVAL);
     let mut remembers = player(KEYFRAME_INTERVAL);
     assert!(forgets.world().sim().trace().first() > EventId(0));
+    // Colours are handed out in the order in which a player shows their subjects.
+    forgets.view_model();
+    remembers.view_model();
     let early = remembers.inputs()[0].clone();
     for command in [
         PlayerCommand::SeekPosition(early.position + 1),

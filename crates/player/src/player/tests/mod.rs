@@ -18,6 +18,7 @@ mod numbers;
 mod outages;
 mod outcomes;
 mod overload;
+mod picture;
 pub(crate) mod programs;
 mod regions;
 mod reload;

@@ -15,7 +15,9 @@ pub(crate) const VALUE_LINE: f64 = 15.0;
 /// The distance between two cards.
 pub(super) const APART: f64 = 10.0;
 /// The least width in which a line of text says something.
-const NARROWEST: f64 = 112.0;
+const NARROWEST: f64 = 92.0;
+/// The width of the number of a task beside a name.
+const TASK: f64 = 32.0;
 /// The width of the count of the apps without a card.
 const COUNT: f64 = 66.0;
 
@@ -38,7 +40,10 @@ impl CardGroup {
         let mut group = Self { slots, ..Self::default() };
         let sizes: Vec<Rect> = apps.iter().map(|app| size(app, form.cards)).collect();
         let share = widest_share(&sizes, width);
-        if form.cards != CardSize::Low && share >= widest.max(NARROWEST) {
+        // A full card has its task below its name.
+        let has_tasks = apps.iter().all(|app| app.body == CardBody::Tasks);
+        let least = widest - if has_tasks && form.cards == CardSize::Full { TASK } else { 0.0 };
+        if form.cards != CardSize::Low && share >= least.max(NARROWEST) {
             let narrowed = sizes.into_iter().map(|card| Rect { w: card.w.min(share), ..card });
             group.add_row(narrowed.collect(), width);
             return group;
@@ -132,7 +137,7 @@ pub(super) fn row_width(cards: &[Rect]) -> f64 {
 pub(super) fn least_width(app: &AppSlot) -> f64 {
     let beside = match app.body {
         _ if app.has_button => 24.0,
-        CardBody::Tasks => 32.0,
+        CardBody::Tasks => TASK,
         _ => 0.0,
     };
     TextStyle::Name.width(&app.name) + 18.0 + beside

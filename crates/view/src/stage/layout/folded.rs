@@ -17,7 +17,7 @@ const WRAPPED: f64 = 26.0;
 /// The space above the writers that stand in that line.
 const ABOVE_WRITERS: f64 = 8.0;
 /// The distance from a server's centre to its corners, and the least and largest one to the next server.
-const RADIUS: f64 = 12.0;
+const RADIUS: f64 = 13.0;
 const STEP: Range<f64> = 28.0..33.0;
 /// The further length that an arrow gets from spare room: from a writer, and from a stream to its copy.
 const FROM_WRITER: f64 = 30.0;
@@ -33,8 +33,8 @@ const LINES_APART: f64 = 3.0;
 const SHORTEST_LINE: f64 = 80.0;
 /// The width below which cells keep two lines, because one would have no room for their words.
 const NARROW: f64 = 400.0;
-/// The space below everything.
-const FOOT: f64 = 8.0;
+/// The largest space below everything. A warning on the lower edge reaches into it.
+const FOOT: f64 = 13.0;
 
 /// The place of a stream from left to right, measured from the region's inner edge.
 #[derive(Clone, Copy)]
@@ -61,30 +61,23 @@ pub(super) struct Folded<'a> {
     writers: CardGroup,
     /// The height of the line with its name and servers.
     head: f64,
-    /// True if an arrow from a region above it would come down in its middle.
-    is_middle_taken: bool,
+    /// The number of regions that share the width above it. An arrow may come down from the middle of each.
+    regions_above: usize,
 }
 
 impl<'a> Folded<'a> {
-    /// Arranges a region in a width. If its middle is taken, the writers keep to the left.
+    /// Arranges a region in a width. Its writers keep clear of the arrows from the regions above it.
     pub(super) fn new(
         cluster: &'a ClusterSlots,
         width: f64,
         form: &'a Form,
-        is_middle_taken: bool,
+        regions_above: usize,
     ) -> Self {
         let is_wrapped = beside_name(cluster, width) < cluster.servers as f64 * STEP.start;
         let head = HEAD + if is_wrapped { WRAPPED } else { 0.0 };
         let rows = stream_rows(cluster, width - 2.0 * INNER, form);
-        let mut region = Self {
-            cluster,
-            form,
-            width,
-            rows,
-            writers: CardGroup::default(),
-            head,
-            is_middle_taken,
-        };
+        let mut region =
+            Self { cluster, form, width, rows, writers: CardGroup::default(), head, regions_above };
         region.writers = region.place_writers(true);
         region
     }
@@ -170,12 +163,12 @@ impl<'a> Folded<'a> {
         y = y.max(others.bottom());
         apps.push(others);
         ClusterLayout {
-            panel: Rect { h: cell.h.max(y + FOOT - cell.y), ..cell },
+            panel: Rect { h: cell.h.max(y + FOOT.min(form.arrow) - cell.y), ..cell },
             folded: true,
             radius: RADIUS,
             servers: self
                 .servers()
-                .map(|x| Point::new(cell.x + x, cell.y + self.head - 15.0))
+                .map(|x| Point::new(cell.x + x, cell.y + self.head - 14.0))
                 .collect(),
             row: true,
             tapes,
@@ -200,7 +193,12 @@ impl<'a> Folded<'a> {
 
     /// Places the writers above the streams that they write: between name and servers, or else below these.
     fn place_writers(&self, may_use_head: bool) -> CardGroup {
-        let Self { cluster, form, width, is_middle_taken, .. } = *self;
+        let Self { cluster, form, width, regions_above, .. } = *self;
+        let between_arrows = match regions_above {
+            0 => None,
+            1 => Some(0.0),
+            several => Some(width / several as f64),
+        };
         let is_writer = |slot: &usize| {
             let app = &cluster.apps[*slot];
             !app.is_below && !app.is_unused && !app.is_gone
@@ -214,11 +212,10 @@ impl<'a> Folded<'a> {
             match rows.flat_map(|row| &row.columns).find(|column| Some(column.slot) == stream) {
                 // A console comes late, and should not push the others aside.
                 _ if has_several && cluster.apps[*slot].side == Side::Any => 0.0,
-                Some(column) if !is_middle_taken || column.x > 0.0 => {
+                Some(column) if between_arrows.is_none() || column.x > 0.0 => {
                     INNER + column.x + column.w / 2.0
                 }
-                _ if is_middle_taken => 0.0,
-                _ => width / 2.0,
+                _ => between_arrows.unwrap_or(width / 2.0),
             }
         };
         slots.sort_by_key(|slot| {
@@ -248,7 +245,7 @@ impl<'a> Folded<'a> {
         let (mut writers, range, y) = if fits_head {
             (in_head, between, ABOVE_WRITERS)
         } else {
-            (below, whole, self.head + 2.0)
+            (below, whole, self.head + 4.0)
         };
         if writers.is_one_row() {
             writers.pull_towards(&centres, range);

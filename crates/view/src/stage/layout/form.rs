@@ -81,7 +81,7 @@ const LOW: Form = Form {
 const LOWEST: Form = Form { cell_lines: 1, most_keys: 5, link: 28.0, columns: 3, ..LOW };
 
 /// The forms in which every stream shows its messages.
-pub(super) const DETAILED: [Form; 9] = [
+pub(super) const DETAILED: [Form; 10] = [
     ROOMY,
     USUAL,
     SMALL_CARDS,
@@ -89,6 +89,7 @@ pub(super) const DETAILED: [Form; 9] = [
     Form { cards: CardSize::Low, most_keys: 8, ..COMPACT },
     Form { cards: CardSize::TwoLines, ..LOW },
     LOW,
+    Form { cards: CardSize::TwoLines, most_keys: 9, ..LOW },
     Form { most_keys: 5, ..LOW },
     LOWEST,
 ];

@@ -7,10 +7,10 @@
 //! If none does, the picture grows beyond the stage.
 
 mod cards;
-pub(crate) mod edges;
 mod folded;
 mod form;
 pub(crate) mod labels;
+pub(crate) mod links;
 mod ranks;
 mod readers;
 mod regions;
@@ -174,6 +174,3 @@ fn largest_scale(across: usize, has_folded: bool, stage: Rect) -> f64 {
 
 #[cfg(test)]
 mod tests;
-
-#[cfg(test)]
-mod fold_tests;

@@ -62,7 +62,8 @@ impl<'a> Regions<'a> {
     ) -> Self {
         let pad = pad(all.len(), window.w);
         let row = |(rank, row): (usize, &Vec<usize>)| {
-            let is_middle_taken = rank > 0 && (rows[rank - 1].len() % 2 == 1 || row.len() > 1);
+            let regions_above =
+                rank.checked_sub(1).map_or(0, |it| rows[it].len().div_ceil(row.len()));
             let gap = gap(all, row);
             let w = ((window.w - 2.0 * pad + gap) / row.len() as f64 - gap).max(NARROWEST);
             let region = |(n, &cluster): (usize, &usize)| Region {
@@ -70,7 +71,7 @@ impl<'a> Regions<'a> {
                 x: pad + n as f64 * (w + gap),
                 w,
                 folded: is_folded[cluster]
-                    .then(|| Folded::new(&all[cluster], w, form, is_middle_taken)),
+                    .then(|| Folded::new(&all[cluster], w, form, regions_above)),
             };
             let mut row: Vec<Region<'a>> = row.iter().enumerate().map(region).collect();
             if row.iter().flat_map(|it| &it.folded).any(Folded::has_writers_below_head) {
@@ -107,8 +108,7 @@ impl<'a> Regions<'a> {
     }
 
     /// Shares the spare height. What is above the streams gets its share as if all buckets had the usual
-    /// height, so that
-    /// a bucket grows downwards as long as there is room.
+    /// height, so that a bucket grows downwards as long as there is room.
     fn stretch(&self) -> Stretch {
         let none = Stretch::default();
         let least = self.height(none);

@@ -6,7 +6,6 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use super::edges::straightened;
 use crate::model::{Point, Rect, Way};
 
 /// The least distance of an arrow from solid things.
@@ -128,6 +127,24 @@ impl Router {
         self.drawn.push(points.clone());
         Way::Legs(points)
     }
+}
+
+/// Removes the points at which a line does not bend.
+fn straightened(way: &[Point]) -> Vec<Point> {
+    let mut out: Vec<Point> = Vec::new();
+    for at in way {
+        if out.last().is_some_and(|last| last.distance(*at) < 0.5) {
+            continue;
+        }
+        if let [.., a, b] = out[..]
+            && ((a.x - b.x).abs() < 0.5 && (b.x - at.x).abs() < 0.5
+                || (a.y - b.y).abs() < 0.5 && (b.y - at.y).abs() < 0.5)
+        {
+            out.pop();
+        }
+        out.push(*at);
+    }
+    out
 }
 
 /// The lines along which an arrow can run, and their crossings.

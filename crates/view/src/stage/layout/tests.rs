@@ -1,69 +1,94 @@
-//! Nothing overlaps, everything is in its place, and new things move nothing.
+//! Nothing overlaps, data flows down, and new things move little.
 
 use std::sync::Arc;
 
 use super::*;
+use crate::query::app_streams::Reading;
 
-const SIZES: [(f64, f64); 5] =
-    [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0), (320.0, 560.0), (1400.0, 800.0)];
+/// The stages of large and small pages, of embedded ones and of phones.
+const SIZES: [(f64, f64); 7] = [
+    (1400.0, 800.0),
+    (1280.0, 480.0),
+    (1280.0, 260.0),
+    (792.0, 500.0),
+    (820.0, 360.0),
+    (360.0, 420.0),
+    (320.0, 560.0),
+];
 
-fn hints((width, height): (f64, f64)) -> LayoutHints {
-    LayoutHints { width, height, ..LayoutHints::default() }
+fn laid_out(places: &Slots, (width, height): (f64, f64)) -> Layout {
+    Layout::new(places, LayoutHints { width, height, ..LayoutHints::default() })
 }
 
-/// Returns the places of folded regions, or of a single one that is unfolded.
-fn places(servers: &[usize], streams: usize, apps: usize) -> Slots {
-    let mut places = Slots::new(servers.iter().copied());
-    if servers.len() == 1 {
-        places.unfolding = Unfolding::Always;
+fn set_streams(places: &mut Slots, cluster: usize, names: &[&str]) {
+    let names: Vec<Arc<str>> = names.iter().map(|name| Arc::from(*name)).collect();
+    places.place_streams(cluster, &names.iter().collect::<Vec<_>>());
+}
+
+/// Adds an app that writes or reads a stream.
+fn add_app(places: &mut Slots, cluster: usize, name: &str, side: Side, stream: &str) {
+    let (_, app) = places.app(cluster, name, side).unwrap();
+    if side == Side::Reader {
+        app.reads = Some(Reading { stream: stream.into(), consumer: None });
+    } else {
+        app.writes = Some(stream.into());
     }
+}
+
+/// Returns regions with these numbers of servers. Every second app is a reader.
+fn regions(servers: &[usize], streams: &[&str], apps: usize) -> Slots {
+    let mut places = Slots::new(servers.iter().copied());
     for cluster in 0..servers.len() {
-        for n in 0..streams {
-            places.stream(cluster, &Arc::from(format!("S{n}")));
-        }
+        set_streams(&mut places, cluster, streams);
         for n in 0..apps {
-            let side = [Side::Left, Side::Right, Side::Middle][n % 3];
-            places.app(cluster, &Arc::from(format!("app{n}")), side);
+            let side = [Side::Writer, Side::Reader][n % 2];
+            add_app(&mut places, cluster, &format!("app{n}"), side, streams[n / 2 % streams.len()]);
         }
     }
     places
 }
 
-fn solids(layout: &Layout) -> Vec<Rect> {
+/// Returns the card of the app in a slot.
+fn card(cluster: &ClusterLayout, slot: usize) -> Rect {
+    let mut all = cluster.apps.iter().flat_map(|group| group.slots.iter().zip(&group.cards));
+    *all.find(|(own, _)| **own == slot).unwrap().1
+}
+
+/// Checks that nothing overlaps, and that everything is in view and with its region.
+fn check(layout: &Layout, case: &str) {
     let mut solids = Vec::new();
-    for cluster in &layout.clusters {
-        solids.extend(cluster.apps.iter().flatten());
-        solids.extend(cluster.tapes.iter().map(|tape| tape.rect));
-        let r = cluster.radius;
-        // Below a server in a compact row there are no bars.
-        let below = if cluster.folded { 10.0 } else { 30.0 };
-        let hex = |c: &Point| Rect::new(c.x - r, c.y - r - 10.0, 2.0 * r, 2.0 * r + below);
-        solids.extend(cluster.servers.iter().map(hex));
+    for (n, cluster) in layout.clusters.iter().enumerate() {
+        for other in &layout.clusters[n + 1..] {
+            assert!(!cluster.panel.overlaps(&other.panel), "{case}: two panels overlap");
+        }
+        let hexagons = cluster.servers.iter().map(|at| Rect::around(*at, cluster.radius));
+        let bars = cluster.tapes.iter().flat_map(|tape| &tape.bars).map(|bar| bar.rect);
+        let tapes = cluster.tapes.iter().map(|tape| tape.rect);
+        for solid in tapes.chain(bars).chain(hexagons).chain([cluster.fold()]) {
+            assert!(cluster.panel.grow(0.5).contains(&solid), "{case}: {solid:?} leaves its panel");
+            solids.push(solid);
+        }
+        assert!(layout.view.contains(&cluster.panel), "{case}: a panel is out of view");
+        solids.extend(cluster.cards());
     }
-    solids
+    for (n, one) in solids.iter().enumerate() {
+        assert!(layout.view.contains(one), "{case}: {one:?} is out of view");
+        for other in &solids[n + 1..] {
+            assert!(!one.overlaps(other), "{case}: {one:?} over {other:?}");
+        }
+    }
 }
 
 #[test]
-fn nothing_overlaps_and_everything_is_in_its_panel_and_in_view() {
+fn nothing_overlaps_with_any_number_of_regions_and_servers() {
     for size in SIZES {
         for clusters in 1..=8 {
             for servers in 1..=5 {
-                let layout = Layout::new(&places(&vec![servers; clusters], 3, 3), hints(size));
-                let case = format!("{size:?}, {clusters} clusters of {servers}");
-                let solids = solids(&layout);
-                for (n, a) in solids.iter().enumerate() {
-                    assert!(layout.view.contains(a), "{case}: {a:?} is out of view");
-                    for b in &solids[n + 1..] {
-                        assert!(!a.overlaps(b), "{case}: {a:?} over {b:?}");
-                    }
-                }
-                for (n, a) in layout.clusters.iter().enumerate() {
-                    assert!(layout.view.contains(&a.panel), "{case}");
-                    let tapes_in = a.tapes.iter().all(|tape| a.panel.contains(&tape.rect));
-                    assert!(tapes_in && !a.tapes.is_empty(), "{case}: {:?}", a.tapes);
-                    for b in &layout.clusters[n + 1..] {
-                        assert!(!a.panel.overlaps(&b.panel), "{case}");
-                    }
+                for unfolding in [Unfolding::OnRequest, Unfolding::Always] {
+                    let mut places = regions(&vec![servers; clusters], &["A", "B", "KV_c"], 4);
+                    places.unfolding = unfolding;
+                    let case = format!("{size:?}, {clusters} of {servers}, {unfolding:?}");
+                    check(&laid_out(&places, size), &case);
                 }
             }
         }
@@ -71,73 +96,133 @@ fn nothing_overlaps_and_everything_is_in_its_panel_and_in_view() {
 }
 
 #[test]
-fn every_stream_has_a_place_and_every_bucket_a_card_on_any_stage() {
-    for size in SIZES.into_iter().chain([(1280.0, 260.0), (390.0, 220.0)]) {
-        for streams in 1..=12 {
-            let mut places = Slots::new([3]);
-            for n in 0..streams {
-                let name = if n % 2 == 0 { format!("KV_{n}") } else { format!("S{n}") };
-                places.stream(0, &Arc::from(name));
-            }
-            let layout = Layout::new(&places, hints(size));
-            let tapes: Vec<Rect> = layout.clusters[0].tapes.iter().map(|tape| tape.rect).collect();
-            let case = format!("{size:?}, {streams} streams: {tapes:?}");
-            assert_eq!(tapes.len(), streams, "{case}");
-            assert!(layout.window.w <= size.0, "{case}: smaller than its natural size");
-            for (n, tape) in tapes.iter().enumerate() {
-                assert!(layout.clusters[0].panel.contains(tape), "{case}");
-                assert!(tapes[n + 1..].iter().all(|other| !tape.overlaps(other)), "{case}");
-                assert!(
-                    if n % 2 == 0 { tape.h > 3.0 * CARD_ROW } else { tape.h >= TAPE },
-                    "{case}"
-                );
-            }
-        }
-    }
-}
-
-#[test]
-fn one_more_app_or_stream_moves_nothing() {
+fn nothing_overlaps_with_any_number_of_streams_and_apps() {
+    let names =
+        ["KV_a", "B", "C", "OBJ_d", "E", "F", "G", "HIGH-VALUE-ORDERS", "KV_i", "J", "K", "L"];
     for size in SIZES {
-        let before = Layout::new(&places(&[3], 1, 1), hints(size));
-        let after = Layout::new(&places(&[3], 2, 2), hints(size));
-        let before = &before.clusters[0];
-        let after = &after.clusters[0];
-        assert_eq!(before.panel, after.panel, "{size:?}");
-        assert_eq!(before.servers, after.servers, "{size:?}");
-        assert_eq!(before.apps[0], after.apps[0], "{size:?}");
-        if size.1 > 400.0 {
-            assert_eq!(before.tapes[0], after.tapes[0], "{size:?}");
+        for streams in 1..=names.len() {
+            for apps in [0, 3, 20] {
+                let layout = laid_out(&regions(&[3], &names[..streams], apps), size);
+                check(&layout, &format!("{size:?}, {streams} streams, {apps} apps"));
+                assert!(layout.window.w <= size.0, "nothing is smaller than its natural size");
+            }
         }
     }
 }
 
 #[test]
-fn where_there_is_room_adding_apps_moves_nothing_until_two_rows_are_full() {
-    let before = Layout::new(&places(&[3], 1, 3), hints((640.0, 460.0)));
-    let after = Layout::new(&places(&[3], 1, 6), hints((640.0, 460.0)));
-    let before = &before.clusters[0];
-    let after = &after.clusters[0];
-    assert_eq!(before.servers, after.servers);
-    assert_eq!(before.tapes, after.tapes);
-    assert_eq!(before.apps[..], after.apps[..3]);
-    // Only the panel's upper edge moves; with a single row, nothing below it is left empty.
-    assert_eq!(before.panel.bottom(), after.panel.bottom());
-    assert_eq!(
-        before.panel.y - before.apps[0].unwrap().bottom(),
-        after.panel.y - after.apps[5].unwrap().bottom()
-    );
+fn the_user_decides_which_regions_are_folded_and_that_rearranges_nothing() {
+    let columns = |layout: &Layout| -> Vec<f64> {
+        let scale = layout.window.w;
+        layout.clusters.iter().map(|it| (20.0 * it.panel.centre().x / scale).round()).collect()
+    };
+    for size in SIZES {
+        let mut places = regions(&[3, 3, 3, 1], &["ORDERS", "TASKS", "KV_config"], 7);
+        let usual = columns(&laid_out(&places, size));
+        assert_eq!(columns(&laid_out(&places, (size.0, 200.0))), usual, "{size:?}, lower");
+        for bits in 0..16 {
+            let folded: Vec<bool> = (0..4).map(|n| bits >> n & 1 == 1).collect();
+            folded.iter().enumerate().for_each(|(n, folded)| places.fold(n, *folded));
+            let layout = laid_out(&places, size);
+            let case = format!("{size:?}, {folded:?}");
+            assert_eq!(layout.clusters.iter().map(|it| it.folded).collect::<Vec<_>>(), folded);
+            assert_eq!(columns(&layout), usual, "{case}");
+            check(&layout, &case);
+        }
+    }
+}
+
+#[test]
+fn data_flows_down_from_the_writer_to_the_reader_of_a_copy() {
+    for size in SIZES {
+        let mut places = Slots::new([3]);
+        set_streams(&mut places, 0, &["A-COPY", "ORDERS"]);
+        add_app(&mut places, 0, "reader", Side::Reader, "A-COPY");
+        add_app(&mut places, 0, "writer", Side::Writer, "ORDERS");
+        let (_, copy) = places.stream(0, "A-COPY").unwrap();
+        copy.origins = vec!["ORDERS".into()];
+        copy.consumers = vec!["billing".into()];
+        places.app(0, "reader", Side::Reader).unwrap().1.reads =
+            Some(Reading { stream: "A-COPY".into(), consumer: Some("billing".into()) });
+        places.rank(&[]);
+        let region = &laid_out(&places, size).clusters[0];
+        let [copy, origin] = [&region.tapes[0], &region.tapes[1]];
+        let all = [card(region, 1), origin.rect, copy.rect, copy.bars[0].rect, card(region, 0)];
+        assert!(all.array_windows().all(|[a, b]| a.bottom() < b.y), "{size:?}: {all:?}");
+    }
+}
+
+#[test]
+fn equals_stand_side_by_side_in_the_order_of_their_names() {
+    let mut places = Slots::new([3]);
+    set_streams(&mut places, 0, &["B", "A"]);
+    for name in ["worker-10", "worker-2", "worker-1"] {
+        add_app(&mut places, 0, name, Side::Reader, "A");
+    }
+    let region = &laid_out(&places, (1280.0, 522.0)).clusters[0];
+    let is_row = |all: &[Rect]| all.array_windows().all(|[a, b]| a.y == b.y && a.right() < b.x);
+    assert!(is_row(&[region.tapes[1].rect, region.tapes[0].rect]));
+    assert!(is_row(&[2, 1, 0].map(|slot| card(region, slot))));
+}
+
+#[test]
+fn regions_keep_their_places_when_the_copying_turns_around() {
+    let panels = |places: &Slots| -> Vec<Rect> {
+        laid_out(places, (1280.0, 522.0)).clusters.iter().map(|it| it.panel).collect()
+    };
+    let mut places = regions(&[3, 3], &["ORDERS"], 1);
+    places.rank(&[Copying { from: 1, to: 0 }]);
+    let before = panels(&places);
+    assert!(before[1].bottom() < before[0].y, "the origin stands above");
+    places.rank(&[Copying { from: 0, to: 1 }]);
+    assert_eq!(panels(&places), before);
+}
+
+#[test]
+fn in_an_unfolded_region_one_more_app_or_stream_moves_nothing() {
+    for size in SIZES.into_iter().filter(|(_, height)| *height > 400.0) {
+        let [before, after] = [(&["A"][..], 1), (&["A", "B"][..], 2)].map(|(streams, apps)| {
+            let mut places = regions(&[3], streams, apps);
+            places.unfolding = Unfolding::Always;
+            laid_out(&places, size).clusters.remove(0)
+        });
+        assert_eq!((before.panel, &before.servers), (after.panel, &after.servers), "{size:?}");
+        assert_eq!(card(&before, 0), card(&after, 0), "{size:?}");
+        // The cells may get fewer lines.
+        let [before, after] = [before, after].map(|it| Rect { h: 0.0, ..it.tapes[0].rect });
+        assert_eq!(before, after, "{size:?}");
+    }
+}
+
+#[test]
+fn a_bucket_grows_downwards() {
+    for size in [(1280.0, 522.0), (1440.0, 700.0)] {
+        let mut places = regions(&[3], &["KV_config"], 1);
+        let mut with = |keys: usize| {
+            places
+                .stream(0, "KV_config")
+                .unwrap()
+                .1
+                .reserve(StreamNeeds { keys, ..StreamNeeds::default() });
+            let layout = laid_out(&places, size);
+            (layout.window, layout.clusters[0].tapes[0].rect)
+        };
+        let (window, before) = with(3);
+        let (later_window, after) = with(4);
+        assert_eq!(window, later_window, "{size:?}");
+        assert!(after.h > before.h && after.y == before.y, "{size:?}: {before:?}, {after:?}");
+    }
 }
 
 #[test]
 fn the_usual_scenes_fit_the_usual_stages() {
-    for size in [(1280.0, 480.0), (1440.0, 640.0), (1280.0, 260.0), (845.0, 522.0), (390.0, 640.0)]
-    {
-        for places in [places(&[3], 2, 3), places(&[3, 3], 1, 2), places(&[3, 1, 1], 1, 2)] {
-            let layout = Layout::new(&places, hints(size));
+    for size in [(1280.0, 480.0), (1440.0, 640.0), (845.0, 522.0), (700.0, 350.0), (390.0, 640.0)] {
+        let one = regions(&[3], &["A", "B"], 3);
+        for places in [one, regions(&[3, 3], &["A"], 2), regions(&[3, 1, 1], &["A"], 2)] {
+            let layout = laid_out(&places, size);
             assert!(
                 layout.fits(),
-                "{size:?}, {} clusters: {:?}",
+                "{size:?}, {} regions: {:?}",
                 layout.clusters.len(),
                 layout.view
             );
@@ -145,69 +230,16 @@ fn the_usual_scenes_fit_the_usual_stages() {
     }
 }
 
+/// The stages beside a lesson in frames of 358 by 640 and, with the console open, of 700 by 520; a flat one.
 #[test]
-fn a_large_stage_draws_things_larger_until_they_need_the_room() {
-    let scale =
-        |streams| 1280.0 / Layout::new(&places(&[3], streams, 3), hints((1280.0, 480.0))).window.w;
-    assert!(scale(1) > 1.2 && scale(2) == scale(1));
-    assert_eq!(scale(30), 1.0);
-}
-
-#[test]
-fn a_card_grows_downwards() {
-    for (size, keys) in [((1280.0, 306.0), 30), ((1440.0, 700.0), 14), ((1280.0, 522.0), 10)] {
-        let mut places = Slots::new([3]);
-        places.stream(0, &Arc::from("KV_config"));
-        let before = Layout::new(&places, hints(size));
-        let keys: Vec<String> = (0..keys).map(|n| format!("key{n}")).collect();
-        places.rows(0, 0, usize::MAX, &keys.iter().map(String::as_str).collect::<Vec<_>>(), 0);
-        let after = Layout::new(&places, hints(size));
-        assert_eq!(before.window, after.window, "{size:?}");
-        let [before, after] = [before, after].map(|layout| layout.clusters[0].tapes[0].rect);
-        assert!(
-            after.h > before.h && (after.y - before.y).abs() < 0.01,
-            "{size:?}: {before:?}, {after:?}"
-        );
-    }
-}
-
-#[test]
-fn a_flat_stage_has_its_streams_in_view_beside_the_servers() {
-    for servers in 1..=5 {
-        let layout = Layout::new(&places(&[servers], 2, 3), hints((1160.0, 196.0)));
-        assert!(layout.fits(), "{:?}", layout.view);
-        let solids = solids(&layout);
-        for (n, a) in solids.iter().enumerate() {
-            assert!(solids[n + 1..].iter().all(|b| !a.overlaps(b)), "{servers} servers: {a:?}");
-        }
-    }
-}
-
-/// The stages beside a lesson in frames of 358 by 640 and, with the console open, of 700 by 520.
-#[test]
-fn the_stage_of_a_small_frame_shows_a_cluster_whole() {
-    for size in [(358.0, 236.0), (428.0, 249.0)] {
+fn a_small_stage_shows_an_unfolded_cluster_whole() {
+    for size in [(358.0, 236.0), (428.0, 249.0), (1160.0, 196.0)] {
         for servers in 1..=5 {
-            let layout = Layout::new(&places(&[servers], 1, 4), hints(size));
+            let mut places = regions(&[servers], &["A"], 4);
+            places.unfolding = Unfolding::Always;
+            let layout = laid_out(&places, size);
             assert!(layout.fits(), "{size:?}: {:?}", layout.view);
-            let solids = solids(&layout);
-            for (n, a) in solids.iter().enumerate() {
-                assert!(solids[n + 1..].iter().all(|b| !a.overlaps(b)), "{size:?}: {a:?}");
-            }
+            check(&layout, &format!("{size:?}, {servers} servers"));
         }
-        let [few, many] = [3, 9].map(|apps| Layout::new(&places(&[3], 1, apps), hints(size)));
-        assert_eq!(few.clusters[0].apps[..], many.clusters[0].apps[..3]);
-        assert_eq!(many.clusters[0].apps.len(), 9);
     }
-}
-
-#[test]
-fn a_place_is_kept() {
-    let mut places = Slots::new([3]);
-    let a: Arc<str> = "Z".into();
-    let b: Arc<str> = "A".into();
-    assert_eq!(places.stream(0, &a), Some(0));
-    assert_eq!(places.stream(0, &b), Some(1));
-    assert_eq!(places.stream(0, &a), Some(0));
-    assert_eq!(places.stream(7, &a), None);
 }

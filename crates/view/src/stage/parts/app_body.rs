@@ -126,6 +126,9 @@ fn add_tasks(
     );
     let Some(does) = card.does.take() else { return };
     let status = |text: &str| line(card, text, rect.h - 11.0, does.style, does.tone);
+    let long_or_short = |long: &str, short: &str| {
+        status(if does.style.width(long) <= rect.w - 2.0 * PAD { long } else { short })
+    };
     match (&mut timer, client.and_then(Client::activity)) {
         (Some(timer), _) => {
             timer.bar = Rect { y: rect.y + TOP + 25.0, h: 4.0, ..timer.bar };
@@ -140,15 +143,10 @@ fn add_tasks(
             timer.text = Some(TimerText { label, after: "left" });
         }
         (_, Some(Activity::Idle)) => {
-            let long = "Waits for a message";
-            card.does = Some(status(if does.style.width(long) <= rect.w - 2.0 * PAD {
-                long
-            } else {
-                "Idle"
-            }));
+            card.does = Some(long_or_short("Waits for a message", "Idle"));
         }
         (_, Some(Activity::Crashed { tasks })) if !tasks.is_empty() => {
-            card.does = Some(status("Crashed before its ack"));
+            card.does = Some(long_or_short("Crashed before its ack", "Crashed"));
         }
         _ => card.does = Some(status(&does.text)),
     }
@@ -212,8 +210,8 @@ fn add_transfer(view: StageContext<'_>, transfer: &Transfer, card: &mut AppPill)
         Progress::Sent => "sent",
         Progress::NotSent => "could not send",
         Progress::Receiving(_) => "gets",
-        Progress::DigestMatches | Progress::DigestDiffers => "got",
-        Progress::NotReceived => "could not get",
+        Progress::DigestMatches => "got",
+        Progress::DigestDiffers | Progress::NotReceived => "could not get",
     };
     let chunks = count(transfer.chunks.len() as u64, "chunk");
     let (brief, more, tone) = match progress {
@@ -225,9 +223,11 @@ fn add_transfer(view: StageContext<'_>, transfer: &Transfer, card: &mut AppPill)
         }
         Progress::DigestMatches => ("The digest matches".to_owned(), "", Token::Ack),
         Progress::DigestDiffers => ("The digest does not match".to_owned(), "", Token::Fault),
-        Progress::NotSent | Progress::NotReceived => {
-            ("It got an error".to_owned(), "", Token::Fault)
+        Progress::NotSent => {
+            let acked = transfer.chunks.iter().filter(|has_ack| **has_ack).count();
+            (format!("Acks for {acked} of {chunks}"), "", Token::Fault)
         }
+        Progress::NotReceived => ("It got an error".to_owned(), "", Token::Fault),
     };
     let status = format!("{brief}{more}");
     card.a11y = format!(", {verb} {name}: {status}");

@@ -108,13 +108,19 @@ impl Contents {
                         words.note = Some("deleted".to_owned());
                     }
                 }
-                Entry::Upload { upload, grows } => {
-                    if !grows && upload.chunks.contains(&seq) {
-                        words.note = Some("orphaned".to_owned());
-                    }
-                }
+                Entry::Upload { .. } => {}
             }
         }
+        if self.is_orphan(seq) {
+            words.note = Some("orphaned".to_owned());
+        }
+    }
+
+    /// Returns whether a message is a chunk of an upload that ended without its metadata.
+    pub(super) fn is_orphan(&self, seq: u64) -> bool {
+        self.entries.iter().any(|entry| {
+            matches!(entry, Entry::Upload { upload, grows: false } if upload.chunks.contains(&seq))
+        })
     }
 }
 

@@ -15,7 +15,9 @@ use super::object_rows::ObjectColumns;
 use super::sequences::Sequences;
 use crate::base::format::count;
 use crate::base::palette::Token;
-use crate::model::{Anchor, Card, CardRow, Label, Point, Rect, Tape, TextStyle, ViewSwitch};
+use crate::model::{
+    Anchor, Card, CardRow, CellKind, Label, Point, Rect, Tape, TextStyle, ViewSwitch,
+};
 use crate::stage::layout::labels::{fit_name, in_row, shown_first};
 use crate::stage::layout::{KEYS_HEADING, KEYS_PAD, TapePlace};
 
@@ -54,6 +56,12 @@ pub(super) fn fill(
         let left = if is_aligned { keys.revisions() } else { rect.x };
         let area = Rect::new(left, rect.y, rect.right() - left, place.cells_height);
         strip = cells::draw(view, sequences, &[], area, 0.0);
+        for cell in strip.cells.iter_mut().filter(|cell| contents.is_orphan(cell.seq)) {
+            cell.kind = CellKind::Orphan;
+            cell.tone = Token::Fault;
+            cell.label.tone = Token::Fault;
+            cell.topic = None;
+        }
         add_headings(owner, noun, Rect { h: place.cells_height, ..rect }, area.x, &mut card);
     }
     let objects = ObjectColumns::new(entries(), row(0), has_stream);

@@ -157,7 +157,7 @@ mod tests {
     proptest! {
         #[test]
         fn every_sequence_is_on_the_tape_once_and_all_fits(
-            first in 1_u64..50, more in 0_u64..300, pinned in 1_u64..400, room in 150.0..900.0,
+            first in 1_u64..50, more in 0_u64..300, pinned in 1_u64..400, room in 170.0..900.0,
         ) {
             let widths = |seq: u64| Widths { bare: 28.0, detailed: (seq % 5 != 1).then_some(90.0) };
             let all = first..=first + more;

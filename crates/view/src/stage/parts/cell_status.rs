@@ -23,7 +23,7 @@ const BASE_LINE: f64 = 14.0;
 /// The least width of a stream that has the names of several readers at the left of their rows.
 const WIDE: f64 = 420.0;
 /// The largest width of such a name.
-const NAME: f64 = 130.0;
+const NAME: f64 = 150.0;
 
 /// Someone for whom the status is shown.
 struct Reader<'a> {

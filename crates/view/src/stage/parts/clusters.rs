@@ -106,7 +106,7 @@ pub(super) fn add_note(
 fn dark_plate(text: &str) -> Pill {
     let style = TextStyle::Title;
     let w = style.width(text) + 24.0;
-    let rect = Rect::new(-w / 2.0, -13.0, w, 20.0);
+    let rect = Rect::new(-w / 2.0, -11.0, w, 20.0);
     let label = in_row(text.to_owned(), rect, 0.0, style, Token::OnMark);
     Pill { rect, label: Label { anchor: Anchor::Middle, ..label } }
 }
@@ -114,10 +114,15 @@ fn dark_plate(text: &str) -> Pill {
 /// Moves a plate from the origin to the lower edge of a panel, beside the links that leave in its middle.
 pub(super) fn on_lower_edge(panel: Rect, plate: &Pill, placer: &mut LabelPlacer) -> Pill {
     let half = plate.rect.w / 2.0 + 16.0;
-    let at = |x: f64| plate.moved(Point::new(x, panel.bottom() - 1.0));
-    let mut places = [panel.x + half, panel.right() - half].into_iter().map(at);
-    let is_free = |pill: &Pill| panel.w > 4.0 * half && placer.is_free(&pill.rect);
-    let pill = places.find(is_free).unwrap_or_else(|| at(panel.centre().x));
+    let at = |x: f64| plate.moved(Point::new(x, panel.bottom() - 2.0));
+    let [left, right] = [panel.x + half, panel.right() - half].map(at);
+    let pill = if panel.w < 4.0 * half {
+        at(panel.centre().x)
+    } else if !placer.is_free(&left.rect) && placer.is_free(&right.rect) {
+        right
+    } else {
+        left
+    };
     placer.take(pill.rect);
     pill
 }

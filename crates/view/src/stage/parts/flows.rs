@@ -109,7 +109,13 @@ fn route(view: StageContext<'_>, router: &mut Router, from: End<'_>, to: End<'_>
 
 /// Returns the short arrow into a stream whose origin does not exist.
 fn stub(router: &mut Router, to: End<'_>) -> Way {
-    let Port { at, outside, .. } = entries(to.place, to.tape)[0];
+    let Port { mut at, mut outside, .. } = entries(to.place, to.tape)[0];
+    if !to.place.is_line {
+        // Its red tip must not lie on that of a healthy arrow.
+        let has_room = at.x + 3.0 * STUB < to.place.rect.right();
+        at.x += if has_room { 2.0 * STUB } else { -2.0 * STUB };
+        outside.x = at.x;
+    }
     router.add(&[Point::new(outside.x + STUB, outside.y), outside, at])
 }
 

@@ -9,7 +9,7 @@ use super::links::{BAND_EDGE, leaf_line, line, state, with_label};
 use crate::base::entity::Entity;
 use crate::base::format::{count, link_properties};
 use crate::model::{Band, FlowLine, LinkKind, LinkLine, LinkState, Point, Rect, Way};
-use crate::stage::layout::edges::EdgeRouter;
+use crate::stage::layout;
 use crate::stage::layout::labels::LabelPlacer;
 
 /// The distance from an arrow that a message with its subject leaves free.
@@ -49,12 +49,12 @@ pub(super) fn joins<'a>(view: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<
         })
         .unzip();
     let panels: Vec<Rect> = all.iter().map(|cluster| cluster.panel).collect();
-    let ways = EdgeRouter::new(view.layout.view, &panels).joins(&ends);
+    let ways = layout::links::joins(view.layout.view, &panels, &ends);
     let all = links.into_iter().zip(ends).zip(ways);
     let join = |((link, (first, second)), way)| {
         let clusters = [first, second];
         let (shared, band) = along_flow(view, clusters, flows).unzip();
-        Join { link, clusters, band, way: Way::Legs(shared.unwrap_or(way)) }
+        Join { link, clusters, band, way: shared.map_or(way, Way::Legs) }
     };
     all.map(join).collect()
 }

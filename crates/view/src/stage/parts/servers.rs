@@ -90,7 +90,7 @@ pub(super) fn draw(
                 leads: said.map(|text| crown_text(text, *centre, radius)),
                 meta_leader,
                 in_super_cluster: world.is_in_super_cluster(n),
-                cross: (state == UpState::Down).then(|| crown(*centre, radius)),
+                cross: (state == UpState::Down).then(|| cross(*centre, radius)),
                 mark: fault_plate(
                     view,
                     process,
@@ -168,10 +168,10 @@ fn max_plate_width(layout: &ClusterLayout, centre: Point) -> f64 {
     away.fold(WIDE, f64::min) - 6.0
 }
 
-/// Returns the place of a server's crown, or of its cross if it is down: above it, clear of its name and of
-/// the plate on its lower edge.
-fn crown(centre: Point, radius: f64) -> Rect {
-    Rect::new(centre.x - 5.0, centre.y - radius - 14.0, 10.0, 10.0)
+/// Returns the place of the cross of a server that is down: above it, clear of its name and of the
+/// plate on its lower edge.
+fn cross(centre: Point, radius: f64) -> Rect {
+    Rect::new(centre.x - 4.0, centre.y - radius - 10.0, 8.0, 8.0)
 }
 
 /// Returns the text beside a server's crown.

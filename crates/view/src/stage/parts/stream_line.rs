@@ -68,6 +68,10 @@ pub(super) fn fill(
             Anchor::Start,
             Token::Text,
         )),
+        None if sequences.end() == 0 && !tape.subjects.is_empty() => {
+            let text = fit(&format!("stores {}", tape.subjects.join(", ")), style, rest.w - 10.0);
+            words.push(label(text, rect.x + 6.0, Anchor::Start, Token::Faint));
+        }
         None => {
             let row = cells::draw(view, sequences, &[], rest, 0.0);
             tape.cells = row.cells;

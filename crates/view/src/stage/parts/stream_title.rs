@@ -36,12 +36,17 @@ pub(super) fn add(
         tape.badge.iter().for_each(|badge| placer.take(badge.rect));
     }
     let Some(config) = stream.config() else { return };
-    let usage = Usage::of(stream).map(|usage| usage.texts[0].clone());
+    let style = TextStyle::Small;
+    let widest = free.iter().map(|room| room.end - room.start).fold(0.0, f64::max);
+    let usage = Usage::of(stream).map(
+        |Usage { texts: [long, short], .. }| {
+            if style.width(&long) <= widest { long } else { short }
+        },
+    );
     let words = match BucketKind::of(config).filter(|_| tape.card.is_some()) {
         Some(kind) => bucket_words(kind, config, usage, tape),
         None => usage.into_iter().chain(stream_words(config)).collect(),
     };
-    let style = TextStyle::Small;
     let mut words = words.into_iter().peekable();
     let last = free.len().saturating_sub(1);
     for (n, room) in free.into_iter().enumerate() {

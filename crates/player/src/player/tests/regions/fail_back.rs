@@ -97,6 +97,7 @@ fn a_new_leaf_depends_on_its_hub_and_a_dead_server_leads_nothing() {
 fn the_consumer_that_a_promotion_leaves_behind_feeds_nothing() {
     let mut user = User::of(two_regions());
     user.publishes("checkout", 1);
+    user.0.dispatch(PlayerCommand::Fold(US));
     says(&format!("{:?}", user.0.view_model().stage.tapes), "feeds mirror ORDERS_MIRROR");
     user.does(&stream(EU, "ORDERS_MIRROR"), "Promote", &[]);
     says(&format!("{:?}", user.0.view_model().stage.tapes), "once fed mirror ORDERS");

@@ -37,7 +37,8 @@ fn a_missing_origin_is_named_and_its_arrow_begins_at_no_stream() {
     assert!(line.origin.is_some() && !line.state.is_bad(), "{line:?}");
     let plate = missing.plate.as_ref().unwrap();
     assert_eq!(plate.label.text, "no stream AIR");
-    assert!((missing.way.point(0.0).x - plate.rect.x).abs() < 2.0);
+    assert!(missing.origin.is_none() && missing.way.crosses(&plate.rect.grow(8.0)));
+    assert!(missing.way.point(1.0).distance(line.way.point(1.0)) > 20.0, "it has its own tip");
     says(&format!("{:?}", stage.tapes), "no origin: AIR");
 }
 

@@ -1,0 +1,164 @@
+//! What the folded stage shows without any other text: for buckets, objects, work queues, mirrors and sources.
+
+use std::collections::BTreeSet;
+
+use windtunnel_engine::world::scenes;
+use windtunnel_view::model::{AppPill, CellKind, ChipLook, Label, LayoutHints, Rect, Tape};
+use windtunnel_view::{Class, Pace};
+
+use super::actions::run;
+use super::*;
+
+const TICK_MS: f64 = 20.0;
+
+fn player_of(topology: windtunnel_engine::world::Topology) -> Player {
+    let mut player = Player::new(World::new(topology).unwrap());
+    let hints = LayoutHints { width: 1280.0, height: 600.0, ..player.hints() };
+    player.dispatch(PlayerCommand::SetHints(hints));
+    player
+}
+
+/// Lets the clock run in real time, and returns every picture.
+fn real_time(player: &mut Player, seconds: f64) -> Vec<ViewModel> {
+    player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
+    player.dispatch(PlayerCommand::Play);
+    let frame = |_| {
+        player.tick(TICK_MS);
+        player.view_model()
+    };
+    (0..(seconds * 1_000.0 / TICK_MS) as usize).map(frame).collect()
+}
+
+fn tape<'a>(model: &'a ViewModel, name: &str) -> &'a Tape {
+    model.stage.tapes.iter().find(|tape| tape.stream_name() == name).unwrap()
+}
+
+fn card<'a>(model: &'a ViewModel, name: &str) -> &'a AppPill {
+    model.stage.apps.iter().find(|app| app.name.text == name).unwrap()
+}
+
+fn texts<'a>(labels: impl IntoIterator<Item = &'a Label>) -> Vec<&'a str> {
+    labels.into_iter().map(|label| label.text.as_str()).collect()
+}
+
+#[test]
+fn a_revision_stands_below_its_message_in_the_colour_of_its_key_and_the_watcher_has_it() {
+    let mut player = player_of(scenes::config_bucket());
+    run(&mut player, &["admin> nats kv put config db.host db-9"]);
+    let model = player.view_model();
+    let bucket = tape(&model, "KV_config");
+    let mut tones = BTreeSet::new();
+    for row in &bucket.card.as_ref().unwrap().rows {
+        for revision in &row.cells {
+            let message = bucket.cells.iter().find(|cell| cell.seq == revision.seq).unwrap();
+            assert_eq!((revision.rect.x, revision.tone), (message.rect.x, message.tone));
+        }
+        assert!(tones.insert(format!("{:?}", row.cells[0].tone)), "each key has its own colour");
+    }
+    let solid: Vec<u64> = bucket.all_cells().filter(|it| it.is_lit).map(|it| it.seq).collect();
+    assert_eq!(solid, [5, 5]);
+    assert_eq!(texts(&card(&model, "api").words)[1..], ["db.host = db-9", "db.port = 5432"]);
+}
+
+#[test]
+fn a_missing_chunk_is_a_gap_in_the_store_and_at_the_reader_whose_digest_differs() {
+    let mut player = player_of(scenes::object_store());
+    let get = "nats object get assets logo.svg";
+    run(&mut player, &[get]);
+    assert_eq!(texts(&card(&player.view_model(), "cli").does), ["The digest matches"]);
+    run(&mut player, &["nats stream rmm OBJ_assets 2 -f", get]);
+    let model = player.view_model();
+    let row = &tape(&model, "OBJ_assets").card.as_ref().unwrap().rows[0];
+    assert!(row.cells[0].rect.x < row.gaps[0].x && row.gaps[0].x < row.cells[1].rect.x);
+    let reader = card(&model, "cli");
+    let looks: Vec<ChipLook> = reader.chips.iter().map(|chip| chip.look).collect();
+    assert_eq!(looks, [ChipLook::Pale, ChipLook::Dashed, ChipLook::Pale]);
+    assert_eq!(texts(&reader.does), ["The digest does not match"]);
+}
+
+#[test]
+fn a_task_names_its_worker_and_after_a_crash_counts_down_to_its_redelivery() {
+    let mut player = player_of(scenes::work_queue());
+    let model = real_time(&mut player, 1.0).pop().unwrap();
+    assert_eq!(texts(&tape(&model, "TASKS").statuses)[0], "with worker-1");
+    player.enter("fault crash worker-1");
+    let model = real_time(&mut player, 1.0).pop().unwrap();
+    let times = texts(model.motion.countdowns.iter().flat_map(|it| &it.label));
+    assert!(times.iter().any(|text| text.starts_with("again in ")), "{times:?}");
+}
+
+/// Returns the pictures of a mirror whose origin gets five orders a second.
+fn steady_mirror(latency: &str) -> Vec<ViewModel> {
+    let mut player = player_of(scenes::two_regions());
+    run(&mut player, &[&format!("link us-east eu-west --latency {latency}")]);
+    player.enter("checkout> nats pub -J orders.new tea --count 100 --sleep 200ms");
+    real_time(&mut player, 3.0);
+    real_time(&mut player, 2.0)
+}
+
+#[test]
+fn in_real_time_twice_the_latency_shows_twice_as_many_messages_on_their_way() {
+    let on_their_way = |latency: &str| {
+        let frames = steady_mirror(latency);
+        let packets = frames.iter().flat_map(|model| &model.motion.packets);
+        let copies = packets.filter(|it| it.class == Class::Mirror && it.chip.is_some());
+        copies.count() as f64 / frames.len() as f64
+    };
+    let [near, far] = ["400ms", "800ms"].map(on_their_way);
+    assert!((near - 2.0).abs() < 0.3 && (far - 4.0).abs() < 0.3, "{near}, {far}");
+}
+
+#[test]
+fn a_mirror_has_the_same_numbers_below_its_origin_and_expects_those_on_their_way() {
+    for model in steady_mirror("600ms") {
+        let origin = tape(&model, "ORDERS");
+        let mirror = tape(&model, "ORDERS_MIRROR");
+        let columns = |tape: &Tape| Vec::from_iter(tape.cells.iter().map(|it| (it.seq, it.rect.x)));
+        assert!(columns(origin).starts_with(&columns(mirror)));
+        let expected = mirror.cells.iter().filter(|cell| cell.kind == CellKind::Expected);
+        assert!((2..=4).contains(&expected.count()));
+    }
+}
+
+#[test]
+fn in_the_whole_picture_copies_stay_on_their_arrows_and_busy_workers_show_it() {
+    let mut player = player_of(scenes::whole_picture());
+    let frames = real_time(&mut player, 4.0);
+    assert!(frames.iter().any(|model| model.stage.apps.iter().any(|app| app.timer.is_some())));
+    let order = tape(frames.last().unwrap(), "ORDERS").cells.last().unwrap().entity.clone();
+    player.dispatch(PlayerCommand::Select(Some(order)));
+    let mut copies = 0;
+    for model in real_time(&mut player, 4.0) {
+        let flows = model.stage.flows.iter().map(|flow| &flow.way);
+        let ways: Vec<_> = flows.chain(model.stage.links.iter().map(|link| &link.way)).collect();
+        let region = |process| player.world().cluster_of(process);
+        for packet in model.motion.packets.iter().filter(|it| region(it.from) != region(it.to)) {
+            copies += 1;
+            assert!(
+                ways.iter().any(|way| way.crosses(&Rect::around(packet.at, 5.0))),
+                "{packet:?}"
+            );
+        }
+    }
+    assert!(copies > 0);
+}
+
+#[test]
+fn an_aggregate_colours_by_origin_and_shows_what_a_filter_left_out() {
+    let mut seen = None;
+    legibility::play("lessons/sources.md", |player| seen = Some(player.view_model()));
+    let model = seen.unwrap();
+    let aggregate = model.stage.tapes.last().unwrap();
+    let origins = &model.stage.tapes[..2];
+    assert_ne!(origins[0].cells[0].tone, origins[1].cells[0].tone);
+    for origin in origins {
+        assert!(origin.rect.bottom() < aggregate.rect.y);
+        assert!(aggregate.cells.iter().any(|cell| cell.tone == origin.cells[0].tone));
+    }
+    let mut statuses = String::new();
+    legibility::play("lessons/filters.md", |player| {
+        let model = player.view_model();
+        statuses.extend(texts(model.stage.tapes.iter().flat_map(|tape| &tape.statuses)));
+    });
+    assert!(statuses.contains("filtered out") && statuses.contains("copied"), "{statuses}");
+}

@@ -1,0 +1,137 @@
+//! The lines of links between panels: straight between neighbours, and else around the panels between them.
+
+use super::routing::{LANE, Port, Router};
+use crate::model::{Point, Rect, Way};
+
+/// The height at which lines leave at the left and the right: beside the name and the servers.
+const HEAD: f64 = 29.0;
+/// The least distance of a line from a panel's corner.
+const CORNER: f64 = 24.0;
+/// The distance between lines that leave a panel at the same side.
+const APART: f64 = 9.0;
+
+/// Returns a line for each pair of panels, from the first to the second.
+pub(crate) fn joins(view: Rect, panels: &[Rect], pairs: &[(usize, usize)]) -> Vec<Way> {
+    let mut router = Router::new(view, panels.to_vec());
+    let mut add_straight = |&(from, to): &(usize, usize)| {
+        let line = straight(panels[from], panels[to]).filter(|line| !is_blocked(panels, *line))?;
+        Some(router.add(&line))
+    };
+    let straight: Vec<Option<Way>> = pairs.iter().map(&mut add_straight).collect();
+    let mut bent = vec![0; panels.len()];
+    let mut add_bent = |&(from, to): &(usize, usize)| {
+        let [from, to] = [from, to].map(|panel| {
+            bent[panel] += 1;
+            ports(panels[panel], bent[panel])
+        });
+        router.around(&from, &to, &[])
+    };
+    let all = straight.into_iter().zip(pairs);
+    all.map(|(way, pair)| way.unwrap_or_else(|| add_bent(pair))).collect()
+}
+
+/// Returns the straight line between two panels, if they stand beside or above each other.
+fn straight(from: Rect, to: Rect) -> Option<[Point; 2]> {
+    if from.y == to.y {
+        let ends = if from.x < to.x { [from.right(), to.x] } else { [from.x, to.right()] };
+        return Some(ends.map(|x| Point::new(x, from.y + HEAD)));
+    }
+    let left = from.x.max(to.x);
+    let right = from.right().min(to.right());
+    if right - left < 2.0 * CORNER {
+        return None;
+    }
+    let ends = if from.y < to.y { [from.bottom(), to.y] } else { [from.y, to.bottom()] };
+    Some(ends.map(|y| Point::new(f64::midpoint(left, right), y)))
+}
+
+/// Returns the places at which the `nth` line with bends can leave a panel, counted from 1.
+fn ports(panel: Rect, nth: u32) -> Vec<Port> {
+    let aside = f64::from(nth) * APART;
+    let mut ports = Port::at_sides(Rect { h: 2.0 * (HEAD + aside), ..panel }, 0.0).to_vec();
+    for x in [panel.x + CORNER + aside, panel.right() - CORNER - aside] {
+        // Opposite sides differ, so that crossing lines do not meet.
+        ports.push(Port::below(panel, x + APART / 2.0, 0.0));
+        let outside = Point::new(x, panel.y - LANE);
+        ports.push(Port { at: Point::new(x, panel.y), outside, cost: 0.0 });
+    }
+    ports
+}
+
+fn is_blocked(panels: &[Rect], [from, to]: [Point; 2]) -> bool {
+    let line = Rect::between(from, to).grow(0.1);
+    panels.iter().any(|panel| panel.grow(-0.5).overlaps(&line))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const VIEW: Rect = Rect::new(0.0, 0.0, 800.0, 480.0);
+
+    /// Returns the lines, and checks that each has right angles, crosses no panel and covers no other.
+    fn joins(panels: &[Rect], pairs: &[(usize, usize)]) -> Vec<Vec<Point>> {
+        let points = |way: &Way| way.legs().map(|[from, _]| from).chain([way.point(1.0)]).collect();
+        let laid: Vec<Vec<Point>> = super::joins(VIEW, panels, pairs).iter().map(points).collect();
+        let legs = |way: &[Point]| way.windows(2).map(|leg| (leg[0], leg[1])).collect::<Vec<_>>();
+        for (n, way) in laid.iter().enumerate() {
+            for (a, b) in legs(way) {
+                assert!((a.x - b.x).abs() < 0.1 || (a.y - b.y).abs() < 0.1, "{way:?}");
+                assert!(!is_blocked(panels, [a, b]), "through a panel: {way:?}");
+            }
+            let others = laid.iter().take(n).flat_map(|way| legs(way));
+            for (a, b) in others {
+                for (c, d) in legs(way) {
+                    let along = |p: f64, q: f64, r: f64, s: f64| {
+                        p.max(q).min(r.max(s)) - p.min(q).max(r.min(s))
+                    };
+                    let flat = (a.y - b.y).abs() < 0.1 && (c.y - d.y).abs() < 0.1;
+                    let steep = (a.x - b.x).abs() < 0.1 && (c.x - d.x).abs() < 0.1;
+                    let near = |p: f64, q: f64| (p - q).abs() < 3.0;
+                    assert!(
+                        !(flat && near(a.y, c.y) && along(a.x, b.x, c.x, d.x) > 1.0),
+                        "{laid:?}"
+                    );
+                    assert!(
+                        !(steep && near(a.x, c.x) && along(a.y, b.y, c.y, d.y) > 1.0),
+                        "{laid:?}"
+                    );
+                }
+            }
+        }
+        laid
+    }
+
+    const ALL: [(usize, usize); 6] = [(0, 1), (0, 2), (0, 3), (1, 2), (1, 3), (2, 3)];
+
+    #[test]
+    fn three_in_a_row_and_one_below_are_joined_in_the_room_that_is_free() {
+        let mut panels: Vec<Rect> =
+            (0..3).map(|n| Rect::new(20.0 + 273.0 * f64::from(n), 26.0, 234.0, 214.0)).collect();
+        panels.push(Rect::new(293.0, 280.0, 234.0, 130.0));
+        let ways = joins(&panels, &ALL);
+        let bends: Vec<usize> = ways.iter().map(|way| way.len() - 2).collect();
+        // Neighbours are joined straight, the outer two around the middle, and both across and down into the
+        // one below.
+        assert_eq!(bends, [0, 2, 1, 0, 0, 1], "{ways:?}");
+        assert!(ways[2][1].x < 254.0 && ways[5][1].x > 566.0);
+    }
+
+    #[test]
+    fn four_in_a_square_are_joined_straight_and_across() {
+        let at = |x: f64, y: f64| Rect::new(10.0 + x * 192.0, 12.0 + y * 282.0, 178.0, 220.0);
+        let panels = [at(0.0, 0.0), at(1.0, 0.0), at(0.0, 1.0), at(1.0, 1.0)];
+        let ways = joins(&panels, &ALL);
+        let bends: Vec<usize> = ways.iter().map(|way| way.len() - 2).collect();
+        assert_eq!(bends, [0, 0, 2, 2, 0, 0], "{ways:?}");
+    }
+
+    #[test]
+    fn one_above_the_other_and_beside_something_large_are_joined_around_it() {
+        let small = |n: f64| Rect::new(560.0, 12.0 + 155.0 * n, 220.0, 140.0);
+        let panels = [Rect::new(20.0, 12.0, 500.0, 456.0), small(0.0), small(1.0), small(2.0)];
+        let ways = joins(&panels, &ALL);
+        assert_eq!(ways[3].len(), 2, "from one to the one below it: {ways:?}");
+        assert!(ways[4].len() > 2, "and around it to the next: {ways:?}");
+    }
+}
