@@ -148,8 +148,8 @@ fn an_aggregate_colours_by_origin_and_shows_what_a_filter_left_out() {
     let mut seen = None;
     legibility::play("lessons/sources.md", |player| seen = Some(player.view_model()));
     let model = seen.unwrap();
-    let aggregate = model.stage.tapes.last().unwrap();
-    let origins = &model.stage.tapes[..2];
+    let aggregate = tape(&model, "GLOBAL");
+    let origins = &model.stage.tapes[1..];
     assert_ne!(origins[0].cells[0].tone, origins[1].cells[0].tone);
     for origin in origins {
         assert!(origin.rect.bottom() < aggregate.rect.y);
