@@ -100,7 +100,7 @@ const TRIES = [
     async act(page) {
       await openTab(page, "Program");
       await runCode(page, FLOOD);
-      await page.locator(".cell.live").first().waitFor();
+      await page.locator(".cell").first().waitFor();
       await page.waitForTimeout(5000);
       await control(page, "Stop").click();
       await rest(page);

@@ -64,7 +64,7 @@ test("the workers of a queue are killed and removed", async ({ page }) => {
       await hopForward(page);
     }
     await expect(worker).toHaveAttribute("aria-label", /working on 1/);
-    await expect(page.locator(".work__done")).toHaveCount(1);
+    await expect(page.locator(".countdown.work")).toHaveCount(1);
     await worker.click();
     await page.getByRole("button", { name: "Kill worker-1" }).click();
     await expect(worker).toHaveAttribute("aria-label", /crashed while working on 1/);

@@ -21,6 +21,9 @@ import {
 
 /** What is written on the cells of the stage of a kind. */
 const written = (page, kind) => page.locator(`.cell.${kind}`).allTextContents();
+/** The cells of a kind in the stream's own row, and in the rows of its keys or objects. */
+const messages = (page, kind) => page.locator(`.cell.${kind}:not(.rows .cell)`);
+const inRows = (page, kind) => page.locator(`.rows .cell.${kind}`);
 const leave = (page) => page.locator("#console-input").press("Escape");
 
 /** Steps forward until something is to be seen. */
@@ -37,7 +40,14 @@ async function enterAndLeave(page, line) {
 test("a bucket shows its keys, their history and its watchers", { tag: "@main" }, async ({ page }) => {
   await open(page, "scene-config-bucket.html");
 
-  await test.step("the switch shows the same bucket as a stream, by keyboard as well", async () => {
+  await test.step("the stream's messages and the keys are seen together", async () => {
+    await expect(messages(page, "live")).toHaveCount(4);
+    await expect(inRows(page, "live"), "one value a key").toHaveCount(3);
+    await expect(page.locator(".switch")).toHaveCount(0);
+  });
+
+  await test.step("on a low stage, a switch shows the bucket as a stream, by keyboard as well", async () => {
+    await page.setViewportSize({ width: 700, height: 400 });
     const toStream = page.getByRole("button", { name: "KV_config: show the plain stream" });
     await toStream.focus();
     await page.keyboard.press("Enter");
@@ -53,10 +63,11 @@ test("a bucket shows its keys, their history and its watchers", { tag: "@main" }
     await expect(inspector(page).getByTestId("holdings")).toBeVisible();
     await expect(page.locator(".cell.live")).toHaveCount(3);
     expect(await accessibilityFindings(page)).toEqual([]);
+    await page.setViewportSize({ width: 1440, height: 900 });
   });
 
   await test.step("who watches a bucket is seen below it and in the inspector", async () => {
-    await expect(page.locator(".consumer text").first()).toHaveText(/api watches db\.>/);
+    await expect(page.locator(".app", { hasText: "api" })).toHaveText(/watches db\.>/);
     await select(page, ".tape__row", "config");
     await expect(await tab(page, "Keys")).toHaveText(/api\s+db\.>/, AS_SHOWN);
   });
@@ -66,7 +77,7 @@ test("a bucket shows its keys, their history and its watchers", { tag: "@main" }
     await run(page);
     const row = await page.locator(".tape").first().textContent();
     expect(row).toMatch(/db\.host/);
-    await expect(page.locator(".cell.live"), "one value a key").toHaveCount(3);
+    await expect(inRows(page, "live"), "one value a key").toHaveCount(3);
     await expect(page.locator(".cell.old"), "db.host was something before").toHaveCount(2);
     await expect(page.locator(".tape__row")).toHaveAttribute("aria-label", /db\.host: db-\d+\.internal/);
     expect(await accessibilityFindings(page)).toEqual([]);
@@ -115,7 +126,7 @@ test("a bucket marks a late update and an expired key", async ({ page }) => {
   await test.step("what runs out has a bar, then a marker with its word", async () => {
     await restart(page);
     await enterAndLeave(page, "kv create config lease me --ttl 8s");
-    await expect(page.locator(".expiry")).toBeVisible();
+    await expect(page.locator(".countdown.expiry")).toBeVisible();
     await select(page, ".tape__row", "config");
     await expect(await tab(page, "Keys")).toHaveText(/lease[\s\S]*of 8 s left/, AS_SHOWN);
     await stepUntil(page, /lease has expired/);
@@ -138,25 +149,22 @@ test("an object store shows its chunks, and which servers have them", async ({ p
 
   await test.step("objects are rows of chunks; what belongs to none is marked", async () => {
     await restart(page);
-    await expect(page.locator(".cell.live"), "three chunks and one").toHaveCount(4);
-    await expect(page.locator(".cell.orphan")).toHaveCount(2);
+    await expect(inRows(page, "live"), "three chunks and one").toHaveCount(4);
+    await expect(inRows(page, "orphan")).toHaveCount(2);
     await select(page, ".tape__row", "assets");
     const objects = await tab(page, "Objects");
     await expect(objects).toHaveText(/logo\.svg[\s\S]*n1\s+4 of 4/, AS_SHOWN);
     await expect(objects).toHaveText(/SHA-256=/, AS_SHOWN);
     await expect(objects).toHaveText(/orphaned/, AS_SHOWN);
     expect(await accessibilityFindings(page)).toEqual([]);
-    await button(page, "OBJ_assets: show the plain stream").focus();
-    await page.keyboard.press("Enter");
-    await expect(page.getByRole("button", { name: "OBJ_assets: show the object store" })).toBeVisible();
-    await expect(page.locator(".cell.live")).toHaveCount(8);
+    await expect(messages(page, "live"), "with the metadata of both").toHaveCount(6);
   });
 });
 
 test("an application that watches knows what it has read", { tag: "@full" }, async ({ page }) => {
   await open(page, "scene-config-bucket.html");
   await enterAndLeave(page, "kv put config db.host db9");
-  await expect(page.locator(".app", { hasText: "host=db9" })).toBeVisible();
+  await expect(page.locator(".app", { hasText: "db.host = db9" })).toBeVisible();
   await select(page, '.app [aria-label*="app api"]', "api");
   await expect(await tab(page, "Now")).toHaveText(/db\.host\s+db9/, AS_SHOWN);
   await expect(inspector(page).getByLabel("Keys to watch")).toHaveValue("db.>");
@@ -173,10 +181,10 @@ test("who is elected wears a crown, and the other does not", { tag: "@full" }, a
   expect(await accessibilityFindings(page)).toEqual([]);
 });
 
-test("a phone shows the same card, and its switch", { tag: "@full" }, async ({ page }) => {
+test("a phone shows both the stream and the keys", { tag: "@full" }, async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await open(page, "scene-config-bucket.html");
-  await expect(page.getByRole("button", { name: "KV_config: show the plain stream" })).toBeVisible();
-  await expect(page.locator(".cell.live")).toHaveCount(3);
+  await expect(messages(page, "live").last()).toBeVisible();
+  await expect(inRows(page, "live")).toHaveCount(3);
   expect(await accessibilityFindings(page)).toEqual([]);
 });

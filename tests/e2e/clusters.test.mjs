@@ -86,10 +86,12 @@ test("a link between regions is tuned in the inspector and on the stage", async 
     expect(await accessibilityFindings(page)).toEqual([]);
   });
 
-  await test.step("a link is tuned on the stage as well, by the slider beside it and by keys", async () => {
+  await test.step("a talk has no inspector, so the link has a slider beside it, and keys", async () => {
+    await expect(page.getByTestId("stage-tuner")).toHaveCount(0);
     await restart(page);
+    await button(page, "Present").click();
     const link = page.locator(".link.leaf .link__hit").first();
-    await select(page, ".link.leaf .link__hit", "us-east");
+    await link.press("Enter");
     const tuner = page.getByTestId("stage-tuner");
     const latency = tuner.getByRole("slider", { name: "Latency" });
     await link.press("+");
@@ -104,7 +106,7 @@ test("a link between regions is tuned in the inspector and on the stage", async 
     await tuner.getByRole("slider", { name: "Bandwidth" }).press("ArrowLeft");
     await expect(tuner.getByRole("slider", { name: "Bandwidth" })).toHaveAttribute(
       "aria-valuetext",
-      "100.0 MiB/s",
+      "100 MiB/s",
     );
     await drawn(page);
     // The link stays selected while it is tuned.
@@ -143,7 +145,7 @@ test("a mirrored order is shown on the stage, in the diagram and on the wire", a
     await expect.poll(() => raftLines(page)).toBe(0);
   });
 
-  await test.step("a mirror is a labelled flow: keys select it, and it tells of its consumer", async () => {
+  await test.step("a mirror has an arrow: keys select it, and it tells of its consumer", async () => {
     await closeDrawer(page);
     await expect(badge(page)).toHaveText("up to date");
     const flow = page.locator(".flow__hit").first();
@@ -151,7 +153,7 @@ test("a mirrored order is shown on the stage, in the diagram and on the wire", a
       "aria-label",
       "mirror ORDERS_MIRROR in eu-west of ORDERS in us-east: up to date",
     );
-    await expect(page.locator(".flow__plate text").first()).toHaveText(/^mirror/);
+    await expect(page.locator(".tape", { hasText: "mirror, read-only" })).toBeVisible();
     await select(page, ".flow__hit", "ORDERS → ORDERS_MIRROR");
     const told = await tab(page, "Status");
     await expect(told).toHaveText(/JS_MIRROR_/, AS_SHOWN);

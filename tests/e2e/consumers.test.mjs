@@ -39,7 +39,7 @@ test("a consumer shows what it has delivered, and what comes again", async ({ pa
     await expect(page.locator(".consumer"), "it was not there yet").toHaveCount(0);
   });
 
-  await test.step("a consumer stands at its next message; a ring runs out around what is out", async () => {
+  await test.step("a consumer stands at its next message; a bar runs out below what is out", async () => {
     await toEnd(page);
     const caret = () => page.locator(".consumer__caret").boundingBox();
     const before = await caret();
@@ -47,7 +47,7 @@ test("a consumer shows what it has delivered, and what comes again", async ({ pa
     await page.locator("#console-input").press("Escape");
     await drawn(page);
     expect((await caret()).x, "it goes on").toBeGreaterThan(before.x);
-    await expect(page.locator(".ring")).toHaveCount(1);
+    await expect(page.locator(".countdown.ack-wait")).toHaveCount(1);
     await select(page, ".consumer [data-stop]", "reports");
     const stats = inspector(page).locator(".stats");
     await expect(stats).toHaveText(/pending\s+2/, AS_SHOWN);
@@ -81,7 +81,7 @@ test("a consumer shows what it has delivered, and what comes again", async ({ pa
     await enter(page, "consumer next ORDERS reports --no-ack");
     await page.locator("#console-input").press("Escape");
     await stepUntil(page, /got no ack for sequence 1 in time/);
-    await expect(page.locator(".ring.queued")).toBeVisible();
+    await expect(page.locator(".countdown.overdue")).toBeVisible();
     await enter(page, "consumer next ORDERS reports --no-ack");
     await page.locator("#console-input").press("Escape");
     await expect(page.locator(".cell", { hasText: "delivered 2×" })).toBeVisible();

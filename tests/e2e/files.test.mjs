@@ -74,7 +74,7 @@ test("an object store takes a file up to its limit, and gives it back", { tag: "
       input.files = transfer.files;
       input.dispatchEvent(new Event("change", { bubbles: true }));
     });
-    await expect(page.getByText("film.mkv is too large (65.0 MiB)")).toBeVisible();
+    await expect(page.getByText("film.mkv is too large (65 MiB)")).toBeVisible();
   });
 });
 
@@ -132,12 +132,14 @@ test("dropped files go into an object store, but not into a sealed one or into a
     await expect(page.getByLabel("Choose a file for assets")).toBeAttached();
     const file = await download(page, () => wanted.click());
     expect(digest(file.bytes)).toBe(digest(bytes));
-    // The same on the plain tape.
+    // The same on the plain tape, which a low stage shows instead of the objects.
+    await page.setViewportSize({ width: 700, height: 400 });
     await button(inspector(page).getByRole("group", { name: "Shown as" }), "Stream").click();
     await expect(button(page, "OBJ_assets: show the object store")).toBeVisible();
     const other = await dragged(page, "tape.bin", made(2_000, 6));
     await card.locator(".tape__row").dispatchEvent("drop", { dataTransfer: other });
     await expect(page.getByRole("button", { name: /^Download tape\.bin/ })).toBeVisible();
+    await page.setViewportSize({ width: 1440, height: 900 });
   });
 
   await test.step("a sealed store takes no file, and says so", async () => {

@@ -10,17 +10,17 @@ test("a message is followed on the stage and in the inspector", { tag: "@main" }
   await test.step("a message that is published by hand lights up, and is followed by keyboard", async () => {
     await enter(page, "nats stream add COPY --mirror ORDERS --defaults");
     await enter(page, "nats pub -J orders.new tea");
-    await expect(page.locator(".cell__ring")).toHaveCount(2);
+    await expect(page.locator(".cell.lit")).toHaveCount(2);
 
     await button(page, "Follow").press("Enter");
     await expect(caption(page)).toHaveText("cli publishes it on orders.new.");
-    await expect(page.locator(".cell__ring")).toHaveCount(0);
+    await expect(page.locator(".cell.lit")).toHaveCount(0);
     await expect(button(page, "Stop following")).toBeFocused();
     await page.keyboard.press("ArrowRight");
     await expect(page.getByTestId("outlook")).toContainText("moment 2 of 5");
 
     await button(page, "Stop following").press("Enter");
-    await expect(page.locator(".cell__ring")).toHaveCount(2);
+    await expect(page.locator(".cell.lit")).toHaveCount(2);
   });
 
   await test.step("the inspector lists where a message has been, and why it is not elsewhere", async () => {

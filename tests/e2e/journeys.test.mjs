@@ -51,7 +51,7 @@ test("the first scene rests, can be inspected, and shows an order on its way", a
       await expect(page.locator(`.server:has-text("${name}")`)).toHaveCount(1);
     }
     await expect(page.locator(".tape")).toHaveText(/ORDERS/);
-    await expect(page.locator(".tape")).toHaveText(/R3/);
+    await expect(page.locator(".tape")).toHaveText(/3 replicas/);
     for (const app of ["checkout", "audit"]) {
       await expect(page.locator(`.app:has-text("${app}")`)).toHaveCount(1);
     }

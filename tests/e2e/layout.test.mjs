@@ -125,7 +125,7 @@ test("the inspector leaves the data and the selection in sight, at every size", 
         const thing = `.stage__svg [aria-label^="${name},"]`;
         await select(page, thing);
         const panel = await inspector(page).boundingBox();
-        for (const part of [name.startsWith("stream") ? ".switch" : thing, ".press"]) {
+        for (const part of [thing, ".press"]) {
           expect(overlap(panel, await page.locator(part).first().boundingBox()), `${name}: ${part}`).toBe(
             false,
           );

@@ -53,7 +53,7 @@ test("a program that floods can be stopped", async ({ page }) => {
   await open(page, "scene-one-order.html");
   await openTab(page, "Program");
   await runCode(page, 'for i in range(100000):\n    await nc.publish("orders.new", b"x")');
-  await page.locator(".cell.live").first().waitFor();
+  await page.locator(".cell").first().waitFor();
   await control(page, "Stop").click();
   await rest(page);
   await expect(state(page)).toContainText(/stopped|ended|interrupted/i);
