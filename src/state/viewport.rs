@@ -1,4 +1,4 @@
-//! Measures the stage and the diagram, and tells the player how large to lay them out.
+//! Measures the stage, the diagram and the timeline, and tells the player how large to lay them out.
 
 use leptos::html::Div;
 use leptos::prelude::*;
@@ -22,6 +22,7 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
             height: f64::from(stage.client_height()),
             diagram_width: 0.0,
             diagram_height: 0.0,
+            ..LayoutHints::default()
         };
         if hints.width < 1.0 || hints.height < 1.0 {
             return;
@@ -35,7 +36,13 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
             hints.diagram_width = f64::from(diagram.client_width());
             hints.diagram_height = f64::from(diagram.client_height());
         }
+        // A low frame has no timeline. Its width changes only with that of the stage.
+        let timeline = document().query_selector(".timeline").ok().flatten();
+        if let Some(width) = timeline.map(|it| it.client_width()).filter(|width| *width > 0) {
+            hints.timeline_width = f64::from(width);
+        }
         let zoom = zoom(player);
+        hints.timeline_width /= zoom;
         hints.width /= zoom;
         hints.height /= zoom;
         hints.diagram_width /= zoom;

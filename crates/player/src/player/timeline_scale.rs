@@ -21,9 +21,6 @@ const SNAP: f64 = 0.015;
 /// The width of a letter in a label, and the gap between two labels, in pixels.
 const LETTER: f64 = 6.8;
 const GAP: f64 = 14.0;
-/// The width of the controls beside the timeline, and the widest page on which they are below it, in pixels.
-const CONTROLS: f64 = 430.0;
-const NARROW: f64 = 600.0;
 
 /// The places of a branch's positions on the timeline, 0 to 1.
 #[derive(Debug, Clone, Copy)]
@@ -100,7 +97,7 @@ impl<'a> Scale<'a> {
         }
     }
 
-    /// Returns the marks for a page of this width. `passed`: the number of moments up to the cursor. Those
+    /// Returns the marks for a timeline of this width. `passed`: the number of moments up to the cursor. Those
     /// after the position `seen` have no label.
     pub(super) fn events(self, passed: usize, seen: u64, width: f64) -> Vec<TimelineEvent> {
         let rank = |index: &usize| {
@@ -116,7 +113,6 @@ impl<'a> Scale<'a> {
         let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(stays));
         let mut marked: Vec<usize> = earlier.chain(latest.iter().copied()).collect();
         marked.sort_by_key(|index| Reverse(rank(index)));
-        let width = if width > NARROW { width - CONTROLS } else { width - 2.0 * GAP };
         let mut taken: Vec<(f64, f64)> = Vec::new();
         let mut events: Vec<TimelineEvent> = Vec::new();
         for index in marked {
@@ -200,12 +196,12 @@ mod tests {
             action.wanted = true;
         }
         let scale = Scale { moments: &moments, start: 0, end: 20_000, is_journey: false };
-        for (page, timeline) in [(1_280.0, 850.0), (700.0, 270.0), (390.0, 362.0)] {
-            let events = scale.events(100, u64::MAX, page);
-            assert!(events.len() > LATEST, "{page}");
+        for width in [850.0, 362.0, 177.0] {
+            let events = scale.events(100, u64::MAX, width);
+            assert!(events.len() > LATEST, "{width}");
             for pair in events.windows(2) {
                 // A mark has 13 pixels, and the current one 19.
-                assert!((pair[1].place - pair[0].place) * timeline > 16.0, "{page}: {pair:?}");
+                assert!((pair[1].place - pair[0].place) * width > 16.0, "{width}: {pair:?}");
             }
         }
     }
@@ -214,7 +210,7 @@ mod tests {
     fn labels_keep_apart_and_the_current_one_is_always_there() {
         let moments = moments(300);
         let scale = Scale { moments: &moments, start: 0, end: 40_000, is_journey: false };
-        for (width, least) in [(1_280.0, 6), (390.0, 2)] {
+        for (width, least) in [(850.0, 6), (362.0, 2)] {
             let events = scale.events(17, u64::MAX, width);
             assert!(events.len() <= MOST_MARKS + LATEST);
             assert!(events.iter().any(|event| event.now && event.label.is_some()));

@@ -11,8 +11,13 @@ use crate::{Player, PlayerCommand};
 
 fn player(topology: Topology) -> Player {
     let mut player = Player::new(World::new(topology).unwrap());
-    let hints =
-        LayoutHints { width: 1100.0, height: 700.0, diagram_width: 900.0, diagram_height: 240.0 };
+    let hints = LayoutHints {
+        width: 1100.0,
+        height: 700.0,
+        diagram_width: 900.0,
+        diagram_height: 240.0,
+        ..LayoutHints::default()
+    };
     player.dispatch(PlayerCommand::SetHints(hints));
     player
 }

@@ -39,15 +39,23 @@ pub fn build(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<LinkS
     Some(LinkSliders { title, ends, spec, usual, place: line.map(|line| place(stage, line)) })
 }
 
-/// Returns the place of the sliders: near the middle of the line, above or below it, where they cover the
-/// least.
+/// Returns the place of the sliders: near the middle of the line, where they cover the least. They
+/// stand beside a band, in which messages travel, and else above or below the line.
 fn place(stage: &Stage, line: &LinkLine) -> Point {
     let (w, h) = SLIDERS;
     let mut best: Option<(f64, Point)> = None;
     for t in [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2] {
         let at = line.way.point(t);
-        for y in [OFF, -OFF - h, 3.0 * OFF, -3.0 * OFF - h].map(|off| at.y + off) {
-            let x = (at.x - w / 2.0).min(stage.view.w - w - 6.0).max(6.0);
+        let corners: Vec<Point> = match line.band {
+            Some(band) => [-band.clearance - OFF - w, band.clearance + OFF]
+                .map(|off| Point::new(at.x + off, at.y - h / 2.0))
+                .into(),
+            None => [OFF, -OFF - h, 3.0 * OFF, -3.0 * OFF - h]
+                .map(|off| Point::new(at.x - w / 2.0, at.y + off))
+                .into(),
+        };
+        for Point { x, y } in corners {
+            let x = x.min(stage.view.w - w - 6.0).max(6.0);
             let rect = Rect::new(x.round(), y.min(stage.view.h - h - 6.0).max(6.0).round(), w, h);
             let over = covered_area(stage, rect);
             if best.is_none_or(|(least, _)| over < least) {

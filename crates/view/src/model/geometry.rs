@@ -261,10 +261,18 @@ pub struct LayoutHints {
     pub diagram_width: f64,
     /// Height of the space-time diagram.
     pub diagram_height: f64,
+    /// Width of the timeline in the playback bar.
+    pub timeline_width: f64,
 }
 
 impl Default for LayoutHints {
     fn default() -> Self {
-        Self { width: 792.0, height: 500.0, diagram_width: 792.0, diagram_height: 224.0 }
+        Self {
+            width: 792.0,
+            height: 500.0,
+            diagram_width: 792.0,
+            diagram_height: 224.0,
+            timeline_width: 362.0,
+        }
     }
 }

@@ -11,8 +11,22 @@ use super::symbols::symbol_path;
 pub fn motion(motion: &Motion) -> Vec<Shape> {
     let countdowns =
         Shape::new("g").key("countdowns").children(motion.countdowns.iter().map(countdown));
+    let arrows = Shape::new("g").key("arrows").children(motion.packets.iter().flat_map(arrows));
     let pulses = motion.pulses.iter().map(pulse);
-    [countdowns].into_iter().chain(pulses).chain(motion.packets.iter().map(packet)).collect()
+    [countdowns, arrows]
+        .into_iter()
+        .chain(pulses)
+        .chain(motion.packets.iter().map(packet))
+        .collect()
+}
+
+/// Draws the arrows that a packet uses in its colour.
+fn arrows(packet: &Packet) -> impl Iterator<Item = Shape> {
+    packet.arrows.iter().map(|way| {
+        Shape::group("used-arrow")
+            .child(Shape::path("used-arrow__line", way.path()).attr("stroke", packet.tone.var()))
+            .child(Shape::path("used-arrow__tip", way.tip()).attr("fill", packet.tone.var()))
+    })
 }
 
 /// Draws a bar that shrinks or grows, and the time left.

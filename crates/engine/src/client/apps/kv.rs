@@ -53,7 +53,7 @@ impl State {
         }
         let what = match settings.job {
             Job::Config => match self.values.iter().next() {
-                None => "no configuration yet".to_owned(),
+                None => "no configuration".to_owned(),
                 Some((key, value)) => match self.values.len() {
                     1 => format!("{key} = {value}"),
                     n => format!("{key} = {value}, {} more", n - 1),

@@ -170,6 +170,7 @@ fn resized(player: &mut Player, (width, height): (f64, f64)) -> ViewModel {
         height,
         diagram_width: 0.0,
         diagram_height: 0.0,
+        ..LayoutHints::default()
     }));
     player.view_model()
 }

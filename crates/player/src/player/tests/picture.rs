@@ -87,6 +87,31 @@ fn a_task_names_its_worker_and_after_a_crash_counts_down_to_its_redelivery() {
     assert!(times.iter().any(|text| text.starts_with("again in ")), "{times:?}");
 }
 
+#[test]
+fn a_task_without_an_ack_keeps_its_cell_on_a_small_stage_however_many_come_after_it() {
+    let mut player = player_of(scenes::work_queue());
+    player.dispatch(PlayerCommand::SetHints(LayoutHints {
+        width: 440.0,
+        height: 350.0,
+        ..player.hints()
+    }));
+    real_time(&mut player, 1.0);
+    player.enter("fault crash worker-1");
+    let mut behind = 0;
+    for model in real_time(&mut player, 15.0) {
+        let tasks = tape(&model, "TASKS");
+        if tasks.first_seq == 1 {
+            assert!(
+                tasks.cells[0].seq == 1 && !tasks.cells[0].content.is_empty(),
+                "{:?}",
+                tasks.cells
+            );
+            behind = tasks.last_seq - 1;
+        }
+    }
+    assert!(behind > 6, "{behind}");
+}
+
 /// Returns the pictures of a mirror whose origin gets five orders a second.
 fn steady_mirror(latency: &str) -> Vec<ViewModel> {
     let mut player = player_of(scenes::two_regions());

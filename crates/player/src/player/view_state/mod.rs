@@ -325,7 +325,7 @@ impl ViewState {
         is_playing: bool,
     ) -> PlaybackView {
         let timeline = &playback.timeline;
-        let width = self.hints.width;
+        let width = self.hints.timeline_width;
         let key = Key { hover: None, selection: None, ..self.key(timeline) };
         let moments = timeline.shown_moments();
         let seen = playback.recorder.seen_until(timeline);

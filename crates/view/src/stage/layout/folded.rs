@@ -229,7 +229,12 @@ impl<'a> Folded<'a> {
         };
         let servers = self.servers().next().unwrap_or(width) - RADIUS - cards::APART;
         let between = name_end(cluster) + cards::APART..servers;
-        let whole = INNER..width - INNER;
+        let mut whole = INNER..width - INNER;
+        // On a phone, a card would reach the arrow that comes down in the middle.
+        let left_half = INNER..width / 2.0 - INNER;
+        if regions_above == 1 && group(&left_half).bottom() == group(&whole).bottom() {
+            whole = left_half;
+        }
         let in_head = group(&between);
         let below = group(&whole);
         // They do not shrink much to get into the first line.
@@ -298,7 +303,7 @@ fn stream_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Vec<StreamRow
         (kind(slot), stream.bucket().is_some(), name_order(&stream.name))
     });
     let mut rows: Vec<StreamRow> = Vec::new();
-    for equals in slots.chunk_by(|a, b| kind(a) == kind(b)) {
+    for equals in slots.chunk_by_mut(|a, b| kind(a) == kind(b)) {
         let are_lines = is_line(&cluster.streams[equals[0]]);
         let has_bucket = equals.iter().any(|slot| cluster.streams[*slot].bucket().is_some());
         let least = if has_bucket || are_lines { NARROWEST_BUCKET } else { NARROWEST };
@@ -315,7 +320,15 @@ fn stream_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Vec<StreamRow
         };
         let most = (((width + GUTTER) / (least + GUTTER)) as usize).max(1);
         let across = equals.len().div_ceil(equals.len().div_ceil(most));
-        for slots in equals.chunks(across) {
+        // Of several rows, the last has the origins: it is nearest to their copies.
+        let is_origin = |slot: &usize| cluster.streams[*slot].needs.is_origin;
+        let mut first_row = across;
+        if equals.len() > across && equals.iter().any(is_origin) && !are_lines {
+            equals.sort_by_key(is_origin);
+            first_row = (equals.len() - 1) % across + 1;
+        }
+        let (first, others) = equals.split_at(first_row);
+        for slots in std::iter::once(first).chain(others.chunks(across)) {
             let count = if are_lines { across } else { slots.len() };
             let w = (width + GUTTER) / count as f64 - GUTTER;
             let column = |(n, slot): (usize, &usize)| Column {

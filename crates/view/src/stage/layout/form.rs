@@ -81,7 +81,7 @@ const LOW: Form = Form {
 const LOWEST: Form = Form { cell_lines: 1, most_keys: 5, link: 28.0, columns: 3, ..LOW };
 
 /// The forms in which every stream shows its messages.
-pub(super) const DETAILED: [Form; 10] = [
+pub(super) const DETAILED: [Form; 11] = [
     ROOMY,
     USUAL,
     SMALL_CARDS,
@@ -92,6 +92,7 @@ pub(super) const DETAILED: [Form; 10] = [
     Form { cards: CardSize::TwoLines, most_keys: 9, ..LOW },
     Form { most_keys: 5, ..LOW },
     LOWEST,
+    Form { status_rows: 0, ..LOWEST },
 ];
 
 /// The forms for many streams.

@@ -45,7 +45,7 @@ const INNER: f64 = 16.0;
 /// The side of the square button that folds and unfolds a region.
 const FOLD: f64 = 24.0;
 /// The largest factor by which things are drawn larger than their natural size, and the step to the next.
-const LARGEST: f64 = 1.45;
+const LARGEST: f64 = 1.32;
 const SMALLER: f64 = 0.08;
 /// The number of streams up to which the stage rather scrolls than shrinks them to lines.
 pub(crate) const FEW_STREAMS: usize = 4;

@@ -13,13 +13,17 @@ const CLEARANCE: f64 = 3.0;
 /// The distance from solid things at which an arrow passes or turns.
 pub(crate) const LANE: f64 = 5.0;
 /// The distance between parallel arrows.
-const APART: f64 = 5.0;
+const APART: f64 = 9.0;
 /// The least distance of an arrow from the corners of the thing that it leaves.
 const CORNER: f64 = 12.0;
 /// The cost of a bend, as a detour in pixels.
 const BEND: f64 = 40.0;
+/// The cost of ending where another arrow begins, as a detour in pixels.
+const TAKEN: f64 = 1_000.0;
 /// The factor for the length along which an arrow covers one that leads elsewhere.
 const COVERING: f64 = 6.0;
+/// The factor for the length along which it passes so close beside something that it crosses the tips there.
+const CLOSE: f64 = 2.0;
 
 /// A place at which an arrow may begin or end.
 #[derive(Debug, Clone, Copy)]
@@ -84,7 +88,7 @@ impl Router {
         let others = self.drawn.iter().filter(|way| way.first() != Some(&start));
         let legs = others.flat_map(|way| way.array_windows());
         let upright = legs.filter(|[a, b]| a.x == b.x).map(|[a, b]| Rect::between(*a, *b));
-        taken.extend(upright.filter(|leg| is_between(&leg)).map(|leg| leg.grow(2.0 * APART)));
+        taken.extend(upright.filter(|leg| is_between(&leg)).map(|leg| leg.grow(2.0 * LANE)));
         let margin = CORNER.min(from.w / 2.0);
         let range = from.x + margin..=from.right() - margin;
         let wanted = wanted.max(*range.start()).min(*range.end());
@@ -116,6 +120,14 @@ impl Router {
 
     /// Returns the best course from one of some ports to one of others; a straight line if there is none.
     pub(crate) fn around(&mut self, from: &[Port], to: &[Port], walls: &[Rect]) -> Way {
+        // An arrow that ends where another begins would look like one that passes.
+        let mut to = to.to_vec();
+        for port in &mut to {
+            if self.drawn.iter().any(|way| way.first() == Some(&port.at)) {
+                port.cost += TAKEN;
+            }
+        }
+        let to = to.as_slice();
         let found = Grid::new(self, from, to, walls).search(from, to);
         let direct = || from.iter().take(1).chain(to.first()).map(|port| port.at).collect();
         self.add(&found.unwrap_or_else(direct))
@@ -184,6 +196,9 @@ impl Grid {
         let xs = lines(|rect| [rect.x, rect.right()]);
         let ys = lines(|rect| [rect.y, rect.bottom()]);
         let mut grid = Self { costs: vec![[1.0; 2]; xs.len() * ys.len()], xs, ys };
+        for solid in &solids {
+            grid.set_cost(solid.grow(2.0 * LANE - 1.0), UPRIGHT, CLOSE);
+        }
         for leg in legs {
             let direction = if leg.w > leg.h { LEVEL } else { UPRIGHT };
             grid.set_cost(leg.grow(APART / 2.0), direction, COVERING);

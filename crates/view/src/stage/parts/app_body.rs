@@ -7,8 +7,10 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::{Activity, Client, Task};
 use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
 
+use super::cell_row::range_text;
 use super::chunk_bar::runs;
 use super::context::StageContext;
 use super::places::AppPlace;
@@ -21,7 +23,8 @@ use crate::model::{
     UpState,
 };
 use crate::query::holding::{Holding, Progress, Transfer};
-use crate::stage::layout::labels::{chip, fit};
+use crate::query::stream_content::get;
+use crate::stage::layout::labels::{chip, fit, in_row};
 use crate::stage::layout::{TWO_LINES, VALUE_LINE};
 
 /// The room at the right of a low card for the number of its task.
@@ -39,7 +42,9 @@ pub(super) fn add(view: StageContext<'_>, place: &AppPlace, card: &mut AppPill) 
     let has_body = card.rect.h > TWO_LINES;
     match &place.holding {
         Some(Holding::Tasks { tasks, work }) => add_tasks(view, place, tasks, work.clone(), card),
-        Some(Holding::Values { pattern, values }) if has_body => add_values(pattern, values, card),
+        Some(Holding::Values { pattern, values }) if has_body => {
+            add_values(view, pattern, values, card)
+        }
         Some(Holding::Object(transfer)) => add_transfer(view, transfer, card),
         _ => {
             let received = card.received.filter(|_| card.does.is_some());
@@ -70,7 +75,12 @@ fn line(card: &AppPill, text: &str, y: f64, style: TextStyle, tone: Token) -> La
     }
 }
 
-fn add_values(pattern: &str, values: &BTreeMap<String, String>, card: &mut AppPill) {
+fn add_values(
+    view: StageContext<'_>,
+    pattern: &str,
+    values: &BTreeMap<String, String>,
+    card: &mut AppPill,
+) {
     let lines = ((card.rect.h - TOP) / VALUE_LINE) as usize;
     let y = |n: usize| TOP + 10.0 + n as f64 * VALUE_LINE;
     // Without values, its activity says why.
@@ -81,12 +91,26 @@ fn add_values(pattern: &str, values: &BTreeMap<String, String>, card: &mut AppPi
     let shown = if values.len() > lines { lines - 1 } else { lines };
     for (n, (key, value)) in values.iter().take(shown).enumerate() {
         let text = format!("{key} = {}", escaped(value.as_bytes(), 60));
-        card.words.push(line(card, &text, y(n), TextStyle::SmallMono, Token::Text));
+        let tone =
+            if is_solid(view, key, value) { view.tints.borrow().get(key) } else { Token::Text };
+        card.words.push(line(card, &text, y(n), TextStyle::SmallMono, tone));
     }
     if values.len() > shown {
         let more = format!("+{} more", values.len() - shown);
         card.words.push(line(card, &more, y(shown), TextStyle::Small, Token::Muted));
     }
+}
+
+/// Returns whether the solid message has given a key this value.
+fn is_solid(view: StageContext<'_>, key: &str, value: &str) -> bool {
+    view.attention.solid().iter().any(|entity| {
+        let Entity::Message { cluster, stream, seq } = entity else { return false };
+        let stream = view.tape(*cluster, stream).and_then(|(stream, _)| stream.best());
+        stream.and_then(|best| get(best.stream, *seq)).is_some_and(|message| {
+            *message.payload == *value.as_bytes()
+                && matches!(SubjectKind::of(&message.subject), Some(SubjectKind::Key { key: own, .. }) if own == key)
+        })
+    })
 }
 
 fn add_tasks(
@@ -192,7 +216,10 @@ fn add_chips(
         });
         let message =
             Entity::Message { cluster: place.cluster, stream: stream.name, seq: task.seq };
-        let look = if view.attention.solid().contains(&message) {
+        // A crashed worker no longer has its tasks.
+        let look = if card.state == UpState::Down {
+            ChipLook::Dashed
+        } else if view.attention.solid().contains(&message) {
             ChipLook::Solid
         } else {
             ChipLook::Pale
@@ -255,6 +282,14 @@ fn add_transfer(view: StageContext<'_>, transfer: &Transfer, card: &mut AppPill)
             Progress::DigestDiffers => (Token::Fault, ChipLook::Dashed),
             _ => (Token::Edge, ChipLook::Dashed),
         };
-        card.chips.push(Chip { rect: run.rect, label: None, tone, look });
+        let numbers = range_text(&(run.chunks.start as u64 + 1..=run.chunks.end as u64));
+        let style = TextStyle::Small;
+        let fits = |text: &String| style.width(text) + 6.0 <= run.rect.w;
+        let text = [format!("chunk {numbers}"), numbers].into_iter().find(fits);
+        let label = text.map(|text| Label {
+            anchor: Anchor::Middle,
+            ..in_row(text, run.rect, run.rect.centre().x, style, Token::Muted)
+        });
+        card.chips.push(Chip { rect: run.rect, label, tone, look });
     }
 }

@@ -70,11 +70,12 @@ pub(super) fn range_text(range: &RangeInclusive<u64>) -> String {
     }
 }
 
-/// Returns the pieces of a tape, oldest first. The `pinned` message has a cell, however old it is. Where even
-/// one cell leaves no room for a range, that is left out.
+/// Returns the pieces of a tape, oldest first. The `pinned` message has a cell, however old it is, and else
+/// so do the first that wait for an ack. Where even one cell leaves no room for a range, that is left out.
 pub(super) fn pieces(
     all: RangeInclusive<u64>,
     pinned: Option<u64>,
+    unacked: &[u64],
     room: Room,
     widths: &impl Fn(u64) -> Widths,
 ) -> Vec<Piece> {
@@ -82,7 +83,15 @@ pub(super) fn pieces(
     let is_shown =
         |seq: &u64| usual.iter().any(|it| matches!(it, Piece::Cell { seq: own, .. } if own == seq));
     let Some(pinned) = pinned.filter(|seq| all.contains(seq) && !is_shown(seq)) else {
-        return usual;
+        let is_whole = |seq: &u64| {
+            usual.iter().any(
+                |it| matches!(it, Piece::Cell { seq: own, is_shortened: false, .. } if own == seq),
+            )
+        };
+        if pinned.is_some() || unacked.first().is_none_or(is_whole) {
+            return usual;
+        }
+        return with_unacked(all, unacked, room, widths);
     };
     let later = room.range(pinned + 1..=*all.end());
     let mut row = newest(*all.start()..=pinned, room.less(APART + later.span()), widths);
@@ -90,6 +99,40 @@ pub(super) fn pieces(
         return newest(*all.start()..=pinned, room.less(APART), widths);
     }
     row.push(later);
+    row
+}
+
+/// Returns cells for the first messages that wait for an ack, and for the newest ones in the rest of the room.
+fn with_unacked(
+    all: RangeInclusive<u64>,
+    unacked: &[u64],
+    room: Room,
+    widths: &impl Fn(u64) -> Widths,
+) -> Vec<Piece> {
+    let span = |row: &[Piece]| row.iter().map(Piece::span).sum::<f64>();
+    let end = *all.end();
+    // The newest cell, and the range with the longest numbers.
+    let for_newest =
+        widths(end).bare + room.range(end.saturating_sub(1)..=end).span() + 2.0 * APART;
+    let mut next = *all.start();
+    let mut row = Vec::new();
+    for &seq in unacked.iter().filter(|seq| all.contains(seq)) {
+        let Widths { bare, detailed } = widths(seq);
+        let mut more = Vec::from_iter((next < seq).then(|| room.range(next..=seq - 1)));
+        more.push(Piece::Cell {
+            seq,
+            width: detailed.unwrap_or(bare),
+            is_detailed: detailed.is_some(),
+            is_shortened: false,
+        });
+        if span(&row) + span(&more) + for_newest > room.width {
+            break;
+        }
+        row.extend(more);
+        next = seq + 1;
+    }
+    let rest = Room { for_numbers: 0.0, ..room.less(APART + span(&row)) };
+    row.extend(newest(next..=end, rest, widths));
     row
 }
 
@@ -158,12 +201,15 @@ mod tests {
         #[test]
         fn every_sequence_is_on_the_tape_once_and_all_fits(
             first in 1_u64..50, more in 0_u64..300, pinned in 1_u64..400, room in 170.0..900.0,
+            unacked in prop::collection::btree_set(1_u64..100, 0..6), has_pinned: bool,
         ) {
             let widths = |seq: u64| Widths { bare: 28.0, detailed: (seq % 5 != 1).then_some(90.0) };
             let all = first..=first + more;
             let range = if more % 2 == 0 { 0.0 } else { 30.0 };
             let tape = Room { width: room, for_numbers: room / 2.0, range };
-            let mut row = pieces(all.clone(), Some(pinned), tape, &widths);
+            let pinned = has_pinned.then_some(pinned);
+            let unacked = Vec::from_iter(unacked);
+            let mut row = pieces(all.clone(), pinned, &unacked, tape, &widths);
             fill(&mut row, room);
             prop_assert!(row.iter().map(Piece::span).sum::<f64>() <= room);
             let seqs = row.iter().flat_map(|piece| match piece {
@@ -171,8 +217,8 @@ mod tests {
                 Piece::Cell { seq, .. } => *seq..=*seq,
             });
             prop_assert!(seqs.eq(all));
-            let is_folded =
-                |it: &Piece| matches!(it, Piece::Range { range, .. } if range.contains(&pinned));
+            let kept = pinned.or(unacked.first().copied().filter(|_| room > 400.0)).unwrap_or(0);
+            let is_folded = |it: &Piece| matches!(it, Piece::Range { range, .. } if range.contains(&kept));
             prop_assert!(!row.iter().any(is_folded));
         }
     }

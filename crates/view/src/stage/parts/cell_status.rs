@@ -7,7 +7,7 @@ use super::consumer_words::{entity, has_bar, in_use};
 use super::context::StageContext;
 use crate::base::palette::Token;
 use crate::model::{
-    Anchor, Cell, Label, Point, Rect, Tape, TextStyle, Timer, TimerKind, TimerText,
+    Anchor, Cell, CellKind, Label, Point, Rect, Tape, TextStyle, Timer, TimerKind, TimerText,
 };
 use crate::query::flow::Flow;
 use crate::query::stream_content::{StoredMessage, Stream, get};
@@ -77,6 +77,9 @@ pub(super) fn add(
         let text = fit_name(reader.name, style, NAME);
         tape.statuses.push(Label { text, at, anchor: Anchor::Start, style, tone: Token::Muted });
     }
+    if place.status_rows > 0 {
+        tape.statuses.extend(gaps(&tape.cells, top(0) + BASE_LINE));
+    }
     for cell in &tape.cells {
         let Some(message) = get(best.stream, cell.seq) else { continue };
         let status = |reader: &Reader<'_>| reader.status(view, best.stream, message);
@@ -103,6 +106,14 @@ pub(super) fn add(
             let room = cell.rect.w - 7.0 - if is_counted { TIME } else { 0.0 };
             let at = Point::new(cell.rect.x + 7.0, top(row) + BASE_LINE);
             let style = TextStyle::Small;
+            if let MessageStatus::AckPending {
+                holder: Some(holder @ Holder::Holding(_)), wait, ..
+            } = status
+                && !wait.queued
+                && style.width(&text) > room
+            {
+                text = fit_name(&view.names.name(holder.app()), style, room);
+            }
             let label =
                 Label { text: fit(&text, style, room), at, anchor: Anchor::Start, style, tone };
             match &mut timer {
@@ -113,6 +124,24 @@ pub(super) fn add(
             tape.timers.extend(timer);
         }
     }
+}
+
+/// Returns the word below each run of removed messages that is wide enough for it.
+fn gaps(cells: &[Cell], y: f64) -> Vec<Label> {
+    let runs = cells.chunk_by(|a, b| a.kind == b.kind && a.seq + 1 == b.seq);
+    let gaps = runs.filter(|run| run[0].kind == CellKind::Gap && run[0].content.is_empty());
+    let label = |run: &[Cell]| {
+        let rect = run[0].rect.union(&run[run.len() - 1].rect);
+        let label = Label {
+            text: "removed".to_owned(),
+            at: Point::new(rect.centre().x, y),
+            anchor: Anchor::Middle,
+            style: TextStyle::Small,
+            tone: Token::Faint,
+        };
+        (label.rect().w <= rect.w + 4.0).then_some(label)
+    };
+    gaps.filter_map(label).collect()
 }
 
 /// Returns the streams that copy only some subjects of one.
@@ -180,7 +209,7 @@ fn words(view: StageContext<'_>, status: MessageStatus, reader: &Reader<'_>) -> 
         MessageStatus::AckPending { .. } => ("ack wait", Token::Muted),
         MessageStatus::GivenUp => ("given up", Token::Deliver),
         MessageStatus::Done => ("done", Token::Ack),
-        MessageStatus::Copied => ("copied", Token::Muted),
+        MessageStatus::Copied => ("copied", Token::Ack),
     };
     (words.to_owned(), tone)
 }

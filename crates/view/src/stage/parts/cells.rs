@@ -20,7 +20,8 @@ use crate::stage::layout::cells_height;
 
 /// The room that is kept after the last cell for a [`remark`], on a tape at least three times as wide.
 const REMARK: f64 = 190.0;
-/// The part of a tape that bare numbers may take, so that no message has to be folded away.
+/// The part of a tape that bare numbers may take, so that no message has to be folded away. Beside
+/// high cells, they get half as much.
 const NUMBERS: f64 = 0.3;
 /// The least width of a cell with several lines, if there is room.
 const ROOMY: f64 = 124.0;
@@ -78,7 +79,9 @@ pub(super) fn draw(
             Piece::Range { range, .. } if is_high => {
                 let word = match own.at(*range.end()) {
                     Content::Expected { .. } if *range.start() > last_seq(own.stream) => "to copy",
+                    Content::Removed if !own.has_any(&range) => "removed",
                     _ if *range.end() == end => "newer",
+                    _ if !row.cells.is_empty() => "more",
                     _ => "older",
                 };
                 row.older.extend(two_lines(format!("#{}", range_text(&range)), word, place));
@@ -161,10 +164,20 @@ fn columns(
         }
     };
     // The signs on older cells then matter more than the words on newer ones.
-    let numbers = if has_remark { room } else { room * NUMBERS };
+    let numbers = match (has_remark, is_high) {
+        (true, _) => room,
+        (false, true) => room * NUMBERS / 2.0,
+        (false, false) => room * NUMBERS,
+    };
+    // Streams that share their columns show their newest messages side by side.
+    let unacked = match family {
+        [only] if is_high => only.unacked(),
+        _ => Vec::new(),
+    };
     let pinned = family.iter().find_map(|it| view.pinned_in(it.owner));
     let range = if is_high { REMOVED } else { 0.0 }.min(room / 5.0);
-    let mut row = pieces(all, pinned, Room { width: room, for_numbers: numbers, range }, &widths);
+    let mut row =
+        pieces(all, pinned, &unacked, Room { width: room, for_numbers: numbers, range }, &widths);
     fill(&mut row, room);
     row
 }

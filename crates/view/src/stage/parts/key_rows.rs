@@ -56,12 +56,14 @@ impl KeyColumns {
             let Entry::Key { key, .. } = entry else { continue };
             names = names.max(TextStyle::Mono.width(&key.name));
             values = values.max(TextStyle::SmallMono.width(&value(key).0));
-            if key.last().is_some_and(|last| last.expires(stream.config()).is_some()) {
+            if key.is_live()
+                && key.last().is_some_and(|last| last.expires(stream.config()).is_some())
+            {
                 expiry = EXPIRY;
             }
         }
         // Most values fit the least width, so that a put seldom moves the revisions.
-        let least = HEADINGS.max(0.27 * row.w);
+        let least = HEADINGS.max(0.23 * row.w);
         let most = (0.5 * row.w).max((row.w - NARROWEST).min(340.0));
         let all = (names + values + expiry + 2.0 * GUTTER).max(least).min(most);
         let text = all - expiry - 2.0 * GUTTER;
@@ -131,7 +133,7 @@ impl KeyColumns {
 
     /// Returns the bar of a key's value, if that expires.
     pub(super) fn expiry(&self, sequences: &Sequences<'_>, key: &Key, row: Rect) -> Option<Timer> {
-        let last = key.last()?;
+        let last = key.last().filter(|_| key.is_live())?;
         let (at, span) = last.expires(sequences.stream.config())?;
         let label =
             in_row(String::new(), row, self.expiry + BAR + 4.0, TextStyle::Small, Token::Muted);

@@ -24,6 +24,8 @@ const TAIL: usize = 9;
 const TAIL_STEP: f64 = 0.022;
 /// The distance of a packet to the right of its link, so that the two directions do not meet.
 const KEEP_RIGHT: f64 = 4.0;
+/// The distance from the ends of its way at which a chip begins and ends, so that it covers neither box.
+const CLEAR: f64 = 10.0;
 /// The highest number of packets; the least interesting are left out.
 const MOST: usize = 80;
 /// The place on its link of a packet that is held by a block.
@@ -107,8 +109,9 @@ pub fn packets(
         let Pose { mut at, heading } = on_way(place);
         let mut chip = None;
         let mut tone = flight.class.token();
+        let mut arrows = Vec::new();
         if let (Some(tape), Some(message)) = (stream, frame.message()) {
-            at = way.point_in_time(place);
+            at = way.advanced(CLEAR, -CLEAR).point_in_time(place);
             // One that would cover another stays a dot.
             let is_free = |own: &Chip| {
                 !packets.iter().flat_map(|it| &it.chip).any(|it| it.rect.overlaps(&own.rect))
@@ -116,6 +119,8 @@ pub fn packets(
             chip = chips::of(world, stage, tape, message, at, is_brief);
             tone = chip.as_ref().map_or(tone, |chip| chip.tone);
             chip = chip.filter(is_free);
+            arrows = arrows_along(stage, &way);
+            arrows.retain(|arrow| !packets.iter().any(|it| it.arrows.contains(arrow)));
         }
         let highlighted =
             is_traced(frame) || [selected, pointed].iter().any(|r| r.event(names, flight.sent));
@@ -137,6 +142,7 @@ pub fn packets(
                 .collect(),
             progress,
             chip,
+            arrows,
             tag: None,
             held,
             from,
@@ -151,6 +157,15 @@ pub fn packets(
     }
     packets.reverse();
     packets
+}
+
+/// Returns the arrows of the stage that are part of a way.
+fn arrows_along(stage: &Stage, way: &Way) -> Vec<Way> {
+    let all = stage.arrows.iter().map(|it| &it.way).chain(stage.flows.iter().map(|it| &it.way));
+    let is_on_way = |at: Point| way.crosses(&Rect::around(at, 1.0));
+    all.filter(|arrow| is_on_way(arrow.point(0.0)) && is_on_way(arrow.point(1.0)))
+        .cloned()
+        .collect()
 }
 
 /// Returns whether a frame carries a message with tracing on.

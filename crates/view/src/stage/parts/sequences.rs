@@ -1,6 +1,7 @@
 //! What a stream has under each sequence: a message, a gap, or one that is lost, in a log, or still to come.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Message;
@@ -9,10 +10,14 @@ use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView};
 use super::bucket_rows::Contents;
 use super::cell_notes;
 use super::cell_text::{CellWords, describe, describe_plainly, payload};
+use super::consumer_words::in_use;
 use super::context::{StageContext, key_of};
 use super::stream_health::rivals;
 use crate::query::flow::{Flow, FlowState};
 use crate::query::stream_content::{self, StoredMessage, Stream, last_seq};
+
+/// The number of messages without an ack that are looked at for each consumer: more than a tape has cells.
+const MOST_UNACKED: usize = 16;
 
 /// What is under a sequence.
 #[derive(Clone, Copy)]
@@ -93,6 +98,22 @@ impl<'a> Sequences<'a> {
     /// Returns the last sequence under which there is something.
     pub(super) fn end(&self) -> u64 {
         self.last_with_rival.max(self.origin.map_or(0, |(_, origin)| last_seq(origin)))
+    }
+
+    /// Returns whether the stream has a message in a range.
+    pub(super) fn has_any(&self, range: &RangeInclusive<u64>) -> bool {
+        let next = self.stream.store().iter_from(*range.start()).next();
+        next.is_some_and(|message| range.contains(&message.seq))
+    }
+
+    /// Returns the first stored messages for which a consumer waits for an ack, in order.
+    pub(super) fn unacked(&self) -> Vec<u64> {
+        let consumers =
+            in_use(self.view.consumers, self.owner).into_iter().filter_map(|it| it.best());
+        let all = consumers.flat_map(|best| best.consumer.pending().take(MOST_UNACKED));
+        let stored =
+            all.map(|it| it.sseq).filter(|seq| stream_content::get(self.stream, *seq).is_some());
+        stored.collect::<BTreeSet<u64>>().into_iter().collect()
     }
 
     pub(super) fn has_lost(&self) -> bool {

@@ -92,5 +92,6 @@ fn names(contents: &Contents) -> String {
         Entry::Object { object, .. } if !object.info.deleted => Some(object.name.clone()),
         _ => None,
     };
-    contents.entries.iter().filter_map(name).take(NAMED).collect::<Vec<_>>().join(", ")
+    let names: Vec<String> = contents.entries.iter().filter_map(name).take(NAMED).collect();
+    if names.is_empty() { "empty".to_owned() } else { names.join(", ") }
 }

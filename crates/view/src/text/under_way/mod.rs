@@ -20,7 +20,7 @@ use crate::query::causes::causes;
 use crate::query::diagnosis;
 use crate::query::flow::RECENT;
 use crate::query::promotion::Promoted;
-use crate::query::stream_content::{get, last_seq};
+use crate::query::stream_content::{get, is_tombstone, last_seq};
 use crate::query::stream_move::Move;
 use reachability::{describe_broken_gateway, describe_cut};
 
@@ -327,6 +327,9 @@ impl Collector<'_> {
         let Some((at, message)) = first.min_by_key(|(at, _)| *at) else { return };
         let what = match SubjectKind::of(&message.subject) {
             Some(SubjectKind::Key { bucket, key }) if is_counted(self.world, bucket, key) => return,
+            Some(SubjectKind::Key { key, .. }) if is_tombstone(message) => {
+                format!("the marker of {key}")
+            }
             Some(SubjectKind::Key { key, .. }) => format!("the key {key}"),
             _ => format!("message {} of {}", message.seq, display_name(stream.name)),
         };
