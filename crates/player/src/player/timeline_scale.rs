@@ -97,8 +97,8 @@ impl<'a> Scale<'a> {
         }
     }
 
-    /// Returns the marks for a timeline of this width. `passed`: the number of moments up to the cursor. Those
-    /// after the position `seen` have no label.
+    /// Returns the marks for a timeline of this width. `passed`: the number of moments up to the cursor.
+    /// Those after the position `seen` have no label.
     pub(super) fn events(self, passed: usize, seen: u64, width: f64) -> Vec<TimelineEvent> {
         let rank = |index: &usize| {
             let is_latest = index + LATEST >= self.moments.len();

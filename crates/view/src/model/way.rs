@@ -98,8 +98,8 @@ impl Way {
         Self::Legs(points)
     }
 
-    /// Returns the place of a message that has spent a part of its time on it. It passes level legs quickly, so
-    /// that the time shows as the distance from top to bottom.
+    /// Returns the place of a message that has spent a part of its time on it. It passes level legs quickly,
+    /// so that the time shows as the distance from top to bottom.
     pub(crate) fn point_in_time(&self, part: f64) -> Point {
         let time = |[a, b]: [Point; 2]| (a.y - b.y).abs() + LEVEL_TIME * (a.x - b.x).abs();
         let mut left = part * self.legs().map(time).sum::<f64>();

@@ -74,7 +74,8 @@ pub(crate) fn held_until(replica: &Replica<'_>) -> u64 {
     unapplied(replica).fold(last_seq(replica.stream), |last, command| last_after(command, last))
 }
 
-/// Returns the message that a server has in its log and will store under a sequence, unless that is in a batch.
+/// Returns the message that a server has in its log and will store under a sequence, unless that is in a
+/// batch.
 pub(crate) fn in_log<'a>(replica: &Replica<'a>, wanted: u64) -> Option<&'a Message> {
     let mut last = last_seq(replica.stream);
     unapplied(replica).find_map(|command| {

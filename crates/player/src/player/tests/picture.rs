@@ -1,4 +1,5 @@
-//! What the folded stage shows without any other text: for buckets, objects, work queues, mirrors and sources.
+//! What the folded stage shows without any other text: for buckets, objects, work queues, mirrors and
+//! sources.
 
 use std::collections::BTreeSet;
 

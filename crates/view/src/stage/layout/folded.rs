@@ -345,7 +345,8 @@ fn stream_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Vec<StreamRow
     rows
 }
 
-/// Returns the columns of the streams above these, if each copies from another one of them and only from that.
+/// Returns the columns of the streams above these, if each copies from another one of them and only from
+/// that.
 fn below_origins(
     cluster: &ClusterSlots,
     slots: &[usize],

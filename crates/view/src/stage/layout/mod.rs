@@ -1,9 +1,9 @@
 //! The geometry of the stage, computed only from the size of the drawing area and the things to place.
 //!
-//! A region has two forms. *Folded*, its servers are a compact row, and the room goes to its data, which flows
-//! from the top down. *Unfolded*, it shows the servers with their connections, for following hops.
+//! A region has two forms. *Folded*, its servers are a compact row, and the room goes to its data, which
+//! flows from the top down. *Unfolded*, it shows the servers with their connections, for following hops.
 //!
-//! The stage takes the most detailed [form](form) in which everything fits, and draws it as large as it fits.
+//! The stage takes the most detailed form in which everything fits, and draws it as large as it fits.
 //! If none does, the picture grows beyond the stage.
 
 mod cards;

@@ -107,8 +107,9 @@ fn is_solid(view: StageContext<'_>, key: &str, value: &str) -> bool {
         let Entity::Message { cluster, stream, seq } = entity else { return false };
         let stream = view.tape(*cluster, stream).and_then(|(stream, _)| stream.best());
         stream.and_then(|best| get(best.stream, *seq)).is_some_and(|message| {
+            let kind = SubjectKind::of(&message.subject);
             *message.payload == *value.as_bytes()
-                && matches!(SubjectKind::of(&message.subject), Some(SubjectKind::Key { key: own, .. }) if own == key)
+                && matches!(kind, Some(SubjectKind::Key { key: own, .. }) if own == key)
         })
     })
 }
@@ -177,8 +178,8 @@ fn add_tasks(
     card.timer = timer;
 }
 
-/// Adds a chip for each task that fits into a row, the first with its subject if there is room, and the number
-/// of the others.
+/// Adds a chip for each task that fits into a row, the first with its subject if there is room, and the
+/// number of the others.
 fn add_chips(
     view: StageContext<'_>,
     place: &AppPlace,

@@ -63,8 +63,8 @@ impl Entry {
         }
     }
 
-    /// Returns how much it deserves a row: the sequence of its last change. Orphaned chunks, which may have to
-    /// be deleted, always get one.
+    /// Returns how much it deserves a row: the sequence of its last change. Orphaned chunks, which may have
+    /// to be deleted, always get one.
     pub(super) fn recency(&self) -> u64 {
         match self {
             Self::Key { key, .. } => key.last().map_or(0, |last| last.number()),

@@ -102,7 +102,8 @@ pub(super) fn pieces(
     row
 }
 
-/// Returns cells for the first messages that wait for an ack, and for the newest ones in the rest of the room.
+/// Returns cells for the first messages that wait for an ack, and for the newest ones in the rest of the
+/// room.
 fn with_unacked(
     all: RangeInclusive<u64>,
     unacked: &[u64],

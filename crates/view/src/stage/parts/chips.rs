@@ -20,7 +20,8 @@ use crate::stage::layout::labels::chip;
 const HEIGHT: f64 = 20.0;
 const LONGEST: usize = 24;
 
-/// Returns the chip of a message that comes from a stream or goes to it. One that `is_brief` has only its number.
+/// Returns the chip of a message that comes from a stream or goes to it. One that `is_brief` has only its
+/// number.
 pub(super) fn of(
     world: &World,
     stage: &Stage,

@@ -77,7 +77,8 @@ fn sourcing_name(view: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
     Some(format!("{} {served}", if is_used { "feeds" } else { "once fed" }))
 }
 
-/// Returns what is wrong with a consumer, what it has done and what it has yet to do, the most important first.
+/// Returns what is wrong with a consumer, what it has done and what it has yet to do, the most important
+/// first.
 pub(super) fn progress(consumer: &ConsumerView<'_>, info: Option<&ConsumerInfo>) -> Vec<String> {
     let mut words = Vec::new();
     words.extend(consumer.leader().is_none().then(|| "no leader".to_owned()));

@@ -193,8 +193,8 @@ impl Spot {
     }
 }
 
-/// Returns the places for the label of an arrow, the best first: beside its upright legs, between regions if it
-/// passes there, and then above or below its level legs.
+/// Returns the places for the label of an arrow, the best first: beside its upright legs, between regions if
+/// it passes there, and then above or below its level legs.
 fn spots(view: StageContext<'_>, lines: &[FlowLine], own: usize) -> Vec<Spot> {
     let is_shared = |at: Point| {
         let mut others = lines.iter().enumerate().filter(|(n, _)| *n != own);

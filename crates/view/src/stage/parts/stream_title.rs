@@ -78,7 +78,8 @@ fn between(range: Range<f64>, arrows: &[f64]) -> Vec<Range<f64>> {
     starts.zip(ends).map(|(start, end)| start..end).filter(|part| !part.is_empty()).collect()
 }
 
-/// Returns a plate with the longest of some texts that fits, as far to the right as it does, and takes its room.
+/// Returns a plate with the longest of some texts that fits, as far to the right as it does, and takes its
+/// room.
 fn badge(texts: Vec<String>, tone: Token, frame_top: f64, free: &mut [Range<f64>]) -> Option<Pill> {
     let sign = match tone {
         Token::Fault => "!",
