@@ -25,6 +25,8 @@ pub struct FlowLine {
     pub way: Way,
     /// Its state.
     pub state: FlowState,
+    /// True if no sound link leads from its origin to it, even if its state does not show that yet.
+    pub is_cut_off: bool,
     /// Its filter or transform.
     pub plate: Option<Pill>,
     /// The numbers of messages that its filter takes and leaves out.

@@ -61,9 +61,10 @@ pub(super) fn link_label(link: &LinkLine) -> Option<Shape> {
 /// Draws the flow from a stream to another.
 pub(super) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let state = match flow.state {
-        FlowState::InStep | FlowState::CatchingUp | FlowState::Starting => "flow",
-        FlowState::Superseded | FlowState::Stalled => "flow stalled",
         FlowState::Unreachable | FlowState::Orphaned | FlowState::Leaderless => "flow broken",
+        FlowState::Superseded | FlowState::Stalled => "flow stalled",
+        _ if flow.is_cut_off => "flow stalled",
+        FlowState::InStep | FlowState::CatchingUp | FlowState::Starting => "flow",
     };
     let path = flow.way.path();
     let plate = flow.plate.as_ref().map(|plate| Shape::pill("flow__plate", plate));

@@ -135,6 +135,17 @@ fn in_real_time_twice_the_latency_shows_twice_as_many_messages_on_their_way() {
 }
 
 #[test]
+fn messages_that_travel_together_all_show_their_numbers() {
+    let mut player = player_of(scenes::two_regions());
+    run(&mut player, &["link us-east eu-west --latency 1s"]);
+    player.enter("checkout> nats pub -J orders.new tea --count 3");
+    let model = real_time(&mut player, 0.6).pop().unwrap();
+    let chips: Vec<_> = model.motion.packets.iter().flat_map(|packet| &packet.chip).collect();
+    assert_eq!(texts(chips.iter().flat_map(|chip| &chip.label)), ["#3", "#2", "#1 orders.new"]);
+    assert!(chips.array_windows().all(|[a, b]| !a.rect.overlaps(&b.rect)));
+}
+
+#[test]
 fn a_mirror_has_the_same_numbers_below_its_origin_and_expects_those_on_their_way() {
     for model in steady_mirror("600ms") {
         let origin = tape(&model, "ORDERS");

@@ -30,11 +30,12 @@ impl ViewState {
     pub(super) fn stage(&mut self, playback: &Playback, subject: Subject<'_>) -> Arc<Stage> {
         let timeline = &playback.timeline;
         let world = timeline.world();
-        // While the clock runs fast, captions change faster than the picture is drawn.
-        let event = subject.caption.event.filter(|_| self.slice.is_none());
+        let event = subject.caption.event;
         let key = self.sliced_key(timeline);
         let version = key.version + playback.lesson.version();
-        let key = Key { end: event.map_or(0, |event| event.0), version, ..key };
+        // While the clock runs, a new caption waits for the next picture.
+        let end = event.filter(|_| self.slice.is_none()).map_or(0, |event| event.0);
+        let key = Key { end, version, ..key };
         if self.cache.stage.branch().is_some_and(|branch| branch != key.branch) {
             parts::clear(&mut self.slots, [world, timeline.history().head()]);
         }

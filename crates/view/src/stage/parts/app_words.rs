@@ -4,6 +4,7 @@ use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::kv::KvResult;
 use windtunnel_engine::client::{Behaviour, Call, Client, Outcome};
 use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
 
 use crate::base::format::escaped;
@@ -24,7 +25,15 @@ pub(super) fn icon(
 ) -> AppIcon {
     let does = client.and_then(Client::app).map(|program| &**program.behaviour());
     let has_button = || names.spec(process).is_some_and(|spec| spec.publishes.is_some());
+    let subject = match does {
+        Some(Behaviour::Publisher(app)) => Some(&app.subject),
+        _ => {
+            names.spec(process).and_then(|spec| spec.publishes.as_ref()).map(|(subject, _)| subject)
+        }
+    };
     match does {
+        // It is no shop, but writes a bucket.
+        _ if subject.is_some_and(|subject| SubjectKind::of(subject).is_some()) => AppIcon::Console,
         Some(Behaviour::Kv(app)) => match app.job {
             Job::Config => AppIcon::Config,
             Job::Service => AppIcon::Service,
@@ -87,7 +96,9 @@ fn activity_text(
     if let Some(words) = client.and_then(|client| activity::few_words(client, room)) {
         return words;
     }
-    if let Some(words) = client.filter(|_| role == Role::Publisher).and_then(last_call) {
+    if let Some(words) =
+        client.filter(|_| matches!(role, Role::Publisher | Role::Console)).and_then(last_call)
+    {
         return words;
     }
     if let Some((subject, _)) = spec.and_then(|spec| spec.publishes.as_ref()) {

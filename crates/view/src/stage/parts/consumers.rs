@@ -80,8 +80,7 @@ fn bar(
     let name = fit_name(consumer.name, TextStyle::Name, rect.w - 2.0 * PAD);
     let name = in_row(name, rect, rect.x + PAD, TextStyle::Name, Token::Text);
     let style = TextStyle::Small;
-    let kind =
-        in_row("consumer".to_owned(), rect, name.rect().right() + PAD / 2.0, style, Token::Muted);
+    let kind = in_row("consumer".to_owned(), rect, name.rect().right() + PAD, style, Token::Muted);
     let mut end = rect.right() - PAD;
     let words = progress(consumer, info.as_ref());
     let fits_after =

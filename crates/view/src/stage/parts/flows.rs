@@ -71,6 +71,7 @@ pub(super) fn draw(view: StageContext<'_>, router: &mut Router, stage: &Stage) -
                 },
                 joins_lines: to.place.is_line || from.is_some_and(|it| it.place.is_line),
                 state: flow.state,
+                is_cut_off: flow.is_cut_off(view.names.world()),
                 plate: None,
                 count: None,
                 selected: view.selected.is_focus(&flow.entity()),

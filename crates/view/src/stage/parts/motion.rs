@@ -26,6 +26,8 @@ const TAIL_STEP: f64 = 0.022;
 const KEEP_RIGHT: f64 = 4.0;
 /// The distance from the ends of its way at which a chip begins and ends, so that it covers neither box.
 const CLEAR: f64 = 10.0;
+/// The largest distance by which a chip gives way to others. Beyond that, its message is a dot.
+const FARTHEST: f64 = 130.0;
 /// The highest number of packets; the least interesting are left out.
 const MOST: usize = 80;
 /// The place on its link of a packet that is held by a block.
@@ -112,13 +114,12 @@ pub fn packets(
         let mut arrows = Vec::new();
         if let (Some(tape), Some(message)) = (stream, frame.message()) {
             at = way.advanced(CLEAR, -CLEAR).point_in_time(place);
-            // One that would cover another stays a dot.
-            let is_free = |own: &Chip| {
-                !packets.iter().flat_map(|it| &it.chip).any(|it| it.rect.overlaps(&own.rect))
-            };
             chip = chips::of(world, stage, tape, message, at, is_brief);
             tone = chip.as_ref().map_or(tone, |chip| chip.tone);
-            chip = chip.filter(is_free);
+            if chip.as_ref().is_some_and(|chip| covered(&packets, chip).is_some()) {
+                let brief = chips::of(world, stage, tape, message, at, true);
+                chip = brief.and_then(|chip| beside_others(&packets, chip));
+            }
             arrows = arrows_along(stage, &way);
             arrows.retain(|arrow| !packets.iter().any(|it| it.arrows.contains(arrow)));
         }
@@ -157,6 +158,20 @@ pub fn packets(
     }
     packets.reverse();
     packets
+}
+
+/// Returns the box of a packet's chip that another chip would cover.
+fn covered(packets: &[Packet], chip: &Chip) -> Option<Rect> {
+    packets.iter().flat_map(|it| &it.chip).map(|it| it.rect).find(|it| it.overlaps(&chip.rect))
+}
+
+/// Moves a chip to the left until it covers no other; none if that is too far from its arrow.
+fn beside_others(packets: &[Packet], mut chip: Chip) -> Option<Chip> {
+    let limit = chip.rect.x - FARTHEST;
+    while let Some(other) = covered(packets, &chip) {
+        chip = chip.moved(Point::new(other.x - 2.0 - chip.rect.right(), 0.0));
+    }
+    (chip.rect.x >= limit.max(0.0)).then_some(chip)
 }
 
 /// Returns the arrows of the stage that are part of a way.
