@@ -13,12 +13,12 @@ pub(super) const SCENE: Scene = Scene {
             are still there, but they belong to no object.",
     first_step: FirstStep {
         label: "Store a file",
-        hint: "and see its chunk arrive first.",
-        action: FirstAction::Command("object put assets notes.txt --text Hello"),
+        hint: "and see it become chunks.",
+        action: FirstAction::Command("object put assets model.pkl --size 400KiB"),
     },
     tries: &[
         "Select the store. Which server has which chunk?",
-        "Add an object: `nats object put assets notes.txt --text Hello`. The chunk comes first, then the meta message.",
+        "Read an object: `nats object get assets logo.svg`. The client joins the chunks, and checks the digest.",
         "Select a chunk of logo.svg. Which message of the stream is it?",
         "Kill a server, add an object, and restart the server. Which chunks did it miss?",
         "Find the chunks without a meta message. What could ever remove them?",
