@@ -16,8 +16,8 @@ use super::*;
 use crate::LessonCommand;
 
 /// The stage beside a lesson: at 1280x720 alone, with the drawer, presented with a question, and that with
-/// *Results*; at 700x520 and at 358x640, each without and with the drawer.
-const IN_LESSON: [(f64, f64); 8] = [
+/// *Results*; at 700x520 and at 358x640, each without and with the drawer; on a phone of 390x844.
+const IN_LESSON: [(f64, f64); 9] = [
     (845.0, 522.0),
     (845.0, 306.0),
     (1163.0, 330.0),
@@ -26,6 +26,7 @@ const IN_LESSON: [(f64, f64); 8] = [
     (428.0, 249.0),
     (358.0, 236.0),
     (358.0, 141.0),
+    (390.0, 310.0),
 ];
 /// The stage of a scene: at 1280x720 alone, with the inspector, with the drawer, and presented with that; at
 /// 700x520 and at 358x640.

@@ -8,8 +8,10 @@ use super::form::{Form, Stretch};
 use super::slots::{ClusterSlots, Slots};
 use super::{ClusterLayout, EDGE, NARROW_PAD, Rect, SMALL, unfolded};
 
-/// The least width of a panel, and the most panels beside each other.
+/// The least width of a panel. Two are a little narrower rather than above each other, as on a phone.
 const NARROWEST: f64 = 180.0;
+const NARROWEST_OF_TWO: f64 = 165.0;
+/// The most panels beside each other.
 const MOST_ACROSS: usize = 3;
 /// The distance between panels with a link and its label between them, and between others.
 const LINKED: f64 = 64.0;
@@ -29,7 +31,8 @@ pub(super) fn rows(places: &Slots, width: f64) -> Vec<Vec<usize>> {
     for tier in places.tiers() {
         let gap = gap(all, &tier);
         let room = width - 2.0 * pad(all.len(), width);
-        let fit = (((room + gap) / (NARROWEST + gap)) as usize).clamp(1, MOST_ACROSS);
+        let least = if tier.len() == 2 { NARROWEST_OF_TWO } else { NARROWEST };
+        let fit = (((room + gap) / (least + gap)) as usize).clamp(1, MOST_ACROSS);
         let across = tier.len().div_ceil(tier.len().div_ceil(fit));
         rows.extend(tier.chunks(across).map(<[usize]>::to_vec));
     }
@@ -65,7 +68,7 @@ impl<'a> Regions<'a> {
             let regions_above =
                 rank.checked_sub(1).map_or(0, |it| rows[it].len().div_ceil(row.len()));
             let gap = gap(all, row);
-            let w = ((window.w - 2.0 * pad + gap) / row.len() as f64 - gap).max(NARROWEST);
+            let w = ((window.w - 2.0 * pad + gap) / row.len() as f64 - gap).max(NARROWEST_OF_TWO);
             let region = |(n, &cluster): (usize, &usize)| Region {
                 cluster,
                 x: pad + n as f64 * (w + gap),
