@@ -20,6 +20,8 @@ use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, draw
 
 /// The screen time of one tick, in milliseconds.
 const TICK_MS: f64 = 100.0;
+/// The number of moments before the end of a step among which one with messages is searched.
+const MOMENTS_BACK: usize = 20;
 
 /// Returns the page of a lesson or a demonstration. A draft has no code and no still.
 pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
@@ -160,6 +162,19 @@ fn go_to_fullest_step(player: &mut Player, lesson: &Lesson) {
         count(&svg::still(&MEDIUM.lay_out(player)))
     });
     go_to(player, fullest.unwrap_or(0));
+    // A work queue is empty again wherever its lesson waits.
+    for _ in 0..MOMENTS_BACK {
+        if shows_messages(&MEDIUM.lay_out(player)) {
+            return;
+        }
+        player.dispatch(PlayerCommand::StepBack);
+        while player.tick(TICK_MS) {}
+    }
+}
+
+/// Returns whether a picture has messages, keys or objects.
+fn shows_messages(model: &ViewModel) -> bool {
+    model.stage.tapes.iter().any(|tape| !tape.cells.is_empty() || tape.card.is_some())
 }
 
 /// Goes to a step, and plays it until it waits for the learner.
