@@ -232,7 +232,9 @@ impl<'a> Folded<'a> {
         let mut whole = INNER..width - INNER;
         // On a phone, a card would reach the arrow that comes down in the middle.
         let left_half = INNER..width / 2.0 - INNER;
-        if regions_above == 1 && group(&left_half).bottom() == group(&whole).bottom() {
+        let in_half = group(&left_half);
+        if regions_above == 1 && in_half.is_one_row() && in_half.bottom() == group(&whole).bottom()
+        {
             whole = left_half;
         }
         let in_head = group(&between);

@@ -166,6 +166,14 @@ fn equals_stand_side_by_side_in_the_order_of_their_names() {
 }
 
 #[test]
+fn on_a_phone_writers_have_cards_as_long_as_one_row_has_room_for_them() {
+    let places = regions(&[3, 3], &["A", "B", "C", "D", "E"], 5);
+    for region in laid_out(&places, (358.0, 236.0)).clusters {
+        assert_eq!(region.apps[0].cards.len(), 3, "{:?}", region.apps[0]);
+    }
+}
+
+#[test]
 fn regions_keep_their_places_when_the_copying_turns_around() {
     let panels = |places: &Slots| -> Vec<Rect> {
         laid_out(places, (1280.0, 522.0)).clusters.iter().map(|it| it.panel).collect()
