@@ -127,7 +127,10 @@ impl Uses {
 
 /// Returns whether a consumer pushes to an application, or has a pull request of it.
 fn delivers_to(names: Names<'_>, consumer: &ConsumerView<'_>, app: ProcId) -> bool {
-    let Some(best) = consumer.best().filter(|_| consumer.serves().is_none()) else { return false };
+    if consumer.serves().is_some() {
+        return false;
+    }
+    let Some(best) = consumer.best() else { return false };
     let is_own = |subject: &str| names.listener(subject) == Some(app);
     is_own(&best.consumer.config().deliver_subject)
         || best.consumer.waiting().take(LATEST).any(|pull| is_own(&pull.reply))

@@ -34,7 +34,7 @@ impl ViewState {
         let key = self.sliced_key(timeline);
         let version = key.version + playback.lesson.version();
         // While the clock runs, a new caption waits for the next picture.
-        let end = event.filter(|_| self.slice.is_none()).map_or(0, |event| event.0);
+        let end = if self.slice.is_some() { 0 } else { event.map_or(0, |event| event.0) };
         let key = Key { end, version, ..key };
         if self.cache.stage.branch().is_some_and(|branch| branch != key.branch) {
             parts::clear(&mut self.slots, [world, timeline.history().head()]);

@@ -338,9 +338,8 @@ fn stream_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Vec<StreamRow
                 x: left + n as f64 * (w + GUTTER),
                 w,
             };
-            let columns = below_origins(cluster, slots, rows.last())
-                .filter(|_| !are_lines)
-                .unwrap_or_else(|| slots.iter().enumerate().map(column).collect());
+            let aligned = if are_lines { None } else { below_origins(cluster, slots, rows.last()) };
+            let columns = aligned.unwrap_or_else(|| slots.iter().enumerate().map(column).collect());
             rows.push(StreamRow { columns, are_lines });
         }
     }

@@ -124,7 +124,8 @@ impl Layout {
             regions.height(Stretch::default()) - window(scale).h
         };
         let has_many = all.iter().map(|one| one.streams.len()).sum::<usize>() > FEW_STREAMS;
-        let forms = DETAILED.iter().chain(WITH_LINES.iter().filter(|_| has_many));
+        let with_lines: &[Form] = if has_many { &WITH_LINES } else { &[] };
+        let forms = DETAILED.iter().chain(with_lines);
         let mut form = &DETAILED[0];
         let mut least = f64::INFINITY;
         for next in forms {

@@ -46,10 +46,10 @@ pub(super) fn add(view: StageContext<'_>, place: &AppPlace, card: &mut AppPill) 
             add_values(view, pattern, values, card)
         }
         Some(Holding::Object(transfer)) => add_transfer(view, transfer, card),
-        _ => {
-            let received = card.received.filter(|_| card.does.is_some());
-            add_summary(received.map(|count| format!("got {}", grouped(count))), card);
+        _ if card.does.is_some() => {
+            add_summary(card.received.map(|count| format!("got {}", grouped(count))), card);
         }
+        _ => {}
     }
 }
 
@@ -84,7 +84,7 @@ fn add_values(
     let lines = ((card.rect.h - TOP) / VALUE_LINE) as usize;
     let y = |n: usize| TOP + 10.0 + n as f64 * VALUE_LINE;
     // Without values, its activity says why.
-    let does = card.does.take().filter(|_| values.is_empty());
+    let does = if values.is_empty() { card.does.take() } else { None };
     card.does = does.map(|does| line(card, &does.text, y(0), does.style, does.tone));
     let what = if pattern == ">" { "all keys" } else { pattern };
     add_summary([format!("watches {what}"), "watches".to_owned()], card);
@@ -123,7 +123,8 @@ fn add_tasks(
 ) {
     let rect = card.rect;
     let client = view.names.world().client(place.process);
-    let mut timer = work.filter(|_| card.state == UpState::Up).map(|during| Timer {
+    let work = if card.state == UpState::Up { work } else { None };
+    let mut timer = work.map(|during| Timer {
         owner: card.entity.clone(),
         kind: TimerKind::Work,
         bar: Rect::new(rect.x + PAD, rect.bottom() - 5.0, rect.w - 2.0 * PAD, 3.0),
