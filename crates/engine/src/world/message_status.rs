@@ -31,7 +31,7 @@ pub enum StreamReader<'a> {
     },
 }
 
-/// What a reader has done with a message.
+/// The status of a message for one reader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageStatus {
     /// Its subject matches none of the reader's filters.

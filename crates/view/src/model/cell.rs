@@ -36,7 +36,7 @@ pub enum CellKind {
 /// A cell of a tape.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cell {
-    /// What a click on it selects.
+    /// The entity that a click on it selects.
     pub entity: Entity,
     /// The stream sequence.
     pub seq: u64,
@@ -56,7 +56,7 @@ pub struct Cell {
     /// True if it is a copy of the message that the user looks at, or else of the one in the caption: it is
     /// solid.
     pub is_lit: bool,
-    /// What its colour stands for: an origin, a subject, a key or an upload. None if it is grey.
+    /// The origin, subject, key or upload that its colour stands for. None if it is grey.
     pub topic: Option<Arc<str>>,
     /// Its colour.
     pub tone: Token,

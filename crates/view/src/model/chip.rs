@@ -3,7 +3,7 @@
 use super::geometry::{Label, Point, Rect};
 use crate::base::palette::Token;
 
-/// How a chip is filled.
+/// The fill style of a chip.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChipLook {
     /// Pale, like most cells.
@@ -23,7 +23,7 @@ pub struct Chip {
     pub label: Option<Label>,
     /// The message's colour.
     pub tone: Token,
-    /// How it is filled.
+    /// Its fill style.
     pub look: ChipLook,
 }
 

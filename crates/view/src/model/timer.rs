@@ -7,7 +7,7 @@ use windtunnel_engine::kernel::Time;
 use super::geometry::{Label, Rect};
 use crate::base::entity::Entity;
 
-/// What a bar measures.
+/// The kind of time that a bar measures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TimerKind {
     /// The time until a message expires.
@@ -25,7 +25,7 @@ pub enum TimerKind {
 pub struct Timer {
     /// The message or app that it belongs to.
     pub owner: Entity,
-    /// What it measures.
+    /// The kind of time that it measures.
     pub kind: TimerKind,
     /// The whole bar.
     pub bar: Rect,
@@ -49,7 +49,7 @@ pub struct TimerText {
 pub struct Countdown {
     /// The message or app that it belongs to.
     pub owner: Entity,
-    /// What it measures.
+    /// The kind of time that it measures.
     pub kind: TimerKind,
     /// The whole bar.
     pub bar: Rect,

@@ -23,7 +23,7 @@ pub(crate) struct Reading {
     pub(crate) consumer: Option<Arc<str>>,
 }
 
-/// What an application does with streams.
+/// The streams that an application writes and reads.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Uses {
     /// The streams that it writes, or whose keys it gets.

@@ -1,5 +1,5 @@
-//! What an application has: a worker its tasks, a watcher its values, and a client the chunks of the object
-//! that it puts or gets.
+//! The data that an application holds: a worker's tasks, a watcher's values, or the chunks of an object that
+//! a client puts or gets.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -21,7 +21,7 @@ const VALUE: usize = 40;
 /// The number of an application's latest calls among which a running transfer or watch is searched.
 const LATEST: usize = 12;
 
-/// What an application has.
+/// The data that an application holds.
 pub(crate) enum Holding {
     /// The messages of a worker, the one that it works on first.
     Tasks {
@@ -49,7 +49,7 @@ pub(crate) struct Transfer {
     pub(crate) progress: Progress,
 }
 
-/// How far a transfer is.
+/// The progress of a transfer.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Progress {
     Sending,

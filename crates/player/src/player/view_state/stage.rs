@@ -15,7 +15,7 @@ use super::cache::Key;
 use crate::player::playback::Playback;
 use crate::player::timeline::Timeline;
 
-/// What a picture is about.
+/// The message, caption and lesson that decide which things the stage highlights.
 #[derive(Clone, Copy)]
 pub(super) struct Subject<'a> {
     /// The message that is followed or selected, or that the user has just published.

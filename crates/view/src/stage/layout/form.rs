@@ -102,7 +102,7 @@ pub(super) const WITH_LINES: [Form; 3] = [
     Form { lines: Lines::All, card_rows: 1, ..LOWEST },
 ];
 
-/// How much of the spare height a folded region takes.
+/// The share of the spare height that a folded region takes.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Stretch {
     /// The space above its contents, in pixels.
