@@ -201,12 +201,13 @@ mod tests {
     proptest! {
         #[test]
         fn every_sequence_is_on_the_tape_once_and_all_fits(
-            first in 1_u64..50, more in 0_u64..300, pinned in 1_u64..400, room in 170.0..900.0,
+            first in 1_u64..50, more in 0_u64..300, pinned in 1_u64..400, room in 150.0..900.0,
             unacked in prop::collection::btree_set(1_u64..100, 0..6), has_pinned: bool,
         ) {
             let widths = |seq: u64| Widths { bare: 28.0, detailed: (seq % 5 != 1).then_some(90.0) };
             let all = first..=first + more;
-            let range = if more % 2 == 0 { 0.0 } else { 30.0 };
+            // Two wide ranges and a cell need 170 pixels.
+            let range = if more % 2 == 0 || room < 170.0 { 0.0 } else { 30.0 };
             let tape = Room { width: room, for_numbers: room / 2.0, range };
             let pinned = has_pinned.then_some(pinned);
             let unacked = Vec::from_iter(unacked);
