@@ -110,7 +110,7 @@ pub(crate) fn go_time(text: &str) -> String {
 }
 
 /// Reads a size as the CLI does: `100`, `1K`, `1kb`, `1KiB`, `-1`; all units are powers of 1024.
-pub(crate) fn parse_bytes(text: &str) -> Option<i64> {
+pub fn parse_bytes(text: &str) -> Option<i64> {
     let end = text.find(|c: char| !c.is_ascii_digit() && c != '-').unwrap_or(text.len());
     let (number, unit) = text.split_at(end);
     let number: i64 = number.parse().ok()?;

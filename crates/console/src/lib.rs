@@ -59,7 +59,7 @@ pub use echo::nats_line;
 pub use entry::{ConsoleEntry, Output, State};
 pub use facts::{Facts, StreamFacts};
 pub use form::Form;
-pub use format::{capitalized, comma, ibytes};
+pub use format::{capitalized, comma, ibytes, parse_bytes};
 pub use growth::consequences;
 pub use history::LineHistory;
 pub use line::{Line, LineKind, abridged};

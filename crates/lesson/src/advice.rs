@@ -100,7 +100,7 @@ fn is_fixed(test: &Test, is_fine: impl Fn(Operator, u64) -> bool) -> bool {
     let counts = match &test.left {
         Query::Of(_, property) => property.attribute.counts,
         Query::Event { .. } => true,
-        Query::Elapsed | Query::Looked(_) => false,
+        Query::Elapsed | Query::Looked(_) | Query::Result(_) => false,
     };
     match &test.right {
         Some((operator, Term::Literal(Value::Number(number)))) => {
@@ -154,7 +154,7 @@ fn unmentioned_names(goal: &Goal, known: &SeenText) -> Vec<Diagnostic> {
             match &test.left {
                 Query::Of(thing, _) | Query::Looked(thing) => names.extend(named(thing)),
                 Query::Event { words, .. } => names.extend(words.iter().map(String::as_str)),
-                Query::Elapsed => {}
+                Query::Elapsed | Query::Result(_) => {}
             }
             if let Some((_, Term::Literal(Value::Text(text)))) = &test.right {
                 names.push(text);
@@ -182,6 +182,7 @@ fn named(thing: &Selector) -> Vec<&str> {
         Selector::Message(_, stream, _) => vec![stream],
         Selector::Consumer(_, stream, name) => vec![stream, name],
         Selector::App(name) => vec![name],
+        Selector::Link(a, b) => vec![a, b],
         Selector::Key(_, bucket, name) | Selector::Object(_, bucket, name) => vec![bucket, name],
     };
     let own = names.into_iter().filter(|name| !name.contains(['*', '>']));
@@ -243,7 +244,7 @@ pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
             std::iter::once(ask.question.as_slice()).chain(choices).collect()
         }
         Part::Goal(goal) => vec![&goal.task],
-        Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => Vec::new(),
+        Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => Vec::new(),
     }
 }
 

@@ -36,7 +36,7 @@ impl Part {
             Self::Until(until) => &until.conditions,
             Self::Check(conditions) => conditions,
             Self::Goal(goal) => &goal.when,
-            Self::Prose(_) | Self::Do(_) | Self::Ask(_) | Self::Code(_) => &[],
+            Self::Prose(_) | Self::Do(_) | Self::Ask(_) | Self::Code(_) | Self::Controls(_) => &[],
         }
     }
 
@@ -77,12 +77,16 @@ impl Lesson {
         self.steps.get(step).map_or(&[], |step| &step.show.panels)
     }
 
-    /// Returns the panels a step needs: those of its `show` block, and those in which its tasks are done.
+    /// Returns the panels a step needs: those of its `show` block, and those in which its tasks are done
+    /// if it has no controls for them.
     pub fn panels(&self, step: usize) -> Vec<Panel> {
         let Some(step) = self.steps.get(step) else { return Vec::new() };
         let mut panels = step.show.panels.clone();
-        for item in &step.items {
+        for (index, item) in step.items.iter().enumerate() {
             let Part::Goal(goal) = &item.part else { continue };
+            if step.controls_until(index).is_some() {
+                continue;
+            }
             if goal.is_looking()
                 || goal.actions.iter().any(|d| matches!(d.kind, ActionKind::SetKnobs { .. }))
             {

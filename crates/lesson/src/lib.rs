@@ -5,6 +5,7 @@
 //! * [`Playthrough`]: a lesson being played. Like a console session, it sends nothing by itself: the caller asks it
 //!   for inputs after every step, so that page and tests play alike.
 //! * [`ExerciseRun`]: the test of a program that a learner has repaired.
+//! * [`controls`]: fields, sliders and buttons as data; [`playground`]: files that have them instead of steps.
 //! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
@@ -26,6 +27,7 @@ mod budget;
 pub mod check;
 mod compare;
 pub mod condition;
+pub mod controls;
 mod error;
 mod focus;
 pub mod guessing;
@@ -38,6 +40,7 @@ pub mod model;
 pub mod page;
 mod parse;
 mod play;
+pub mod playground;
 pub mod prose;
 #[cfg(test)]
 pub(crate) mod sample;

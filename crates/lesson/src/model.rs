@@ -9,6 +9,7 @@ use windtunnel_engine::world::{Input, Topology};
 use windtunnel_samples::Snippet;
 
 use super::condition::{Condition, Query, Value};
+use super::controls::Controls;
 use super::prose::{Block, StyledText};
 
 /// The default time for which a lesson waits for the engine.
@@ -21,6 +22,10 @@ pub struct Lesson {
     pub file: Arc<str>,
     /// True if it is not one of the lessons that are published with the page.
     pub is_third_party: bool,
+    /// True if it has text and controls instead of steps. These are then the items of its only step.
+    pub is_playground: bool,
+    /// For a playground, the names of the published lessons on its topic.
+    pub lessons: Vec<String>,
     /// The `title` of its front matter.
     pub title: String,
     /// Its summary, in one sentence.
@@ -86,6 +91,8 @@ pub enum Part {
     Goal(Goal),
     /// Calls to show as code.
     Code(Vec<Snippet>),
+    /// Controls, which stay in view for the rest of the step.
+    Controls(Arc<Controls>),
 }
 
 impl Part {

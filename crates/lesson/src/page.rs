@@ -1,6 +1,7 @@
 //! The names of the site's static pages. They all lie beside `index.html`, so relative URLs hold on each.
 
 use super::index::DEMOS;
+use super::playground;
 
 /// The page for an embed of something that has no page of its own.
 pub const EMBED: &str = "embed.html";
@@ -10,9 +11,12 @@ pub fn name(file: &str) -> &str {
     file.strip_suffix(".md").unwrap_or(file)
 }
 
-/// Returns the page of a published lesson or demonstration, given its file with or without `.md`.
+/// Returns the page of a published lesson, demonstration or playground, given its file with or without `.md`.
 pub fn of_lesson(file: &str) -> String {
     let stem = name(file);
+    if let Some(name) = stem.strip_prefix(playground::FOLDER) {
+        return format!("playground-{name}.html");
+    }
     match stem.strip_prefix(DEMOS) {
         Some(demo) => format!("demo-{demo}.html"),
         None => format!("lesson-{stem}.html"),

@@ -2,6 +2,7 @@
 //! `<wind-tunnel>`. `site` is always the address of the site's folder, with a slash at its end.
 
 use windtunnel_lesson::index::DEMOS;
+use windtunnel_lesson::playground;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::{page, third_party};
 
@@ -11,7 +12,7 @@ const TICK: (&str, String) = ("tick", String::new());
 /// The content of an embed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Subject {
-    /// A published lesson or demonstration, by its file.
+    /// A published lesson, demonstration or playground, by its file.
     Lesson(String),
     /// A scene, by its name.
     Scene(String),
@@ -41,8 +42,10 @@ impl Subject {
     /// nothing was done in it, or else that moment.
     pub fn default_for(link: &str) -> Self {
         let is_untouched = Link::decode(link).is_ok_and(|link| link.inputs().is_empty());
-        let origin =
-            Self::origin(link).filter(|origin| is_untouched || matches!(origin, Self::Lesson(_)));
+        let is_lesson = |origin: &Self| {
+            matches!(origin, Self::Lesson(file) if !file.starts_with(playground::FOLDER))
+        };
+        let origin = Self::origin(link).filter(|origin| is_untouched || is_lesson(origin));
         origin.unwrap_or_else(|| Self::moment(link))
     }
 
@@ -69,6 +72,9 @@ impl Subject {
         match self {
             Self::Lesson(file) => {
                 let name = page::name(file);
+                if let Some(own) = name.strip_prefix(playground::FOLDER) {
+                    return ("playground", own.to_owned());
+                }
                 let demo = name.strip_prefix(DEMOS).map(|demo| ("demo", demo.to_owned()));
                 demo.unwrap_or_else(|| ("lesson", name.to_owned()))
             }

@@ -127,7 +127,7 @@ fn reading_ms(lesson: &Lesson) -> f64 {
                 count += words(&plain(&goal.task));
                 thinking += if goal.exercise.is_some() { REPAIR_MS } else { THINKING_MS };
             }
-            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => {}
+            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {}
         }
     }
     count / WORDS_A_MINUTE * 60_000.0 + thinking

@@ -5,7 +5,7 @@ use serde_json::Value as Json;
 use windtunnel_engine::client::{
     Answer, Call as Made, Client, OpId, OpRecord, Outcome, kv, object,
 };
-use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::{MsgDeleteRequest, MsgGetRequest};
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::World;
@@ -21,20 +21,36 @@ use super::snippet::{KeyCall, ObjectCall, WorkAnswer};
 use super::value::Value;
 
 /// The last call of a client.
-struct LastCall {
-    started: Time,
-    ends_by_itself: bool,
+struct LastCall<'a> {
+    record: &'a OpRecord,
     /// None if it cannot be shown.
     code: Option<Code>,
 }
 
+/// A call that a person made.
+#[derive(Debug, Clone)]
+pub struct MadeCall<'a> {
+    /// The client that made it.
+    pub client: ProcId,
+    /// Its record in that client, which has its outcome.
+    pub record: &'a OpRecord,
+    /// The call as code.
+    pub code: Code,
+}
+
 /// Returns the last call that a person made with any client.
-pub fn latest(world: &World) -> Option<Code> {
+pub fn latest_call(world: &World) -> Option<MadeCall<'_>> {
     let all =
         world.clients().filter_map(|(process, _, client)| Some((process, last(client, false)?)));
     // Of calls at the same time, a subscription came first, because time stands still after it.
-    let (process, call) = all.max_by_key(|(_, call)| (call.started, call.ends_by_itself))?;
-    Some(located(world, process, call.code?))
+    let (client, LastCall { record, code }) =
+        all.max_by_key(|(_, call)| (call.record.started, !call.record.runs_until_cancelled()))?;
+    Some(MadeCall { client, record, code: located(world, client, code?) })
+}
+
+/// Returns the code of [`latest_call`].
+pub fn latest(world: &World) -> Option<Code> {
+    latest_call(world).map(|call| call.code)
 }
 
 /// Returns the code with the region where the call was made.
@@ -55,7 +71,7 @@ pub fn latest_of(world: &World, process: ProcId) -> Option<Code> {
 
 /// Returns the last call that a client made by itself or not. Reads that have no code are skipped: the CLI
 /// makes some after each change.
-fn last(client: &Client, own: bool) -> Option<LastCall> {
+fn last(client: &Client, own: bool) -> Option<LastCall<'_>> {
     let calls = client.ops().rev();
     let mut calls = calls.filter(|(_, op)| op.part_of.is_none() && op.own == own).peekable();
     while let Some((id, op)) = calls.next() {
@@ -82,11 +98,7 @@ fn last(client: &Client, own: bool) -> Option<LastCall> {
         }
         let code = code_of(client, id, op);
         if code.is_some() || !is_read(&op.call) {
-            return Some(LastCall {
-                started: op.started,
-                ends_by_itself: !op.runs_until_cancelled(),
-                code,
-            });
+            return Some(LastCall { record: op, code });
         }
     }
     None

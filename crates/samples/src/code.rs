@@ -82,6 +82,16 @@ impl Code {
         }
     }
 
+    /// Returns the same without the line that opens the bucket or store.
+    pub fn brief_text(&self, language: Language, width: usize) -> String {
+        if language == Language::Cli {
+            return self.command(width);
+        }
+        let mut out = SourceText { full: self.missing(language), ..SourceText::default() };
+        self.write(&Layout { language, max_width: width }, self.call.cells.of(language), "", &mut out);
+        out.full
+    }
+
     /// Returns a program that makes the call and runs as it is.
     pub fn program(&self, language: Language) -> String {
         let mut body = match language {

@@ -26,7 +26,7 @@ mod snippet;
 mod tests;
 mod value;
 
-pub use action::{latest, latest_of};
+pub use action::{MadeCall, latest, latest_call, latest_of};
 pub use build::{code, stored};
 pub use code::Code;
 pub use language::Language;

@@ -203,7 +203,7 @@ fn part(part: &Part) -> Markup {
                 p { strong { "Your turn: " } (words(&goal.task)) }
                 @if let Some(exercise) = &goal.exercise { figure { pre { (exercise.start) } } }
             },
-            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) => {},
+            Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {},
         }
     }
 }

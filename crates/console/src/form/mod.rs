@@ -9,6 +9,7 @@ mod parts;
 mod region;
 mod rejection;
 mod steps;
+mod template;
 
 #[cfg(test)]
 mod tests;
@@ -19,6 +20,7 @@ use super::facts::Facts;
 
 pub use field::{Control, Field};
 pub use steps::step;
+pub use template::{BadValue, Template};
 
 use field::FieldKind;
 

@@ -23,6 +23,8 @@ pub enum SelectorKind {
     Store,
     /// `object CLUSTER/STORE NAME`
     Object,
+    /// `link A B`
+    Link,
 }
 
 /// An attribute of a kind of thing.
@@ -81,6 +83,16 @@ const fn relation(
     help: &'static str,
 ) -> Attribute {
     Attribute { argument, ..attribute(noun, name, Kind::Flag, help) }
+}
+
+/// Creates a text that needs an argument: the name of a setting, or that of a source's stream.
+const fn text_of(
+    noun: SelectorKind,
+    name: &'static str,
+    argument: &'static str,
+    help: &'static str,
+) -> Attribute {
+    Attribute { argument, ..text(noun, name, help) }
 }
 
 /// All attributes. `docs/lessons.md` explains each; a test checks this.
@@ -144,6 +156,18 @@ pub const ATTRIBUTES: &[Attribute] = &[
         "sources",
         "CLUSTER/STREAM",
         "whether this stream is one of its sources",
+    ),
+    text_of(
+        SelectorKind::Stream,
+        "filter",
+        "ORIGIN",
+        "the filter of its mirror or source of the stream with this name, or none",
+    ),
+    text_of(
+        SelectorKind::Stream,
+        "transform",
+        "ORIGIN",
+        "the subject to which that mirror or source renames messages, or none",
     ),
     text(
         SelectorKind::Stream,
@@ -234,6 +258,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
     text(SelectorKind::App, "says", "the status it shows in the picture, such as `db.host = db5`"),
     text(SelectorKind::App, "got", "the value it got when it last read a key, or none"),
     text(SelectorKind::App, "error", "the error of its last bucket or object store call, or none"),
+    text_of(SelectorKind::App, "setting", "NAME", "the value of one of its settings"),
     flag(SelectorKind::Key, "exists", "whether the key has a value"),
     text(SelectorKind::Key, "value", "its value, or none"),
     count(SelectorKind::Key, "revision", "the revision of its last change, deletes included"),
@@ -260,13 +285,16 @@ pub const ATTRIBUTES: &[Attribute] = &[
         "how many chunks it should have, as its meta message says",
     ),
     number(SelectorKind::Object, "held", "how many of its chunks are really there"),
+    count(SelectorKind::Object, "last-chunk", "the sequence of the last of these, or none"),
     text(SelectorKind::Object, "digest", "its digest, as its meta message says"),
     text(SelectorKind::Object, "description", "its description, or none"),
+    span(SelectorKind::Link, "latency", "how long a packet takes, one way"),
+    text(SelectorKind::Link, "state", "`up`, or `cut` if it or a part of it is cut or blocked"),
 ];
 
 impl SelectorKind {
     /// All kinds: the keyword, the kind, and the form of the names after the keyword.
-    pub(super) const ALL: [(&'static str, Self, &'static str); 8] = [
+    pub(super) const ALL: [(&'static str, Self, &'static str); 9] = [
         ("stream", Self::Stream, "CLUSTER/STREAM"),
         ("message", Self::Message, "CLUSTER/STREAM SEQUENCE"),
         ("consumer", Self::Consumer, "CLUSTER/STREAM/CONSUMER"),
@@ -275,6 +303,7 @@ impl SelectorKind {
         ("key", Self::Key, "CLUSTER/BUCKET KEY"),
         ("store", Self::Store, "CLUSTER/STORE"),
         ("object", Self::Object, "CLUSTER/STORE NAME"),
+        ("link", Self::Link, "A B"),
     ];
 
     /// Returns its keyword.

@@ -78,6 +78,10 @@ pub(super) fn object(
         ("held", Some((store, meta))) => {
             Value::Number(store.count_of(&name::chunks(bucket, &meta.nuid)))
         }
+        ("last-chunk", Some((store, meta))) => {
+            let last = store.last_of(&name::chunks(bucket, &meta.nuid));
+            last.map_or(Value::None, |chunk| Value::Number(chunk.seq))
+        }
         ("digest", Some((_, meta))) => meta.digest.map_or(Value::None, Value::Text),
         ("description", Some((_, meta))) => meta.description.map_or(Value::None, Value::Text),
         _ => Value::None,

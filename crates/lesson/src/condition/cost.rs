@@ -87,6 +87,8 @@ impl Query {
             }
             Self::Of(..) => extent.lookup(),
             Self::Looked(_) => extent.lookup() + extent.events,
+            // All messages that were ever published are looked for.
+            Self::Result(_) => extent.lookup() * (extent.messages + 1),
             Self::Elapsed => 1,
         }
     }

@@ -154,7 +154,21 @@ pub(super) fn server(world: &World, name: &str, attribute: &str) -> Value {
     }
 }
 
-pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
+/// Returns an attribute of the links between two servers, apps or clusters.
+pub(super) fn link(world: &World, a: &str, b: &str, attribute: &str) -> Value {
+    let (Ok(a), Ok(b)) = (world.full_name(a), world.full_name(b)) else { return Value::None };
+    let pairs = world.between(&a, &b).unwrap_or_default();
+    let links: Vec<_> = pairs.iter().filter_map(|(a, b)| world.sim().link(*a, *b)).collect();
+    match (attribute, links.first()) {
+        (_, None) => Value::None,
+        ("latency", Some(link)) => Value::Span(link.spec.latency),
+        _ if links.iter().any(|link| link.is_faulty()) => Value::Text("cut".to_owned()),
+        _ => Value::Text("up".to_owned()),
+    }
+}
+
+pub(super) fn app(world: &World, name: &str, property: &Property) -> Value {
+    let attribute = property.attribute.name;
     let Some(process) = world.apps().find(|app| world.name(*app) == name) else {
         return if attribute == "exists" { Value::Flag(false) } else { Value::None };
     };
@@ -162,6 +176,11 @@ pub(super) fn app(world: &World, name: &str, attribute: &str) -> Value {
     match attribute {
         "exists" => Value::Flag(true),
         "state" => state(world, process),
+        "setting" => {
+            let app = world.client(process).and_then(Client::app);
+            let value = app.and_then(|app| app.behaviour().get(&property.argument).ok());
+            value.map_or(Value::None, Value::Text)
+        }
         "server" => server.map_or(Value::None, |server| Value::Text(world.name(server).to_owned())),
         "cluster" => server.map_or(Value::None, |server| Value::Text(world.cluster_name(server))),
         _ => world.client(process).map_or(Value::None, |client| of_client(client, attribute)),

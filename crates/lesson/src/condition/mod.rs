@@ -27,7 +27,7 @@ pub use context::{Context, ViewedItem};
 pub(super) use cost::Extent;
 pub use events::EVENTS;
 pub use facts::facts;
-pub use query::Query;
+pub use query::{Query, result_name};
 pub use selector::{MessagePosition, Property, Selector};
 pub use value::{Kind, Operator, Value};
 
@@ -86,7 +86,7 @@ impl Condition {
     pub fn check_names(&self, world: &World) -> Result<(), AmbiguousName> {
         self.queries().try_for_each(|query| match query {
             Query::Of(thing, _) | Query::Looked(thing) => thing.located(world).map(drop),
-            Query::Event { .. } | Query::Elapsed => Ok(()),
+            Query::Event { .. } | Query::Elapsed | Query::Result(_) => Ok(()),
         })
     }
 
@@ -103,6 +103,18 @@ impl Condition {
                 .any(|thing| self.tests.iter().all(|test| test.of(thing).holds(world, context))),
         };
         holds != self.negated
+    }
+
+    /// Returns whether it is about any of several things.
+    pub(crate) fn is_about_any(&self) -> bool {
+        self.tests.first().is_some_and(|test| !test.left.is_single())
+    }
+
+    /// Returns the names of the things for which it holds, if it is about any of several.
+    pub(crate) fn matches(&self, world: &World, context: &Context) -> Vec<String> {
+        let things = self.tests.first().and_then(|test| test.left.found(world)).unwrap_or_default();
+        let fits = |thing: &&Selector| self.tests.iter().all(|it| it.of(thing).holds(world, context));
+        things.iter().filter(fits).map(Selector::name).collect()
     }
 
     /// Returns the current values, for a message that explains why it does not hold: `messages is 2`.

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use crate::error::unknown;
+use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Event, World};
 
 use super::attributes::SelectorKind;
@@ -27,19 +28,34 @@ pub enum Query {
     Elapsed,
     /// True if the learner has looked at a thing since then.
     Looked(Selector),
+    /// A count of *Results*, for the whole run.
+    Result(Count),
+}
+
+/// Returns the word for a count of *Results*: its label with dashes, without a remark in brackets.
+pub fn result_name(count: Count) -> String {
+    let label = count.label();
+    label.split_once(" (").map_or(label, |(label, _)| label).to_lowercase().replace(' ', "-")
 }
 
 impl Query {
     /// Parses a query from its words.
-    pub(super) fn parse(words: &[&str]) -> Result<Self, String> {
+    pub(crate) fn parse(words: &[&str]) -> Result<Self, String> {
         let Some((first, rest)) = words.split_first() else {
             return Err("a condition begins with stream, message, consumer, server, app, key, \
-                        store, object, event, elapsed or looked"
+                        store, object, link, event, results, elapsed or looked"
                 .to_owned());
         };
         match (*first, rest) {
             ("elapsed", []) => Ok(Self::Elapsed),
             ("elapsed", _) => Err("elapsed stands alone: elapsed >= 5s".to_owned()),
+            ("results", words) => {
+                let wanted = words.join(" ");
+                let names = Count::ALL.map(result_name);
+                let found = Count::ALL.into_iter().find(|count| result_name(*count) == wanted);
+                let known = names.iter().map(String::as_str);
+                found.map(Self::Result).ok_or_else(|| unknown("result", &wanted, known))
+            }
             ("event", [kind, words @ ..]) => {
                 let known = EVENTS.iter().find(|event| event.name == *kind);
                 let Some(known) = known else {
@@ -75,7 +91,7 @@ impl Query {
     pub const fn kind(&self) -> Kind {
         match self {
             Self::Of(_, property) => property.attribute.kind,
-            Self::Event { .. } => Kind::Number,
+            Self::Event { .. } | Self::Result(_) => Kind::Number,
             Self::Elapsed => Kind::Span,
             Self::Looked(_) => Kind::Flag,
         }
@@ -90,6 +106,7 @@ impl Query {
             Self::Event { kind, words } => {
                 Value::Number(events::count(world, kind, words, context.event))
             }
+            Self::Result(count) => Value::Number(world.results().count(*count)),
             Self::Elapsed => Value::Span(world.now().since(context.at)),
             Self::Looked(thing) => Value::Flag(
                 thing.located(world).is_ok_and(|thing| viewed::at(world, context, &thing)),
@@ -121,6 +138,37 @@ impl Query {
         }
     }
 
+    /// Returns whether it asks for the present state of a thing, and is quick enough for every picture.
+    pub(crate) fn is_quick_state(&self) -> bool {
+        match self {
+            Self::Of(Selector::Message(..) | Selector::Key(..) | Selector::Object(..), _) => {
+                self.is_single()
+            }
+            Self::Of(..) => true,
+            _ => false,
+        }
+    }
+
+    /// Returns a sentence if the stream, consumer, app, server, link or setting that it names is missing.
+    pub(crate) fn missing_in(&self, world: &World) -> Option<String> {
+        let Self::Of(thing, property) = self else { return None };
+        let located = match thing.located(world) {
+            Ok(located) => located,
+            Err(why) => return Some(why.to_string()),
+        };
+        let has_no_answer = located.answer(world, property) == Value::None;
+        match thing {
+            _ if property.attribute.name == "exists" => None,
+            Selector::Message(..) | Selector::Key(..) | Selector::Object(..) => None,
+            _ if located.found(world).is_empty() => Some(format!("there is no {thing}")),
+            Selector::Link(..) if has_no_answer => Some(format!("there is no {thing}")),
+            Selector::App(_) if has_no_answer && property.attribute.name == "setting" => {
+                Some(format!("{thing} has no {property}"))
+            }
+            _ => None,
+        }
+    }
+
     /// Returns whether it asks for a single thing: only then does it have a single answer.
     pub(super) fn is_single(&self) -> bool {
         !matches!(self, Self::Of(thing, _) if thing.is_any())
@@ -136,6 +184,7 @@ impl fmt::Display for Query {
                 words.iter().try_for_each(|word| write!(f, " {word}"))
             }
             Self::Elapsed => f.write_str("elapsed"),
+            Self::Result(count) => write!(f, "results {}", result_name(*count)),
             Self::Looked(thing) => write!(f, "looked {thing}"),
         }
     }

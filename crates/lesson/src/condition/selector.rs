@@ -46,6 +46,8 @@ pub enum Selector {
     Store(String, String),
     /// An object: its cluster, its store, its name.
     Object(String, String, String),
+    /// A link: the servers, apps or clusters at its ends.
+    Link(String, String),
 }
 
 /// An attribute with its argument.
@@ -80,7 +82,9 @@ impl Selector {
         if parts.len() + 1 == wanted.split('/').count() {
             parts.insert(0, "");
         }
-        if has_gap || parts.len() != wanted.split('/').count() {
+        // The end of a link may be a cluster, or a server with its cluster.
+        let has_all_parts = noun == SelectorKind::Link || parts.len() == wanted.split('/').count();
+        if has_gap || !has_all_parts {
             return Err(format!("{path:?} is no {wanted}"));
         }
         let part = |n: usize| parts.get(n).map_or_else(String::new, |part| (*part).to_owned());
@@ -90,6 +94,7 @@ impl Selector {
             SelectorKind::Consumer => Self::Consumer(part(0), part(1), part(2)),
             SelectorKind::Server => Self::Server(part(0), part(1)),
             SelectorKind::App => Self::App(part(0)),
+            SelectorKind::Link => Self::Link(path.to_owned(), rest.to_owned()),
             SelectorKind::Key => Self::Key(part(0), part(1), rest.to_owned()),
             SelectorKind::Store => Self::Store(part(0), part(1)),
             SelectorKind::Object => Self::Object(part(0), part(1), rest.to_owned()),
@@ -103,6 +108,7 @@ impl Selector {
             Self::Consumer(..) => SelectorKind::Consumer,
             Self::Server(..) => SelectorKind::Server,
             Self::App(_) => SelectorKind::App,
+            Self::Link(..) => SelectorKind::Link,
             Self::Key(..) => SelectorKind::Key,
             Self::Store(..) => SelectorKind::Store,
             Self::Object(..) => SelectorKind::Object,
@@ -141,6 +147,21 @@ impl Selector {
         Ok(Cow::Owned(located))
     }
 
+    /// Returns the name by which a command refers to it.
+    pub(super) fn name(&self) -> String {
+        match self {
+            Self::Server(cluster, name) => format!("{cluster}/{name}"),
+            Self::Message(.., place) => place.to_string(),
+            Self::Link(a, b) => format!("{a} {b}"),
+            Self::App(name)
+            | Self::Stream(_, name)
+            | Self::Store(_, name)
+            | Self::Consumer(.., name)
+            | Self::Key(.., name)
+            | Self::Object(.., name) => name.clone(),
+        }
+    }
+
     /// Returns whether it has a wildcard.
     pub(super) fn is_any(&self) -> bool {
         match self {
@@ -148,6 +169,7 @@ impl Selector {
             Self::Message(a, b, place) => a == ANY || b == ANY || *place == MessagePosition::Any,
             Self::Consumer(a, b, c) | Self::Object(a, b, c) => [a, b, c].iter().any(|n| *n == ANY),
             Self::App(name) => name == ANY,
+            Self::Link(..) => false,
             Self::Key(a, b, key) => a == ANY || b == ANY || !subject::is_literal(key),
         }
     }
@@ -196,6 +218,7 @@ impl Selector {
                 let all = world.apps().map(|app| world.name(app));
                 all.filter(|n| is_name(name, n)).map(|n| Self::App(n.to_owned())).collect()
             }
+            Self::Link(..) => vec![self.clone()],
             Self::Key(cluster, name, key) => bucket::keys(world, cluster, name, key),
             Self::Store(cluster, name) => bucket::stores(world, cluster, name),
             Self::Object(cluster, store, name) => bucket::objects(world, cluster, store, name),
@@ -215,7 +238,8 @@ impl Selector {
             Self::Server(cluster, name) => {
                 lookup::server(world, &format!("{cluster}/{name}"), attribute)
             }
-            Self::App(name) => lookup::app(world, name, attribute),
+            Self::App(name) => lookup::app(world, name, property),
+            Self::Link(a, b) => lookup::link(world, a, b, attribute),
             Self::Key(cluster, name, key) => bucket::key(world, cluster, name, key, attribute),
             Self::Store(cluster, name) => bucket::store(world, cluster, name, attribute),
             Self::Object(cluster, store, name) => {
@@ -257,7 +281,7 @@ impl SelectorKind {
         let found = Self::ALL.iter().find(|(noun, ..)| *noun == name);
         found.map(|(_, noun, _)| *noun).ok_or_else(|| {
             let known = Self::ALL.iter().map(|(name, ..)| *name);
-            unknown("condition", name, known.chain(["event", "elapsed", "looked"]))
+            unknown("condition", name, known.chain(["event", "results", "elapsed", "looked"]))
         })
     }
 }
@@ -283,6 +307,7 @@ impl fmt::Display for Selector {
             Self::Message(cluster, stream, place) => format!("{cluster}/{stream} {place}"),
             Self::Consumer(cluster, stream, name) => format!("{cluster}/{stream}/{name}"),
             Self::App(name) => name.clone(),
+            Self::Link(a, b) => format!("{a} {b}"),
             Self::Key(cluster, bucket, key) => format!("{cluster}/{bucket} {key}"),
             Self::Object(cluster, store, name) => {
                 let name = shlex::try_quote(name).unwrap_or(name.into());

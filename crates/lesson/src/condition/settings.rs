@@ -27,6 +27,15 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
         }
         "mirrors" => Value::Flag(config.mirror.iter().any(is)),
         "sources" => Value::Flag(config.sources.iter().any(is)),
+        "filter" | "transform" => {
+            let origin = config.mirror.iter().chain(&config.sources).find(|it| it.name == wanted)?;
+            let text = match (property.attribute.name, origin.subject_transforms.first()) {
+                ("filter", None) => &origin.filter_subject,
+                ("filter", Some(transform)) => &transform.src,
+                (_, transform) => &transform?.dest,
+            };
+            if text.is_empty() { Value::None } else { Value::Text(text.clone()) }
+        }
         "retention" => Value::Text(config.retention.to_string()),
         "max-messages" => limit(config.max_msgs),
         "max-bytes" => limit(config.max_bytes),

@@ -51,17 +51,7 @@ pub(super) fn typed(
 ) -> ParseResult<LessonAction> {
     // The lesson does not wait for a line that ends with &.
     match console::parse(line.strip_suffix(" &").unwrap_or(line)) {
-        Err(why) => {
-            // The hint is written for someone who sits at a console.
-            let hint = why.hint().map(|hint| match hint.strip_prefix("See ") {
-                Some(help) => {
-                    format!(" (For help, open the Console of the preview and type {help})")
-                }
-                None => format!(" ({hint})"),
-            });
-            let hint = hint.unwrap_or_default();
-            return Err(Diagnostic::new(number, format!("{why}{hint}")));
-        }
+        Err(why) => return Err(Diagnostic::new(number, usage_error(&why))),
         Ok(console::Parsed::Run(_)) => {}
         Ok(_) => return Err(Diagnostic::new(number, format!("{line:?} does nothing"))),
     }
@@ -72,6 +62,15 @@ pub(super) fn typed(
         _ => line.to_owned(),
     };
     Ok(LessonAction { line: number, kind: ActionKind::Type(line) })
+}
+
+/// Returns the error of a console line for an author. Its hint is written for someone who sits at a console.
+pub(super) fn usage_error(why: &console::UsageError) -> String {
+    let Some(hint) = why.hint() else { return why.to_string() };
+    match hint.strip_prefix("See ") {
+        Some(help) => format!("{why} (For help, open the Console of the preview and type {help})"),
+        None => format!("{why} ({hint})"),
+    }
 }
 
 /// Parses `crash us-east/n1`, `crash leader us-east/ORDERS`, `cut A B`, `heal all`, `link A B latency=84ms`.

@@ -1,5 +1,7 @@
 //! The fenced blocks.
 
+use std::sync::Arc;
+
 use crate::condition::{Condition, Query, Value};
 use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::model::{Choice, Goal, Miss, PATIENCE, Part, Prediction, Until};
@@ -8,11 +10,11 @@ use crate::prose;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::parse_duration;
 
-use super::{Line, action, exercise, snippet};
+use super::{Line, action, controls, exercise, snippet};
 
 /// The names of the blocks that do something. Any other is code to show.
 pub(super) const BLOCKS: &[&str] =
-    &["run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show"];
+    &["run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show", "controls"];
 
 /// Returns the lines without blank ones, comments and outer spaces.
 fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
@@ -91,6 +93,7 @@ pub(super) fn read(info: &str, number: u32, lines: &[Line<'_>]) -> ParseResult<P
         "check" => Ok(Part::Check(conditions(&lines)?)),
         "ask" => ask(number, &lines),
         "goal" => goal(number, &lines),
+        "controls" => Ok(Part::Controls(Arc::new(controls::read(&lines)?))),
         _ => Ok(Part::Code(
             lines.iter().map(|line| snippet::read(*line)).collect::<ParseResult<_>>()?,
         )),
@@ -161,7 +164,7 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
                 ));
             }
             let (value, label) = match text.strip_prefix('\'').and_then(|t| t.split_once("': ")) {
-                _ if by_author => (text, text),
+                _ if by_author => without_number(text),
                 Some(quoted) => quoted,
                 None => text.split_once(": ").unwrap_or((text, text)),
             };
@@ -218,6 +221,15 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         answer,
         choices,
     }))
+}
+
+/// Returns the value and the label of a choice that the author judges. Its text may contain a colon, so only a
+/// number before it is a value.
+fn without_number(text: &str) -> (&str, &str) {
+    match text.split_once(": ") {
+        Some((value, label)) if value.parse::<u64>().is_ok() => (value, label),
+        _ => (text, text),
+    }
 }
 
 fn goal(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {

@@ -2,6 +2,8 @@
 
 use crate::error::{Diagnostic, ParseResult, unknown};
 use crate::model::Lesson;
+use crate::playground;
+use windtunnel_console::parse_bytes;
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::nats::time::parse_duration;
 use windtunnel_engine::world::{ClientSpec, ClusterLink, LinkKind, Role, Topology, scenes};
@@ -21,6 +23,7 @@ const KEYS: &[&str] = &[
     "summary",
     "takeaway",
     "docs",
+    "lessons",
     "order",
     "topic",
     "minutes",
@@ -36,7 +39,7 @@ const KEYS: &[&str] = &[
 ];
 
 /// Parses the lines between the two `---`. The lesson has no steps yet.
-pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
+pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> ParseResult<Lesson> {
     let entries = entries(lines)?;
     let find = |key: &str| entries.iter().find(|entry| entry.key == key);
     let need = |key: &str| {
@@ -82,6 +85,9 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
     if let Some(entry) = find("links") {
         links(entry, &mut topology)?;
     }
+    if is_playground {
+        topology.clusters.iter_mut().for_each(|cluster| cluster.access = playground::APP_LINK);
+    }
     if let Some(entry) = find("latency") {
         latencies(entry, &mut topology)?;
     }
@@ -99,6 +105,10 @@ pub(super) fn read(file: &str, lines: &[Line<'_>]) -> ParseResult<Lesson> {
     Ok(Lesson {
         file: file.into(),
         is_third_party: false,
+        is_playground,
+        lessons: find("lessons").map_or(Vec::new(), |entry| {
+            entry.value.split_whitespace().map(str::to_owned).collect()
+        }),
         title: text("title")?,
         summary: text("summary")?,
         takeaway: find("takeaway").map_or(Ok(String::new()), |_| text("takeaway"))?,
@@ -245,10 +255,15 @@ fn link(number: u32, line: &str) -> ParseResult<ClusterLink> {
 }
 
 /// Parses `us-east: 2ms` for the links between servers, and `us-east apps: 5ms` for those between servers and
-/// apps.
+/// apps. `bandwidth=1MiB` may follow, in bytes a second.
 fn latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
     for &(number, line) in &entry.below {
         let (who, value) = pair(number, line)?;
+        let (value, bandwidth) = value.split_once(" bandwidth=").unwrap_or((value, "0"));
+        let bytes = parse_bytes(bandwidth).and_then(|bytes| u64::try_from(bytes).ok());
+        let bandwidth = bytes.ok_or_else(|| {
+            Diagnostic::new(number, format!("a bandwidth is written 512KiB, not {bandwidth:?}"))
+        })?;
         let span = parse_duration(value).map(Span).ok_or_else(|| {
             Diagnostic::new(number, format!("a latency is written 500us or 84ms, not {value:?}"))
         })?;
@@ -264,7 +279,8 @@ fn latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
                 unknown("cluster", name, names.iter().map(String::as_str)),
             ));
         };
-        *(if apps { &mut cluster.access } else { &mut cluster.route }) = LinkSpec::latency(span);
+        let link = if apps { &mut cluster.access } else { &mut cluster.route };
+        *link = LinkSpec { bandwidth, ..LinkSpec::latency(span) };
     }
     Ok(())
 }

@@ -3,6 +3,7 @@
 pub(super) mod action;
 pub(super) mod app;
 mod block;
+mod controls;
 mod exercise;
 mod front_matter;
 mod markdown;
@@ -40,8 +41,15 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
     let Some(end) = rest.iter().position(|(_, line)| *line == "---") else {
         return wrong("the front matter is not closed with ---");
     };
-    match (front_matter::read(file, &rest[..end]), steps::read(&rest[end + 1..])) {
-        (Ok(front), Ok(steps)) => Ok(Lesson { steps, ..front }),
+    let (front, body) = (&rest[..end], &rest[end + 1..]);
+    let is_playground = steps::is_playground(body);
+    match (front_matter::read(file, front, is_playground), steps::read(body, is_playground)) {
+        (Ok(front), Ok(mut steps)) => {
+            if let (true, Some(step)) = (is_playground, steps.first_mut()) {
+                step.title.clone_from(&front.title);
+            }
+            Ok(Lesson { steps, ..front })
+        }
         (front, steps) => {
             Err(front.err().into_iter().chain(steps.err().unwrap_or_default()).collect())
         }

@@ -35,12 +35,41 @@ impl<'a> Body<'a> {
 /// An event of the Markdown parser, and its place in the text.
 type Located<'a> = (Event<'a>, Range<usize>);
 
+/// Returns whether a body has controls, but no steps.
+pub(super) fn is_playground(lines: &[Line<'_>]) -> bool {
+    lines.iter().any(|(_, line)| *line == "```controls")
+        && lines.iter().all(|(_, line)| !line.starts_with("## "))
+}
+
+/// Returns the errors of the items of a playground.
+fn playground_errors(step: &Step) -> Vec<Diagnostic> {
+    let mut errors = Vec::new();
+    let mut has_controls = false;
+    for item in &step.items {
+        match item.part {
+            Part::Prose(_) => {}
+            Part::Controls(_) if !has_controls => has_controls = true,
+            _ => errors.push(Diagnostic::new(
+                item.line,
+                "a playground has text and one controls block; for other blocks, begin a step with ##",
+            )),
+        }
+    }
+    if !has_controls {
+        errors.push(Diagnostic::new(step.line, "a playground needs a controls block"));
+    }
+    errors
+}
+
 /// Parses the steps of a lesson, or returns the first error of each paragraph and block.
-pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<Diagnostic>> {
+pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Vec<Step>, Vec<Diagnostic>> {
     let body = Body::new(lines);
     let mut events = Parser::new_ext(&body.text, Options::ENABLE_TABLES).into_offset_iter();
     let mut steps = Vec::<Step>::new();
     let mut errors = Vec::new();
+    if let (true, Some(&(line, _))) = (is_playground, lines.first()) {
+        steps.push(Step { title: String::new(), line, items: Vec::new(), show: Show::default() });
+    }
     while let Some((event, range)) = events.next() {
         let inside = take_inside(&event, &mut events);
         let source = body.lines_in(range);
@@ -73,6 +102,9 @@ pub(super) fn read(lines: &[Line<'_>]) -> Result<Vec<Step>, Vec<Diagnostic>> {
             errors
                 .push(Diagnostic::new(line, "before the first step (## HEADING) there is nothing"));
         }
+    }
+    if is_playground && errors.is_empty() {
+        errors.extend(steps.iter().flat_map(playground_errors));
     }
     // A step may be empty only because its items are wrong.
     if errors.is_empty() {

@@ -7,6 +7,7 @@ mod state;
 use serde::{Deserialize, Serialize};
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::DEMOS;
+use windtunnel_lesson::playground;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::{page, third_party};
@@ -56,6 +57,8 @@ pub enum Content {
     Scene(String),
     /// A demonstration, by its name.
     Demo(String),
+    /// A playground, by its name.
+    Playground(String),
     /// A shared moment or third-party lesson: its whole address, or the text after `s=`.
     Link(String),
     /// The text of a third-party lesson.
@@ -147,6 +150,7 @@ impl Content {
         match self {
             Self::Lesson(name) => Ok(Wanted::File(file(&name))),
             Self::Demo(name) => Ok(Wanted::File(format!("{DEMOS}{}", file(&name)))),
+            Self::Playground(name) => Ok(Wanted::File(format!("{}{}", playground::FOLDER, file(&name)))),
             Self::Markdown(text) => Ok(Wanted::Markdown(text, 0)),
             Self::Scene(name) => {
                 scenes::find(&name).ok_or_else(|| scenes::unknown(&name))?;

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use windtunnel_lesson::link::SceneRef;
-use windtunnel_lesson::{ItemId, Playthrough, WaitReason, page};
+use windtunnel_lesson::{ItemId, Lesson, Playthrough, WaitReason, page};
 
 use super::state::{self, Answers};
 use super::{Report, Score};
-use crate::player::{Player, Source};
+use crate::player::{Player, Revision, Source};
 
 /// The learner's progress in the lesson that is shown, as far as the host has heard of it.
 #[derive(Debug, Default)]
@@ -27,6 +27,8 @@ pub struct Reporter {
     logged: Option<usize>,
     /// The score that was reported last.
     score: Option<Score>,
+    /// The revision of a playground whose state was reported last.
+    revision: Option<Revision>,
 }
 
 impl Reporter {
@@ -41,6 +43,9 @@ impl Reporter {
 
     /// Returns the reports since the last call. Call it after every command and tick.
     pub fn follow(&mut self, player: &Player) -> Vec<Report> {
+        if let Some(playground) = player.playground() {
+            return self.follow_playground(player, playground);
+        }
         let Some(play) = player.playthrough() else { return Vec::new() };
         let lesson = play.lesson();
         if self.file.as_ref() != Some(&lesson.file) {
@@ -85,11 +90,35 @@ impl Reporter {
         reports
     }
 
+    /// Reports the state of a playground after each action, and that the first one completes it.
+    fn follow_playground(&mut self, player: &Player, playground: &Lesson) -> Vec<Report> {
+        if self.file.as_ref() != Some(&playground.file) {
+            *self = Self { file: Some(Arc::clone(&playground.file)), ..Self::default() };
+        }
+        let lesson = page::name(&playground.file).to_owned();
+        let revision = player.revision();
+        let mut reports = Vec::new();
+        let before = self.revision.replace(revision);
+        if before.is_none() {
+            let title = playground.title.clone();
+            reports.push(Report::Step { lesson: lesson.clone(), step: 1, of: 1, title });
+        }
+        if before.is_none_or(|before| revision.has_action_since(before)) {
+            reports.push(Report::State { state: state::of_playground(player, playground) });
+        }
+        let score = Score { correct: 0, of: 0 };
+        if !player.inputs().is_empty() && self.score.replace(score).is_none() {
+            reports.push(Report::Completed { lesson, score });
+        }
+        reports
+    }
+
     /// Returns the state of a player that began in this scene, or an error if that is too large.
     pub fn state(&self, scene: &SceneRef, player: &Player) -> Report {
-        let state = match player.playthrough() {
-            Some(play) => Ok(state::of_lesson(player, play, &self.answers)),
-            None => state::of_scene(scene, player),
+        let state = match (player.playthrough(), player.playground()) {
+            (Some(play), _) => Ok(state::of_lesson(player, play, &self.answers)),
+            (_, Some(playground)) => Ok(state::of_playground(player, playground)),
+            (None, None) => state::of_scene(scene, player),
         };
         match state {
             Ok(state) => Report::State { state },

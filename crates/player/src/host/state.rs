@@ -58,6 +58,13 @@ pub(super) fn of_lesson(player: &Player, play: &Playthrough, answers: &Answers) 
     with(player.save_lesson()).or_else(|_| with(None)).unwrap_or_default()
 }
 
+/// Returns the state of a playground: with the user's actions, if there is room for them.
+pub(super) fn of_playground(player: &Player, playground: &Lesson) -> String {
+    let file = playground.file.to_string();
+    let with = |saved| State::Lesson { file: file.clone(), step: 0, answers: Vec::new(), saved }.encode();
+    with(player.save_lesson()).or_else(|_| with(None)).unwrap_or_default()
+}
+
 /// Returns the state of a scene at this moment, or the limit that it exceeds.
 pub(super) fn of_scene(scene: &SceneRef, player: &Player) -> Result<String, LinkError> {
     let link = player.link(scene.clone()).encode_within(Limits::LINK)?;
@@ -72,7 +79,7 @@ pub(super) fn restore(
 ) -> Result<(Source, Answers), String> {
     let state = (!text.is_empty()).then(|| State::decode(text)).transpose()?;
     let other = |what: &str| format!("The state belongs to {what}. Open that first.");
-    match (state, shown.playthrough().map(Playthrough::lesson)) {
+    match (state, shown.playthrough().map(Playthrough::lesson).or(shown.playground())) {
         (None, Some(lesson)) => Ok((at_step(lesson, 0, None), Answers::new())),
         (None, None) => Ok((Source::Scene(scene.clone()), Answers::new())),
         (Some(State::Lesson { file, step, answers, saved }), Some(lesson))

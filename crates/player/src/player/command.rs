@@ -9,6 +9,7 @@ use windtunnel_engine::client::object::File;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::{BranchId, EventId, ProcId, Time};
 use windtunnel_engine::world::Input;
+use windtunnel_lesson::controls::Values;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::model::{LayoutHints, Pace};
@@ -62,6 +63,15 @@ pub enum PlayerCommand {
     SetPace(Pace),
     /// Presses the button of an application (see [`windtunnel_view::model::AppButton`]).
     Press(ProcId),
+    /// Uses a control of the playground or of the lesson's step.
+    UseControl {
+        /// The index of the control.
+        index: usize,
+        /// The values that the user has entered.
+        values: Values,
+    },
+    /// Lets a playground that has just been opened go on, if something is under way in it.
+    Resume,
     /// Adds an application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]) near the selected thing,
     /// and selects it.
     AddApp(&'static str),

@@ -90,7 +90,8 @@ impl Player {
         if !by_clock || self.runner.style == Style::ByHop {
             return self.look_ahead(Until::Effects, Showing::default(), action);
         }
-        if typed {
+        // In a playground, the way of a call takes long enough to be seen.
+        if typed && self.playground().is_none() {
             self.look_ahead(Until::Effects, Showing::default(), action);
             self.then(Self::await_answer);
         } else {

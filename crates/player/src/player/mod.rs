@@ -26,6 +26,8 @@ mod navigate;
 mod opening;
 mod pick_moments;
 mod playback;
+mod playground;
+mod presses;
 mod programs;
 mod queries;
 mod recorder;
@@ -188,6 +190,8 @@ impl Player {
                     self.apply_input(input);
                 }
             }
+            PlayerCommand::UseControl { index, values } => self.use_control(index, values),
+            PlayerCommand::Resume => self.resume_playground(),
             PlayerCommand::AddApp(kind) => self.add_app(kind),
             PlayerCommand::ApplyInput(input) => self.apply_input(input),
             PlayerCommand::AddFile(file) => {

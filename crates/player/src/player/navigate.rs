@@ -343,8 +343,11 @@ impl Player {
         }
     }
 
-    /// Jumps to the end of the highlights, if any are shown, and stays there.
+    /// Jumps to the end of the highlights, if any are shown, and stays there. While the clock runs, skips its wait.
     pub(super) fn skip(&mut self) {
+        if self.skip_wait() {
+            return;
+        }
         self.runner.keep_playing(false);
         self.end_highlights();
     }

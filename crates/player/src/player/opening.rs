@@ -53,7 +53,7 @@ pub enum Source {
         /// True if it is a talk: see [`is_talk`].
         is_talk: bool,
     },
-    /// A place in a lesson.
+    /// A place in a lesson or a playground.
     Lesson(Arc<Lesson>, LessonStart),
 }
 
@@ -117,6 +117,7 @@ impl Opening {
             Source::Scene(_) => "Building the world",
             Source::Link(_) => "Opening the link",
             Source::Saved { .. } => "Restoring your session",
+            Source::Lesson(ref lesson, _) if lesson.is_playground => "Opening the playground",
             Source::Lesson(..) => "Opening the lesson",
         };
         let status = Rc::new(Status::default());
@@ -191,6 +192,9 @@ pub(crate) async fn open(
         }
         Source::Link(link) => opener.shared(link).await?,
         Source::Saved { link, shown, is_talk } => opener.session(link, shown, is_talk).await?,
+        Source::Lesson(lesson, start) if lesson.is_playground => {
+            opener.playground(lesson, start).await?
+        }
         Source::Lesson(lesson, start) => opener.lesson(lesson, start).await?,
     };
     opened.is_whole = !status.is_stopped.get();
@@ -226,7 +230,37 @@ impl Opener<'_> {
     async fn shared(self, link: Link) -> Result<Opened, OpenError> {
         let shown = link.position;
         let is_talk = is_talk(&link.inputs(), shown);
-        self.session(link, shown, is_talk).await
+        let mut opened = self.session(link, shown, is_talk).await?;
+        // The actions in a link are someone else's.
+        opened.player.playback.undo = UndoStack::default();
+        Ok(opened)
+    }
+
+    async fn playground(self, playground: Arc<Lesson>, start: LessonStart) -> Result<Opened, OpenError> {
+        let mut opened = match start {
+            // A link has its own world, in which the controls work as far as their names fit.
+            LessonStart::Link(link) => self.shared(link).await?,
+            LessonStart::Step(_) => self.new_playground(&playground).await?,
+            LessonStart::Saved(saved, _) | LessonStart::SavedStep(saved, _) => {
+                let new = self.new_playground(&playground).await?;
+                match saved.link_in(&playground) {
+                    Some(mut link) => {
+                        link.scene = new.scene;
+                        let shown = saved.shown.unwrap_or(link.position);
+                        self.session(link, shown, false).await?
+                    }
+                    None => new,
+                }
+            }
+        };
+        opened.player.set_playground(playground);
+        Ok(opened)
+    }
+
+    async fn new_playground(self, playground: &Lesson) -> Result<Opened, OpenError> {
+        let world = playground.build_world(self.meter).await?;
+        let scene = SceneRef::Own(Box::new(world.topology().clone()));
+        Ok(Opened { player: Player::new(world), scene, is_whole: true })
     }
 
     async fn session(self, link: Link, shown: u64, is_talk: bool) -> Result<Opened, OpenError> {
@@ -240,6 +274,7 @@ impl Opener<'_> {
         self.show(&mut player, link.position).await;
         player.notice = differences(&link, player.world());
         self.show(&mut player, shown).await;
+        player.playback.undo.forget_from(shown);
         if let Some(followed) = &link.followed {
             player.follow_linked(followed);
             self.finish_work(&mut player).await;
@@ -361,7 +396,9 @@ impl Opener<'_> {
 
     /// Shows the position of a link in a lesson that was replayed.
     async fn resume(self, player: &mut Player, link: &Link) {
-        player.playback.undo = UndoStack::default();
+        if player.playback.is_in_lesson() {
+            player.playback.undo = UndoStack::default();
+        }
         // The lesson may have done more at that moment: then that is shown from there.
         let has_done_more = player.world().position() > link.position;
         player.pause();

@@ -3,24 +3,31 @@
 //!
 //! It has no loop and knows nothing of modes: these decide how many steps are taken, and when.
 
+use std::sync::Arc;
+
 use windtunnel_console::TRACES;
 use windtunnel_engine::client::Note as ClientNote;
-use windtunnel_engine::kernel::{EventId, EventKind, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
 use windtunnel_engine::world::{Input, Note, World};
-use windtunnel_lesson::Playthrough;
+use windtunnel_lesson::controls::Press;
+use windtunnel_lesson::{Lesson, Playthrough};
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::text::under_way::goes_on;
+use windtunnel_view::text::under_way::{goes_on, is_spreading};
 
 use super::feedback::Feedback;
 use super::lesson_runner::LessonRunner;
-use super::moments::Moment;
+use super::moments::{Moment, Reason};
+use super::presses::Presses;
 use super::recorder::{Purpose, Recorder};
 use super::timeline::{Cursor, Destination, Timeline};
 use super::undo::{UndoEntry, UndoStack};
 
 /// The most operations of a console command that can begin at the same moment.
 const AT_ONCE: u32 = 8;
+
+/// The longest time for which messages count as effects of an action. Some effects cause others for ever.
+const LONGEST_SPREAD: Span = Span::secs(5);
 
 /// A session, with all that follows its cursor.
 #[derive(Debug)]
@@ -30,6 +37,9 @@ pub(crate) struct Playback {
     pub(super) recorder: Recorder,
     pub(super) feedback: Feedback,
     pub(super) undo: UndoStack,
+    pub(super) presses: Presses,
+    /// The playground, if one is played.
+    pub(super) playground: Option<Arc<Lesson>>,
     /// The next time at which the console must be polled, even if nothing happens until then.
     wake_at: Option<Time>,
 }
@@ -43,6 +53,8 @@ impl Playback {
             recorder: Recorder::default(),
             feedback: Feedback::new(),
             undo: UndoStack::default(),
+            presses: Presses::default(),
+            playground: None,
             wake_at: None,
         }
     }
@@ -64,7 +76,35 @@ impl Playback {
 
     /// Returns the moment that the caption tells of.
     pub(super) fn current_moment(&self) -> Option<&Moment> {
-        self.lesson.current_moment(&self.timeline)
+        self.outcome().or_else(|| self.lesson.current_moment(&self.timeline))
+    }
+
+    /// Returns the moment that sums up the latest action or news of a playground, unless the user has gone
+    /// back to its steps.
+    fn outcome(&self) -> Option<&Moment> {
+        if self.playground.is_none() || !self.timeline.at_head() || self.timeline.is_following() {
+            return None;
+        }
+        let moments = self.timeline.moments();
+        let last_part = moments.parts().last().map_or(&[][..], |part| moments.of(*part));
+        let recorded = self.recorder.recorded().iter();
+        let of_action = recorded.filter(|moment| moment.reason == Reason::Action);
+        let of_action = of_action.max_by_key(|moment| moment.weight());
+        of_action.or_else(|| last_part.iter().max_by_key(|moment| moment.weight()))
+    }
+
+    /// Returns whether a command of the user is running, or messages that follow from one are on their way.
+    pub(super) fn is_action_under_way(&self) -> bool {
+        let world = self.timeline.world();
+        let Some(last) = self.timeline.inputs().iter().rfind(|it| !it.input.is_reply()) else {
+            return false;
+        };
+        self.is_command_running() || world.now() < last.at + LONGEST_SPREAD && is_spreading(world, last.at)
+    }
+
+    /// Returns whether a typed command or the press of a control has yet to end.
+    pub(super) fn is_command_running(&self) -> bool {
+        self.presses.is_running(&self.timeline) || self.timeline.console().is_running(self.timeline.world())
     }
 
     /// Returns whether nothing more happens by itself after this moment, or a lesson keeps time still.
@@ -113,6 +153,8 @@ impl Playback {
         self.poll_lesson();
         if concerns_console(self.timeline.world(), first) {
             self.poll_console();
+        } else if self.presses.awaits_condition() {
+            self.poll_presses();
         }
         Some(hop)
     }
@@ -169,6 +211,25 @@ impl Playback {
             let inputs = console.poll(world);
             self.wake_at = console.wakes_at(world);
             if inputs.is_empty() {
+                break;
+            }
+            inputs.into_iter().for_each(|input| self.apply_input(input));
+        }
+        self.poll_presses();
+    }
+
+    /// Starts the press of a control, and applies its first inputs.
+    pub(super) fn start_press(&mut self, press: Press) {
+        self.presses.start(press, &self.timeline);
+        self.poll_presses();
+        self.poll_console();
+    }
+
+    /// Applies the inputs of the commands of controls that are due.
+    fn poll_presses(&mut self) {
+        while self.timeline.at_head() {
+            let inputs = self.presses.poll(&mut self.timeline);
+            if inputs.is_empty() {
                 return;
             }
             inputs.into_iter().for_each(|input| self.apply_input(input));
@@ -191,9 +252,9 @@ impl Playback {
     /// Announces the caption if it has changed; while the user goes `by_hop`, the exact sentence.
     pub(super) fn announce_caption(&mut self, by_hop: bool) {
         let hop = self.timeline.hop().filter(|_| by_hop);
-        let moment = self.lesson.current_moment(&self.timeline);
+        let moment = self.current_moment().cloned();
         let otherwise = (!self.lesson.is_active()).then_some("The beginning.");
-        self.feedback.announce(self.timeline.world(), hop, moment, otherwise);
+        self.feedback.announce(self.timeline.world(), hop, moment.as_ref(), otherwise);
     }
 
     /// Shows what has happened at the moment to which the cursor has jumped.
@@ -222,6 +283,7 @@ impl Playback {
             return;
         }
         let before = self.timeline.branch();
+        self.presses.clear();
         match unseen {
             true => self.timeline.cut(),
             false => self.timeline.fork(),

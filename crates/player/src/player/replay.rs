@@ -10,6 +10,7 @@ use windtunnel_lesson::link::LessonPosition;
 use super::modes::{Lookahead, Outcome, Until};
 use super::playback::Playback;
 use super::recorder::Purpose;
+use super::undo::{UndoEntry, UndoStack};
 
 /// The limit of engine steps and stops while a lesson is replayed; far more than any lesson has.
 const LESSON_STEPS: usize = 2_000_000;
@@ -78,6 +79,7 @@ impl Replay<'_> {
             let lets_time_pass = matches!(waiting, Some(WaitReason::Goal(_) | WaitReason::Engine));
             let has_read = play.log().len() >= place.marks;
             if has_read && place.left.is_some_and(|left| left <= here) {
+                playback.undo = UndoStack::default();
                 playback.leave_lesson();
                 self.run(playback).await;
                 return true;
@@ -172,12 +174,19 @@ fn apply(playback: &mut Playback, logged: &LoggedInput<Input>) {
         (Some(Input::Call { client: one, .. }), Input::Call { client: other, .. }) => one == other,
         _ => false,
     };
+    let is_first = before.is_none();
     let continues = has_same_caller && logged.at <= playback.timeline.world().now();
-    if !continues && !logged.input.is_reply() {
+    let is_action = !continues && !logged.input.is_reply();
+    if is_action {
         playback.flush_moments();
     }
+    // The commands of one press follow each other at once.
+    let begins_press = is_action && (is_first || logged.at > playback.timeline.world().now());
     playback.recorder.hides_routine = true;
     playback.timeline.idle_until(logged.at);
+    if begins_press && !playback.timeline.is_on_talk() {
+        playback.undo.push(UndoEntry::here(&playback.timeline));
+    }
     if playback.timeline.is_on_talk() {
         let (console, world) = playback.timeline.console_mut();
         console.echo(&logged.input, world);

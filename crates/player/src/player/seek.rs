@@ -86,6 +86,7 @@ impl Player {
     /// Returns to the branch and moment before the last input, fork or switch.
     pub(super) fn undo(&mut self) {
         let Some(entry) = self.playback.undo.pop(&self.playback.timeline) else { return };
+        self.playback.presses.clear();
         if let Some(lesson) = entry.lesson {
             self.playback.lesson.restore(lesson);
         }

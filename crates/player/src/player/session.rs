@@ -4,14 +4,14 @@ use serde::{Deserialize, Serialize};
 use windtunnel_engine::kernel::{BranchId, LoggedInput};
 use windtunnel_engine::world::Input;
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::link::{Link, LinkError, SceneRef};
+use windtunnel_lesson::link::{LessonPosition, Link, LinkError, SceneRef};
 use windtunnel_lesson::{ItemId, Lesson};
 use windtunnel_view::model::Following;
 
 use super::Player;
 
-/// The state of a lesson, for a reload of the page.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// The state of a lesson or a playground, for a reload of the page.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedLesson {
     /// The step that is shown.
     pub(super) step: usize,
@@ -26,6 +26,9 @@ pub struct SavedLesson {
     /// True if the learner's program has passed the test of the step's exercise.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) has_passed: bool,
+    /// The position that a playground shows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) shown: Option<u64>,
     /// The text of a link with the inputs.
     link: String,
 }
@@ -80,14 +83,16 @@ impl Player {
     /// Returns a link to the current moment. `scene` is the one in which the session began.
     pub fn link(&self, scene: SceneRef) -> Link {
         let timeline = &self.playback.timeline;
+        // Another browser could not load a third party's file by its name.
+        let playground = self.playground().filter(|it| !it.is_third_party).map(|it| place_in(it));
         if let Some((key, Following::Active)) = timeline.lit_message(None) {
-            let mut link = Link::new(scene, self.inputs(), timeline.history().head());
+            let head = timeline.history().head();
+            let mut link = Link::new(scene, self.inputs(), head).in_lesson(playground);
             link.followed = Some(key.for_link(self.world().position()));
             return link.or_only_code(Limits::LINK);
         }
-        // Another browser could not load a third-party lesson by its name.
         let is_ours = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
-        let place = self.playback.lesson.place(&self.playback.timeline).filter(|_| is_ours);
+        let place = if is_ours { self.playback.lesson.place(timeline) } else { playground };
         Link::new(scene, self.inputs(), self.world()).in_lesson(place).or_only_code(Limits::LINK)
     }
 
@@ -96,13 +101,15 @@ impl Player {
     pub fn talk_link(&self, scene: SceneRef) -> Option<Link> {
         let history = self.playback.timeline.history();
         let link = || Link::new(scene, self.inputs(), history.head()).or_only_code(Limits::LINK);
-        self.playthrough().is_none().then(|| link().from_start(history.start_position()))
+        let place = self.playground().filter(|it| !it.is_third_party).map(|it| place_in(it));
+        let from_start = || link().in_lesson(place).from_start(history.start_position());
+        self.playthrough().is_none().then(from_start)
     }
 
-    /// Returns a link to the end of this branch, and the position that is shown. Returns none in a lesson:
+    /// Returns a link to the end of this branch, and the position that is shown. Returns none in a lesson or a playground:
     /// see [`Self::save_lesson`].
     pub fn save(&self, scene: SceneRef) -> Option<(Link, u64)> {
-        if self.playthrough().is_some() {
+        if self.playthrough().is_some() || self.playground().is_some() {
             return None;
         }
         // After a reload, a talk goes on.
@@ -127,6 +134,12 @@ impl Player {
     /// Returns the state of the lesson, for [`super::LessonStart::Saved`].
     pub fn save_lesson(&self) -> Option<SavedLesson> {
         let timeline = &self.playback.timeline;
+        if let Some(playground) = self.playground() {
+            let link = Link::new(SceneRef::default(), self.inputs(), timeline.history().head());
+            let link = link.in_lesson(Some(place_in(playground))).or_only_code(Limits::SAVED);
+            let shown = Some(self.world().position());
+            return Some(SavedLesson { shown, link: link.encode(), ..SavedLesson::default() });
+        }
         let lesson = &self.playback.lesson;
         let current = lesson.playthrough()?;
         let mut place = lesson.place(timeline)?;
@@ -149,6 +162,11 @@ impl Player {
         let ItemId { step: furthest, item: finished } = play.place();
         let choices = play.chosen_texts();
         let has_passed = lesson.has_passed_test();
-        Some(SavedLesson { step: play.step(), furthest, finished, choices, has_passed, link })
+        Some(SavedLesson { step: play.step(), furthest, finished, choices, has_passed, shown: None, link })
     }
+}
+
+/// Returns the place by which a link names a playground.
+fn place_in(playground: &Lesson) -> LessonPosition {
+    LessonPosition { file: playground.file.to_string(), marks: 0, left: None }
 }

@@ -46,6 +46,11 @@ impl UndoStack {
         }
     }
 
+    /// Forgets the moments at or after a position.
+    pub(super) fn forget_from(&mut self, position: u64) {
+        self.entries.retain(|entry| entry.cursor.position < position);
+    }
+
     /// Takes the latest moment, before the cursor goes there.
     pub(super) fn pop(&mut self, timeline: &Timeline) -> Option<UndoEntry> {
         let entry = self.entries.pop()?;

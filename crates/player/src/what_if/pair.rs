@@ -46,6 +46,9 @@ impl Parked {
         self.player.dispatch(PlayerCommand::SetHints(stage.player.hints()));
         self.player.dispatch(PlayerCommand::SetReducedMotion(stage.reduced_motion));
         self.player.fold_like(stage.player);
+        if let Some(playground) = stage.player.playground() {
+            self.player.set_playground(std::sync::Arc::clone(playground));
+        }
         self.player.take_workers_of(stage.player);
         swap(&mut self.scene, stage.scene);
         swap(&mut self.player, stage.player);

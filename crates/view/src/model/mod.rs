@@ -10,6 +10,7 @@ mod card;
 mod cell;
 mod chip;
 mod consumer;
+pub mod controls;
 mod diagram;
 mod faults;
 mod flow;
@@ -110,6 +111,10 @@ pub struct ViewModel {
     pub hover: Option<Entity>,
     /// The lesson panel, if a lesson is played.
     pub lesson: Option<Arc<LessonView>>,
+    /// The text of the playground, if one is played.
+    pub playground: Option<Arc<controls::PlaygroundView>>,
+    /// The controls of the playground, or of the lesson's step.
+    pub controls: Option<Arc<controls::ControlsView>>,
     /// The user's programs.
     pub programs: Arc<Programs>,
     /// The seed and the digest of the run.

@@ -11,6 +11,7 @@ pub mod files;
 pub mod flow;
 pub(crate) mod holding;
 pub mod in_use;
+pub mod last_call;
 pub(crate) mod overlap;
 pub(crate) mod partition;
 pub mod promotion;

@@ -23,6 +23,7 @@ use super::Dialect;
 
 pub use config::Bucket;
 pub use entry::{KvEntry, Operation};
+pub use names::check_key;
 pub use outcome::{KvError, KvResult};
 
 pub(super) use config::refuse_unknown;

@@ -27,6 +27,14 @@ pub(in crate::client) fn key(key: &str, dialect: Dialect) -> Result<(), String> 
     Err(format!("invalid key: letters, digits, - _ = / and single dots inside, not {key:?}"))
 }
 
+/// Checks whether all client libraries take this as a key.
+///
+/// # Errors
+/// The text says which keys are valid.
+pub fn check_key(name: &str) -> Result<(), String> {
+    key(name, Dialect::Go)
+}
+
 /// Checks whether this can be a pattern of keys: a key, with `*` anywhere and `>` at its end (Go's client).
 ///
 /// # Errors

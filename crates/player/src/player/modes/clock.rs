@@ -1,14 +1,25 @@
 //! Playing by the clock: virtual time passes at a fixed rate, and the captions keep up as well as they can
-//! be read.
+//! be read. In a playground, the clock also names long waits, and stops when nothing is under way any more.
 
 use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_view::text::under_way::Wait;
 
 use crate::player::playback::Playback;
 
 /// The least time for which a caption stays, in screen milliseconds …
 const NEWS_MS: f64 = 1_200.0;
-/// … and the time between two captions about routine.
+
+/// … the time between two captions about routine …
 const ROUTINE_MS: f64 = 2_500.0;
+
+/// … and the time for which routine does not replace the outcome of an action or other news in a playground.
+const OUTCOME_MS: f64 = 6_000.0;
+
+/// The screen time between two looks at what is under way, in milliseconds.
+const CHECK_MS: f64 = 100.0;
+
+/// The virtual time after which a wait is named. Shorter ones are the usual way of a message.
+const FELT_WAIT: Span = Span::millis(1_500);
 
 /// The running clock.
 #[derive(Debug, Default)]
@@ -17,6 +28,12 @@ pub(crate) struct Clock {
     time: Time,
     /// The screen time since the last part was made, in milliseconds.
     recording_ms: f64,
+    /// The screen time since it last looked at what is under way, in milliseconds.
+    unchecked_ms: f64,
+    /// The first long wait of a playground.
+    wait: Option<Wait>,
+    /// The time at which that began.
+    wait_began: Time,
 }
 
 impl Clock {
@@ -25,9 +42,18 @@ impl Clock {
         let nanos = factor.clamp(0.000_1, 100.0) * 1_000_000.0 * ms;
         self.time = now + Span(nanos as u64);
         self.recording_ms += ms;
+        self.unchecked_ms += ms;
     }
 
-    /// Advances to the time that it shows. It never ends by itself.
+    /// Returns the wait that the user feels, if there is one.
+    pub(crate) fn wait(&self) -> Option<&Wait> {
+        if self.time < self.wait_began + FELT_WAIT {
+            return None;
+        }
+        self.wait.as_ref()
+    }
+
+    /// Advances to the time that it shows. Returns true if a playground has come to rest.
     pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
         while playback.admits_more() {
             if playback.timeline.next_at().is_none_or(|next| next > self.time) {
@@ -40,11 +66,43 @@ impl Clock {
                 None => break,
             }
         }
+        if playback.playground.is_some() {
+            return self.watch_playground(playback);
+        }
+        self.tell(playback, ROUTINE_MS);
+        false
+    }
+
+    /// Makes a part of the recorded moments, if the caption has been shown for long enough.
+    fn tell(&mut self, playback: &mut Playback, routine_ms: f64) {
         let has_news = playback.feedback.caption_ms() >= NEWS_MS && playback.recorder.has_news();
-        if self.recording_ms >= ROUTINE_MS || has_news {
+        if self.recording_ms >= routine_ms || has_news {
             self.recording_ms = 0.0;
             playback.flush_moments();
         }
+    }
+
+    /// Looks at what is under way now and then. Returns true if nothing is.
+    fn watch_playground(&mut self, playback: &mut Playback) -> bool {
+        if self.unchecked_ms < CHECK_MS || !playback.timeline.at_head() {
+            return false;
+        }
+        self.unchecked_ms = 0.0;
+        let wait = Wait::first(playback.timeline.world());
+        if !wait.as_ref().zip(self.wait.as_ref()).is_some_and(|(now, before)| now.is_same(before)) {
+            self.wait_began = self.time;
+        }
+        self.wait = wait;
+        // All effects of an action are one part.
+        if playback.is_action_under_way() {
+            return false;
+        }
+        if playback.is_at_rest() && !playback.timeline.has_flights() {
+            playback.flush_moments();
+            return true;
+        }
+        let is_outcome = playback.current_moment().is_some_and(|moment| moment.matters(true));
+        self.tell(playback, if is_outcome { OUTCOME_MS } else { ROUTINE_MS });
         false
     }
 }

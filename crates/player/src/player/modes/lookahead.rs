@@ -292,7 +292,7 @@ impl Lookahead {
         if !timeline.at_head() {
             return false;
         }
-        if timeline.console().is_running(timeline.world()) {
+        if playback.is_command_running() {
             return now > from + COMMAND_LIMIT;
         }
         if lesson.waits_for_reader(timeline) || lesson.has_failed_since(self.log_len) {

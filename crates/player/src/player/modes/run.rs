@@ -8,7 +8,7 @@ use windtunnel_lesson::condition::{Condition, Context, Query};
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::model::Busy;
 use windtunnel_view::query::files;
-use windtunnel_view::text::under_way::{are_programs_at_work, are_sourcings_settled};
+use windtunnel_view::text::under_way::{Wait, are_programs_at_work, are_sourcings_settled};
 
 use crate::player::playback::Playback;
 use crate::player::timeline::{Cursor, Timeline};
@@ -21,6 +21,9 @@ const HOP_LIMIT: Span = Span::secs(90);
 const STEP_OVER_LIMIT: Span = Span::secs(30);
 /// The number of steps between two checks of a condition while nothing is noted.
 const CHECK_EVERY: u32 = 64;
+
+/// The number of steps between two checks whether a wait is over.
+const WAIT_CHECK_EVERY: u32 = 4;
 
 /// The end condition of a run.
 #[derive(Debug)]
@@ -38,6 +41,8 @@ pub(crate) enum Goal {
     Time(Time),
     /// A time by which a message has had the chance to arrive everywhere.
     Arrivals(Time),
+    /// The end of a wait, or the last second before it.
+    EndOfWait(Box<Wait>),
     /// A condition, and the moment to which it refers.
     Condition(Box<Condition>, Box<Context>),
 }
@@ -63,12 +68,13 @@ impl Run {
     /// Begins a run at the cursor.
     pub(crate) fn new(goal: Goal, timeline: &Timeline) -> Self {
         let from = timeline.cursor();
-        let limit = match goal {
+        let limit = match &goal {
             Goal::Hop => from.at + HOP_LIMIT,
             Goal::OpEnd => from.at + STEP_OVER_LIMIT,
             Goal::Op(..) | Goal::Idle | Goal::Condition(..) => from.at + CONDITION_LIMIT,
             Goal::Answer => Time::END,
-            Goal::Time(at) | Goal::Arrivals(at) => at,
+            Goal::Time(at) | Goal::Arrivals(at) => *at,
+            Goal::EndOfWait(wait) => wait.skips_to().unwrap_or(from.at + HOP_LIMIT),
         };
         let unchecked = EventId(timeline.world().sim().trace().len());
         let was_at_head = timeline.at_head();
@@ -77,7 +83,7 @@ impl Run {
 
     /// Returns whether the rest of a command waits for its end.
     pub(crate) const fn is_awaited(&self) -> bool {
-        matches!(self.goal, Goal::Answer | Goal::Arrivals(_))
+        matches!(self.goal, Goal::Answer | Goal::Arrivals(_) | Goal::EndOfWait(_))
     }
 
     pub(crate) const fn awaits_condition(&self) -> bool {
@@ -90,8 +96,8 @@ impl Run {
             self.has_arrived = self.is_at_goal(&playback.timeline);
             if self.has_arrived || playback.timeline.next_at().is_none_or(|next| next > self.limit)
             {
-                if let Goal::Time(at) = self.goal {
-                    playback.timeline.idle_until(at);
+                if !self.has_arrived && matches!(self.goal, Goal::Time(_) | Goal::EndOfWait(_)) {
+                    playback.timeline.idle_until(self.limit);
                 }
                 return true;
             }
@@ -118,6 +124,7 @@ impl Run {
             Goal::Hop => "Looking for the next step",
             Goal::OpEnd | Goal::Op(..) | Goal::Answer => "Running to the end of the operation",
             Goal::Idle => "Running until idle",
+            Goal::EndOfWait(_) => "Letting the time pass",
             Goal::Time(_) | Goal::Arrivals(_) => "Running",
             Goal::Condition(..) => "Running until the condition holds",
         };
@@ -140,6 +147,10 @@ impl Run {
         match &self.goal {
             Goal::Hop | Goal::OpEnd | Goal::Time(_) | Goal::Arrivals(_) => false,
             Goal::Answer => timeline.at_head() || !timeline.console().is_running(world),
+            Goal::EndOfWait(wait) => {
+                self.checks += 1;
+                self.checks.is_multiple_of(WAIT_CHECK_EVERY) && wait.is_over(world)
+            }
             Goal::Op(client, op) => {
                 let record = world.client(*client).and_then(|client| client.op(*op));
                 record.is_none_or(|record| record.outcome.is_some())

@@ -10,7 +10,7 @@ use windtunnel_view::base::format::{brief, clock};
 use windtunnel_view::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
 use windtunnel_view::query::diagnosis;
 use windtunnel_view::text::caption::describe_input;
-use windtunnel_view::text::under_way::{describe, waits_for_run};
+use windtunnel_view::text::under_way::{Wait, describe, waits_for_run};
 
 use crate::player::modes::Mode;
 use crate::player::moments::Moment;
@@ -93,9 +93,10 @@ pub(super) fn build(
     let history = timeline.history();
     let world = timeline.world();
     let shown = if let Mode::Highlights(shown) = &runner.mode { Some(shown) } else { None };
+    let wait = if let Mode::Clock(clock) = &runner.mode { clock.wait() } else { None };
     PlaybackView {
         playing: runner.is_playing(),
-        can_skip: shown.is_some() && runner.style == Style::ByAction,
+        can_skip: wait.is_some() || shown.is_some() && runner.style == Style::ByAction,
         passing: shown.and_then(|shown| shown.passing()).map(brief),
         working: runner.is_working(),
         busy: None,
@@ -115,7 +116,7 @@ pub(super) fn build(
         events,
         branches: branches(timeline),
         at_rest: still.at_rest,
-        outlook: still.outlook,
+        outlook: wait.map(Wait::sentence).or(still.outlook),
         shows_output: is_command_of_talk(timeline),
     }
 }

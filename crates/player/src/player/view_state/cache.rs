@@ -7,6 +7,7 @@ use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_view::LayoutHints;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::traffic_class::Class;
+use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::model::lesson::LessonView;
 use windtunnel_view::model::{
     Caption, Diagram, Faults, Inspection, JourneyView, Programs, Stage, TimelineEvent, WireLine,
@@ -81,6 +82,8 @@ pub(super) struct Cache {
     pub(super) in_use: Cached<Vec<Entity>>,
     pub(super) diagram: Cached<Arc<Diagram>>,
     pub(super) lesson: Cached<Option<Arc<LessonView>>>,
+    pub(super) controls: Cached<Arc<ControlsView>>,
+    pub(super) playground: Option<Arc<PlaygroundView>>,
     pub(super) wire: Cached<Arc<Vec<WireLine>>>,
     pub(super) details: Cached<Option<Caption>>,
     pub(super) events: Cached<Arc<Vec<TimelineEvent>>>,

@@ -2,6 +2,7 @@
 
 mod bar;
 mod cache;
+mod controls;
 mod journey;
 mod stage;
 
@@ -20,7 +21,7 @@ use windtunnel_view::events::related::Related;
 use windtunnel_view::events::wire;
 use windtunnel_view::model::lesson::LessonView;
 use windtunnel_view::model::{
-    Caption, Diagram, Faults, Following, Inspection, LayoutHints, LinkSliders, Motion, Pace,
+    Caption, CaptionSpan, Diagram, Faults, Following, Inspection, LayoutHints, LinkSliders, Motion, Pace,
     PlaybackView, Programs, Stage, Status, ViewModel, WireLine,
 };
 use windtunnel_view::panels::diagram::lanes::Folds;
@@ -215,6 +216,8 @@ impl ViewState {
             journey: self.journey(timeline),
             following: following.unwrap_or(Following::Unavailable),
             lesson,
+            playground: self.playground(playback),
+            controls: self.controls(playback),
             sliders: self.sliders(timeline, &stage),
             playback: self.playback_bar(playback, runner, is_playing),
             classes: self.cache.classes.get(self.sliced_key(timeline), || classes(timeline)),
@@ -470,6 +473,10 @@ fn caption(playback: &Playback, is_playing: bool) -> Caption {
     match playback.current_moment().and_then(|moment| moment.story.as_ref()) {
         Some(story) => story.caption.clone(),
         None if playback.lesson.is_active() => Caption::default(),
+        None if let Some(playground) = &playback.playground => Caption {
+            spans: vec![CaptionSpan::Text(playground.summary.clone())],
+            ..Caption::default()
+        },
         None => {
             let invites = timeline.talk().is_none() && !is_playing;
             caption::beginning(Names::new(timeline.world()), invites)

@@ -1,20 +1,21 @@
 //! The contents of the lesson panel, from a lesson being played and the world on the stage.
 
 mod actions;
+mod things;
 
 use windtunnel_engine::world::World;
-use windtunnel_lesson::condition::{Query, Selector};
 use windtunnel_lesson::model::{Goal, Panel};
-use windtunnel_lesson::prose::{EntityKind, StyledText, Target};
-use windtunnel_lesson::{ItemState, Judgement, Part, Playthrough, WaitReason};
+use windtunnel_lesson::prose::StyledText;
+use windtunnel_lesson::{ItemState, Judgement, Lesson, Part, Playthrough, WaitReason};
 use windtunnel_samples as samples;
 
-use crate::base::entity::Entity;
+use crate::model::controls::PlaygroundView;
 use crate::model::lesson::{
     AskView, ChoiceView, ExerciseView, GoalView, LessonItem, LessonView, MissView, NextStep,
     Panels, StepDot, TestState, Verdict, WordsView,
 };
 use actions::describe;
+use things::Things;
 
 /// Returns the panel of a lesson in this world.
 pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
@@ -88,6 +89,22 @@ pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
     view
 }
 
+/// Returns the text of a playground, whose names stand for things of this world.
+pub fn playground(playground: &Lesson, world: &World) -> PlaygroundView {
+    let items = playground.steps.iter().flat_map(|step| &step.items);
+    let text = items.filter_map(|item| match &item.part {
+        Part::Prose(block) => Some(block.map(&|words| Things { world }.words(words))),
+        _ => None,
+    });
+    PlaygroundView {
+        file: playground.file.clone(),
+        title: playground.title.clone(),
+        text: text.collect(),
+        lessons: playground.lessons.clone(),
+        is_third_party: playground.is_third_party,
+    }
+}
+
 /// Returns the state of a test that is over.
 pub fn test_result(play: &Playthrough, world: &World, judgement: &Judgement) -> TestState {
     let why = PanelContext { play, world }.words(&judgement.text);
@@ -146,7 +163,7 @@ impl PanelContext<'_> {
                 view.code.extend(code);
                 return;
             }
-            Part::Until(_) | Part::Check(_) => return,
+            Part::Until(_) | Part::Check(_) | Part::Controls(_) => return,
         };
         view.items.push(item);
     }
@@ -165,7 +182,7 @@ impl PanelContext<'_> {
         Some(AskView {
             item: n,
             question: self.words(&ask.question),
-            subject: ask.answer.as_ref().and_then(|query| self.subject(query)),
+            subject: ask.answer.as_ref().and_then(|query| Things { world: self.world }.subject(query)),
             choices: choices.collect(),
             is_open: asked.answer.is_none(),
             declined: asked.chosen == Some(None),
@@ -190,97 +207,6 @@ impl PanelContext<'_> {
     }
 
     fn words(&self, words: &[StyledText]) -> Vec<WordsView> {
-        words
-            .iter()
-            .map(|words| WordsView {
-                text: words.text.clone(),
-                strong: words.strong,
-                emphasis: words.emphasis,
-                code: words.code,
-                entity: match &words.target {
-                    Some(Target::Entity(thing, name)) => self.linked_entity(*thing, name),
-                    Some(Target::Page(_) | Target::Relative(_)) => None,
-                    None if words.code => self.named(&words.text),
-                    None => None,
-                },
-                follows: matches!(words.target, Some(Target::Entity(EntityKind::Follow, _))),
-                url: match &words.target {
-                    Some(Target::Page(url) | Target::Relative(url)) => Some(url.clone()),
-                    _ => None,
-                },
-            })
-            .collect()
-    }
-
-    /// Returns the stream, server or app that a query asks about.
-    fn subject(&self, query: &Query) -> Option<Entity> {
-        let selector = match query {
-            Query::Of(selector, _) | Query::Looked(selector) => selector,
-            Query::Event { words, .. } => {
-                return words.iter().find_map(|word| {
-                    self.linked_entity(EntityKind::Stream, word).or_else(|| self.named(word))
-                });
-            }
-            Query::Elapsed => return None,
-        };
-        let (kind, path) = match selector {
-            Selector::Stream(at, name)
-            | Selector::Message(at, name, _)
-            | Selector::Consumer(at, name, _) => (EntityKind::Stream, format!("{at}/{name}")),
-            Selector::Key(at, name, _) => (EntityKind::Stream, format!("{at}/KV_{name}")),
-            Selector::Store(at, name) | Selector::Object(at, name, _) => {
-                (EntityKind::Stream, format!("{at}/OBJ_{name}"))
-            }
-            Selector::Server(at, name) => (EntityKind::Server, format!("{at}/{name}")),
-            Selector::App(name) => (EntityKind::App, name.clone()),
-        };
-        self.linked_entity(kind, path.trim_start_matches('/'))
-    }
-
-    fn cluster(&self, name: &str) -> Option<usize> {
-        self.world.topology().clusters.iter().position(|cluster| cluster.name == name)
-    }
-
-    /// Returns the thing that a link names, if it exists now.
-    fn linked_entity(&self, thing: EntityKind, name: &str) -> Option<Entity> {
-        let world = self.world;
-        let name = &thing.full_name(name, world).ok()?;
-        let mut parts = name.split('/');
-        let first = parts.next()?;
-        match thing {
-            EntityKind::Cluster => self.cluster(first).map(Entity::Cluster),
-            EntityKind::Server => world.process(name).map(Entity::Server),
-            EntityKind::App => world.process(name).map(Entity::App),
-            EntityKind::Stream => {
-                let view = world.stream(self.cluster(first)?, parts.next()?)?;
-                Some(Entity::Stream { cluster: view.cluster, name: view.name.clone() })
-            }
-            EntityKind::Message | EntityKind::Follow => {
-                let view = world.stream(self.cluster(first)?, parts.next()?)?;
-                let seq = parts.next()?.parse().ok()?;
-                view.best()?.stream.store().get(seq)?;
-                Some(Entity::Message { cluster: view.cluster, stream: view.name.clone(), seq })
-            }
-            EntityKind::Leader => {
-                let view = world.stream(self.cluster(first)?, parts.next()?)?;
-                view.leader().map(Entity::Server)
-            }
-        }
-    }
-
-    /// Returns the thing with exactly this name: a stream, an app or a server.
-    fn named(&self, name: &str) -> Option<Entity> {
-        let world = self.world;
-        if let Some(view) = world.streams().into_iter().find(|view| **view.name == *name) {
-            return Some(Entity::Stream { cluster: view.cluster, name: view.name.clone() });
-        }
-        if let Some(process) = world.apps().find(|app| world.name(*app) == name) {
-            return Some(Entity::App(process));
-        }
-        let mut servers = world.servers();
-        let server = servers.find(|(process, ..)| {
-            world.name(*process) == name || world.short_name(*process) == name
-        });
-        server.map(|(process, ..)| Entity::Server(process))
+        Things { world: self.world }.words(words)
     }
 }

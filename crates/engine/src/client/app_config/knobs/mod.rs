@@ -148,6 +148,11 @@ pub fn describe_changes<T: AsRef<str>>(changes: &[(T, String)]) -> String {
             let on = bool::read(value).unwrap_or(true);
             format!("is switched {}", if on { "on" } else { "off" })
         }
+        [(name, value)] if name.as_ref() == publisher::PER_SECOND => match value.as_str() {
+            "0" => "stops publishing".to_owned(),
+            "1" => "publishes one message a second".to_owned(),
+            rate => format!("publishes {rate} messages a second"),
+        },
         changes => {
             let words: Vec<String> = changes.iter().map(words).collect();
             let is = if words.len() == 1 { "has a new setting" } else { "has new settings" };
@@ -183,7 +188,10 @@ impl Behaviour {
     /// Returns its settings.
     pub fn knobs(&self) -> Vec<Knob> {
         match self {
-            Self::Publisher(_) => PUBLISHER.iter().map(|entry| entry.knob).collect(),
+            Self::Publisher(_) => {
+                let all = PUBLISHER.iter().map(|entry| entry.knob);
+                all.filter(|knob| knob.name != publisher::PER_SECOND).collect()
+            }
             Self::Worker(_) => WORKER.iter().map(|entry| entry.knob).collect(),
             Self::Subscriber(_) => SUBSCRIBER.iter().map(|entry| entry.knob).collect(),
             Self::Kv(app) => kv_app::entries(app.job).map(|entry| entry.knob).collect(),

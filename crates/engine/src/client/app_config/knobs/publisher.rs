@@ -1,9 +1,18 @@
 //! The settings of a publisher.
 
+use crate::kernel::Span;
+use crate::nats::time::parse_duration;
+
 use super::super::Publisher;
 use super::super::value::{self, Value};
 use super::steps::{LIMITS, TIMES};
 use super::{Knob, KnobAccess, KnobKind};
+
+/// The setting that is another way to write `every` and `running` together. The page does not list it.
+pub(super) const PER_SECOND: &str = "per-second";
+
+/// A second, in nanoseconds.
+const SECOND: u64 = 1_000_000_000;
 
 pub(super) static PUBLISHER: &[KnobAccess<Publisher>] = &[
     knob!("running", "Running", KnobKind::Switch, "Switches the app on or off.", running),
@@ -51,4 +60,37 @@ pub(super) static PUBLISHER: &[KnobAccess<Publisher>] = &[
         size
     ),
     knob!("limit", "Limit", LIMITS, "How many messages it publishes before it stops.", limit),
+    knob!(
+        "per-second",
+        "Messages a second",
+        KnobKind::Text,
+        "The number of messages in a second, such as 0.5; 0 switches it off.",
+        rate,
+        set_rate
+    ),
 ];
+
+/// Returns the number of messages in a second, with at most three decimals.
+fn rate(publisher: &Publisher) -> String {
+    if !publisher.running {
+        return "0".to_owned();
+    }
+    let every = publisher.every.0.max(1);
+    let thousandths = (1_000 * SECOND + every / 2) / every;
+    let text = format!("{}.{:03}", thousandths / 1_000, thousandths % 1_000);
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
+}
+
+fn set_rate(publisher: &mut Publisher, text: &str) -> Result<(), String> {
+    let wrong = || format!("a number such as 2 or 0.5, not {text:?}");
+    if !text.chars().all(|it| it.is_ascii_digit() || it == '.') {
+        return Err(wrong());
+    }
+    // Read as seconds, the number comes in billionths.
+    let billionths = parse_duration(&format!("{text}s")).ok_or_else(wrong)?;
+    publisher.running = billionths > 0;
+    if let Some(every) = (SECOND * SECOND).checked_div(billionths) {
+        publisher.every = Span(every);
+    }
+    Ok(())
+}

@@ -1,0 +1,300 @@
+//! Command lines with holes, such as `nats kv put config {key} {value}`, which the controls of lessons fill in.
+//!
+//! The line is split into words before any value is known. So a value is always a part of one argument,
+//! whatever it contains, and never becomes a flag or a command.
+
+use windtunnel_engine::client::kv;
+
+use crate::commands::{Command, Kind, NATS};
+use crate::echo::LineBuilder;
+use crate::parse::{check, prompt};
+use crate::usage::UsageError;
+
+/// Stands for a hole while the line is split into words. It is a character for private use.
+const HOLE: char = '\u{e000}';
+
+/// A command line with holes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Template {
+    /// The app that runs it, if the line names one.
+    client: Option<String>,
+    words: Vec<Word>,
+    /// The text between the braces of each hole, in order.
+    holes: Vec<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Word {
+    text: String,
+    place: Place,
+}
+
+/// The meaning of a word in its line.
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Place {
+    /// The name of a command or a flag, or something that the console will refuse. It has no holes.
+    Fixed,
+    /// The value of the flag with this long name.
+    FlagValue(&'static str, Kind),
+    Argument(Kind),
+}
+
+/// A value that does not fit its place in the line.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BadValue {
+    /// The index of its hole.
+    pub hole: usize,
+    /// A sentence that says what would be right.
+    pub why: String,
+}
+
+impl Template {
+    /// Parses a line. A hole begins with `{` and a letter, so JSON and `{{Count}}` are no holes.
+    ///
+    /// # Errors
+    /// A quote or a brace is not closed, or a hole is not in an argument or in the value of a flag.
+    pub fn parse(line: &str) -> Result<Self, String> {
+        let mut holes = Vec::new();
+        let marked = mark_holes(line, &mut holes)?;
+        let words = shlex::split(&marked).ok_or_else(|| UsageError::OpenQuote.to_string())?;
+        let (client, words) = prompt(&words);
+        let words = classify(words);
+        let mut fixed = words.iter().filter(|word| word.place == Place::Fixed);
+        if fixed.any(|word| word.text.contains(HOLE)) || client.iter().any(|it| it.contains(HOLE)) {
+            return Err("a value in braces can only be an argument or the value of a flag; \
+                        check the command and its flags"
+                .to_owned());
+        }
+        Ok(Self { client, words, holes })
+    }
+
+    /// Returns the text between the braces of each hole, in order.
+    pub fn holes(&self) -> &[String] {
+        &self.holes
+    }
+
+    /// Returns the line with these values, one for each hole.
+    ///
+    /// # Errors
+    /// The first value that the command does not take.
+    pub fn fill(&self, values: &[String]) -> Result<String, BadValue> {
+        let mut next_hole = 0;
+        let mut filled = Vec::new();
+        for word in &self.words {
+            let hole = next_hole;
+            next_hole += word.text.matches(HOLE).count();
+            let text = fill_word(&word.text, values.get(hole..next_hole).unwrap_or_default());
+            if let Place::FlagValue(_, kind) | Place::Argument(kind) = word.place
+                && next_hole > hole
+            {
+                check_value(kind, &text).map_err(|why| BadValue { hole, why })?;
+            }
+            filled.push(Word { text, place: word.place.clone() });
+        }
+        let prompt = self.client.as_ref().map(|client| format!("{client}> ")).unwrap_or_default();
+        Ok(prompt + write(&filled).trim_start())
+    }
+}
+
+/// Returns a line with [`HOLE`] in place of each hole, and collects their texts.
+fn mark_holes(line: &str, holes: &mut Vec<String>) -> Result<String, String> {
+    if line.contains(HOLE) {
+        return Err("a command cannot contain the character U+E000".to_owned());
+    }
+    let mut marked = String::new();
+    let mut rest = line;
+    while let Some((before, after)) = rest.split_once('{') {
+        marked.push_str(before);
+        if let Some(inner) = after.strip_prefix('{') {
+            marked.push_str("{{");
+            rest = inner;
+        } else if after.starts_with(|first: char| first.is_ascii_alphabetic()) {
+            let end = closing_brace(after).ok_or("a { is not closed with }")?;
+            holes.push(after[..end].to_owned());
+            marked.push(HOLE);
+            rest = &after[end + 1..];
+        } else {
+            marked.push('{');
+            rest = after;
+        }
+    }
+    Ok(marked + rest)
+}
+
+/// Returns the offset of the brace that closes a hole, which may contain other holes.
+fn closing_brace(text: &str) -> Option<usize> {
+    let mut depth = 0_usize;
+    for (offset, character) in text.char_indices() {
+        match character {
+            '{' => depth += 1,
+            '}' if depth == 0 => return Some(offset),
+            '}' => depth -= 1,
+            _ => {}
+        }
+    }
+    None
+}
+
+/// Finds the meaning of each word in the table of commands.
+fn classify(words: &[String]) -> Vec<Word> {
+    let mut path: Vec<&'static Command> = vec![&NATS];
+    let mut arguments = 0;
+    let mut classified = Vec::new();
+    let mut words = words.iter();
+    while let Some(word) = words.next() {
+        let command = path.last().copied().unwrap_or(&NATS);
+        let (name, attached) = match word.split_once('=') {
+            Some((name, value)) => (name, Some(value)),
+            None => (word.as_str(), None),
+        };
+        let flag = path.iter().rev().flat_map(|command| command.flags()).find(|flag| {
+            name.strip_prefix("--") == Some(flag.name)
+                || flag.short.is_some_and(|short| name == format!("-{short}"))
+        });
+        if let Some(flag) = flag.filter(|flag| !flag.is_switch())
+            && let Some(value) = attached.or_else(|| words.next().map(String::as_str))
+        {
+            let place = Place::FlagValue(flag.name, flag.kind);
+            classified.push(Word { text: value.to_owned(), place });
+            continue;
+        }
+        let mut place = Place::Fixed;
+        if let Some(sub) = command.sub(word) {
+            path.push(sub);
+        } else if let Some(argument) = command.args.get(arguments)
+            && !word.starts_with('-')
+        {
+            arguments += 1;
+            let takes_patterns = argument.kind == Kind::Key && command.name == "watch";
+            place = Place::Argument(if takes_patterns { Kind::Pattern } else { argument.kind });
+        }
+        classified.push(Word { text: word.clone(), place });
+    }
+    classified
+}
+
+/// Returns a word with values in its holes. If the word is JSON, so is the result.
+fn fill_word(word: &str, values: &[String]) -> String {
+    let is_json = word.starts_with(['{', '[']) && !word.starts_with("{{");
+    let mut values = values.iter();
+    let mut filled = String::new();
+    let mut is_in_string = false;
+    let mut is_escaped = false;
+    for character in word.chars() {
+        if character != HOLE {
+            is_in_string ^= character == '"' && !is_escaped;
+            is_escaped = character == '\\' && !is_escaped;
+            filled.push(character);
+            continue;
+        }
+        let value = values.next().map_or("", String::as_str);
+        let quoted = serde_json::Value::from(value).to_string();
+        let is_number = value.parse::<serde_json::Number>().is_ok();
+        filled.push_str(if !is_json || is_number {
+            value
+        } else if is_in_string {
+            &quoted[1..quoted.len() - 1]
+        } else {
+            &quoted
+        });
+    }
+    filled
+}
+
+/// Checks a value as a form does, and as the client library will before it sends anything.
+fn check_value(kind: Kind, value: &str) -> Result<(), String> {
+    match kind {
+        Kind::Key => kv::check_key(value),
+        Kind::Object | Kind::File if value.trim().is_empty() => Err("enter a name".to_owned()),
+        _ => check(kind, value, || "this".to_owned()).map_err(|why| why.to_string()),
+    }
+}
+
+/// Writes the words as a line. If an argument looks like a flag, all arguments come last, after `--`.
+fn write(words: &[Word]) -> String {
+    let is_argument = |word: &&Word| matches!(word.place, Place::Argument(_));
+    let needs_dashes = words.iter().filter(is_argument).any(|word| word.text.starts_with('-'));
+    let mut line = LineBuilder(String::new());
+    for word in words.iter().filter(|word| !needs_dashes || !is_argument(word)) {
+        match word.place {
+            Place::FlagValue(name, _) if word.text.starts_with('-') => {
+                line.add(&format!("--{name}={}", word.text))
+            }
+            Place::FlagValue(name, _) => line.add(&format!("--{name}")).add(&word.text),
+            Place::Fixed | Place::Argument(_) => line.add(&word.text),
+        };
+    }
+    if needs_dashes {
+        line.add("--");
+        for word in words.iter().filter(is_argument) {
+            line.add(&word.text);
+        }
+    }
+    line.0
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::{Invocation, Parsed, parse};
+
+    fn filled(line: &str, value: &str) -> Result<String, BadValue> {
+        Template::parse(line).unwrap().fill(&[value.to_owned()])
+    }
+
+    fn invocation(line: &str, value: &str) -> Invocation {
+        match parse(&filled(line, value).unwrap()) {
+            Ok(Parsed::Run(invocation)) => invocation,
+            other => panic!("{value:?}: {other:?}"),
+        }
+    }
+
+    #[test]
+    fn a_plain_value_gives_the_line_that_a_person_would_type() {
+        let line = filled("shop> nats pub -J {subject} '{\"n\":{{Count}}}'", "orders.new");
+        assert_eq!(line.unwrap(), "shop> nats pub -J orders.new '{\"n\":{{Count}}}'");
+        assert_eq!(filled("link a b --latency={x}", "1s").unwrap(), "link a b --latency 1s");
+    }
+
+    #[test]
+    fn a_hole_may_contain_spaces_and_other_holes() {
+        let template = Template::parse("nats stream rmm S {object a {name} last-chunk} -f");
+        assert_eq!(template.unwrap().holes(), ["object a {name} last-chunk"]);
+    }
+
+    #[test]
+    fn a_hole_is_no_command_flag_or_app() {
+        for line in ["nats {x} ls", "nats pub a b --{x}", "{x}> nats rtt", "nats rtt {x", "{x}"] {
+            assert!(Template::parse(line).is_err(), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_value_that_does_not_fit_is_refused() {
+        assert!(filled("nats kv put b {key} v", "a b").unwrap_err().why.contains("invalid key"));
+        assert!(filled("link a b --latency {x}", "soon").unwrap_err().why.contains("a duration"));
+    }
+
+    proptest! {
+        #[test]
+        fn any_value_stays_one_argument(value in "[-'\"\\\\ {}>#&|;$a1é]{0,8}|--help|-f") {
+            let put = invocation("web> nats kv put config key {value}", &value);
+            prop_assert_eq!(put.args, ["config", "key", &value]);
+            prop_assert_eq!(put.client.as_deref(), Some("web"));
+            let edit = invocation("nats stream edit S --description {value} -f", &value);
+            prop_assert_eq!(edit.text("description"), Some(&*value));
+        }
+
+        #[test]
+        fn json_stays_json(value in "[-'\"\\\\ {}:,a1]{0,8}") {
+            let sent = invocation(r#"nats pub a '{"say":"\"{value}"}'"#, &value);
+            let json: serde_json::Value = serde_json::from_str(&sent.args[1]).unwrap();
+            prop_assert_eq!(json, serde_json::json!({ "say": format!("\"{value}") }));
+            let sent = invocation(r#"nats pub a '{"say":{value}}'"#, &value);
+            let json: serde_json::Value = serde_json::from_str(&sent.args[1]).unwrap();
+            prop_assert!(json["say"] == *value || json["say"].is_number());
+        }
+    }
+}

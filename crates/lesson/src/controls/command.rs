@@ -1,0 +1,115 @@
+//! The actions of a control: commands with holes for values and queries, and conditions to wait for.
+
+use windtunnel_console::form::Template;
+use windtunnel_engine::world::World;
+
+use crate::condition::{Condition, Context, Query, Value};
+
+/// A line `do:`, `on:` or `off:`.
+#[derive(Debug, Clone, PartialEq)]
+pub enum ControlAction {
+    /// A command for the console.
+    Command {
+        /// The line of the file.
+        line: u32,
+        /// The command.
+        template: Template,
+        /// The meaning of each of its holes.
+        arguments: Vec<Argument>,
+        /// True if the next action does not wait for its end, because it ends with `&`.
+        is_background: bool,
+    },
+    /// A condition for which the next action waits.
+    Until(Condition),
+}
+
+/// The meaning of a hole in a command.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Argument {
+    /// `{key}`: the value of the control with this name.
+    Value(String),
+    /// `{object assets {name} last-chunk}`: the answer to the query with these words, of which each may be a
+    /// hole for a value.
+    Query(Vec<String>),
+    /// `{which app * working-on}`: the name of the first thing for which a condition holds.
+    Which(Condition),
+    /// `{each app * state == down}`: the names of all such things. The command runs once for each.
+    Each(Condition),
+}
+
+impl ControlAction {
+    /// Parses the text after `do:`.
+    pub(crate) fn parse(text: &str, line: u32) -> Result<Self, String> {
+        if let Some(condition) = text.strip_prefix("until ") {
+            return Condition::parse(condition, line).map(Self::Until);
+        }
+        let command = text.strip_suffix(" &");
+        let template = Template::parse(command.unwrap_or(text))?;
+        let arguments = template.holes().iter().map(|hole| Argument::parse(hole, line));
+        let arguments: Vec<Argument> = arguments.collect::<Result<_, _>>()?;
+        if arguments.iter().filter(|it| matches!(it, Argument::Each(_))).count() > 1 {
+            return Err("a command can have only one argument with each".to_owned());
+        }
+        Ok(Self::Command { line, template, arguments, is_background: command.is_some() })
+    }
+
+    /// Returns whether one of its arguments is looked up in the world.
+    pub(crate) fn has_query(&self) -> bool {
+        let Self::Command { arguments, .. } = self else { return false };
+        arguments.iter().any(|argument| !matches!(argument, Argument::Value(_)))
+    }
+}
+
+impl Argument {
+    fn parse(hole: &str, line: u32) -> Result<Self, String> {
+        if let Some((word @ ("which" | "each"), condition)) = hole.split_once(' ') {
+            let condition = Condition::parse(condition, line)?;
+            if condition.negated || !condition.is_about_any() {
+                return Err(format!("{word} needs a condition with *: {word} app * state == down"));
+            }
+            return Ok(if word == "each" { Self::Each(condition) } else { Self::Which(condition) });
+        }
+        let words: Vec<String> = hole.split_whitespace().map(str::to_owned).collect();
+        if let [name] = words.as_slice() {
+            return Ok(Self::Value(name.clone()));
+        }
+        // A number is valid wherever a value can stand.
+        query(&words, |_| "1".to_owned())?;
+        Ok(Self::Query(words))
+    }
+
+    /// Returns the names of the controls whose values it uses.
+    pub(crate) fn names(&self) -> Vec<&str> {
+        match self {
+            Self::Value(name) => vec![name],
+            Self::Query(words) => words.iter().filter_map(|word| name_in(word)).collect(),
+            Self::Which(_) | Self::Each(_) => Vec::new(),
+        }
+    }
+
+    /// Returns its texts in this world, given the value for each name; none if the world has no such thing.
+    pub(super) fn texts(&self, world: &World, value: impl Fn(&str) -> String) -> Vec<String> {
+        let context = Context::now(world);
+        match self {
+            Self::Value(name) => vec![value(name)],
+            Self::Query(words) => match query(words, value).map(|it| it.answer(world, &context)) {
+                Ok(Value::None) | Err(_) => Vec::new(),
+                Ok(answer) => vec![answer.to_string()],
+            },
+            Self::Which(condition) => condition.matches(world, &context).into_iter().take(1).collect(),
+            Self::Each(condition) => condition.matches(world, &context),
+        }
+    }
+}
+
+/// Returns the name in a word such as `{key}`.
+fn name_in(word: &str) -> Option<&str> {
+    word.strip_prefix('{')?.strip_suffix('}')
+}
+
+/// Parses the words of a query, with a value in place of each hole.
+fn query(words: &[String], value: impl Fn(&str) -> String) -> Result<Query, String> {
+    let filled: Vec<String> =
+        words.iter().map(|word| name_in(word).map_or_else(|| word.clone(), &value)).collect();
+    Query::parse(&filled.iter().map(String::as_str).collect::<Vec<_>>())
+}

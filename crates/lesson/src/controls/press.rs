@@ -1,0 +1,222 @@
+//! One use of a control: its commands with the values filled in, which run one after the other.
+//!
+//! Like a console session, a press sends nothing by itself. The caller polls it for inputs.
+
+use std::collections::VecDeque;
+
+use windtunnel_console::{LineKind, Output, Session, State, capitalized};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::{Input, World};
+
+use super::{Argument, Control, ControlAction, ControlKind, ControlState, Controls, Values};
+use crate::condition::{Condition, Context};
+
+/// The most characters of a value.
+const MAX_LENGTH: usize = 255;
+
+/// The most things for which a command with `each` runs.
+const MAX_REPEATS: usize = 60;
+
+/// The longest wait for a condition. After that, the rest of the press is dropped.
+const PATIENCE: Span = Span::secs(30);
+
+/// The reason why a control has done nothing, or has failed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Refusal {
+    /// The index of the control at which it is shown.
+    pub control: usize,
+    /// A sentence, or the error of a command.
+    pub why: String,
+    /// True if a command has run, and this is its error.
+    pub is_answer: bool,
+}
+
+impl Refusal {
+    fn new(control: usize, why: &str) -> Self {
+        let end = if why.ends_with(['.', '?']) { "" } else { "." };
+        Self { control, why: format!("{}{end}", capitalized(why)), is_answer: false }
+    }
+}
+
+/// The rest of what a control does.
+#[derive(Debug, Clone)]
+pub struct Press {
+    control: usize,
+    tasks: VecDeque<Task>,
+    /// The index of the console's entry that must end first.
+    awaited_entry: Option<usize>,
+    /// The moment of the press, from which conditions count.
+    context: Context,
+}
+
+/// An action with its values.
+#[derive(Debug, Clone)]
+enum Task {
+    Command { line: String, is_background: bool },
+    Until(Condition),
+}
+
+impl Controls {
+    /// Prepares a use of the control with this index. `values` has what the user has entered; other controls
+    /// have the value that they show.
+    ///
+    /// # Errors
+    /// A value is wrong, or the first command is impossible in this world. Nothing has changed then.
+    pub fn press(
+        &self,
+        index: usize,
+        values: &Values,
+        console: &Session,
+        world: &World,
+    ) -> Result<Press, Refusal> {
+        let control = self.all.get(index).ok_or_else(|| Refusal::new(0, "there is no such control"))?;
+        let context = Context::now(world);
+        let actions = match &control.kind {
+            ControlKind::Switch(switch) if switch.is_on.holds(world, &context) => &switch.off,
+            _ => &control.actions,
+        };
+        let form = Filling { controls: self, index, control, values, world, context: &context };
+        let mut tasks = VecDeque::new();
+        for action in actions {
+            tasks.extend(form.tasks(action)?);
+        }
+        let press = Press { control: index, tasks, awaited_entry: None, context };
+        // The first command is tried on copies, because the console would keep its error.
+        let trial = press.clone().poll(&mut console.clone(), world);
+        trial.map_err(|refusal| Refusal::new(index, &refusal.why))?;
+        Ok(press)
+    }
+}
+
+/// All that decides the values of a press.
+struct Filling<'a> {
+    controls: &'a Controls,
+    index: usize,
+    control: &'a Control,
+    values: &'a Values,
+    world: &'a World,
+    context: &'a Context,
+}
+
+impl Filling<'_> {
+    fn tasks(&self, action: &ControlAction) -> Result<Vec<Task>, Refusal> {
+        let (template, arguments, is_background) = match action {
+            ControlAction::Until(condition) => return Ok(vec![Task::Until(condition.clone())]),
+            ControlAction::Command { template, arguments, is_background, .. } => {
+                (template, arguments, *is_background)
+            }
+        };
+        let texts: Vec<Vec<String>> =
+            arguments.iter().map(|argument| self.texts(argument)).collect::<Result<_, _>>()?;
+        let repeats = texts.iter().map(Vec::len).max().unwrap_or(1).min(MAX_REPEATS);
+        let command = |repeat: usize| {
+            let values: Vec<String> = texts.iter().map(|all| all[repeat % all.len()].clone()).collect();
+            let line = template.fill(&values).map_err(|bad| {
+                let names = arguments.get(bad.hole).map(Argument::names).unwrap_or_default();
+                Refusal::new(self.place_of(names.first().copied()), &bad.why)
+            })?;
+            Ok(Task::Command { line, is_background })
+        };
+        (0..repeats).map(command).collect()
+    }
+
+    /// Returns the texts of an argument; at least one.
+    fn texts(&self, argument: &Argument) -> Result<Vec<String>, Refusal> {
+        for name in argument.names() {
+            let value = self.value(name);
+            if value.chars().count() > MAX_LENGTH || value.contains(char::is_control) {
+                let why = format!("enter one line of at most {MAX_LENGTH} characters");
+                return Err(Refusal::new(self.place_of(Some(name)), &why));
+            }
+        }
+        let texts = argument.texts(self.world, |name| self.value(name));
+        if texts.is_empty() {
+            let usual = "there is nothing to do this with at the moment";
+            return Err(Refusal::new(self.index, self.control.otherwise.as_deref().unwrap_or(usual)));
+        }
+        Ok(texts)
+    }
+
+    /// Returns the value of the control with this name.
+    fn value(&self, name: &str) -> String {
+        if let Some(entered) = self.values.get(name) {
+            return entered.clone();
+        }
+        let Some(control) = self.controls.all.get(self.place_of(Some(name))) else {
+            return String::new();
+        };
+        match control.state(self.world, self.context) {
+            ControlState::Value(value) => value,
+            ControlState::Local | ControlState::Switch(_) => control.start.clone(),
+        }
+    }
+
+    /// Returns the index of the control with this name, or else of the one that is used.
+    fn place_of(&self, name: Option<&str>) -> usize {
+        name.and_then(|name| self.controls.named(name)).unwrap_or(self.index)
+    }
+}
+
+impl Press {
+    /// Starts the next command if it is due, and returns its inputs. The caller applies them and polls again,
+    /// until there are none.
+    ///
+    /// # Errors
+    /// The error of a command. The press is over then.
+    pub fn poll(&mut self, console: &mut Session, world: &World) -> Result<Vec<Input>, Refusal> {
+        let result = self.next_inputs(console, world);
+        if result.is_err() {
+            self.tasks.clear();
+            self.awaited_entry = None;
+        }
+        result.map_err(|why| Refusal { control: self.control, why, is_answer: true })
+    }
+
+    fn next_inputs(&mut self, console: &mut Session, world: &World) -> Result<Vec<Input>, String> {
+        loop {
+            if let Some(entry) = self.awaited_entry.and_then(|index| console.entries().get(index)) {
+                let output = console.render(entry, world);
+                match output.state {
+                    State::NotYet | State::Running => return Ok(Vec::new()),
+                    State::Failed => return Err(error_in(&output)),
+                    State::Listening | State::Done => {}
+                }
+            }
+            self.awaited_entry = None;
+            if let Some(Task::Until(condition)) = self.tasks.front()
+                && !condition.holds(world, &self.context)
+            {
+                if world.now() > self.context.at + PATIENCE {
+                    return Err(format!("This did not happen in time: {}", condition.text));
+                }
+                return Ok(Vec::new());
+            }
+            let Some(task) = self.tasks.pop_front() else { return Ok(Vec::new()) };
+            let Task::Command { line, is_background } = task else { continue };
+            let submission = console.submit(&line, world).map_err(|why| why.to_string())?;
+            if !is_background || submission.inputs.is_empty() {
+                self.awaited_entry = submission.entry;
+            }
+            if !submission.inputs.is_empty() {
+                return Ok(submission.inputs);
+            }
+        }
+    }
+
+    /// Returns whether all its actions have ended.
+    pub fn is_over(&self) -> bool {
+        self.tasks.is_empty() && self.awaited_entry.is_none()
+    }
+
+    /// Returns whether it waits for a condition, which any event may make true.
+    pub fn awaits_condition(&self) -> bool {
+        self.awaited_entry.is_none() && matches!(self.tasks.front(), Some(Task::Until(_)))
+    }
+}
+
+/// Returns the error with which a command has failed.
+fn error_in(output: &Output) -> String {
+    let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
+    let text = error.map_or("the command has failed", |line| &line.text);
+    text.trim_start_matches("nats: error: ").trim_start_matches("error: ").to_owned()
+}

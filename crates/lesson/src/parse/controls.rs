@@ -1,0 +1,241 @@
+//! Parses a `controls` block: a line for each control, and below it the lines that say what it shows and does.
+
+use windtunnel_console as console;
+
+use super::Line;
+use crate::condition::{Condition, Query};
+use crate::controls::{Control, ControlAction, ControlKind, Controls, Steps, Switch};
+use crate::error::{Diagnostic, ParseResult, unknown};
+
+/// The words that begin a control.
+const KINDS: [&str; 6] = ["button", "field", "slider", "switch", "file", "heading"];
+
+/// The words that begin a line about the control above it.
+const DETAILS: [&str; 6] = ["do", "value", "on", "off", "else", "main"];
+
+/// The most controls in a block.
+const MAX_CONTROLS: usize = 30;
+
+/// The number of controls that are main ones if the author marks none.
+const USUAL_MAIN: usize = 4;
+
+/// A line `key name: text`, in which the name may be missing.
+#[derive(Debug, Clone, Copy)]
+struct Entry<'a> {
+    line: u32,
+    key: &'a str,
+    name: &'a str,
+    text: &'a str,
+}
+
+impl<'a> Entry<'a> {
+    fn new(&(line, text): &Line<'a>) -> Self {
+        let (head, text) = text.split_once(':').unwrap_or((text, ""));
+        let (key, name) = head.split_once(' ').unwrap_or((head, ""));
+        Self { line, key, name: name.trim(), text: text.trim() }
+    }
+
+    fn error(self, what: impl Into<String>) -> Diagnostic {
+        Diagnostic::new(self.line, what)
+    }
+}
+
+/// Parses the lines of a block, which has no blank lines or comments any more.
+pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
+    let entries: Vec<Entry<'_>> = lines.iter().map(Entry::new).collect();
+    let groups = entries.chunk_by(|_, next| DETAILS.contains(&next.key));
+    let mut all: Vec<Control> = groups.map(control).collect::<ParseResult<_>>()?;
+    if let Some(extra) = all.get(MAX_CONTROLS) {
+        return Err(Diagnostic::new(extra.line, format!("the limit is {MAX_CONTROLS} controls")));
+    }
+    if all.iter().all(|control| !control.is_main) {
+        let controls = all.iter_mut().filter(|control| control.kind != ControlKind::Heading);
+        controls.take(USUAL_MAIN).for_each(|control| control.is_main = true);
+    }
+    let controls = Controls { all };
+    check_names(&controls)?;
+    check_commands(&controls)?;
+    Ok(controls)
+}
+
+/// Parses a control from its first line and its details.
+fn control(entries: &[Entry<'_>]) -> ParseResult<Control> {
+    let (head, details) = (entries[0], &entries[1..]);
+    let allowed: &[&str] = match head.key {
+        "heading" => &[],
+        "button" | "file" => &["do", "else", "main"],
+        "field" | "slider" => &["value", "do", "else", "main"],
+        "switch" => &["value", "on", "off", "else", "main"],
+        key if DETAILS.contains(&key) => {
+            return Err(head.error(format!("{key} belongs below a control, such as button: Publish")));
+        }
+        key => return Err(head.error(unknown("control", key, KINDS.into_iter().chain(DETAILS)))),
+    };
+    if let Some(wrong) = details.iter().find(|it| !allowed.contains(&it.key)) {
+        let has = if allowed.is_empty() { "none".to_owned() } else { allowed.join(", ") };
+        return Err(wrong.error(format!("a {} has no {} line; it has {has}", head.key, wrong.key)));
+    }
+    let find = |key: &str| details.iter().find(|entry| entry.key == key).copied();
+    let (text, start) = match head.text.split_once(" = ") {
+        Some((text, start)) if matches!(head.key, "field" | "slider") => (text, start.trim()),
+        _ => (head.text, ""),
+    };
+    let mut control = Control {
+        line: head.line,
+        kind: ControlKind::Button,
+        name: name(head)?,
+        label: text.trim().to_owned(),
+        start: start.to_owned(),
+        query: None,
+        actions: actions(details, if head.key == "switch" { "on" } else { "do" })?,
+        otherwise: find("else").map(|entry| entry.text.to_owned()),
+        is_main: find("main").is_some(),
+    };
+    match head.key {
+        "heading" => control.kind = ControlKind::Heading,
+        "file" => control.kind = ControlKind::File,
+        "field" => control.kind = ControlKind::Field,
+        "slider" => make_slider(&mut control).map_err(|why| head.error(why))?,
+        "switch" => make_switch(&mut control, head, details)?,
+        _ => {}
+    }
+    if matches!(head.key, "field" | "slider") {
+        control.query = find("value").map(query).transpose()?;
+    }
+    check_complete(&control).map_err(|why| head.error(why))?;
+    Ok(control)
+}
+
+/// Returns the name of a control that has a value, and checks that the others have none.
+fn name(head: Entry<'_>) -> ParseResult<String> {
+    let Entry { key, name, .. } = head;
+    let is_valid = name.starts_with(|first: char| first.is_ascii_alphabetic())
+        && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '-' || it == '_');
+    match key {
+        "field" | "slider" | "file" if !is_valid => {
+            Err(head.error(format!("write {key} NAME: LABEL, with a name of one word")))
+        }
+        "button" | "switch" | "heading" if !name.is_empty() => {
+            Err(head.error(format!("a {key} has no name; write {key}: LABEL")))
+        }
+        _ => Ok(name.to_owned()),
+    }
+}
+
+fn actions(details: &[Entry<'_>], key: &str) -> ParseResult<Vec<ControlAction>> {
+    let lines = details.iter().filter(|entry| entry.key == key);
+    lines.map(|it| ControlAction::parse(it.text, it.line).map_err(|why| it.error(why))).collect()
+}
+
+/// Splits `Latency, 0ms to 2s` into the label and the steps.
+fn make_slider(control: &mut Control) -> Result<(), String> {
+    let (label, steps) =
+        control.label.rsplit_once(',').ok_or("write slider NAME: LABEL, 1 to 10")?;
+    let steps = Steps::parse(steps)?;
+    if control.start.is_empty() {
+        control.start.clone_from(&steps.all()[0].value);
+    }
+    control.label = label.trim().to_owned();
+    control.kind = ControlKind::Slider(steps);
+    Ok(())
+}
+
+/// Splits `Cut the link / Heal the link` into the two labels, and adds the other parts of a switch.
+fn make_switch(control: &mut Control, head: Entry<'_>, details: &[Entry<'_>]) -> ParseResult<()> {
+    let value = details.iter().find(|entry| entry.key == "value");
+    let off = actions(details, "off")?;
+    let (Some(value), false) = (value, off.is_empty() || control.actions.is_empty()) else {
+        return Err(head.error("a switch needs value: CONDITION, on: COMMAND and off: COMMAND"));
+    };
+    let mut label_when_on = None;
+    if let Some((when_off, when_on)) = head.text.split_once(" / ") {
+        when_off.trim().clone_into(&mut control.label);
+        label_when_on = Some(when_on.trim().to_owned());
+    }
+    let is_on = condition(*value)?;
+    control.kind = ControlKind::Switch(Box::new(Switch { is_on, label_when_on, off }));
+    Ok(())
+}
+
+/// Parses the line `value:` of a switch.
+fn condition(value: Entry<'_>) -> ParseResult<Condition> {
+    let condition = Condition::parse(value.text, value.line).map_err(|why| value.error(why))?;
+    if !condition.queries().all(Query::is_quick_state) {
+        return Err(value.error(
+            "a control shows the state of a thing; it cannot show events, results, \
+             or any of all messages, keys or objects",
+        ));
+    }
+    Ok(condition)
+}
+
+/// Parses the line `value:` of a field or a slider.
+fn query(value: Entry<'_>) -> ParseResult<Query> {
+    let wrong = "value asks for one value, such as stream ORDERS max-messages: no comparison, no *";
+    condition(value)?.into_query().ok_or_else(|| value.error(wrong))
+}
+
+fn check_complete(control: &Control) -> Result<(), &'static str> {
+    let has_actions = !control.actions.is_empty();
+    let has_query = control.query.is_some();
+    match control.kind {
+        _ if control.label.is_empty() => Err("write a label after the colon"),
+        ControlKind::Button | ControlKind::File if !has_actions => {
+            Err("this control does nothing; add a line such as do: nats pub -J orders.new hello")
+        }
+        ControlKind::Slider(_) if has_actions && !has_query => Err(
+            "a slider that changes the world must also show it; add a line such as \
+             value: stream ORDERS max-messages",
+        ),
+        ControlKind::Slider(_) | ControlKind::Field if has_query && !has_actions => {
+            Err("this control shows a value, but cannot change it; add a line do: COMMAND")
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Checks that no name is used twice. Only a file picker may have the name of a field, which it then fills.
+fn check_names(controls: &Controls) -> ParseResult<()> {
+    for (index, control) in controls.all.iter().enumerate() {
+        let may_share = control.name.is_empty() || control.kind == ControlKind::File;
+        if !may_share && controls.named(&control.name) != Some(index) {
+            let what = format!("another control has the name {}", control.name);
+            return Err(Diagnostic::new(control.line, what));
+        }
+    }
+    Ok(())
+}
+
+/// Checks that each hole names a control, and that the console can read each command.
+fn check_commands(controls: &Controls) -> ParseResult<()> {
+    for action in controls.all.iter().flat_map(Control::all_actions) {
+        let ControlAction::Command { line, template, arguments, .. } = action else { continue };
+        let mut examples = Vec::new();
+        for argument in arguments {
+            let mut example = String::new();
+            for name in argument.names() {
+                let control = controls.named(name).map(|index| &controls.all[index]);
+                let control = control.ok_or_else(|| Diagnostic::new(*line, no_value(name, controls)))?;
+                example.clone_from(&control.start);
+            }
+            examples.push(if example.is_empty() { "1".to_owned() } else { example });
+        }
+        // A value that does not fit is explained at its field, once it is used.
+        let Ok(example) = template.fill(&examples) else { continue };
+        match console::parse(&example) {
+            Ok(console::Parsed::Run(_)) => {}
+            Ok(_) => return Err(Diagnostic::new(*line, "this line does nothing")),
+            Err(why) => return Err(Diagnostic::new(*line, super::action::usage_error(&why))),
+        }
+    }
+    Ok(())
+}
+
+fn no_value(name: &str, controls: &Controls) -> String {
+    let names = controls.all.iter().map(|control| control.name.as_str());
+    let names: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
+    if names.is_empty() {
+        return format!("no control has the name {name}; add a line such as field {name}: Label");
+    }
+    unknown("the name", name, names)
+}

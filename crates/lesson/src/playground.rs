@@ -1,0 +1,112 @@
+//! Playgrounds: files in the lesson format that have no steps, only text and controls.
+
+use std::sync::Arc;
+
+use windtunnel_console::Session;
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::world::World;
+
+use crate::condition::Query;
+use crate::controls::{ControlAction, ControlKind, Controls, Values};
+use crate::error::Diagnostic;
+use crate::model::{Lesson, Part, Step};
+
+/// The folder of the published playgrounds. The names of their files begin with it.
+pub const FOLDER: &str = "playgrounds/";
+
+/// The link between an app and its server, unless the file says otherwise. A playground runs in real time,
+/// and a message on a faster link could not be seen.
+pub(crate) const APP_LINK: LinkSpec = LinkSpec::latency(Span::millis(200));
+
+/// A playground that is published with the page.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Published {
+    /// Its file.
+    pub file: &'static str,
+    /// The text of that file.
+    pub text: &'static str,
+}
+
+macro_rules! published {
+    ($name:literal) => {
+        Published {
+            file: concat!("playgrounds/", $name, ".md"),
+            text: include_str!(concat!("../../../playgrounds/", $name, ".md")),
+        }
+    };
+}
+
+/// The published playgrounds, in the order of their tabs. They are a part of the module, so that a tab opens
+/// without a request.
+pub const ALL: [Published; 5] = [
+    published!("key-value"),
+    published!("objects"),
+    published!("work-queue"),
+    published!("mirror"),
+    published!("sources"),
+];
+
+/// The playground that authors begin with.
+pub const TEMPLATE: &str = include_str!("../../../docs/playground-template.md");
+
+impl Published {
+    /// Returns the playground with this file.
+    pub fn find(file: &str) -> Option<Self> {
+        ALL.into_iter().find(|playground| playground.file == file)
+    }
+
+    /// Returns the `title` of its front matter, without parsing the rest.
+    pub fn title(self) -> &'static str {
+        self.text.lines().find_map(|line| line.strip_prefix("title: ")).unwrap_or(self.file)
+    }
+}
+
+impl Step {
+    /// Returns its last block of controls up to the item with this index.
+    pub fn controls_until(&self, last_item: usize) -> Option<&Arc<Controls>> {
+        self.items.iter().take(last_item.saturating_add(1)).rev().find_map(|item| match &item.part {
+            Part::Controls(controls) => Some(controls),
+            _ => None,
+        })
+    }
+}
+
+impl Lesson {
+    /// Returns its controls, if it is a playground.
+    pub fn playground_controls(&self) -> Option<&Arc<Controls>> {
+        if !self.is_playground {
+            return None;
+        }
+        self.steps.first()?.controls_until(usize::MAX)
+    }
+}
+
+/// Returns the controls that name something which is missing in a world, or whose first command cannot run
+/// there.
+pub(crate) fn broken_controls(controls: &Controls, world: &World) -> Vec<Diagnostic> {
+    let mut errors = Vec::new();
+    for (index, control) in controls.all.iter().enumerate() {
+        let queries: Vec<&Query> = match &control.kind {
+            ControlKind::Switch(switch) => switch.is_on.queries().collect(),
+            _ => control.query.iter().collect(),
+        };
+        if let Some(why) = queries.into_iter().find_map(|query| query.missing_in(world)) {
+            errors.push(Diagnostic::new(control.line, why));
+            continue;
+        }
+        // With other values, or in another state of the world, these may work.
+        let needs_more = control.kind == ControlKind::File
+            || control.actions.iter().any(ControlAction::has_query);
+        let mut values = Values::new();
+        if let ControlKind::Slider(steps) = &control.kind {
+            values.insert(control.name.clone(), steps.all()[0].value.clone());
+        }
+        if let Err(refusal) = controls.press(index, &values, &Session::new("cli"), world)
+            && refusal.control == index
+            && !needs_more
+        {
+            errors.push(Diagnostic::new(control.line, format!("this control fails: {}", refusal.why)));
+        }
+    }
+    errors
+}

@@ -1,0 +1,73 @@
+//! Controls and playgrounds. A playground is the sandbox with a block of controls and an even clock; a step of
+//! a lesson can have controls too.
+
+use std::sync::Arc;
+
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::controls::{Controls, Values};
+use windtunnel_view::Pace;
+
+use super::Player;
+use super::modes::{Goal, Mode, Run};
+use super::playback::Playback;
+
+impl Playback {
+    /// Returns the controls that are in view.
+    pub(super) fn controls(&self) -> Option<&Arc<Controls>> {
+        if let Some(playground) = &self.playground {
+            return playground.playground_controls();
+        }
+        let play = self.lesson.playthrough()?;
+        let (last_seen, _) = play.items().pop()?;
+        play.lesson().steps.get(play.step())?.controls_until(last_seen)
+    }
+}
+
+impl Player {
+    /// Returns its playground, if it plays one.
+    pub const fn playground(&self) -> Option<&Arc<Lesson>> {
+        self.playback.playground.as_ref()
+    }
+
+    /// Makes it the player of a playground.
+    pub(crate) fn set_playground(&mut self, playground: Arc<Lesson>) {
+        self.playback.playground = Some(playground);
+        self.runner.pace = Pace::Clock { factor: 1.0 };
+    }
+
+    /// Starts the clock of a playground that has traffic or a countdown, unless the user has gone back in
+    /// it or prefers less motion.
+    pub(super) fn resume_playground(&mut self) {
+        let is_watched = self.playground().is_some() && !self.view.reduced_motion();
+        if is_watched && self.playback.timeline.at_head() && !self.playback.is_at_rest() {
+            self.play();
+        }
+    }
+
+    /// Uses the control with this index. If a value is wrong, nothing changes, and the control says why.
+    pub(super) fn use_control(&mut self, index: usize, values: Values) {
+        self.catch_up_with_waiting_programs();
+        self.then(move |player| {
+            let Playback { timeline, .. } = &player.playback;
+            let Some(controls) = player.playback.controls() else { return };
+            match controls.press(index, &values, timeline.console(), timeline.world()) {
+                Err(refusal) => player.playback.presses.refuse(refusal),
+                Ok(press) => {
+                    player.runner.end_hops();
+                    player.notice = None;
+                    player.act(false, |player| player.playback.start_press(press));
+                }
+            }
+        });
+    }
+
+    /// Lets the time pass that the clock is waiting for, if there is such a wait. Returns whether there is.
+    pub(super) fn skip_wait(&mut self) -> bool {
+        let Mode::Clock(clock) = &self.runner.mode else { return false };
+        let Some(wait) = clock.wait().cloned() else { return false };
+        let run = Run::new(Goal::EndOfWait(Box::new(wait)), &self.playback.timeline);
+        self.set_mode(Mode::Run(Box::new(run)));
+        self.then(Self::play_by_clock);
+        true
+    }
+}

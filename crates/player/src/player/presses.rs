@@ -1,0 +1,76 @@
+//! The presses of controls that are under way. Each runs its commands one after the other, beside the others.
+
+use windtunnel_engine::kernel::BranchId;
+use windtunnel_engine::world::Input;
+use windtunnel_lesson::controls::{Press, Refusal};
+
+use super::timeline::Timeline;
+
+/// The presses that have not ended, and the error of the last one.
+#[derive(Debug, Default)]
+pub(super) struct Presses {
+    /// The presses, the latest last.
+    running: Vec<Press>,
+    /// The branch at whose end they run.
+    branch: Option<BranchId>,
+    refusal: Option<Refusal>,
+}
+
+impl Presses {
+    /// Adds a press on the current branch.
+    pub(super) fn start(&mut self, press: Press, timeline: &Timeline) {
+        self.forget_other_branch(timeline);
+        self.branch = Some(timeline.branch());
+        self.refusal = None;
+        self.running.push(press);
+    }
+
+    /// Notes why a control has done nothing.
+    pub(super) fn refuse(&mut self, refusal: Refusal) {
+        self.refusal = Some(refusal);
+    }
+
+    /// Returns the reason why the last press did nothing, or failed.
+    pub(super) const fn refusal(&self) -> Option<&Refusal> {
+        self.refusal.as_ref()
+    }
+
+    /// Forgets all presses, because the user has left the moment at which they ran.
+    pub(super) fn clear(&mut self) {
+        *self = Self::default();
+    }
+
+    /// Returns whether a press has yet to end.
+    pub(super) fn is_running(&self, timeline: &Timeline) -> bool {
+        !self.running.is_empty() && self.branch == Some(timeline.branch())
+    }
+
+    /// Returns whether a press has to be polled after every event.
+    pub(super) fn awaits_condition(&self) -> bool {
+        self.running.iter().any(Press::awaits_condition)
+    }
+
+    /// Returns the inputs of the next command that is due; none if there is none.
+    pub(super) fn poll(&mut self, timeline: &mut Timeline) -> Vec<Input> {
+        self.forget_other_branch(timeline);
+        let (console, world) = timeline.console_mut();
+        let mut inputs = Vec::new();
+        for press in &mut self.running {
+            match press.poll(console, world) {
+                Ok(due) => inputs = due,
+                Err(refusal) => self.refusal = Some(refusal),
+            }
+            if !inputs.is_empty() {
+                break;
+            }
+        }
+        self.running.retain(|press| !press.is_over());
+        inputs
+    }
+
+    fn forget_other_branch(&mut self, timeline: &Timeline) {
+        if self.branch != Some(timeline.branch()) {
+            self.running.clear();
+        }
+    }
+}

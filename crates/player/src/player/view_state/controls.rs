@@ -1,0 +1,49 @@
+//! The parts of the picture that belong to controls and playgrounds.
+
+use std::sync::Arc;
+
+use windtunnel_lesson::controls::ControlKind;
+use windtunnel_view::model::controls::{Answer, ControlsView, PlaygroundView};
+use windtunnel_view::panels::lesson_panel;
+use windtunnel_view::query::last_call::last_call;
+
+use super::ViewState;
+use super::cache::Key;
+use crate::player::playback::Playback;
+
+impl ViewState {
+    /// Returns the text of the playground, if one is played.
+    pub(super) fn playground(&mut self, playback: &Playback) -> Option<Arc<PlaygroundView>> {
+        let playground = playback.playground.as_ref()?;
+        let start = playback.timeline.history().start();
+        let view = || Arc::new(lesson_panel::playground(playground, start));
+        Some(Arc::clone(self.cache.playground.get_or_insert_with(view)))
+    }
+
+    /// Returns the controls that are in view, with their states.
+    pub(super) fn controls(&mut self, playback: &Playback) -> Option<Arc<ControlsView>> {
+        let controls = playback.controls()?;
+        let Playback { timeline, lesson, presses, .. } = playback;
+        let world = timeline.world();
+        let version = lesson.version();
+        let key = Key { hover: None, selection: None, hints: None, version, ..self.key(timeline) };
+        // The calls of the setup and of earlier steps are not the user's.
+        let step_start = lesson.playthrough().and_then(|play| play.world_at_step_start());
+        let since = step_start.unwrap_or_else(|| timeline.history().start()).now();
+        let view = self.cache.controls.get(key, || {
+            Arc::new(ControlsView {
+                controls: Arc::clone(controls),
+                states: controls.states(world),
+                refusal: None,
+                last_call: last_call(world, since),
+            })
+        });
+        let Some(refusal) = presses.refusal() else { return Some(view) };
+        let has_failed = view.last_call.iter().any(|call| matches!(call.answer, Answer::Error(_)));
+        let kind = controls.all.get(refusal.control).map(|control| &control.kind);
+        if has_failed && refusal.is_answer && kind == Some(&ControlKind::Button) {
+            return Some(view);
+        }
+        Some(Arc::new(ControlsView { refusal: Some(refusal.clone()), ..(*view).clone() }))
+    }
+}

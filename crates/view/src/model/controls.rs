@@ -1,0 +1,57 @@
+//! Controls and playgrounds as plain data.
+
+use std::sync::Arc;
+
+use windtunnel_lesson::controls::{ControlState, Controls, Refusal};
+use windtunnel_lesson::prose::Block;
+use windtunnel_samples::Code;
+
+use super::lesson::WordsView;
+
+/// The text of a playground.
+#[derive(Debug, Clone, PartialEq)]
+pub struct PlaygroundView {
+    /// The name of its file.
+    pub file: Arc<str>,
+    /// The `title` of its front matter.
+    pub title: String,
+    /// Its paragraphs.
+    pub text: Vec<Block<WordsView>>,
+    /// The names of the published lessons on its topic.
+    pub lessons: Vec<String>,
+    /// True if it is not one of ours.
+    pub is_third_party: bool,
+}
+
+/// The controls of a playground, or of the current step of a lesson.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ControlsView {
+    /// The controls as their author wrote them.
+    pub controls: Arc<Controls>,
+    /// The state of each at this moment.
+    pub states: Vec<ControlState>,
+    /// The reason why the last use of one did nothing or failed, unless the last call shows it.
+    pub refusal: Option<Refusal>,
+    /// The user's last call.
+    pub last_call: Option<LastCall>,
+}
+
+/// A call that the user has made, with its answer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LastCall {
+    /// The call.
+    pub code: Code,
+    /// The answer so far.
+    pub answer: Answer,
+}
+
+/// The answer to a call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Answer {
+    /// None has come yet.
+    Waiting,
+    /// The call has succeeded, with this result.
+    Value(String),
+    /// The call has failed, with this error of the client library or the server.
+    Error(String),
+}

@@ -1,0 +1,89 @@
+//! The user's last call as code, and its answer in a few words.
+
+use windtunnel_console::{describe_failure, ibytes};
+use windtunnel_engine::client::kv::{KvEntry, KvResult, Operation};
+use windtunnel_engine::client::object::ObjectResult;
+use windtunnel_engine::client::Outcome;
+use windtunnel_engine::kernel::{ProcState, Time};
+use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::nats::{Message, go_json};
+use windtunnel_engine::world::World;
+use windtunnel_samples as samples;
+
+use crate::base::format::count;
+use crate::model::controls::{Answer, LastCall};
+
+/// The most characters of a value that an answer quotes.
+const MAX_QUOTED: usize = 40;
+
+/// Returns the last call that a person has made at or after a time.
+pub fn last_call(world: &World, since: Time) -> Option<LastCall> {
+    let call = samples::latest_call(world).filter(|call| call.record.started >= since)?;
+    let answer = match call.record.outcome.as_deref() {
+        Some(outcome) => answer(outcome),
+        None if world.sim().state(call.client) == Some(ProcState::Down) => {
+            Answer::Error(format!("{} has crashed", world.name(call.client)))
+        }
+        None => Answer::Waiting,
+    };
+    Some(LastCall { code: call.code, answer })
+}
+
+fn answer(outcome: &Outcome) -> Answer {
+    if let Some(error) = outcome.error() {
+        return Answer::Error(format!("nats: {} ({})", error.description, error.err_code));
+    }
+    Answer::Value(match outcome {
+        Outcome::Sent { .. } => "sent, without an ack".to_owned(),
+        Outcome::Acked { acks, .. } => acks.last().and_then(ack).unwrap_or_else(done),
+        Outcome::Fetched { messages, .. } => count(messages.len() as u64, "message"),
+        Outcome::Kv(Ok(result)) => of_bucket(result),
+        Outcome::Object(Ok(result)) => of_store(result),
+        Outcome::Replies(_) => done(),
+        _ => return Answer::Error(describe_failure(outcome)),
+    })
+}
+
+fn done() -> String {
+    "done".to_owned()
+}
+
+fn ack(message: &Message) -> Option<String> {
+    let ack: PubAck = go_json::from_slice(&message.payload).ok()?;
+    let duplicate = if ack.duplicate { ", a duplicate" } else { "" };
+    Some(format!("sequence {} in {}{duplicate}", ack.seq, ack.stream))
+}
+
+fn of_bucket(result: &KvResult) -> String {
+    match result {
+        KvResult::Revision(revision) => format!("revision {revision}"),
+        KvResult::Entry(one) => entry(one),
+        KvResult::Entries(all) => all.iter().map(entry).collect::<Vec<_>>().join("\n"),
+        KvResult::Keys(keys) => count(keys.len() as u64, "key"),
+        KvResult::Done | KvResult::Bucket(_) | KvResult::Buckets(_) | KvResult::Purged(_) => done(),
+    }
+}
+
+fn entry(entry: &KvEntry) -> String {
+    let text = String::from_utf8_lossy(&entry.value);
+    let value = match entry.operation {
+        Operation::Put if text.chars().count() > MAX_QUOTED => {
+            format!("\"{}…\"", text.chars().take(MAX_QUOTED).collect::<String>())
+        }
+        Operation::Put => format!("\"{text}\""),
+        Operation::Delete => "DEL".to_owned(),
+        Operation::Purge => "PURGE".to_owned(),
+    };
+    format!("{value} at revision {}", entry.revision)
+}
+
+fn of_store(result: &ObjectResult) -> String {
+    match result {
+        ObjectResult::Stored(info) | ObjectResult::Info(info, _) => {
+            format!("{} in {}", ibytes(info.size), count(info.chunks, "chunk"))
+        }
+        ObjectResult::Downloaded(got) => format!("{}, and the digest matches", ibytes(got.info.size)),
+        ObjectResult::List(all) => count(all.len() as u64, "object"),
+        ObjectResult::Bucket(_) | ObjectResult::Gone => done(),
+    }
+}

@@ -1,0 +1,43 @@
+//! Long waits while the clock runs evenly: what the user waits for, and how far *Skip* leads.
+
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::World;
+
+use super::{Due, UnderWay, under_way};
+
+/// The time before a known end from which the user watches it come.
+const LAST_SECONDS: Span = Span::secs(2);
+
+/// Something under way whose end is unknown, or more than a few seconds away.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Wait(UnderWay);
+
+impl Wait {
+    /// Returns the first long wait of a world.
+    pub fn first(world: &World) -> Option<Self> {
+        let is_long = |one: &UnderWay| {
+            one.due != Due::Blocked && one.ends.is_none_or(|ends| ends > world.now() + LAST_SECONDS)
+        };
+        under_way(world).into_iter().find(is_long).map(Self)
+    }
+
+    /// Returns whether another wait is for the same thing, although its words count down.
+    pub fn is_same(&self, other: &Self) -> bool {
+        self.0.ends == other.0.ends && (self.0.ends.is_some() || self.0.what == other.0.what)
+    }
+
+    /// Returns the time to which *Skip* leads, if the end is known: shortly before it.
+    pub fn skips_to(&self) -> Option<Time> {
+        self.0.ends.map(|ends| Time(ends.0.saturating_sub(LAST_SECONDS.0 / 2)))
+    }
+
+    /// Returns whether it has ended in this world.
+    pub fn is_over(&self, world: &World) -> bool {
+        under_way(world).into_iter().all(|one| !self.is_same(&Self(one)))
+    }
+
+    /// Returns the line below the caption.
+    pub fn sentence(&self) -> String {
+        format!("Waiting: {}.", self.0.what)
+    }
+}
