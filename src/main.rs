@@ -11,6 +11,7 @@
 
 mod actions;
 mod browser;
+mod controls;
 mod inspector;
 mod pages;
 mod panels;

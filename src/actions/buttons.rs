@@ -9,15 +9,14 @@ use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
 use crate::widgets::icon::{Icon, IconView};
 
-/// The number of buttons that are always shown.
-const USUAL: usize = 4;
-
 /// Returns the buttons of a thing.
 pub(crate) fn action_buttons(player: PlayerHandle, entity: &Entity) -> impl IntoView + use<> {
-    let buttons = player.menu_actions(entity).into_iter();
+    let actions = player.menu_actions(entity);
+    let in_view = actions.first().map_or(0, |(_, action)| action.usual_count());
+    let buttons = actions.into_iter();
     let mut usual: Vec<_> =
         buttons.map(|(label, action)| button(player, label, action, entity)).collect();
-    let more = usual.split_off(usual.len().min(USUAL));
+    let more = usual.split_off(usual.len().min(in_view));
     let more = (!more.is_empty()).then(|| {
         view! {
             <details class="offers__more">

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::LessonSummary;
+use windtunnel_lesson::playground;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::embed::{Embed, Subject};
 
@@ -41,6 +42,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
         |link| Choice { subject: Subject::moment(link), title: "This moment".to_owned() };
     let mut here = Vec::from_iter(link.map(this_moment));
     here.extend(own.map(|subject| Choice { subject, title: "This lesson".to_owned() }));
+    let unlisted = player.scene().filter(|own| scenes::LISTED.iter().all(|it| it.name != own.name));
     let lessons = LocalResource::new(catalog::lessons);
     let demos = LocalResource::new(catalog::demonstrations);
     let groups = Memo::new(move |_| {
@@ -48,10 +50,15 @@ pub(super) fn EmbedTab() -> impl IntoView {
             subject: Subject::Scene(scene.name.to_owned()),
             title: scene.title.to_owned(),
         };
+        let tab = |it: playground::Published| Choice {
+            subject: Subject::Lesson(it.file.to_owned()),
+            title: it.title().to_owned(),
+        };
         [
             ("Here", here.clone()),
+            ("Playgrounds", playground::ALL.map(tab).into()),
             ("Lessons", listed(lessons.get())),
-            ("Scenes", scenes::ALL.iter().map(scene).collect()),
+            ("Scenes", scenes::LISTED.iter().chain(unlisted).map(scene).collect()),
             ("Demonstrations", listed(demos.get())),
         ]
     });

@@ -19,8 +19,10 @@ use super::actions::diagnosis::diagnosis_view;
 use super::actions::fault_levels::fault_levels;
 use super::actions::files::Files;
 use super::actions::link_sliders::LinkSliders;
+use super::controls::answer_line;
 use super::panels::code::CodeSection;
 use super::state::handle::PlayerHandle;
+use super::state::overlays::Overlays;
 use super::widgets::icon::{Icon, IconView};
 use app_settings::AppSettings;
 use entries::view_switch;
@@ -79,6 +81,11 @@ pub(crate) fn Inspector() -> impl IntoView {
         player.menu_actions(&entity).iter().for_each(|(label, _)| shown.push_str(label));
         Some((entity, shown))
     });
+    let read_key = expect_context::<Overlays>().read_key;
+    let answer = Memo::new(move |_| {
+        let is_asked = read_key.read().is_some() && read_key.get() == entity.get();
+        is_asked.then(|| player.model.with(|_| player.last_answer())).flatten()
+    });
     view! {
         <div class="insp__top">
             {move || head.get().map(header)}
@@ -89,6 +96,7 @@ pub(crate) fn Inspector() -> impl IntoView {
         <Journey/>
         {move || actions.get().map(|actions| action_group(player, actions))}
         {move || labelled_actions.get().map(|(entity, _)| action_buttons(player, &entity))}
+        {move || answer.get().map(answer_line)}
         <AppSettings/>
         <LinkSliders/>
         <Show when=move || !is_message.get()><Files/></Show>

@@ -13,6 +13,7 @@ export type Content =
   | { lesson: string }
   | { scene: string }
   | { demo: string }
+  | { playground: string }
   | { link: string }
   | { markdown: string; base?: string };
 
@@ -55,7 +56,7 @@ export type WindTunnelEventMap = {
 /**
  * `<wind-tunnel lesson="a-worker-dies">`. Its attributes:
  *
- * - `lesson`, `scene`, `demo`, `link` or `src` (a Markdown file of your own): what it shows.
+ * - `lesson`, `scene`, `demo`, `playground`, `link` or `src` (a Markdown file of your own): what it shows.
  * - `theme`: `light` or `dark`. Without it, the frame follows the page.
  * - `panels`: `none`, or some of `results,sequence,wire,console,program,legend`.
  * - `start="auto"` loads the engine at once, and `present="1"` opens the mode for talks.

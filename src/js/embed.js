@@ -11,7 +11,7 @@
   const script = /** @type {HTMLScriptElement | null} */ (document.currentScript);
   const SITE = script?.src || /\bhttps?:\/\/.+?(?=:\d+:\d+)/.exec(new Error().stack ?? "")?.[0];
   /** The attributes that choose the frame's address. */
-  const CONTENT = ["lesson", "scene", "demo", "link", "src", "panels", "start", "present", "tick"];
+  const CONTENT = ["lesson", "scene", "demo", "playground", "link", "src", "panels", "start", "present", "tick"];
   /** The time that a loaded frame has to say that it is ours, in milliseconds. */
   const READY_TIMEOUT_MS = 3000;
   const STYLE = `
@@ -285,9 +285,9 @@
     #address() {
       // A link is a whole address from Share, or only what follows its "s=".
       const link = this.getAttribute("link") ?? "";
-      const kind = ["lesson", "demo", "scene"].find((kind) => this.hasAttribute(kind));
+      const kind = ["lesson", "demo", "scene", "playground"].find((kind) => this.hasAttribute(kind));
       const name = kind && encodeURIComponent(this.getAttribute(kind)?.replace(/\.md$/, "") ?? "");
-      const linked = /\b(lesson|demo|scene)-[\w-]+\.html/.exec(link)?.[0];
+      const linked = /\b(lesson|demo|scene|playground)-[\w-]+\.html/.exec(link)?.[0];
       const page = kind ? `${kind}-${name}.html` : (linked ?? "embed.html");
       const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
       url.search = `embed=1&theme=${this.#theme}`;
@@ -301,7 +301,7 @@
     }
 
     #title() {
-      const name = ["lesson", "demo", "scene", "src"].map((kind) => this.getAttribute(kind)).find(Boolean);
+      const name = ["lesson", "demo", "scene", "playground", "src"].map((kind) => this.getAttribute(kind)).find(Boolean);
       const words = name?.replace(/^.*\/|\.\w+$/g, "").replaceAll("-", " ");
       return this.title || `Windtunnel: ${words ?? "NATS JetStream"}`;
     }

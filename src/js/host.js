@@ -37,7 +37,7 @@
     pause: { inStill: () => true },
     step: { fields: { step: count }, optional: true },
     open: {
-      fields: { lesson: text, scene: text, demo: text, link: text, markdown: text },
+      fields: { lesson: text, scene: text, demo: text, playground: text, link: text, markdown: text },
       inStill: announce,
     },
     theme: { fields: { theme } },

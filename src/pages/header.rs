@@ -3,8 +3,7 @@
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
 
-use windtunnel_engine::world::scenes;
-use windtunnel_lesson::page;
+use windtunnel_lesson::{page, playground};
 use windtunnel_view::shapes::LOGO;
 
 use super::about_scene::AboutScene;
@@ -32,19 +31,22 @@ pub(crate) fn Header(
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
-    let LessonLoader { lesson, in_lesson, .. } = expect_context::<LessonLoader>();
+    let LessonLoader { lesson, in_lesson, playground, .. } = expect_context::<LessonLoader>();
     let is_comparing = Memo::new(move |_| player.what_if.read().has_other_run());
     let title = Memo::new(move |before: Option<&String>| match in_lesson.get() {
         // The runs of a what-if have the title of the one that they repeat.
         _ if is_comparing.get() && before.is_some() => before.cloned().unwrap_or_default(),
         true => lesson.get().map_or_else(|| "Lesson".to_owned(), |view| view.title.clone()),
+        false if let Some(playground) = playground.get() => playground.title.clone(),
         false => {
             player.opened.track();
             player.scene().map_or("Custom clusters", |scene| scene.title).to_owned()
         }
     });
-    let has_scene_menu =
-        move || !embed && !in_lesson.get() && !player.presenting.get() && !is_comparing.get();
+    let has_scene_menu = Memo::new(move |_| {
+        let is_talk = player.presenting.get() && playground.read().is_none();
+        !embed && !in_lesson.get() && !is_talk && !is_comparing.get()
+    });
     let page_buttons = match embed {
         true => sandbox_link(player).into_any(),
         false => view! {
@@ -59,12 +61,16 @@ pub(crate) fn Header(
             <div class="header__place">
                 {(!embed).then(|| view! { <Brand/> })}
                 <h1 class:unseen=has_scene_menu>{title}</h1>
-                {move || has_scene_menu().then(|| view! { <SceneMenu/> })}
+                {move || has_scene_menu.get().then(|| view! { <SceneMenu title/> })}
             </div>
             <div class="header__about">
                 {move || match in_lesson.get() {
                     _ if is_comparing.get() => view! { <RunSwitch/> }.into_any(),
                     true => view! { <Steps lesson/> }.into_any(),
+                    false if let Some(playground) = playground.get() => {
+                        let mark = playground.is_third_party.then_some("Third-party");
+                        view! { <span class="quiet">{mark}</span> }.into_any()
+                    }
                     false => {
                         player.opened.track();
                         view! { <AboutScene/> }.into_any()
@@ -113,7 +119,7 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
             {move || match in_lesson.get() {
                 // Another page, so the state of this one stays in the browser's history.
                 true => view! {
-                    <a class="btn ghost" href=page::of_scene(scenes::ALL[0].name)>"Sandbox"</a>
+                    <a class="btn ghost" href=page::of_lesson(playground::ALL[0].file)>"Playgrounds"</a>
                 }
                 .into_any(),
                 false => view! {

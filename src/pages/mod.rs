@@ -6,6 +6,7 @@ pub(crate) mod header;
 pub(crate) mod help;
 pub(crate) mod lesson;
 pub(crate) mod lesson_cards;
+mod playground;
 pub(crate) mod print;
 pub(crate) mod scene_menu;
 pub(crate) mod shell;

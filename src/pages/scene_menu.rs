@@ -1,38 +1,67 @@
-//! The menu of scenes.
+//! The tabs of the playgrounds, and the menu of the other scenes.
 
 use leptos::prelude::*;
-use leptos::tachys::dom::event_target_value;
-
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::page;
+use windtunnel_lesson::playground::{self, Published};
 
-use crate::state::handle::PlayerHandle;
+use crate::state::lesson_loader::LessonLoader;
+use crate::widgets::popover::Popover;
 
-/// The menu of scenes. Another scene is another page, so the state of this one stays in the browser's
-/// history.
+/// The tabs and the menu. Where the tabs do not fit, the menu has the playgrounds too, and is named after
+/// the current place.
 #[component]
-pub(crate) fn SceneMenu() -> impl IntoView {
-    let player = expect_context::<PlayerHandle>();
-    let here = player.scene().map_or("", |scene| scene.name);
+pub(crate) fn SceneMenu(
+    /// The title of the playground or scene that is shown.
+    title: Memo<String>,
+) -> impl IntoView {
+    let loader = expect_context::<LessonLoader>();
+    let done = Trigger::new();
+    let playgrounds =
+        move |class| playground::ALL.map(|it| link(loader, it, class, done)).collect_view();
+    // Another scene is another page, so the state of this one stays in the browser's history.
+    let scenes = scenes::LISTED.iter().map(|scene| {
+        view! { <a class="btn ghost" href=page::of_scene(scene.name)>{scene.title}</a> }
+    });
+    let is_tab =
+        move || loader.playground.with(|it| it.as_ref().is_some_and(|it| !it.is_third_party));
+    let button = view! {
+        <span class="places__title">{title}</span>
+        <span class="places__more">"More"</span>
+        <span aria-hidden="true">"▾"</span>
+    };
     view! {
-        <select
-            class="scenes"
-            aria-label="Scene"
-            data-testid="scenes"
-            on:change=move |event| {
-                let name = event_target_value(&event);
-                if scenes::find(&name).is_some() {
-                    let _ = window().location().set_href(&page::of_scene(&name));
-                }
-            }
-        >
-            {here.is_empty().then(|| view! { <option value="" selected=true>"Custom clusters"</option> })}
-            {scenes::ALL
-                .iter()
-                .map(|scene| {
-                    view! { <option value=scene.name selected=scene.name == here>{scene.title}</option> }
-                })
-                .collect_view()}
-        </select>
+        <nav class="places" class:on-tab=is_tab aria-label="Playgrounds and scenes" data-testid="scenes">
+            {playgrounds("places__tab")}
+            <Popover class="places__menu" button=button.into_any() done>
+                {playgrounds("btn ghost places__item")}
+                {scenes.collect_view()}
+            </Popover>
+        </nav>
     }
+    .into_any()
+}
+
+/// Draws the link to a playground. From another playground, it opens in this page.
+fn link(loader: LessonLoader, target: Published, class: &'static str, done: Trigger) -> AnyView {
+    let is_current =
+        move || loader.playground.with(|it| it.as_ref().is_some_and(|it| *it.file == *target.file));
+    let open = move |event: web_sys::MouseEvent| {
+        let wants_window = event.ctrl_key() || event.meta_key() || event.shift_key();
+        if !wants_window && loader.switch_playground(target.file) {
+            event.prevent_default();
+            done.notify();
+        }
+    };
+    view! {
+        <a
+            class=class
+            href=page::of_lesson(target.file)
+            aria-current=move || is_current().then_some("page")
+            on:click=open
+        >
+            {target.title()}
+        </a>
+    }
+    .into_any()
 }

@@ -1,11 +1,12 @@
 //! The one layout of sandbox, lesson, talk and embed: stage, caption, playback bar and drawer, one below the
-//! other. A lesson adds its column of text; a talk and an embed differ only in the style sheet.
+//! other. A lesson or a playground adds its column; a talk and an embed differ only in the style sheet.
 
 use leptos::prelude::*;
 
 use super::about_scene::FirstStepHint;
 use super::drawer::Drawer;
 use super::lesson::{LessonColumn, TaskReminder};
+use super::playground::{PlaygroundColumn, StepControls};
 use crate::actions::files::FileState;
 use crate::inspector::side_panel::SidePanel;
 use crate::playback::{Caption, PlaybackBar};
@@ -37,10 +38,12 @@ pub(super) fn Workspace(
             .get()
             .then(|| lesson.with(|view| view.as_ref().map(|view| view.file.clone())))
     });
+    let is_playground = Memo::new(move |_| loader.playground.read().is_some());
     let is_loading = move || column.get() == Some(None);
     // The place for a new stream would distract from most steps.
     let is_guided = Memo::new(move |_| {
-        lesson.with(|view| view.as_ref().is_some_and(|view| !view.panels.console))
+        is_playground.get()
+            || lesson.with(|view| view.as_ref().is_some_and(|view| !view.panels.console))
     });
     view! {
         <main
@@ -52,12 +55,14 @@ pub(super) fn Workspace(
         >
             <LiveRegion/>
             {move || column.get().map(|_| view! { <LessonColumn lesson author/> })}
+            <Show when=move || is_playground.get()><PlaygroundColumn/></Show>
             <PlayArea stage error=loader.error/>
             {move || {
                 player.opened.track();
                 view! { <FirstStepHint/> }
             }}
             <SidePanel><TaskReminder lesson/></SidePanel>
+            <Show when=move || !is_playground.get()><StepControls/></Show>
             <div class="work__caption"><Caption/></div>
             <div class="work__bar"><PlaybackBar/></div>
             <Drawer diagram/>

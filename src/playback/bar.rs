@@ -58,6 +58,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
     let is_busy = flag(|bar| bar.playing || bar.working || bar.busy.is_some());
     let clock = Memo::new(move |_| player.model.read().playback.clock.clone());
     let can_undo = flag(|bar| bar.can_undo);
+    let is_playground = Memo::new(move |_| player.model.read().playground.is_some());
     let can_back = flag(|bar| bar.can_back);
     view! {
         <div class="playback" role="group" aria-label="Playback" data-testid="playback" data-busy=is_busy>
@@ -89,6 +90,11 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                     >
                         "Undo"
                     </button>
+                    <Show when=move || is_playground.get()>
+                        <button type="button" class="btn" title="Begin again" on:click=move |_| player.restart()>
+                            "Reset"
+                        </button>
+                    </Show>
                 </span>
                 <Speed/>
                 <PlaybackMenu/>

@@ -43,10 +43,7 @@ pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
     if is_kept_by_host() {
         return None;
     }
-    let location = window().location();
-    let address = path_and_query();
-    let shared = location.hash().ok().filter(|hash| hash.starts_with("#s=")).unwrap_or_default();
-    let key = StoredValue::new(format!("{LESSON_KEY}{address}{shared}"));
+    let key = StoredValue::new(lesson_key());
     keep_saved(player, move |_| {
         let Some(state) = player.save_lesson() else { return Ok(()) };
         let link = state.link()?;
@@ -54,6 +51,21 @@ pub(crate) fn lesson(player: PlayerHandle) -> Option<SavedLesson> {
         if link.has_only_code { Err(SaveError::OnlyCode) } else { Ok(()) }
     });
     key.with_value(|key| Area::Tab.read(key))
+}
+
+/// Saves the state of the lesson or playground now, before another one takes its address.
+pub(crate) fn leave_lesson(player: PlayerHandle) {
+    if let Some(state) = player.save_lesson() {
+        // If it is too large, the user has been told so after their last action.
+        let _ = Area::Tab.write(&lesson_key(), &state);
+    }
+}
+
+/// Returns the key of the state of the lesson at this address.
+fn lesson_key() -> String {
+    let fragment = window().location().hash().unwrap_or_default();
+    let shared = if fragment.starts_with("#s=") { fragment.as_str() } else { "" };
+    format!("{LESSON_KEY}{}{shared}", path_and_query())
 }
 
 /// Saves the two runs that are compared from now on. Returns the link to those to show: after a reload the

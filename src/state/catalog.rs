@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use windtunnel_lesson::index::{self, LessonSummary};
+use windtunnel_lesson::playground::Published;
 use windtunnel_lesson::{Lesson, page};
 
 use crate::browser::fetch::fetch_text;
@@ -12,8 +13,11 @@ async fn fetch(file: &str) -> Result<String, String> {
     fetch_text(&index::path(file)).await
 }
 
-/// Fetches a lesson or a demonstration.
+/// Fetches a lesson or a demonstration, or reads a playground.
 pub(crate) async fn lesson(file: &str) -> Result<Lesson, String> {
+    if let Some(playground) = Published::find(file) {
+        return Lesson::parse(file, playground.text).map_err(|why| format!("{why}."));
+    }
     if !index::is_file_name(file) {
         return Err(format!("{file:?} is no lesson: a name such as everything-is-a-stream.md is."));
     }

@@ -11,7 +11,9 @@ use windtunnel_lesson::link::Link;
 use windtunnel_lesson::third_party::{self, Audience, Finding, Verdict};
 use windtunnel_player::SavedLesson;
 use windtunnel_player::saved::LessonProgress;
+use windtunnel_player::what_if::WhatIf;
 use windtunnel_view::LessonView;
+use windtunnel_view::model::controls::PlaygroundView;
 
 use super::handle::PlayerHandle;
 use super::progress::ProgressStore;
@@ -41,6 +43,8 @@ struct EarlierDemo {
 pub(crate) struct LessonLoader {
     /// The lesson, once it is loaded.
     pub(crate) lesson: CurrentLesson,
+    /// The playground, if one is shown.
+    pub(crate) playground: Memo<Option<Arc<PlaygroundView>>>,
     /// True if a lesson is shown or being loaded.
     pub(crate) in_lesson: Memo<bool>,
     /// The reason why a lesson could not be loaded.
@@ -73,9 +77,13 @@ impl LessonLoader {
         let loading = RwSignal::new(name.is_some());
         let file = name.map(|name| if name.ends_with(".md") { name } else { format!("{name}.md") });
         let lesson: CurrentLesson = Memo::new(move |_| player.model.read().lesson.clone());
+        let playground = Memo::new(move |_| player.model.read().playground.clone());
         let this = Self {
             lesson,
-            in_lesson: Memo::new(move |_| loading.get() || lesson.with(Option::is_some)),
+            playground,
+            in_lesson: Memo::new(move |_| {
+                lesson.read().is_some() || loading.get() && playground.read().is_none()
+            }),
             error: RwSignal::new(None),
             loading,
             reviewer: Reviewer::new(),
@@ -99,7 +107,11 @@ impl LessonLoader {
                     let progress = progress.of(&lesson.file).filter(|_| is_first);
                     // A link to a finished lesson leads to its beginning.
                     let unfinished = matches!(progress, Some(LessonProgress::Reached { .. }));
-                    let saved = saved.filter(|_| is_first && (is_revisit() || unfinished));
+                    let continues = match lesson.is_playground {
+                        true => link.is_none() || is_revisit(),
+                        false => is_first && (is_revisit() || unfinished),
+                    };
+                    let saved = if continues { saved } else { None };
                     player
                         .open_lesson(lesson, returning.or(saved), link, progress)
                         .await
@@ -133,8 +145,10 @@ impl LessonLoader {
 
     /// Returns the lesson that is shown, if it is a third party's.
     pub(crate) fn shown_third_party(self) -> Option<ThirdParty> {
-        let is_shown =
-            self.lesson.with(|view| view.as_ref().is_some_and(|view| view.is_third_party));
+        let is_shown = self
+            .lesson
+            .with(|view| view.as_ref().is_some_and(|view| view.is_third_party))
+            || self.playground.with(|view| view.as_ref().is_some_and(|view| view.is_third_party));
         is_shown.then(|| self.third_party.get()).flatten()
     }
 
@@ -181,6 +195,19 @@ impl LessonLoader {
     /// Returns whether the page shows the lesson with this file.
     pub(crate) fn shows(self, file: &str) -> bool {
         self.file.with_untracked(|own| own.as_deref() == Some(file))
+    }
+
+    /// Shows another of our playgrounds, if one of them is shown. Returns whether that is so.
+    pub(crate) fn switch_playground(self, file: &str) -> bool {
+        if self.playground.read_untracked().as_ref().is_none_or(|it| it.is_third_party) {
+            return false;
+        }
+        if !self.shows(file) {
+            self.player.command_what_if(WhatIf::end);
+            autosave::leave_lesson(self.player);
+            self.show(file.to_owned());
+        }
+        true
     }
 
     /// Goes on to another demonstration.

@@ -22,6 +22,8 @@ pub(crate) struct Overlays {
     pub(crate) menu: RwSignal<Option<Point>>,
     /// The open form.
     pub(crate) form: RwSignal<Option<Form>>,
+    /// The key that was read with its own button; its inspector shows the answer.
+    pub(crate) read_key: RwSignal<Option<Entity>>,
 }
 
 impl Overlays {
@@ -29,7 +31,13 @@ impl Overlays {
     pub(crate) fn new() -> Self {
         let cutting = RwSignal::new(false);
         let silent = RwSignal::new(false);
-        Self { cutting, silent, menu: RwSignal::new(None), form: RwSignal::new(None) }
+        Self {
+            cutting,
+            silent,
+            menu: RwSignal::new(None),
+            form: RwSignal::new(None),
+            read_key: RwSignal::new(None),
+        }
     }
 
     /// Closes the menu if it is open, and returns the focus to the stage.
@@ -49,7 +57,9 @@ impl Overlays {
     /// Does what a thing offers: at once, or once its form is filled in and its consequences are read.
     pub(crate) fn start_action(self, player: PlayerHandle, action: MenuAction, entity: &Entity) {
         self.close_menu();
+        self.read_key.set(action.reads_key().then(|| entity.clone()));
         match player.form(action, entity) {
+            Some(form) if action.reads_key() => player.enter_line(&form.line()),
             Some(form) if form.is_shown() || !player.consequences(&form.line()).is_empty() => {
                 self.form.set(Some(form));
             }

@@ -80,7 +80,9 @@ fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
             // A wrong choice need not be true in any world.
             ask.choices.get(ask.expected).iter().for_each(|choice| read(&choice.label));
         }
-        Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => return true,
+        Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {
+            return true;
+        }
     }
     if words.is_empty() {
         return true;

@@ -123,9 +123,13 @@ fn kind(config: &StreamConfig) -> &'static str {
 /// The folder of the demonstrations. The names of their files begin with it.
 pub const DEMOS: &str = "demos/";
 
-/// Returns the path in the site of a lesson, a demonstration or a list of them.
+/// Returns the path in the site of a lesson, a demonstration, a playground or a list of them.
 pub fn path(file: &str) -> String {
-    if file.starts_with(DEMOS) { file.to_owned() } else { format!("lessons/{file}") }
+    if file.starts_with(DEMOS) || file.starts_with(crate::playground::FOLDER) {
+        file.to_owned()
+    } else {
+        format!("lessons/{file}")
+    }
 }
 
 /// Returns whether a name can be a lesson's file, which must be in the lessons' folder, or a demonstration's.

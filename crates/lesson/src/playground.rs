@@ -64,9 +64,11 @@ impl Published {
 impl Step {
     /// Returns its last block of controls up to the item with this index.
     pub fn controls_until(&self, last_item: usize) -> Option<&Arc<Controls>> {
-        self.items.iter().take(last_item.saturating_add(1)).rev().find_map(|item| match &item.part {
-            Part::Controls(controls) => Some(controls),
-            _ => None,
+        self.items.iter().take(last_item.saturating_add(1)).rev().find_map(|item| {
+            match &item.part {
+                Part::Controls(controls) => Some(controls),
+                _ => None,
+            }
         })
     }
 }
@@ -105,7 +107,10 @@ pub(crate) fn broken_controls(controls: &Controls, world: &World) -> Vec<Diagnos
             && refusal.control == index
             && !needs_more
         {
-            errors.push(Diagnostic::new(control.line, format!("this control fails: {}", refusal.why)));
+            errors.push(Diagnostic::new(
+                control.line,
+                format!("this control fails: {}", refusal.why),
+            ));
         }
     }
     errors

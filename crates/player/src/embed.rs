@@ -2,8 +2,8 @@
 //! `<wind-tunnel>`. `site` is always the address of the site's folder, with a slash at its end.
 
 use windtunnel_lesson::index::DEMOS;
-use windtunnel_lesson::playground;
 use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::playground;
 use windtunnel_lesson::{page, third_party};
 
 /// The attribute with which the element shows that its lesson was completed.
@@ -42,9 +42,7 @@ impl Subject {
     /// nothing was done in it, or else that moment.
     pub fn default_for(link: &str) -> Self {
         let is_untouched = Link::decode(link).is_ok_and(|link| link.inputs().is_empty());
-        let is_lesson = |origin: &Self| {
-            matches!(origin, Self::Lesson(file) if !file.starts_with(playground::FOLDER))
-        };
+        let is_lesson = |origin: &Self| matches!(origin, Self::Lesson(file) if !file.starts_with(playground::FOLDER));
         let origin = Self::origin(link).filter(|origin| is_untouched || is_lesson(origin));
         origin.unwrap_or_else(|| Self::moment(link))
     }

@@ -116,7 +116,9 @@ fn act_of(call: &Made) -> Option<kv::OpKind> {
 fn is_read(call: &Made) -> bool {
     match call {
         Made::Api { subject, .. } => {
-            ["INFO", "LIST", "NAMES"].iter().any(|word| subject.contains(word))
+            // A stream may have such a name too.
+            let request = endpoint(subject).map_or("", |(_, request)| request);
+            request.split('.').take(2).any(|token| matches!(token, "INFO" | "LIST" | "NAMES"))
         }
         Made::Kv(op) => {
             matches!(op.act, kv::OpKind::Status | kv::OpKind::Buckets | kv::OpKind::Entries)

@@ -82,14 +82,23 @@ impl Code {
         }
     }
 
-    /// Returns the same without the line that opens the bucket or store.
+    /// Returns the same without the lines that open the bucket or store, and print the result.
     pub fn brief_text(&self, language: Language, width: usize) -> String {
         if language == Language::Cli {
             return self.command(width);
         }
         let mut out = SourceText { full: self.missing(language), ..SourceText::default() };
-        self.write(&Layout { language, max_width: width }, self.call.cells.of(language), "", &mut out);
-        out.full
+        self.write(
+            &Layout { language, max_width: width },
+            self.call.cells.of(language),
+            "",
+            &mut out,
+        );
+        let print = language.print("");
+        let print = print.split('(').next().unwrap_or_default();
+        let mut lines: Vec<&str> = out.full.lines().collect();
+        lines.pop_if(|last| last.starts_with(print));
+        lines.join("\n")
     }
 
     /// Returns a program that makes the call and runs as it is.

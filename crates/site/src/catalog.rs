@@ -1,4 +1,4 @@
-//! The lessons and demonstrations that are published with the site.
+//! The lessons, demonstrations and playgrounds that are published with the site.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,12 +7,14 @@ use std::sync::Arc;
 use anyhow::{Context, Result, anyhow};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::index::{self, DEMOS, LessonSummary};
+use windtunnel_lesson::playground::{self, Published};
 
-/// The two lists, each in its order.
+/// The three lists, each in its order.
 pub(crate) struct Catalog {
     folder: PathBuf,
     pub(crate) lessons: Vec<LessonSummary>,
     pub(crate) demonstrations: Vec<LessonSummary>,
+    pub(crate) playgrounds: Vec<Arc<Lesson>>,
 }
 
 impl Catalog {
@@ -23,7 +25,10 @@ impl Catalog {
         };
         let lessons = list("index.json")?;
         let demonstrations = list(&format!("{DEMOS}index.json"))?;
-        Ok(Self { folder: folder.to_owned(), lessons, demonstrations })
+        let parse = |it: Published| Lesson::parse(it.file, it.text).map(Arc::new);
+        let playgrounds = playground::ALL.into_iter().map(parse).collect::<Result<_, _>>();
+        let playgrounds = playgrounds.map_err(|why| anyhow!("{why}"))?;
+        Ok(Self { folder: folder.to_owned(), lessons, demonstrations, playgrounds })
     }
 
     /// Reads a lesson or a demonstration.

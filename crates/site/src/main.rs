@@ -21,7 +21,7 @@ use windtunnel_view::shapes::svg::{self, ColorScheme, Painter};
 use catalog::Catalog;
 use document::Page;
 
-/// Writes the start page, and a page for each lesson, demonstration, scene and guide.
+/// Writes the start page, and a page for each playground, lesson, demonstration, scene and guide.
 #[derive(Parser)]
 struct Options {
     /// The built site, with index.html as Trunk wrote it, its CSS, lessons and demonstrations
@@ -54,6 +54,9 @@ fn pages(catalog: &Catalog, url: Option<&str>, is_draft: bool) -> Result<Vec<Pag
     let mut pages = vec![start::page(catalog, url)?, still::neutral()];
     for entry in catalog.lessons.iter().chain(&catalog.demonstrations) {
         pages.push(still::lesson(&catalog.lesson(entry)?, is_draft)?);
+    }
+    for playground in &catalog.playgrounds {
+        pages.push(still::playground(playground, is_draft)?);
     }
     for scene in scenes::ALL {
         pages.push(still::scene(scene, is_draft)?);

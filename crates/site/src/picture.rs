@@ -32,6 +32,8 @@ pub(crate) const WIDE_LESSON: StageSize =
     StageSize { class: "still__first", width: 845.0, height: 522.0 };
 /// For a scene in that window.
 pub(crate) const WIDE_SCENE: StageSize = StageSize { width: 1280.0, ..WIDE_LESSON };
+/// Beside the controls of a playground in that window.
+pub(crate) const WIDE_PLAYGROUND: StageSize = StageSize { width: 998.0, ..WIDE_LESSON };
 /// On the start page in that window.
 pub(crate) const HERO: StageSize = StageSize { class: "hero__wide", width: 587.0, height: 320.0 };
 /// On the start page on a phone.

@@ -1,12 +1,14 @@
-//! The start page: a scene, the lessons, the scenes, the demonstrations, and how to embed one.
+//! The start page: a scene, the playgrounds, the lessons, the scenes, the demonstrations, and how to embed one.
 //!
 //! It stays when the engine runs. `src/pages/start.rs` then brings the elements with an id to life.
+
+use std::sync::Arc;
 
 use anyhow::Result;
 use maud::{Markup, html};
 use windtunnel_engine::world::scenes::{self, Scene};
 use windtunnel_lesson::index::{self, LessonSummary};
-use windtunnel_lesson::page;
+use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::embed::{Embed, Subject};
 use windtunnel_view::ViewModel;
 use windtunnel_view::shapes::Icon;
@@ -22,6 +24,8 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
     let mut player = beginning(&scenes::ALL[0])?;
     let pictures = html! { (patterns()) (HERO.draw(&mut player)) (SMALL_HERO.draw(&mut player)) };
     let model = HERO.lay_out(&mut player);
+    let playgrounds: Vec<Markup> =
+        catalog.playgrounds.iter().map(playground_card).collect::<Result<_>>()?;
     let both = catalog.lessons.iter().filter(|entry| entry.demonstration);
     let talks = catalog.demonstrations.iter().chain(both);
     let body = html! {
@@ -30,6 +34,9 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
             (header())
             main .start__main {
                 (hero(catalog, &model, &pictures))
+                (section("playgrounds", "Playgrounds", "press a button, and see what happens", &html! {
+                    ul .cards.cards--five { @for card in &playgrounds { (card) } }
+                }))
                 (section("lessons", "Lessons", "a few minutes each, and something breaks in every one", &html! {
                     @for (topic, entries) in index::by_topic(&catalog.lessons) {
                         h3 .cards__about { (topic) }
@@ -40,7 +47,7 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
                     div #clear-progress {}
                 }))
                 (section("scenes", "Scenes", "break things, step back, and try again", &html! {
-                    ul .cards { @for scene in scenes::ALL { (scene_card(scene)) } }
+                    ul .cards { @for scene in scenes::LISTED { (scene_card(scene)) } }
                 }))
                 (section("talks", "Demonstrations", "for talks: press Page down, and watch", &html! {
                     ul .cards { @for entry in talks { (demonstration_card(entry)) } }
@@ -71,6 +78,7 @@ fn header() -> Markup {
             (brand())
             span .spacer {}
             nav .start__nav aria-label="Main" {
+                a .btn.ghost href="#playgrounds" { "Playgrounds" }
                 a .btn.ghost href="#lessons" { "Lessons" }
                 a .btn.ghost href="#scenes" { "Scenes" }
                 a .btn.ghost href="#talks" { "Demonstrations" }
@@ -95,16 +103,16 @@ fn hero(catalog: &Catalog, model: &ViewModel, pictures: &Markup) -> Markup {
             div {
                 h1 #hero-title { "See JetStream flow." }
                 p .hero__what {
-                    "A whole NATS JetStream cluster runs in this page. Watch every message hop by hop, step back, "
-                    "kill a leader, and see what is really lost."
+                    "A whole NATS JetStream cluster runs in this page. Put a key, cut a file into chunks or "
+                    "slow a mirror down, and watch every message on its way."
                 }
                 p .hero__ways {
+                    a .btn.pri href=(page::of_lesson(playground::ALL[0].file)) { "Open the playgrounds" }
                     @if let Some(first) = catalog.lessons.first() {
-                        a #next-lesson .btn.pri href=(page::of_lesson(&first.file)) {
+                        a #next-lesson .btn href=(page::of_lesson(&first.file)) {
                             "Start: " (first.title.to_lowercase())
                         }
                     }
-                    a .btn href=(page::of_scene(scenes::ALL[0].name)) { "Open the sandbox" }
                     a .btn href={ (page::of_scene("empty")) "?tab=program" } { "Run Python or JavaScript" }
                     a #resume .btn.ghost href="?resume" hidden { "Continue your last session" }
                 }
@@ -130,6 +138,19 @@ fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
             (content)
         }
     }
+}
+
+fn playground_card(playground: &Arc<Lesson>) -> Result<Markup> {
+    let entry = LessonSummary { tapes: index::tapes(playground)?, ..LessonSummary::default() };
+    Ok(html! {
+        li {
+            a .card href=(page::of_lesson(&playground.file)) {
+                (tapes(&entry))
+                b { (playground.title) }
+                span { (playground.summary) }
+            }
+        }
+    })
 }
 
 fn lesson_card(entry: &LessonSummary) -> Markup {
@@ -198,6 +219,10 @@ fn embed(url: Option<&str>) -> Markup {
         p .start__write {
             a .btn href="./?write" { "Write a lesson" }
             "Your own lesson is one Markdown file. Write it here, beside its preview."
+        }
+        p .start__write {
+            a .btn href="./?write#playground" { "Write a playground" }
+            "Buttons and sliders for a world of your own, in the same format."
         }
         p .start__write {
             button type="button" #package-button .btn aria-haspopup="dialog" { "Download lessons" }

@@ -16,7 +16,9 @@ use windtunnel_view::ViewModel;
 use windtunnel_view::shapes::{Shape, svg};
 
 use crate::document::Page;
-use crate::picture::{LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_SCENE, drawing, patterns};
+use crate::picture::{
+    LARGE, MEDIUM, NARROW, SMALL, WIDE_LESSON, WIDE_PLAYGROUND, WIDE_SCENE, drawing, patterns,
+};
 
 /// The screen time of one tick, in milliseconds.
 const TICK_MS: f64 = 100.0;
@@ -58,6 +60,27 @@ pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
         title: title(&lesson.title),
         description: lesson.summary.clone(),
         body: body(&lesson.title, &pictures.markup, start, &text),
+        picture: pictures.model,
+    })
+}
+
+/// Returns the page of a playground. A draft has no still.
+pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
+    let items = playground.steps.iter().flat_map(|step| &step.items);
+    let text = html! { @for item in items { (part(&item.part)) } p { (playground.summary) } };
+    let pictures = if is_draft {
+        Pictures::logo()
+    } else {
+        let mut player = Player::for_lesson(Arc::clone(playground))?;
+        let first = WIDE_PLAYGROUND.draw(&mut player);
+        Pictures::of(&mut player, &first)
+    };
+    Ok(Page {
+        file: page::of_lesson(&playground.file),
+        opens: Some(format!("lesson={}", page::name(&playground.file))),
+        title: title(&format!("{} playground", playground.title)),
+        description: playground.summary.clone(),
+        body: body(&playground.title, &pictures.markup, "Start the playground", &text),
         picture: pictures.model,
     })
 }

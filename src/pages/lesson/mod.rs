@@ -9,7 +9,7 @@ mod exercise;
 mod inline;
 mod navigation;
 mod parts;
-mod prose;
+pub(super) mod prose;
 mod reminder;
 mod steps;
 mod text;
@@ -30,6 +30,7 @@ use text::Text;
 pub(super) use navigation::go_to_next_lesson;
 pub(super) use reminder::TaskReminder;
 pub(super) use steps::Steps;
+pub(super) use third_party::ThirdPartyNotes;
 
 /// The column of text.
 #[component]

@@ -9,7 +9,7 @@ use super::inline::words;
 use crate::state::handle::PlayerHandle;
 
 /// Draws a block, and those inside it.
-pub(super) fn block(player: PlayerHandle, prose: Block<WordsView>) -> AnyView {
+pub(in crate::pages) fn block(player: PlayerHandle, prose: Block<WordsView>) -> AnyView {
     let all = |blocks: Vec<_>| blocks.into_iter().map(|it| block(player, it)).collect_view();
     match prose {
         Block::Paragraph(text) => view! { <p>{words(player, text)}</p> }.into_any(),

@@ -6,12 +6,13 @@ use crate::state::lesson_loader::LessonLoader;
 
 /// The progress of the check, the mark of such a lesson, and a warning if the check has found errors.
 #[component]
-pub(super) fn ThirdPartyNotes() -> impl IntoView {
+pub(in crate::pages) fn ThirdPartyNotes() -> impl IntoView {
     let loader = expect_context::<LessonLoader>();
     let errors = Memo::new(move |_| loader.shown_third_party().map(|lesson| lesson.errors));
+    let kind = move || if loader.playground.read().is_some() { "playground" } else { "lesson" };
     let mark = move || {
         errors.read().is_some().then(|| {
-            view! { <p class="third-party"><b>"Third-party lesson"</b>", played by Windtunnel"</p> }
+            view! { <p class="third-party"><b>"Third-party "{kind()}</b>", played by Windtunnel"</p> }
         })
     };
     let warning = move || {
@@ -24,7 +25,7 @@ pub(super) fn ThirdPartyNotes() -> impl IntoView {
         let lines = errors.into_iter().map(|error| format!("Line {}: {}", error.line, error.what));
         Some(view! {
             <details class="lesson-errors">
-                <summary>{format!("This lesson has {count}. Its text may be false.")}</summary>
+                <summary>{format!("This {} has {count}. Its text may be false.", kind())}</summary>
                 <ul>{lines.map(|line| view! { <li>{line}</li> }).collect_view()}</ul>
             </details>
         })

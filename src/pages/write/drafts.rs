@@ -7,6 +7,7 @@ use leptos::task::spawn_local;
 use leptos_use_storage::use_local_storage;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
+use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{TEMPLATE, check_size, link};
 use windtunnel_player::write::{self, Drafts};
 
@@ -39,12 +40,15 @@ impl DraftStore {
         std::iter::once(text).chain(earlier).collect()
     }
 
-    /// Opens the lesson in the address, and takes it out of there: a reload must not undo the edits.
+    /// Opens the lesson or the template that the address names, and takes that out of there: a reload must
+    /// not undo the edits.
     pub(super) fn take_linked(self) {
-        let Some(fragment) = UrlOptions::read().markdown else { return };
-        match link::decode(&fragment) {
-            Ok((text, _)) => self.replace(&text, "the lesson from the link"),
-            Err(why) => self.note.set(why),
+        let fragment = window().location().hash().unwrap_or_default();
+        match UrlOptions::read().markdown.map(|fragment| link::decode(&fragment)) {
+            Some(Ok((text, _))) => self.replace(&text, "the lesson from the link"),
+            Some(Err(why)) => self.note.set(why),
+            None if fragment == "#playground" => self.start_playground(),
+            None => return,
         }
         if let Ok(history) = window().history() {
             let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&path_and_query()));
@@ -62,6 +66,11 @@ impl DraftStore {
         let kept =
             if is_kept { " Your text before is kept under “Earlier drafts”." } else { "" };
         self.note.set(format!("Opened {what}.{kept}"));
+    }
+
+    /// Puts the template of a playground into the editor.
+    fn start_playground(self) {
+        self.replace(playground::TEMPLATE, "the template of a playground");
     }
 
     fn open_file(self, file: web_sys::File) {
@@ -161,6 +170,7 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
             <button type="button" class="btn" on:click=move |_| store.replace(TEMPLATE, "the template")>
                 "New lesson"
             </button>
+            <button type="button" class="btn" on:click=move |_| store.start_playground()>"New playground"</button>
             <span class="write__earlier" hidden=move || earlier.read().is_empty()>
                 <label>
                     "Earlier drafts "

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_course::{Archive, Content, FILE_LIST, Unit, plan};
+use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 use windtunnel_player::write;
 
@@ -60,6 +61,9 @@ pub(in crate::pages) fn PackageForm(
             .collect_view()
             .into_any(),
     };
+    let playgrounds = playground::ALL.map(|it| {
+        choice(chosen, Choice::BuiltIn(it.file.to_owned()), format!("{} (playground)", it.title()))
+    });
     let is_idle = move || matches!(*status.read(), Status::Idle(_));
     let press = move |_| {
         if !is_idle() {
@@ -87,7 +91,7 @@ pub(in crate::pages) fn PackageForm(
             <details open=!is_for_draft>
                 <summary>{move || format!("Lessons in it: {}", chosen.read().len())}</summary>
                 <p class="quiet">"They come in the order in which you tick them."</p>
-                <div class="package__lessons">{own}{ours}</div>
+                <div class="package__lessons">{own}{ours}{playgrounds}</div>
             </details>
             <label hidden=move || chosen.read().get(1).is_none()>
                 "Title of the course "

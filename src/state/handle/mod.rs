@@ -14,18 +14,20 @@ use leptos::task::spawn_local;
 use windtunnel_console::Form;
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::File;
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::scenes::{self, Scene};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::{WhatIf, WhatIfModel};
-use windtunnel_player::{Opened, Player, PlayerCommand, Revision, Source};
+use windtunnel_player::{LessonStart, Opened, Player, PlayerCommand, Revision, Source};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
+use windtunnel_view::model::controls::Answer;
 use windtunnel_view::query::calls::Calls;
 use windtunnel_view::query::files::{self, FilePanel};
+use windtunnel_view::query::last_call::last_call;
 use windtunnel_view::{Entity, ViewModel};
 
 use super::opener::Opener;
@@ -51,6 +53,8 @@ struct PlayerState {
     working: bool,
     /// The workers of the user's programs.
     workers: Workers,
+    /// The playgrounds of the other tabs, as they were left.
+    other_tabs: Vec<Opened>,
 }
 
 /// A handle to the player, for every component.
@@ -97,6 +101,7 @@ impl PlayerHandle {
             what_if: WhatIf::default(),
             working: false,
             workers: Workers::default(),
+            other_tabs: Vec::new(),
         };
         Self {
             model,
@@ -129,9 +134,10 @@ impl PlayerHandle {
             player.dispatch(PlayerCommand::SetHints(state.player.hints()));
             state.what_if = WhatIf::default();
             state.workers.terminate_all();
-            state.scene = scene;
+            let scene = std::mem::replace(&mut state.scene, scene);
             state.partly_restored = (!is_whole).then(|| player.revision());
-            state.player = player;
+            let player = std::mem::replace(&mut state.player, player);
+            state.keep_tab(Opened { scene, player, is_whole: true });
         });
         self.refresh();
     }
@@ -161,16 +167,20 @@ impl PlayerHandle {
         self.state.with_value(|state| state.partly_restored == Some(state.player.revision()))
     }
 
-    /// Begins the scene again; nothing of the session is left.
+    /// Begins the scene or the playground again; nothing of the session is left.
     pub(crate) fn restart(self) {
         self.command_what_if(WhatIf::end);
         if self.model.read_untracked().lesson.is_some() {
             return;
         }
-        let scene = self.state.with_value(|state| state.scene.clone());
+        let source = self.state.with_value(|state| match state.player.playground() {
+            Some(playground) => Source::Lesson(Arc::clone(playground), LessonStart::Step(0)),
+            None => Source::Scene(state.scene.clone()),
+        });
         spawn_local(async move {
-            if let Ok(opened) = self.opener.open(Source::Scene(scene)).await {
+            if let Ok(opened) = self.opener.open(source).await {
                 self.replace_player(opened);
+                self.dispatch(PlayerCommand::Resume);
             }
         });
     }
@@ -233,6 +243,11 @@ impl PlayerHandle {
     /// Returns the calls to show as code.
     pub(crate) fn calls(self) -> Calls {
         self.state.with_value(|state| state.player.calls())
+    }
+
+    /// Returns the answer to the user's last call.
+    pub(crate) fn last_answer(self) -> Option<Answer> {
+        self.state.with_value(|state| Some(last_call(state.player.world(), Time::ZERO)?.answer))
     }
 
     /// Returns the file panel of the selected thing.

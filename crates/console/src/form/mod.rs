@@ -14,7 +14,7 @@ mod template;
 #[cfg(test)]
 mod tests;
 
-use super::commands::{Command, Flag, NATS};
+use super::commands::{Command, Flag, Kind, NATS};
 use super::echo::LineBuilder;
 use super::facts::Facts;
 
@@ -169,15 +169,23 @@ impl Form {
         self.arguments().next().map(|field| format!("{holder}{}", field.value))
     }
 
-    /// Changes the value of a field. The subjects of a new stream follow its name until they are changed.
+    /// Changes the value of a field. The subjects of a new stream follow its name until they are changed,
+    /// and so does an offered transform its filter.
     pub fn set(&mut self, n: usize, to: String) {
         let subjects = |name: &str| format!("{}.>", name.to_lowercase());
         let Some(field) = self.fields.get_mut(n) else { return };
         if field.place == FieldKind::Region {
             return self.choose_region(&to);
         }
-        let before = subjects(&std::mem::replace(&mut field.value, to));
+        let old = std::mem::replace(&mut field.value, to);
+        if matches!(field.place, FieldKind::Part { of: Kind::Origin, .. })
+            && field.flag.name == "filter"
+        {
+            let filter = field.clone();
+            return parts::follow_filter(&mut self.fields, &filter, &old);
+        }
         if field.names_asset() {
+            let before = subjects(&old);
             let now = subjects(&field.value);
             for other in &mut self.fields {
                 if other.flag.name == "subjects" && other.value == before {

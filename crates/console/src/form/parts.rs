@@ -34,6 +34,35 @@ pub(super) fn write(fields: &[Field], name: &str, line: &mut LineBuilder) {
     }
 }
 
+/// Lets a transform that puts a prefix before all subjects fit a filter whose value was `old`, unless the user
+/// has changed the transform.
+pub(super) fn follow_filter(fields: &mut [Field], filter: &Field, old: &str) {
+    let is_its_transform =
+        |it: &&mut Field| it.place == filter.place && it.flag.name == "transform";
+    for transform in fields.iter_mut().filter(is_its_transform) {
+        if let Some(prefix) = transform.offered.strip_suffix('>')
+            && transform.value == prefixed(prefix, old)
+        {
+            transform.value = prefixed(prefix, &filter.value);
+        }
+    }
+}
+
+/// Returns the destination of a transform that puts a prefix before the subjects of a filter.
+fn prefixed(prefix: &str, filter: &str) -> String {
+    let mut wildcards = 0;
+    let mut tokens = Vec::new();
+    for token in if filter.is_empty() { ">" } else { filter }.split('.') {
+        if token == "*" {
+            wildcards += 1;
+            tokens.push(format!("{{{{wildcard({wildcards})}}}}"));
+        } else {
+            tokens.push(token.to_owned());
+        }
+    }
+    format!("{prefix}{}", tokens.join("."))
+}
+
 /// Adds a flag with a value.
 pub(super) fn add(line: &mut LineBuilder, name: &str, value: &str) {
     // A value with a dash in front would be read as a flag.

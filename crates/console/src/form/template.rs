@@ -4,6 +4,8 @@
 //! whatever it contains, and never becomes a flag or a command.
 
 use windtunnel_engine::client::kv;
+use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::nats::{go_json, subject};
 
 use crate::commands::{Command, Kind, NATS};
 use crate::echo::LineBuilder;
@@ -206,7 +208,22 @@ fn check_value(kind: Kind, value: &str) -> Result<(), String> {
     match kind {
         Kind::Key => kv::check_key(value),
         Kind::Object | Kind::File if value.trim().is_empty() => Err("enter a name".to_owned()),
+        Kind::Origin => check_filters(value),
         _ => check(kind, value, || "this".to_owned()).map_err(|why| why.to_string()),
+    }
+}
+
+/// Checks the filters of a mirror or source. A server accepts invalid ones, and then copies nothing.
+fn check_filters(json: &str) -> Result<(), String> {
+    let Ok(origin) = go_json::from_slice::<StreamSource>(json.as_bytes()) else { return Ok(()) };
+    let mut filters =
+        origin.subject_transforms.iter().map(|it| &it.src).chain([&origin.filter_subject]);
+    let is_valid = |it: &str| subject::is_valid_pattern(it) && !it.contains(char::is_whitespace);
+    match filters.find(|filter| !filter.is_empty() && !is_valid(filter)) {
+        Some(wrong) => {
+            Err(format!("a filter is a subject such as orders.* or orders.>, not {wrong:?}"))
+        }
+        None => Ok(()),
     }
 }
 

@@ -117,7 +117,7 @@ impl World {
             self.start_behaviour(client);
         }
         if topology.clients.iter().any(|spec| spec.behaviour.is_some()) {
-            self.settle(Span::millis(500), limit).await?;
+            self.settle(time_to_get_ready(&topology), limit).await?;
         }
         for client in topology.clients.iter().filter(publishes) {
             self.start_behaviour(client);
@@ -269,4 +269,11 @@ impl World {
         Arc::make_mut(&mut self.short_names).push(short.into());
         process
     }
+}
+
+/// Returns the time that apps need for their first requests, which is longer if their links are slow.
+fn time_to_get_ready(topology: &Topology) -> Span {
+    const SLOW: Span = Span::millis(100);
+    let is_slow = topology.clusters.iter().any(|cluster| cluster.access.latency >= SLOW);
+    if is_slow { Span::secs(2) } else { Span::millis(500) }
 }

@@ -113,7 +113,8 @@ impl Condition {
     /// Returns the names of the things for which it holds, if it is about any of several.
     pub(crate) fn matches(&self, world: &World, context: &Context) -> Vec<String> {
         let things = self.tests.first().and_then(|test| test.left.found(world)).unwrap_or_default();
-        let fits = |thing: &&Selector| self.tests.iter().all(|it| it.of(thing).holds(world, context));
+        let fits =
+            |thing: &&Selector| self.tests.iter().all(|it| it.of(thing).holds(world, context));
         things.iter().filter(fits).map(Selector::name).collect()
     }
 

@@ -5,7 +5,8 @@ use super::{Condition, Kind, Operator, Query, Term, Test, Value};
 
 /// The keywords that begin a query; a right side that begins with one is a query, anything else is a value.
 const NOUNS: &[&str] = &[
-    "stream", "message", "consumer", "server", "app", "key", "store", "object", "link", "event", "results", "elapsed",
+    "stream", "message", "consumer", "server", "app", "key", "store", "object", "link", "event",
+    "results", "elapsed",
 ];
 
 /// Parses one condition.

@@ -28,7 +28,8 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
         "mirrors" => Value::Flag(config.mirror.iter().any(is)),
         "sources" => Value::Flag(config.sources.iter().any(is)),
         "filter" | "transform" => {
-            let origin = config.mirror.iter().chain(&config.sources).find(|it| it.name == wanted)?;
+            let origin =
+                config.mirror.iter().chain(&config.sources).find(|it| it.name == wanted)?;
             let text = match (property.attribute.name, origin.subject_transforms.first()) {
                 ("filter", None) => &origin.filter_subject,
                 ("filter", Some(transform)) => &transform.src,

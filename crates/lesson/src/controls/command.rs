@@ -96,7 +96,9 @@ impl Argument {
                 Ok(Value::None) | Err(_) => Vec::new(),
                 Ok(answer) => vec![answer.to_string()],
             },
-            Self::Which(condition) => condition.matches(world, &context).into_iter().take(1).collect(),
+            Self::Which(condition) => {
+                condition.matches(world, &context).into_iter().take(1).collect()
+            }
             Self::Each(condition) => condition.matches(world, &context),
         }
     }

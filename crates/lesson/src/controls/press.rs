@@ -34,7 +34,9 @@ pub struct Refusal {
 impl Refusal {
     fn new(control: usize, why: &str) -> Self {
         let end = if why.ends_with(['.', '?']) { "" } else { "." };
-        Self { control, why: format!("{}{end}", capitalized(why)), is_answer: false }
+        // An error of the client library stays as it is.
+        let why = if why.starts_with("nats:") { why.to_owned() } else { capitalized(why) + end };
+        Self { control, why, is_answer: false }
     }
 }
 
@@ -69,7 +71,8 @@ impl Controls {
         console: &Session,
         world: &World,
     ) -> Result<Press, Refusal> {
-        let control = self.all.get(index).ok_or_else(|| Refusal::new(0, "there is no such control"))?;
+        let control =
+            self.all.get(index).ok_or_else(|| Refusal::new(0, "there is no such control"))?;
         let context = Context::now(world);
         let actions = match &control.kind {
             ControlKind::Switch(switch) if switch.is_on.holds(world, &context) => &switch.off,
@@ -110,7 +113,8 @@ impl Filling<'_> {
             arguments.iter().map(|argument| self.texts(argument)).collect::<Result<_, _>>()?;
         let repeats = texts.iter().map(Vec::len).max().unwrap_or(1).min(MAX_REPEATS);
         let command = |repeat: usize| {
-            let values: Vec<String> = texts.iter().map(|all| all[repeat % all.len()].clone()).collect();
+            let values: Vec<String> =
+                texts.iter().map(|all| all[repeat % all.len()].clone()).collect();
             let line = template.fill(&values).map_err(|bad| {
                 let names = arguments.get(bad.hole).map(Argument::names).unwrap_or_default();
                 Refusal::new(self.place_of(names.first().copied()), &bad.why)
@@ -132,7 +136,10 @@ impl Filling<'_> {
         let texts = argument.texts(self.world, |name| self.value(name));
         if texts.is_empty() {
             let usual = "there is nothing to do this with at the moment";
-            return Err(Refusal::new(self.index, self.control.otherwise.as_deref().unwrap_or(usual)));
+            return Err(Refusal::new(
+                self.index,
+                self.control.otherwise.as_deref().unwrap_or(usual),
+            ));
         }
         Ok(texts)
     }

@@ -136,7 +136,8 @@ impl Steps {
 
     /// Returns the index of the step that is closest to a value.
     pub fn nearest(&self, value: &str) -> usize {
-        let distance = |step: &SliderStep| Some(self.amount(&step.value)?.abs_diff(self.amount(value)?));
+        let distance =
+            |step: &SliderStep| Some(self.amount(&step.value)?.abs_diff(self.amount(value)?));
         let distances = self.0.iter().enumerate().filter_map(|(n, it)| Some((distance(it)?, n)));
         let closest = distances.min().map_or(self.0.len() - 1, |(_, index)| index);
         self.position(value).unwrap_or(closest)

@@ -13,8 +13,10 @@ use windtunnel_engine::nats::time::parse_duration;
 use super::{Line, action, controls, exercise, snippet};
 
 /// The names of the blocks that do something. Any other is code to show.
-pub(super) const BLOCKS: &[&str] =
-    &["run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show", "controls"];
+pub(super) const BLOCKS: &[&str] = &[
+    "run", "app", "set", "fault", "until", "check", "ask", "goal", "program", "code", "show",
+    "controls",
+];
 
 /// Returns the lines without blank ones, comments and outer spaces.
 fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {

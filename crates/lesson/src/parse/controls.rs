@@ -67,7 +67,9 @@ fn control(entries: &[Entry<'_>]) -> ParseResult<Control> {
         "field" | "slider" => &["value", "do", "else", "main"],
         "switch" => &["value", "on", "off", "else", "main"],
         key if DETAILS.contains(&key) => {
-            return Err(head.error(format!("{key} belongs below a control, such as button: Publish")));
+            return Err(
+                head.error(format!("{key} belongs below a control, such as button: Publish"))
+            );
         }
         key => return Err(head.error(unknown("control", key, KINDS.into_iter().chain(DETAILS)))),
     };
@@ -183,10 +185,10 @@ fn check_complete(control: &Control) -> Result<(), &'static str> {
         ControlKind::Button | ControlKind::File if !has_actions => {
             Err("this control does nothing; add a line such as do: nats pub -J orders.new hello")
         }
-        ControlKind::Slider(_) if has_actions && !has_query => Err(
-            "a slider that changes the world must also show it; add a line such as \
-             value: stream ORDERS max-messages",
-        ),
+        ControlKind::Slider(_) if has_actions && !has_query => {
+            Err("a slider that changes the world must also show it; add a line such as \
+             value: stream ORDERS max-messages")
+        }
         ControlKind::Slider(_) | ControlKind::Field if has_query && !has_actions => {
             Err("this control shows a value, but cannot change it; add a line do: COMMAND")
         }
@@ -215,7 +217,8 @@ fn check_commands(controls: &Controls) -> ParseResult<()> {
             let mut example = String::new();
             for name in argument.names() {
                 let control = controls.named(name).map(|index| &controls.all[index]);
-                let control = control.ok_or_else(|| Diagnostic::new(*line, no_value(name, controls)))?;
+                let control =
+                    control.ok_or_else(|| Diagnostic::new(*line, no_value(name, controls)))?;
                 example.clone_from(&control.start);
             }
             examples.push(if example.is_empty() { "1".to_owned() } else { example });

@@ -185,7 +185,10 @@ impl Recording {
 pub(super) fn is_lookup(input: &Input) -> bool {
     match input {
         Input::Call { call: Call::Api { subject, .. }, .. } => {
-            subject.split('.').any(|it| matches!(it, "INFO" | "NAMES" | "LIST"))
+            // A stream may have such a name too, so only the tokens that name the request count.
+            let request = subject.split_once(".API.").map_or("", |(_, request)| request);
+            let tokens: Vec<&str> = request.split('.').collect();
+            matches!(tokens[..], ["INFO"] | ["STREAM" | "CONSUMER", "INFO" | "NAMES" | "LIST", ..])
         }
         Input::Call { call: Call::Kv(op), .. } => op.act == kv::OpKind::Status,
         Input::Call { call: Call::Object(op), .. } => op.act == object::OpKind::Status,

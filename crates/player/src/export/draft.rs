@@ -154,7 +154,12 @@ impl<'a> Draft<'a> {
         let mut elapsed = self.rounded(self.lead_time());
         blocks.extend(self.until(elapsed, &[]));
         for action in early {
+            let began = elapsed;
             elapsed = elapsed + self.rounded(action.wait);
+            if !action.elected.is_empty() {
+                // The next wait begins when this one has ended.
+                elapsed = elapsed.max(began + ELECTION);
+            }
             blocks.extend(self.run(action).into_iter().chain(self.until(elapsed, &action.elected)));
         }
         blocks.push("This is where the story begins.".to_owned());

@@ -7,9 +7,9 @@ mod state;
 use serde::{Deserialize, Serialize};
 use windtunnel_engine::world::scenes;
 use windtunnel_lesson::index::DEMOS;
-use windtunnel_lesson::playground;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::playground;
 use windtunnel_lesson::{page, third_party};
 
 use super::player::command::{LessonCommand, PlayerCommand};
@@ -150,7 +150,9 @@ impl Content {
         match self {
             Self::Lesson(name) => Ok(Wanted::File(file(&name))),
             Self::Demo(name) => Ok(Wanted::File(format!("{DEMOS}{}", file(&name)))),
-            Self::Playground(name) => Ok(Wanted::File(format!("{}{}", playground::FOLDER, file(&name)))),
+            Self::Playground(name) => {
+                Ok(Wanted::File(format!("{}{}", playground::FOLDER, file(&name))))
+            }
             Self::Markdown(text) => Ok(Wanted::Markdown(text, 0)),
             Self::Scene(name) => {
                 scenes::find(&name).ok_or_else(|| scenes::unknown(&name))?;

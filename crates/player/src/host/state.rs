@@ -61,7 +61,8 @@ pub(super) fn of_lesson(player: &Player, play: &Playthrough, answers: &Answers) 
 /// Returns the state of a playground: with the user's actions, if there is room for them.
 pub(super) fn of_playground(player: &Player, playground: &Lesson) -> String {
     let file = playground.file.to_string();
-    let with = |saved| State::Lesson { file: file.clone(), step: 0, answers: Vec::new(), saved }.encode();
+    let with =
+        |saved| State::Lesson { file: file.clone(), step: 0, answers: Vec::new(), saved }.encode();
     with(player.save_lesson()).or_else(|_| with(None)).unwrap_or_default()
 }
 

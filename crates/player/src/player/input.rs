@@ -90,8 +90,12 @@ impl Player {
         if !by_clock || self.runner.style == Style::ByHop {
             return self.look_ahead(Until::Effects, Showing::default(), action);
         }
-        // In a playground, the way of a call takes long enough to be seen.
-        if typed && self.playground().is_none() {
+        if self.playground().is_some() {
+            // A change of the mode would end the part that the action begins.
+            self.play_by_clock();
+            return action(self);
+        }
+        if typed {
             self.look_ahead(Until::Effects, Showing::default(), action);
             self.then(Self::await_answer);
         } else {

@@ -35,6 +35,7 @@ mod replay;
 mod runner;
 mod seek;
 mod session;
+mod summary;
 mod terminal;
 mod timeline;
 mod timeline_scale;

@@ -6,7 +6,7 @@ use windtunnel_engine::world::Event;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::query::causes::causes;
-use windtunnel_view::text::caption::{MATTERS, Story};
+use windtunnel_view::text::caption::{MATTERS, Role, Story};
 
 /// The least latency of a link whose crossing is shown although it has no caption.
 const SLOW_LINK: Span = Span::millis(5);
@@ -67,6 +67,11 @@ impl Moment {
     /// Returns whether its story tells of something that went wrong.
     pub(super) fn is_fault(&self) -> bool {
         self.story.as_ref().is_some_and(|story| story.caption.fault)
+    }
+
+    /// Returns the part that its story has in the outcome of an action.
+    pub(super) fn role(&self) -> Role {
+        self.story.as_ref().map_or(Role::Step, |story| story.role)
     }
 
     /// Returns the label of its story.

@@ -182,7 +182,7 @@ pub(crate) async fn open(
     meter: &Meter,
     status: &Status,
 ) -> Result<Opened, OpenError> {
-    let opener = Opener { meter, status };
+    let opener = Opener { meter, status, playground: None };
     let is_users_own =
         matches!(source, Source::Saved { .. } | Source::Lesson(_, LessonStart::Saved(..)));
     let mut opened = match source {
@@ -224,6 +224,8 @@ fn check_setup(world: &World) -> Result<(), OpenError> {
 struct Opener<'a> {
     meter: &'a Meter,
     status: &'a Status,
+    /// The playground that is opened, if it is one.
+    playground: Option<&'a Arc<Lesson>>,
 }
 
 impl Opener<'_> {
@@ -236,38 +238,49 @@ impl Opener<'_> {
         Ok(opened)
     }
 
-    async fn playground(self, playground: Arc<Lesson>, start: LessonStart) -> Result<Opened, OpenError> {
-        let mut opened = match start {
+    async fn playground(
+        self,
+        playground: Arc<Lesson>,
+        start: LessonStart,
+    ) -> Result<Opened, OpenError> {
+        let opener = Opener { playground: Some(&playground), ..self };
+        Ok(match start {
             // A link has its own world, in which the controls work as far as their names fit.
-            LessonStart::Link(link) => self.shared(link).await?,
-            LessonStart::Step(_) => self.new_playground(&playground).await?,
+            LessonStart::Link(link) => opener.shared(link).await?,
+            LessonStart::Step(_) => opener.new_playground(&playground).await?,
             LessonStart::Saved(saved, _) | LessonStart::SavedStep(saved, _) => {
-                let new = self.new_playground(&playground).await?;
+                let new = opener.new_playground(&playground).await?;
                 match saved.link_in(&playground) {
                     Some(mut link) => {
                         link.scene = new.scene;
                         let shown = saved.shown.unwrap_or(link.position);
-                        self.session(link, shown, false).await?
+                        opener.session(link, shown, false).await?
                     }
                     None => new,
                 }
             }
-        };
-        opened.player.set_playground(playground);
-        Ok(opened)
+        })
     }
 
     async fn new_playground(self, playground: &Lesson) -> Result<Opened, OpenError> {
         let world = playground.build_world(self.meter).await?;
         let scene = SceneRef::Own(Box::new(world.topology().clone()));
-        Ok(Opened { player: Player::new(world), scene, is_whole: true })
+        Ok(Opened { player: self.player(world), scene, is_whole: true })
+    }
+
+    fn player(self, world: World) -> Player {
+        let mut player = Player::new(world);
+        if let Some(playground) = self.playground {
+            player.set_playground(Arc::clone(playground));
+        }
+        player
     }
 
     async fn session(self, link: Link, shown: u64, is_talk: bool) -> Result<Opened, OpenError> {
         let world = World::build(link.scene.topology()?, self.meter, World::MAX_SETUP).await;
         let world = world.map_err(LinkError::from)?;
         check_setup(&world)?;
-        let mut player = Player::new(world);
+        let mut player = self.player(world);
         player.playback.timeline.set_talk(is_talk);
         self.replay(&link, async |replay| replay.run(&mut player.playback).await).await;
         // The digest of a link is that of the world at its position.
@@ -413,7 +426,7 @@ impl Opener<'_> {
     }
 
     async fn replay<T>(self, link: &Link, run: impl AsyncFnOnce(Replay<'_>) -> T) -> T {
-        let Self { meter, status } = self;
+        let Self { meter, status, .. } = self;
         run(Replay { inputs: &link.inputs(), end: link.position, meter, status }).await
     }
 

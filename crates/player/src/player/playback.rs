@@ -17,7 +17,7 @@ use windtunnel_view::text::under_way::{goes_on, is_spreading};
 
 use super::feedback::Feedback;
 use super::lesson_runner::LessonRunner;
-use super::moments::{Moment, Reason};
+use super::moments::Moment;
 use super::presses::Presses;
 use super::recorder::{Purpose, Recorder};
 use super::timeline::{Cursor, Destination, Timeline};
@@ -76,21 +76,7 @@ impl Playback {
 
     /// Returns the moment that the caption tells of.
     pub(super) fn current_moment(&self) -> Option<&Moment> {
-        self.outcome().or_else(|| self.lesson.current_moment(&self.timeline))
-    }
-
-    /// Returns the moment that sums up the latest action or news of a playground, unless the user has gone
-    /// back to its steps.
-    fn outcome(&self) -> Option<&Moment> {
-        if self.playground.is_none() || !self.timeline.at_head() || self.timeline.is_following() {
-            return None;
-        }
-        let moments = self.timeline.moments();
-        let last_part = moments.parts().last().map_or(&[][..], |part| moments.of(*part));
-        let recorded = self.recorder.recorded().iter();
-        let of_action = recorded.filter(|moment| moment.reason == Reason::Action);
-        let of_action = of_action.max_by_key(|moment| moment.weight());
-        of_action.or_else(|| last_part.iter().max_by_key(|moment| moment.weight()))
+        self.recorder.summary().or_else(|| self.lesson.current_moment(&self.timeline))
     }
 
     /// Returns whether a command of the user is running, or messages that follow from one are on their way.
@@ -99,12 +85,14 @@ impl Playback {
         let Some(last) = self.timeline.inputs().iter().rfind(|it| !it.input.is_reply()) else {
             return false;
         };
-        self.is_command_running() || world.now() < last.at + LONGEST_SPREAD && is_spreading(world, last.at)
+        self.is_command_running()
+            || world.now() < last.at + LONGEST_SPREAD && is_spreading(world, last.at)
     }
 
     /// Returns whether a typed command or the press of a control has yet to end.
     pub(super) fn is_command_running(&self) -> bool {
-        self.presses.is_running(&self.timeline) || self.timeline.console().is_running(self.timeline.world())
+        self.presses.is_running(&self.timeline)
+            || self.timeline.console().is_running(self.timeline.world())
     }
 
     /// Returns whether nothing more happens by itself after this moment, or a lesson keeps time still.

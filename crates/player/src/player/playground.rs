@@ -32,6 +32,7 @@ impl Player {
     /// Makes it the player of a playground.
     pub(crate) fn set_playground(&mut self, playground: Arc<Lesson>) {
         self.playback.playground = Some(playground);
+        self.playback.recorder.sums_up = true;
         self.runner.pace = Pace::Clock { factor: 1.0 };
     }
 

@@ -10,11 +10,12 @@ use windtunnel_view::base::names::Names;
 use windtunnel_view::events::routine::{is_busy, is_retry, is_routine};
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::query::causes::causes;
-use windtunnel_view::text::caption::{self, NEWS, Story};
+use windtunnel_view::text::caption::{self, NEWS, Role, Story};
 
 use super::lesson_runner::LessonRunner;
 use super::moments::{Moment, Reason, leaves};
 use super::pick_moments;
+use super::summary::Action;
 use super::timeline::{Cursor, Timeline};
 
 /// The most routine moments in a recording. Words for all would cost more than the simulation.
@@ -49,6 +50,27 @@ struct Recording {
     busy: bool,
     /// True once a burst has begun. What its messages do is then not told.
     has_burst: bool,
+    /// The action with which it begins, if that is to be summed up.
+    action: Option<Action>,
+    /// The outcome of that action so far.
+    summary: Option<Moment>,
+}
+
+impl Recording {
+    /// Returns the moments of a part of a playground that ends at `to`: the steps of an action and its summary,
+    /// or else the news.
+    fn outcomes(mut self, to: Cursor) -> Vec<Moment> {
+        let (Some(action), Some(summary)) = (self.action, self.summary) else {
+            self.moments.retain(|moment| moment.role() != Role::Step);
+            return pick_moments::effects(&self.moments, self.busy, false);
+        };
+        self.moments.retain(|moment| action.causes(moment));
+        let mut steps = pick_moments::effects(&self.moments, self.busy, false);
+        // A step that the summary would only repeat, or at which it stands, is no step of its own.
+        steps.pop_if(|last| last.cursor.position == to.position || last.story == summary.story);
+        steps.push(Moment { cursor: to, leaves: to.at, ..summary });
+        steps
+    }
 }
 
 /// Records moments, and makes parts of them.
@@ -57,6 +79,8 @@ pub(super) struct Recorder {
     pub(super) purpose: Purpose,
     /// True if the routine of applications has no captions, because the user does not watch them.
     pub(super) hides_routine: bool,
+    /// True if a part tells only outcomes, as in a playground.
+    pub(super) sums_up: bool,
     recording: Option<Recording>,
     /// The branch whose end was run ahead last, and the furthest position of it that the user has seen.
     unseen: Option<(BranchId, u64)>,
@@ -67,6 +91,11 @@ impl Recorder {
     /// Returns the moments that were recorded so far.
     pub(super) fn recorded(&self) -> &[Moment] {
         self.recording.as_ref().map_or(&[], |recording| &recording.moments)
+    }
+
+    /// Returns the outcome so far of the action with which they begin, in a playground.
+    pub(super) fn summary(&self) -> Option<&Moment> {
+        self.recording.as_ref()?.summary.as_ref()
     }
 
     /// Returns whether a burst has begun among them.
@@ -116,6 +145,10 @@ impl Recorder {
         if let Some(last) = recording.moments.last_mut() {
             last.wanted |= purpose != Purpose::Watching && last.cursor.position == to.position;
         }
+        if self.sums_up && purpose != Purpose::Condition {
+            let from = recording.from;
+            return timeline.moments_mut().add(from, to, &recording.outcomes(to));
+        }
         let mut moments = self.pick(timeline, &recording.moments, recording.busy);
         if moments.iter().all(|moment| !moment.matters(recording.busy)) {
             // No one has followed the message, so its end is enough.
@@ -138,7 +171,16 @@ impl Recorder {
             moments: Vec::new(),
             busy: is_busy(world),
             has_burst: false,
+            action: None,
+            summary: None,
         });
+        if self.sums_up && step.input && recording.action.is_none() {
+            let input = timeline.inputs().last().map(|logged| &logged.input);
+            recording.action = input.filter(|input| !input.is_reply()).map(|input| Action {
+                first_event: step.first,
+                is_call: matches!(input, Input::Call { .. }),
+            });
+        }
         recording.has_burst = recording.has_burst || world.burst().is_some();
         if step.input || step.fault {
             recording.busy = is_busy(world);
@@ -153,7 +195,20 @@ impl Recorder {
         }
         let Some(story) = caption::story(Names::new(world), &step) else { return };
         let wanted = is_explained && lesson.is_about(timeline, step);
-        recording.moments.push(Moment { wanted, ..moment(timeline, step, story, recording.busy) });
+        let mut new = Moment { wanted, ..moment(timeline, step, story, recording.busy) };
+        // The setup of a playground is no action of the user.
+        if self.sums_up
+            && new.root.0 < timeline.history().start().sim().trace().len()
+            && new.reason == Reason::Action
+            && !new.is_fault()
+        {
+            new.reason = Reason::Routine;
+        }
+        let action = recording.action.filter(|action| action.causes(&new));
+        recording.moments.push(new);
+        if let Some(action) = action {
+            recording.summary = action.sum_up(&recording.moments);
+        }
         if world.now() > recording.from.at + LONGEST {
             self.flush(timeline);
         }

@@ -162,7 +162,15 @@ impl Player {
         let ItemId { step: furthest, item: finished } = play.place();
         let choices = play.chosen_texts();
         let has_passed = lesson.has_passed_test();
-        Some(SavedLesson { step: play.step(), furthest, finished, choices, has_passed, shown: None, link })
+        Some(SavedLesson {
+            step: play.step(),
+            furthest,
+            finished,
+            choices,
+            has_passed,
+            shown: None,
+            link,
+        })
     }
 }
 

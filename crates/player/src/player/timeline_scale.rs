@@ -170,8 +170,12 @@ mod tests {
     use windtunnel_view::text::caption::Story;
 
     fn moments(count: u64) -> Vec<Moment> {
-        let story =
-            Story { caption: Caption::default(), weight: 50, label: "n2 crashes".to_owned() };
+        let story = Story {
+            caption: Caption::default(),
+            weight: 50,
+            label: "n2 crashes".to_owned(),
+            role: windtunnel_view::text::caption::Role::Result,
+        };
         let at = |n| Moment::silent(Cursor { position: n * 100, at: Time(0) }, Time(0));
         (1..=count).map(|n| Moment { story: Some(story.clone()), ..at(n) }).collect()
     }

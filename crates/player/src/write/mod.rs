@@ -4,6 +4,7 @@ pub mod guide;
 
 use serde::{Deserialize, Serialize};
 use windtunnel_lesson::Lesson;
+use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{TEMPLATE, Verdict};
 
 /// The number of earlier drafts that are kept.
@@ -34,7 +35,8 @@ impl Drafts {
         let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
         let before = std::mem::replace(&mut self.text, text);
         self.earlier.retain(|earlier| *earlier != self.text && *earlier != before);
-        let is_kept = !before.trim().is_empty() && before != TEMPLATE && before != self.text;
+        let is_template = before == TEMPLATE || before == playground::TEMPLATE;
+        let is_kept = !before.trim().is_empty() && !is_template && before != self.text;
         if is_kept {
             self.earlier.insert(0, before);
             self.earlier.truncate(KEPT);
@@ -67,7 +69,9 @@ pub fn file_stem(title: &str) -> String {
 /// Returns whether a text that is pasted is a whole lesson, and not a part of one.
 pub fn is_whole_lesson(text: &str) -> bool {
     let has_line = |beginning| text.lines().any(|line| line.starts_with(beginning));
-    text.trim_start_matches('\u{feff}').starts_with("---") && has_line("title:") && has_line("## ")
+    text.trim_start_matches('\u{feff}').starts_with("---")
+        && has_line("title:")
+        && (has_line("## ") || has_line("```controls"))
 }
 
 /// Returns the lines of the editor.
@@ -99,6 +103,9 @@ pub fn summary(verdict: &Verdict) -> String {
             return "✓ No errors. Your code was not run: try it and your solution in the preview."
                 .to_owned();
         }
+        0 if verdict.lesson.as_ref().is_ok_and(|lesson| lesson.is_playground) => {
+            return "✓ No errors. Try each control in the preview.".to_owned();
+        }
         0 => return "✓ No errors. The lesson plays to its end.".to_owned(),
         1 => "1 error".to_owned(),
         count => format!("{count} errors"),
@@ -118,6 +125,7 @@ fn has_exercise(lesson: &Lesson) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use windtunnel_lesson::playground;
     use windtunnel_lesson::third_party::{Audience, Review};
 
     #[test]

@@ -199,19 +199,19 @@ pub const ACTIONS: &[MenuAction] = &[
     action(AppliesTo::Bucket, "Compact", "kv compact {bucket} --force"),
     action(AppliesTo::Bucket, "Delete bucket", "kv del {bucket} --force"),
     action(AppliesTo::Key, "Put", "kv put {bucket} {key} ?{next}"),
+    action(AppliesTo::Key, "Get", "kv get {bucket} {key}"),
+    action(AppliesTo::Key, "History", "kv history {bucket} {key}"),
     action(AppliesTo::Key, "Update", "kv update {bucket} {key} ?{next} ?{seq}"),
     action(AppliesTo::Key, "Delete", "kv del {bucket} {key} --force"),
     action(AppliesTo::Key, "Purge", "kv purge {bucket} {key} --force"),
     action(AppliesTo::Key, "Revert to {old}", "kv revert {bucket} {key} {old} --force"),
-    action(AppliesTo::Key, "Get", "kv get {bucket} {key}"),
     action(AppliesTo::Key, "Get revision {old}", "kv get {bucket} {key} --revision={old}"),
-    action(AppliesTo::Key, "History", "kv history {bucket} {key}"),
     action(AppliesTo::Key, "Watch", "kv watch {bucket} {key}"),
     action(
         AppliesTo::Store,
         "Put object",
         "object put {store} --name=?{new:model}.bin --size=?512KB --description=? --metadata=? \
-         --header=?",
+         --header=? --force",
     ),
     action(AppliesTo::Store, "List objects", "object ls {store}"),
     action(AppliesTo::Store, "Watch", "object watch {store}"),
@@ -251,6 +251,19 @@ pub fn is_query(line: &str) -> bool {
     ];
     let words = line.split(' ').filter(|word| *word != "nats" && !word.ends_with('>'));
     words.take(2).any(|word| VERBS.contains(&word))
+}
+
+impl MenuAction {
+    /// Returns the number of actions of its kind of thing that are in view at once.
+    pub const fn usual_count(self) -> usize {
+        if matches!(self.on, AppliesTo::Key) { 6 } else { 4 }
+    }
+
+    /// Returns whether it reads a key, so that its answer is short enough to stand below its button.
+    pub fn reads_key(self) -> bool {
+        self.on == AppliesTo::Key
+            && (self.line.starts_with("kv get") || self.line.starts_with("kv history"))
+    }
 }
 
 /// Returns the kinds of a thing. All holes in the lines of a kind have a value.

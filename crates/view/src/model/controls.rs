@@ -32,6 +32,8 @@ pub struct ControlsView {
     pub states: Vec<ControlState>,
     /// The reason why the last use of one did nothing or failed, unless the last call shows it.
     pub refusal: Option<Refusal>,
+    /// True while the commands of a control are running.
+    pub is_running: bool,
     /// The user's last call.
     pub last_call: Option<LastCall>,
 }

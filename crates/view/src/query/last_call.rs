@@ -1,11 +1,12 @@
 //! The user's last call as code, and its answer in a few words.
 
 use windtunnel_console::{describe_failure, ibytes};
+use windtunnel_engine::client::Outcome;
 use windtunnel_engine::client::kv::{KvEntry, KvResult, Operation};
 use windtunnel_engine::client::object::ObjectResult;
-use windtunnel_engine::client::Outcome;
 use windtunnel_engine::kernel::{ProcState, Time};
 use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::nats::api::response::{MsgGetResponse, decode_base64};
 use windtunnel_engine::nats::{Message, go_json};
 use windtunnel_engine::world::World;
 use windtunnel_samples as samples;
@@ -39,7 +40,7 @@ fn answer(outcome: &Outcome) -> Answer {
         Outcome::Fetched { messages, .. } => count(messages.len() as u64, "message"),
         Outcome::Kv(Ok(result)) => of_bucket(result),
         Outcome::Object(Ok(result)) => of_store(result),
-        Outcome::Replies(_) => done(),
+        Outcome::Replies(replies) => replies.last().and_then(stored_message).unwrap_or_else(done),
         _ => return Answer::Error(describe_failure(outcome)),
     })
 }
@@ -52,6 +53,17 @@ fn ack(message: &Message) -> Option<String> {
     let ack: PubAck = go_json::from_slice(&message.payload).ok()?;
     let duplicate = if ack.duplicate { ", a duplicate" } else { "" };
     Some(format!("sequence {} in {}{duplicate}", ack.seq, ack.stream))
+}
+
+/// Returns the subject and the headers of the message in an answer to a request for one.
+fn stored_message(answer: &Message) -> Option<String> {
+    let message = go_json::from_slice::<MsgGetResponse>(&answer.payload).ok()?.message?;
+    let headers = message.hdrs.as_deref().and_then(decode_base64).unwrap_or_default();
+    let headers = String::from_utf8_lossy(&headers);
+    // The first line only names the protocol.
+    let lines = headers.lines().skip(1).filter(|line| !line.is_empty());
+    let title = format!("message {} on {}", message.seq, message.subject);
+    Some(lines.fold(title, |text, line| format!("{text}\n{line}")))
 }
 
 fn of_bucket(result: &KvResult) -> String {
@@ -82,7 +94,9 @@ fn of_store(result: &ObjectResult) -> String {
         ObjectResult::Stored(info) | ObjectResult::Info(info, _) => {
             format!("{} in {}", ibytes(info.size), count(info.chunks, "chunk"))
         }
-        ObjectResult::Downloaded(got) => format!("{}, and the digest matches", ibytes(got.info.size)),
+        ObjectResult::Downloaded(got) => {
+            format!("{}, and the digest matches", ibytes(got.info.size))
+        }
         ObjectResult::List(all) => count(all.len() as u64, "object"),
         ObjectResult::Bucket(_) | ObjectResult::Gone => done(),
     }

@@ -80,6 +80,16 @@ pub const ALL: &[Scene] = &[
     empty::TWO_REGIONS,
 ];
 
+/// The scenes that menus offer. Playgrounds have taken the place of the others, which keep their addresses.
+pub const LISTED: &[Scene] = &[
+    three_retentions::SCENE,
+    whole_picture::SCENE,
+    one_order::SCENE,
+    super_cluster::SCENE,
+    empty::ONE_REGION,
+    empty::TWO_REGIONS,
+];
+
 /// Returns the scene of this name.
 pub fn find(name: &str) -> Option<&'static Scene> {
     ALL.iter().find(|scene| scene.name == name)

@@ -9,17 +9,14 @@ use crate::player::playback::Playback;
 /// The least time for which a caption stays, in screen milliseconds …
 const NEWS_MS: f64 = 1_200.0;
 
-/// … the time between two captions about routine …
+/// … and the time between two captions about routine.
 const ROUTINE_MS: f64 = 2_500.0;
-
-/// … and the time for which routine does not replace the outcome of an action or other news in a playground.
-const OUTCOME_MS: f64 = 6_000.0;
 
 /// The screen time between two looks at what is under way, in milliseconds.
 const CHECK_MS: f64 = 100.0;
 
 /// The virtual time after which a wait is named. Shorter ones are the usual way of a message.
-const FELT_WAIT: Span = Span::millis(1_500);
+const FELT_WAIT: Span = Span::millis(2_500);
 
 /// The running clock.
 #[derive(Debug, Default)]
@@ -69,14 +66,14 @@ impl Clock {
         if playback.playground.is_some() {
             return self.watch_playground(playback);
         }
-        self.tell(playback, ROUTINE_MS);
+        self.tell(playback);
         false
     }
 
     /// Makes a part of the recorded moments, if the caption has been shown for long enough.
-    fn tell(&mut self, playback: &mut Playback, routine_ms: f64) {
+    fn tell(&mut self, playback: &mut Playback) {
         let has_news = playback.feedback.caption_ms() >= NEWS_MS && playback.recorder.has_news();
-        if self.recording_ms >= routine_ms || has_news {
+        if self.recording_ms >= ROUTINE_MS || has_news {
             self.recording_ms = 0.0;
             playback.flush_moments();
         }
@@ -101,8 +98,7 @@ impl Clock {
             playback.flush_moments();
             return true;
         }
-        let is_outcome = playback.current_moment().is_some_and(|moment| moment.matters(true));
-        self.tell(playback, if is_outcome { OUTCOME_MS } else { ROUTINE_MS });
+        self.tell(playback);
         false
     }
 }

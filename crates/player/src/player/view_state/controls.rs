@@ -25,7 +25,7 @@ impl ViewState {
         let controls = playback.controls()?;
         let Playback { timeline, lesson, presses, .. } = playback;
         let world = timeline.world();
-        let version = lesson.version();
+        let version = 2 * lesson.version() + u64::from(presses.is_running(timeline));
         let key = Key { hover: None, selection: None, hints: None, version, ..self.key(timeline) };
         // The calls of the setup and of earlier steps are not the user's.
         let step_start = lesson.playthrough().and_then(|play| play.world_at_step_start());
@@ -35,6 +35,7 @@ impl ViewState {
                 controls: Arc::clone(controls),
                 states: controls.states(world),
                 refusal: None,
+                is_running: presses.is_running(timeline),
                 last_call: last_call(world, since),
             })
         });

@@ -21,8 +21,8 @@ use windtunnel_view::events::related::Related;
 use windtunnel_view::events::wire;
 use windtunnel_view::model::lesson::LessonView;
 use windtunnel_view::model::{
-    Caption, CaptionSpan, Diagram, Faults, Following, Inspection, LayoutHints, LinkSliders, Motion, Pace,
-    PlaybackView, Programs, Stage, Status, ViewModel, WireLine,
+    Caption, CaptionSpan, Diagram, Faults, Following, Inspection, LayoutHints, LinkSliders, Motion,
+    Pace, PlaybackView, Programs, Stage, Status, ViewModel, WireLine,
 };
 use windtunnel_view::panels::diagram::lanes::Folds;
 use windtunnel_view::panels::diagram::{self, DiagramInput};

@@ -13,7 +13,12 @@ use crate::model::caption_builder::CaptionBuilder;
 use crate::text::caption::{AckKind, AckMessage, MATTERS, Story};
 
 fn story(label: &str, sentence: CaptionBuilder) -> Story {
-    Story { caption: sentence.build(), weight: MATTERS, label: label.to_owned() }
+    Story {
+        caption: sentence.build(),
+        weight: MATTERS,
+        label: label.to_owned(),
+        role: crate::text::caption::Role::Step,
+    }
 }
 
 /// Returns the name of a stream, with its region if there are several.

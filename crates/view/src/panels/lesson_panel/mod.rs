@@ -182,7 +182,10 @@ impl PanelContext<'_> {
         Some(AskView {
             item: n,
             question: self.words(&ask.question),
-            subject: ask.answer.as_ref().and_then(|query| Things { world: self.world }.subject(query)),
+            subject: ask
+                .answer
+                .as_ref()
+                .and_then(|query| Things { world: self.world }.subject(query)),
             choices: choices.collect(),
             is_open: asked.answer.is_none(),
             declined: asked.chosen == Some(None),

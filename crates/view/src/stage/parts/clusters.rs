@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use windtunnel_diagnosis::are_joined;
-use windtunnel_engine::kernel::{ProcId, ProcState};
+use windtunnel_engine::kernel::{ProcId, ProcState, Span};
 use windtunnel_engine::world::StreamView;
 
 use super::StageContext;
 use crate::base::entity::Entity;
-use crate::base::format::{count, list};
+use crate::base::format::{brief, count, list};
 use crate::base::palette::Token;
 use crate::model::{Anchor, ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle};
 use crate::query::flow::FlowState;
@@ -75,7 +75,7 @@ pub(super) fn add_note(
     placer: &mut LabelPlacer,
 ) {
     let tone = match panel.health {
-        Health::Well if panel.fold.folded => return,
+        Health::Well if panel.fold.folded => return add_app_latency(view, cluster, panel, placer),
         Health::Well => Token::Faint,
         Health::Ailing => Token::Deliver,
         Health::Dark => Token::Fault,
@@ -100,6 +100,37 @@ pub(super) fn add_note(
         _ => return,
     };
     panel.warning = Some(on_lower_edge(panel.rect, &warning, placer));
+}
+
+/// Adds the latency between a region's apps and their servers, if it is long enough to be seen.
+fn add_app_latency(
+    view: StageContext<'_>,
+    cluster: usize,
+    panel: &mut ClusterPanel,
+    placer: &mut LabelPlacer,
+) {
+    const VISIBLE: Span = Span::millis(50);
+    let world = view.names.world();
+    let apps = world.apps().filter(|app| world.cluster_of(*app) == Some(cluster));
+    let links = apps.filter_map(|app| world.sim().link(app, world.connected_to(app)?));
+    let latencies: BTreeSet<Span> = links.map(|link| link.spec.latency).collect();
+    let Some(longest) = latencies.last().filter(|longest| **longest >= VISIBLE) else { return };
+    let time = format!("{}{}", if latencies.len() > 1 { "up to " } else { "" }, brief(*longest));
+    let beside = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
+    let below = Point::new(panel.name.at.x, panel.name.at.y + 14.0);
+    let texts = [format!("app to server: {time}"), format!("apps: {time}")];
+    panel.note = texts.iter().find_map(|text| {
+        [beside, below].into_iter().find_map(|at| {
+            let style = TextStyle::Small;
+            placer.label(Label {
+                text: text.clone(),
+                at,
+                anchor: Anchor::Start,
+                style,
+                tone: Token::Faint,
+            })
+        })
+    });
 }
 
 /// Returns a plate that the last row of a hall can read, centred at the origin.

@@ -180,6 +180,9 @@ fn describe_behaviour(
             out.text(&format!(" is now {}", super::kv::kind(behaviour.kind())))
         }
         [] => out.text(&format!(" is {}, switched off", super::kv::kind(behaviour.kind()))),
+        [("Running", _), ("One every", every)] if behaviour.is_running() => {
+            out.text(&format!(" now publishes a message every {every}"))
+        }
         turned => out.text(" ").text(&describe_changes(turned)),
     }
 }

@@ -6,7 +6,7 @@ mod streams;
 mod wait;
 
 use windtunnel_diagnosis::is_cut_off;
-use windtunnel_engine::client::{Activity, OpRecord};
+use windtunnel_engine::client::{Activity, Call, OpRecord, object};
 use windtunnel_engine::kernel::{EventKind, ProcId, ProcState, Span, Time};
 use windtunnel_engine::server::GroupRaft;
 use windtunnel_engine::world::bucket::BucketKind;
@@ -213,8 +213,10 @@ impl Collector<'_> {
                 if !self.add_obstacle(process, client.connection().servers()) {
                     self.add(Due::Soon, format!("{name} is looking for a server"));
                 }
-            } else if client.ops().rev().take(RECENT_CALLS).any(|(_, op)| is_awaited(op)) {
-                self.add(Due::Soon, format!("{name} is waiting for an answer"));
+            } else if let Some((_, op)) =
+                client.ops().rev().take(RECENT_CALLS).find(|(_, op)| is_awaited(op))
+            {
+                self.add(Due::Soon, format!("{name} is {}", describe_open_call(&op.call)));
             } else if !self.busy {
                 match client.activity() {
                     Some(Activity::Working { task, until, .. }) => {
@@ -262,7 +264,7 @@ impl Collector<'_> {
                     due: Due::At(at),
                     what,
                     about: Some(Entity::App(process)),
- ends: Some(at),
+                    ends: Some(at),
                 });
             }
         }
@@ -350,6 +352,15 @@ impl Collector<'_> {
                 }
             }
         }
+    }
+}
+
+/// Returns the words for a call that has not ended, to follow "is".
+fn describe_open_call(call: &Call) -> String {
+    match call {
+        Call::Object(op) if op.act == object::OpKind::Put => format!("uploading {}", op.name),
+        Call::Object(op) if op.act == object::OpKind::Get => format!("downloading {}", op.name),
+        _ => "waiting for an answer".to_owned(),
     }
 }
 

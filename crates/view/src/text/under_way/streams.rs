@@ -1,5 +1,13 @@
 //! What is under way in streams, mirrors, sources and consumers.
 
+use super::reachability::describe_broken_gateway;
+use super::{Collector, Due, SOON, UnderWay, display_name};
+use crate::base::entity::Entity;
+use crate::base::format::{count, time_left};
+use crate::events::routine::busy_apps;
+use crate::query::flow::RECENT;
+use crate::query::stream_content::{get, is_tombstone, last_seq};
+use crate::query::stream_move::Move;
 use windtunnel_diagnosis::are_joined;
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::{App, Behaviour, Call, OpRecord};
@@ -7,14 +15,6 @@ use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::nats::api::AckPolicy;
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::{ConsumerView, StreamView, World};
-use crate::base::entity::Entity;
-use crate::base::format::{count, time_left};
-use crate::events::routine::busy_apps;
-use crate::query::flow::RECENT;
-use crate::query::stream_content::{get, is_tombstone, last_seq};
-use crate::query::stream_move::Move;
-use super::reachability::describe_broken_gateway;
-use super::{Collector, Due, SOON, UnderWay, display_name};
 
 impl Collector<'_> {
     pub(super) fn replicas(&mut self, stream: &StreamView<'_>) {
@@ -81,6 +81,8 @@ impl Collector<'_> {
         for one in world.sourcings() {
             let name = display_name(one.stream);
             let origin = display_name(&one.sourcing.source().name);
+            // A mirror often has the name of its origin.
+            let origin = if name == origin { "its origin" } else { origin };
             let is_heard = one.silent_for(world).is_some_and(|silent| silent <= RECENT);
             let source =
                 one.origin_cluster.and_then(|at| world.stream(at, &one.sourcing.source().name));
@@ -174,4 +176,3 @@ fn is_counted(world: &World, bucket: &str, key: &str) -> bool {
         _ => false,
     })
 }
-

@@ -48,7 +48,7 @@ pub(super) static WORKER: &[KnobAccess<Worker>] = &[
     ),
     knob!(
         "restart",
-        "Restarts after",
+        "Restart after own crash",
         PERHAPS,
         "How long after a crash of its own it starts again. If you kill it, it stays down.",
         restart

@@ -165,6 +165,28 @@ fn has_server_noted(cx: &Context<'_>, since: Time, is: impl Fn(&server::Note) ->
     found.is_some_and(|event| event.at >= since)
 }
 
+/// Returns the stream that has sent an ack, if it is in another region and has a mirror in the publisher's.
+fn origin_of_local_mirror<'a>(cx: &Context<'a>, ack: &PubAck) -> Option<Word<'a>> {
+    let world = cx.names().world();
+    let mirror = world.sourcings().into_iter().find(|it| {
+        it.is_mirror() && it.cluster == cx.cluster() && it.sourcing.source().name == ack.stream
+    })?;
+    let cluster = mirror.origin_cluster.filter(|cluster| *cluster != cx.cluster())?;
+    let domain = world.topology().clusters.get(cluster)?.domain.as_deref();
+    if domain != ack.domain.as_deref() {
+        return None;
+    }
+    Some(Word::Stream(cluster, world.stream(cluster, &ack.stream)?.name))
+}
+
+/// Returns whether the bucket of a call still has earlier values of its key.
+fn keeps_old_values(cx: &Context<'_>, op: &kv::Op) -> bool {
+    let bucket = cx.view(&op.stream());
+    let subject = format!("$KV.{}.{}", op.bucket, op.key);
+    let best = bucket.as_ref().and_then(|bucket| bucket.best());
+    best.is_some_and(|best| best.stream.store().count_of(&subject) > 1)
+}
+
 /// Returns the story of a publish that the stream has acknowledged or rejected.
 fn acked<'a>(
     cx: &Context<'a>,
@@ -197,6 +219,16 @@ fn acked<'a>(
     }
     if let Some(story) = duplicate::acked(cx, subject, &ack) {
         return Some(story);
+    }
+    if !op.own
+        && let Some(origin) = origin_of_local_mirror(cx, &ack)
+    {
+        return tell!(
+            topic::ACK_FROM_ORIGIN,
+            "A mirror takes no writes, so {} gets its ack from the origin, {}",
+            me,
+            origin
+        );
     }
     if let Call::JsPublish { message, .. } = &*op.call
         && let Some(change) = KeyChange::of_draft(message)
@@ -250,6 +282,12 @@ fn bucket<'a>(
     let me = Word::Me;
     let key = Word::Code(&op.key);
     match result {
+        Ok(_) if op.act == kv::OpKind::Delete && keeps_old_values(cx, op) => tell!(
+            topic::ACK,
+            "{} gets the ack: {} is deleted, but its old values stay",
+            Word::Me,
+            Word::Code(&op.key)
+        ),
         Ok(kv::KvResult::Revision(_) | kv::KvResult::Done) if !op.key.is_empty() => {
             changed(cx, since, KeyChange::of(op))
         }

@@ -104,9 +104,16 @@ fn comes_late<'a>(cx: &Context<'a>, message: &Message) -> Option<Template<'a>> {
 
 /// Returns the story of a lost message, if a client waits for it.
 pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> {
-    let SentFrame { to, frame, .. } = cx.names().sent(sent)?;
+    let SentFrame { event, to, frame } = cx.names().sent(sent)?;
+    let from = event.place;
     let message = frame.message()?;
+    let is_from_app = cx.names().world().client(from).is_some();
     match Class::of_frame(frame) {
+        Class::Ack if is_from_app && message.subject.starts_with("$JS.ACK.") => tell!(
+            topic::ACK_LOST,
+            "The ack of {} is lost on its way, so the server keeps waiting for it",
+            Word::Who(from)
+        ),
         Class::Publish => {
             tell!(topic::PUBLISH_LOST, "{} is lost on its way", Word::The(&message.subject))
         }

@@ -58,6 +58,8 @@ pub struct Story {
     pub weight: u8,
     /// One to three words, for a timeline.
     pub label: String,
+    /// Its part in the outcome of an action.
+    pub role: topic::Role,
 }
 
 /// Returns the story of a hop; none if the previous one still applies.
@@ -82,7 +84,7 @@ pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
         }
     }
     let (cx, template) = best?;
-    let Template { topic: Topic { weight, fault, label }, text, words } = template;
+    let Template { topic: Topic { weight, fault, label, role }, text, words } = template;
     let caption = match text {
         Some(text) => words::write(&cx, text, &words).build(),
         None => super::event(names, cx.event),
@@ -94,7 +96,7 @@ pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
             format!("{} {does}", names.world().short_name(named.unwrap_or(cx.event.place)))
         }
     };
-    Some(Story { caption: Caption { class: hop.class, fault, ..caption }, weight, label })
+    Some(Story { caption: Caption { class: hop.class, fault, ..caption }, weight, label, role })
 }
 
 /// An event and its step.

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::api::{self, StreamConfig, StreamSource};
 
 use super::template::{Template, tell};
 use super::words::Word;
@@ -43,6 +44,45 @@ fn change<'a>(cx: &Context<'a>, stream: &str, name: Word<'a>) -> Option<Template
         (None, Some(gone)) => {
             tell!(topic::SOURCE_REMOVED, "{} no longer copies from {}", name, gone)
         }
+        (Some(changed), Some(_)) if has_same_origins(old, new) => tell!(
+            topic::SOURCE_ADDED,
+            "{} copies from {} with new settings. To NATS, that is a new source",
+            name,
+            changed
+        ),
+        (None, None) => limit(name, old, new),
         _ => None,
+    }
+}
+
+fn has_same_origins(old: &StreamConfig, new: &StreamConfig) -> bool {
+    old.sources.iter().map(|it| &it.name).eq(new.sources.iter().map(|it| &it.name))
+}
+
+/// Returns the story of a changed limit of age or of messages.
+fn limit<'a>(name: Word<'a>, old: &StreamConfig, new: &StreamConfig) -> Option<Template<'a>> {
+    let what = Word::Said(if new.name.starts_with("KV_") { "values" } else { "messages" });
+    if old.max_age != new.max_age {
+        return match api::limit(new.max_age) {
+            Some(nanos) => {
+                tell!(
+                    topic::RECONFIGURED,
+                    "{} now keeps {} for {}",
+                    name,
+                    what,
+                    Word::Wait(Span(nanos))
+                )
+            }
+            None => tell!(topic::RECONFIGURED, "{} now keeps {} of any age", name, what),
+        };
+    }
+    if old.max_msgs == new.max_msgs {
+        return None;
+    }
+    match api::limit(new.max_msgs) {
+        Some(most) => {
+            tell!(topic::RECONFIGURED, "{} now keeps at most {}", name, Word::Some("", most))
+        }
+        None => tell!(topic::RECONFIGURED, "{} now keeps any number of messages", name),
     }
 }

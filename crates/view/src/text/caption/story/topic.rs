@@ -10,6 +10,9 @@ pub const MATTERS: u8 = 60;
 /// The least weight of a story that is told, unless it must be or nothing else happens.
 pub const SLIGHT: u8 = 40;
 
+/// The least weight of a story that is a result, unless its row says otherwise.
+const LEAST_RESULT: u8 = 58;
+
 /// A kind of story.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Topic {
@@ -18,6 +21,34 @@ pub(super) struct Topic {
     /// True if something went wrong.
     pub(super) fault: bool,
     pub(super) label: Label,
+    pub(super) role: Role,
+}
+
+/// The part that a story has in the outcome of an action.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Role {
+    /// Its beginning, or a step on its way.
+    Step,
+    /// Something that the user wanted to know or to bring about.
+    Result,
+    /// Something that follows in another place, such as a copy or a removal.
+    Effect,
+}
+
+impl Topic {
+    /// Returns a topic whose role follows from its weight.
+    const fn new(weight: u8, fault: bool, label: Label) -> Self {
+        let role = if weight >= LEAST_RESULT { Role::Result } else { Role::Step };
+        Self { weight, fault, label, role }
+    }
+
+    const fn step(self) -> Self {
+        Self { role: Role::Step, ..self }
+    }
+
+    const fn effect(self) -> Self {
+        Self { role: Role::Effect, ..self }
+    }
 }
 
 /// One to three words for the timeline.
@@ -30,11 +61,11 @@ pub(super) enum Label {
 }
 
 const fn normal(weight: u8, label: Label) -> Topic {
-    Topic { weight, fault: false, label }
+    Topic::new(weight, false, label)
 }
 
 const fn fault(weight: u8, label: Label) -> Topic {
-    Topic { weight, fault: true, label }
+    Topic::new(weight, true, label)
 }
 
 // From `NEWS` on: faults, their consequences, and changes of the world.
@@ -78,7 +109,7 @@ pub(super) const GATEWAY_CUT: Topic = fault(90, Fixed("gateway cut"));
 pub(super) const PURGE_HITS_OTHERS: Topic = fault(90, Fixed("deleted"));
 pub(super) const NEW_LEADER: Topic = normal(90, OfProcess("leads"));
 pub(super) const RECEIVED_AGAIN: Topic = normal(90, OfProcess("gets it again"));
-pub(super) const DUPLICATE_STORED: Topic = fault(89, Fixed("duplicate"));
+pub(super) const DUPLICATE_STORED: Topic = fault(89, Fixed("duplicate")).effect();
 pub(super) const SEQUENCE_DIFFERS: Topic = fault(89, Fixed("differs"));
 pub(super) const ACK_WAIT_OVER: Topic = fault(89, Fixed("ack wait over"));
 pub(super) const NEW_META_LEADER: Topic = normal(89, OfProcess("leads meta"));
@@ -102,7 +133,7 @@ pub(super) const REJECTED: Topic = fault(86, Fixed("rejected"));
 pub(super) const NO_CONNECTION: Topic = fault(86, Fixed("no connection"));
 pub(super) const PUBLISH_CUT_OFF: Topic = fault(86, Fixed("no answer"));
 pub(super) const PROGRAM_ENDS: Topic = normal(86, OfProcess("ends"));
-pub(super) const KEY_EXPIRES: Topic = normal(86, Fixed("expired"));
+pub(super) const KEY_EXPIRES: Topic = normal(86, Fixed("expired")).effect();
 pub(super) const KNOWN_ID: Topic = normal(86, Fixed("duplicate"));
 pub(super) const CAN_PUBLISH_AGAIN: Topic = normal(86, Fixed("connected"));
 pub(super) const UNWANTED_ACKED: Topic = normal(86, Fixed("ack"));
@@ -111,19 +142,20 @@ pub(super) const CONSUMER_INACTIVE: Topic = fault(86, Fixed("consumer deleted"))
 // From `MATTERS` on: the results of actions.
 pub(super) const PROGRAM_NO_RESPONDERS: Topic = fault(85, Fixed("no responders"));
 pub(super) const PROGRAM_DONE: Topic = normal(85, OfProcess("is done"));
-pub(super) const CONFIG_CHANGES: Topic = normal(85, OfProcess("gets the change"));
+pub(super) const ACK_FROM_ORIGIN: Topic = normal(85, Fixed("ack"));
+pub(super) const CONFIG_CHANGES: Topic = normal(85, OfProcess("gets the change")).effect();
 pub(super) const COUNTER_TOO_LATE: Topic = fault(84, Fixed("too late"));
-pub(super) const NOT_COPIED: Topic = fault(84, Fixed("not copied"));
+pub(super) const NOT_COPIED: Topic = fault(84, Fixed("not copied")).effect();
 pub(super) const PUBLISH_LOST: Topic = fault(84, Fixed("lost"));
 pub(super) const PROGRAM_REJECTED: Topic = fault(84, Fixed("error"));
 pub(super) const GIVEN_UP_ADVISORY: Topic = normal(84, OfProcess("gets it"));
-pub(super) const REMOVED_BY_LIMIT: Topic = normal(84, Fixed("removed"));
+pub(super) const REMOVED_BY_LIMIT: Topic = normal(84, Fixed("removed")).effect();
 pub(super) const KEY_PURGED: Topic = normal(84, Fixed("purged"));
 pub(super) const PROGRAM_KNOWN_ID: Topic = normal(84, Fixed("duplicate"));
 pub(super) const OBJECT_DELETED: Topic = normal(84, Fixed("deleted"));
 pub(super) const OBJECT_COMPLETE: Topic = normal(84, Fixed("complete"));
-pub(super) const WATCH_REPORTS: Topic = normal(83, OfProcess("sees it"));
-pub(super) const CHUNKS_REMOVED: Topic = normal(83, Fixed("removed"));
+pub(super) const WATCH_REPORTS: Topic = normal(83, OfProcess("sees it")).effect();
+pub(super) const CHUNKS_REMOVED: Topic = normal(83, Fixed("removed")).effect();
 pub(super) const MESSAGE_DELETED: Topic = normal(83, Fixed("deleted"));
 pub(super) const TERM: Topic = fault(82, Fixed("term"));
 pub(super) const ACKS: Topic = normal(82, Fixed("acks"));
@@ -132,7 +164,7 @@ pub(super) const BUCKET_READY: Topic = normal(81, Fixed("bucket ready"));
 pub(super) const ORIGIN_REFUSES: Topic = fault(80, Fixed("rejected"));
 pub(super) const BUCKET_ERROR: Topic = fault(80, Fixed("error"));
 pub(super) const NAK: Topic = fault(80, Fixed("NAK"));
-pub(super) const CONFIG_LOADED: Topic = normal(80, OfProcess("reads"));
+pub(super) const CONFIG_LOADED: Topic = normal(80, OfProcess("reads")).effect();
 pub(super) const FIRST_LEADER: Topic = normal(80, OfProcess("leads"));
 pub(super) const CONFIG_EMPTY: Topic = normal(80, OfProcess("finds nothing"));
 pub(super) const VALUE: Topic = normal(80, Fixed("value"));
@@ -140,21 +172,21 @@ pub(super) const TRACE_DONE: Topic = normal(80, Fixed("trace"));
 pub(super) const NO_VALUE: Topic = normal(80, Fixed("no value"));
 pub(super) const FALLS_BACK: Topic = normal(80, Fixed("falls back"));
 pub(super) const REPLICAS_CHANGE: Topic = normal(79, Fixed("replicas"));
-pub(super) const TOO_OLD: Topic = normal(78, Fixed("too old"));
+pub(super) const TOO_OLD: Topic = normal(78, Fixed("too old")).effect();
 pub(super) const STILL_WORKING: Topic = normal(78, Fixed("still working"));
 pub(super) const NO_INTEREST_LEFT: Topic = normal(78, Fixed("removed"));
 pub(super) const COPYING_CONTINUES: Topic = normal(78, Fixed("continues"));
 pub(super) const META_GROUP_CHANGES: Topic = normal(76, Fixed("meta group"));
-pub(super) const COPIED_BEFORE: Topic = normal(76, Fixed("duplicate"));
+pub(super) const COPIED_BEFORE: Topic = normal(76, Fixed("duplicate")).effect();
 pub(super) const WORK_DONE: Topic = normal(76, Fixed("done"));
-pub(super) const COPIED: Topic = normal(75, Fixed("copied"));
+pub(super) const COPIED: Topic = normal(75, Fixed("copied")).effect();
 pub(super) const LEADER_STEPS_DOWN: Topic = fault(74, OfProcess("steps down"));
 pub(super) const RESTARTS: Topic = normal(74, OfProcess("restarts"));
-pub(super) const TAKEN: Topic = normal(74, Fixed("stored"));
+pub(super) const TAKEN: Topic = normal(74, Fixed("stored")).step();
 pub(super) const SHUTTING_DOWN: Topic = normal(74, Fixed("shutdown"));
 pub(super) const HISTORY: Topic = normal(74, Fixed("history"));
 pub(super) const WAKES_UP: Topic = normal(72, OfProcess("wakes up"));
-pub(super) const STORED_BY_MAJORITY: Topic = normal(72, Fixed("stored"));
+pub(super) const STORED_BY_MAJORITY: Topic = normal(72, Fixed("stored")).step();
 pub(super) const SOURCE_REMOVED: Topic = normal(72, Fixed("source removed"));
 pub(super) const SOURCE_ADDED: Topic = normal(72, Fixed("source added"));
 pub(super) const STREAM_READY: Topic = normal(72, Fixed("ready"));
@@ -165,26 +197,26 @@ pub(super) const CALL_TIMES_OUT: Topic = fault(70, Fixed("no answer"));
 pub(super) const PROGRAM_SEES_KEY: Topic = normal(70, OfProcess("sees it"));
 pub(super) const NOTHING_FETCHED: Topic = normal(70, Fixed("no message"));
 pub(super) const ANSWER_RECEIVED: Topic = normal(70, OfProcess("gets it"));
-pub(super) const CONSUMED: Topic = normal(70, Fixed("removed"));
+pub(super) const CONSUMED: Topic = normal(70, Fixed("removed")).step();
 pub(super) const CLUSTER_BACK: Topic = normal(70, Fixed("back"));
-pub(super) const STORED: Topic = normal(68, Fixed("stored"));
+pub(super) const STORED: Topic = normal(68, Fixed("stored")).step();
 pub(super) const LINKS_HEALED: Topic = normal(66, Fixed("links work"));
 pub(super) const LINK_HEALED: Topic = normal(66, Fixed("link works"));
 pub(super) const MAX_ACK_PENDING: Topic = normal(66, Fixed("limit reached"));
 pub(super) const GATEWAY_HEALED: Topic = normal(66, Fixed("gateway works"));
-pub(super) const LAST_CHUNK_STORED: Topic = normal(66, Fixed("chunks"));
+pub(super) const LAST_CHUNK_STORED: Topic = normal(66, Fixed("chunks")).step();
 pub(super) const MARKER_REMOVED: Topic = normal(64, Fixed("marker removed"));
-pub(super) const DELIVERY_RECEIVED: Topic = normal(62, OfProcess("gets it"));
+pub(super) const DELIVERY_RECEIVED: Topic = normal(62, OfProcess("gets it")).step();
 pub(super) const REJECTION_RECEIVED: Topic = fault(60, Fixed("error"));
 pub(super) const ACK_LOSS_SET: Topic = fault(60, Fixed("an ack gets lost"));
 pub(super) const PROGRAM_RUNS: Topic = normal(60, OfProcess("runs"));
 pub(super) const LEAVES: Topic = normal(60, OfProcess("leaves"));
-pub(super) const RECEIVED: Topic = normal(60, OfProcess("gets it"));
+pub(super) const RECEIVED: Topic = normal(60, OfProcess("gets it")).step();
 pub(super) const KEEPS_WORKING: Topic = normal(60, Fixed("still working"));
-pub(super) const SERVED_NEARBY: Topic = normal(60, Fixed("stays"));
+pub(super) const SERVED_NEARBY: Topic = normal(60, Fixed("stays")).step();
 pub(super) const INTERRUPTED: Topic = normal(60, Fixed("interrupted"));
 pub(super) const FAULT_SET: Topic = normal(60, Fixed("fault set"));
-pub(super) const SERVED_FROM_AFAR: Topic = normal(60, Fixed("crosses"));
+pub(super) const SERVED_FROM_AFAR: Topic = normal(60, Fixed("crosses")).step();
 pub(super) const CONDITION_CHANGES: Topic = normal(60, Fixed("changed"));
 
 // From `SLIGHT` on: their beginnings, and the main steps on their way.

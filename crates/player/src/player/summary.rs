@@ -1,0 +1,56 @@
+//! The one caption that tells the outcome of an action in a playground: its result, and an effect elsewhere.
+//! The steps on the way are told only if the user goes back to them.
+
+use windtunnel_engine::kernel::EventId;
+use windtunnel_view::model::CaptionSpan;
+use windtunnel_view::text::caption::{NEWS, Role, SLIGHT};
+
+use super::moments::{Moment, Reason};
+
+/// An action of the user.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Action {
+    /// The first event that can follow from it.
+    pub(super) first_event: EventId,
+    /// True if it is a call of a client, and no fault or change of a setting.
+    pub(super) is_call: bool,
+}
+
+impl Action {
+    /// Returns whether a moment follows from it.
+    pub(super) fn causes(self, moment: &Moment) -> bool {
+        moment.reason != Reason::Routine && moment.root >= self.first_event
+    }
+
+    /// Returns the moment that sums up these moments; none if none of them follows from it. Until there is a
+    /// result, that is its beginning.
+    pub(super) fn sum_up(self, moments: &[Moment]) -> Option<Moment> {
+        let own = || moments.iter().filter(|moment| self.causes(moment));
+        let heaviest = |role| own().filter(|it| it.role() == role).max_by_key(|it| it.weight());
+        let beginning = own().find(|moment| moment.weight() >= SLIGHT).or_else(|| own().next())?;
+        let result = heaviest(Role::Result);
+        // A fault or a setting is its own result, unless something more important follows.
+        let result = result.filter(|result| self.is_call || result.weight() >= NEWS);
+        let first = result.unwrap_or(beginning);
+        let effect = heaviest(Role::Effect).filter(|effect| effect.cursor != first.cursor);
+        Some(match effect {
+            Some(effect) if self.is_call || effect.weight() >= NEWS => joined(first, effect),
+            _ => first.clone(),
+        })
+    }
+}
+
+/// Returns the second moment with the words of both.
+fn joined(first: &Moment, second: &Moment) -> Moment {
+    let mut both = second.clone();
+    if let (Some(before), Some(story)) = (&first.story, &mut both.story) {
+        let space = CaptionSpan::Text(" ".to_owned());
+        story.caption.spans.splice(..0, before.caption.spans.iter().cloned().chain([space]));
+        story.caption.fault |= before.caption.fault;
+        if before.weight > story.weight {
+            story.weight = before.weight;
+            story.label.clone_from(&before.label);
+        }
+    }
+    both
+}

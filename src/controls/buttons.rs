@@ -1,0 +1,91 @@
+//! The controls that are pressed: buttons, switches and file pickers.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Switch};
+
+use super::{Block, OwnError};
+use crate::browser::read_file::read_file;
+
+/// Returns the classes of a button. The first of a block is the thing to do next.
+fn class(block: Block, index: usize) -> &'static str {
+    let is_pressed = |it: &Control| matches!(it.kind, ControlKind::Button | ControlKind::Switch(_));
+    let first = block.controls.with_value(|controls| controls.all.iter().position(is_pressed));
+    if first == Some(index) { "btn pri" } else { "btn" }
+}
+
+pub(super) fn button(block: Block, index: usize, control: &Control) -> AnyView {
+    view! {
+        <button type="button" class=class(block, index) on:click=move |_| block.press(index, None)>
+            {control.label.clone()}
+        </button>
+    }
+    .into_any()
+}
+
+/// Draws a switch: as a button that says what it will do if it has two labels, else as a checkbox.
+pub(super) fn switch(block: Block, index: usize, control: &Control, switch: &Switch) -> AnyView {
+    let state = block.state(index);
+    let is_on = move || state.get() == ControlState::Switch(true);
+    let label = control.label.clone();
+    let Some(label_when_on) = switch.label_when_on.clone() else {
+        // The world decides whether it is checked.
+        let press = move |event: web_sys::MouseEvent| {
+            event.prevent_default();
+            request_animation_frame(move || block.press(index, None));
+        };
+        return view! {
+            <label class="check">
+                <input type="checkbox" role="switch" prop:checked=is_on on:click=press/>
+                {label}
+            </label>
+        }
+        .into_any();
+    };
+    view! {
+        <button type="button" class=class(block, index) class:on=is_on on:click=move |_| block.press(index, None)>
+            {move || if is_on() { label_when_on.clone() } else { label.clone() }}
+        </button>
+    }
+    .into_any()
+}
+
+/// Draws a file picker. The file's name becomes its value, and that of the field with the same name.
+pub(super) fn file(block: Block, index: usize, control: &Control) -> AnyView {
+    let name = StoredValue::new(control.name.clone());
+    // The share of the file that is read, in percent.
+    let progress = RwSignal::new(None::<u64>);
+    let choose = move |event: web_sys::Event| {
+        let input = event_target::<web_sys::HtmlInputElement>(&event);
+        let Some(chosen) = input.files().and_then(|files| files.get(0)) else { return };
+        // The same file may be chosen again.
+        input.set_value("");
+        let size = (chosen.size() as u64).max(1);
+        spawn_local(async move {
+            let report = |done: u64| progress.try_set(Some(100 * done / size)).is_none();
+            let read = read_file(&chosen, report).await;
+            if progress.try_set(None).is_some() {
+                return;
+            }
+            match read {
+                Some(Ok(file)) => {
+                    block.values.write().insert(name.get_value(), file.name.clone());
+                    block.player.add_file(Arc::new(file));
+                    block.press(index, None);
+                }
+                Some(Err(why)) => block.own_error.set(Some(OwnError::File(index, why))),
+                None => {}
+            }
+        });
+    };
+    view! {
+        <label class="btn">
+            {control.label.clone()}
+            {move || progress.get().map(|percent| format!(" {percent} %"))}
+            <input type="file" class="unseen" on:change=choose/>
+        </label>
+    }
+    .into_any()
+}

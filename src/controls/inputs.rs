@@ -1,0 +1,161 @@
+//! The controls that have a value: fields and sliders. One that shows a value of the world has a draft while
+//! the user changes it, and shows the world's again afterwards.
+
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Steps};
+
+use super::{Block, OwnError, error_id};
+
+/// The pause after which presses of arrow keys on a slider count as one change, in milliseconds.
+const KEY_PAUSE_MS: u32 = 450;
+
+/// The value of a field or a slider.
+#[derive(Clone, Copy)]
+struct Entry {
+    block: Block,
+    index: usize,
+    /// The name under which the block keeps the value, unless it is the world's.
+    name: StoredValue<String>,
+    state: Memo<ControlState>,
+    draft: RwSignal<Option<String>>,
+    /// The value that is shown.
+    shown: Memo<String>,
+    has_actions: bool,
+}
+
+impl Entry {
+    fn new(block: Block, index: usize, control: &Control) -> Self {
+        let name = StoredValue::new(control.name.clone());
+        let start = control.start.clone();
+        let state = block.state(index);
+        let draft = RwSignal::new(None);
+        let shown = Memo::new(move |_| match state.get() {
+            ControlState::Value(value) => draft.get().unwrap_or(value),
+            _ => block.values.read().get(&*name.read_value()).unwrap_or(&start).clone(),
+        });
+        Self { block, index, name, state, draft, shown, has_actions: !control.actions.is_empty() }
+    }
+
+    fn edit(self, value: String) {
+        self.block.own_error.set(Some(OwnError::Dismissed));
+        match self.state.get_untracked() {
+            ControlState::Value(_) => self.draft.set(Some(value)),
+            _ => _ = self.block.values.write().insert(self.name.get_value(), value),
+        }
+    }
+
+    fn apply(self) {
+        self.block.press(self.index, Some(self.shown.get_untracked()));
+    }
+
+    fn input_id(self) -> String {
+        format!("control-{}", self.index)
+    }
+}
+
+/// Draws a field. Enter applies it, or presses the next button.
+pub(super) fn field(block: Block, index: usize, control: &Control) -> AnyView {
+    let entry = Entry::new(block, index, control);
+    let error = block.error(index);
+    // A wrong text stays, to be corrected, until the world has another value.
+    Effect::watch(move || entry.state.get(), move |_, _, _| entry.draft.set(None), false);
+    let submit = move |event: web_sys::SubmitEvent| {
+        event.prevent_default();
+        if entry.has_actions {
+            return entry.apply();
+        }
+        let next = block.controls.with_value(|controls| {
+            (index..controls.all.len()).find(|it| controls.all[*it].kind == ControlKind::Button)
+        });
+        if let Some(button) = next {
+            block.press(button, None);
+        }
+    };
+    let apply = entry.has_actions.then(|| {
+        let name = format!("Apply: {}", control.label);
+        view! { <button type="submit" class="btn" aria-label=name>"Apply"</button> }
+    });
+    view! {
+        <label for=entry.input_id()>{control.label.clone()}</label>
+        <form class="control__row" on:submit=submit>
+            <input
+                type="text"
+                id=entry.input_id()
+                autocomplete="off"
+                autocapitalize="off"
+                spellcheck="false"
+                aria-invalid=move || error.read().is_some().to_string()
+                aria-describedby=move || error.read().is_some().then(|| error_id(index))
+                prop:value=entry.shown
+                on:input=move |event| entry.edit(event_target_value(&event))
+            />
+            {apply}
+        </form>
+    }
+    .into_any()
+}
+
+/// Draws a slider. It acts when it is released, or after a pause in the presses of keys.
+pub(super) fn slider(block: Block, index: usize, control: &Control, steps: &Steps) -> AnyView {
+    let entry = Entry::new(block, index, control);
+    let last = steps.all().len() - 1;
+    let steps = StoredValue::new(steps.clone());
+    let label = move || steps.read_value().label(&entry.shown.read());
+    // True from the first movement until the change is made.
+    let is_moving = RwSignal::new(false);
+    let moves = StoredValue::new(0_u32);
+    let uses_keys = StoredValue::new(false);
+    // The world gets the value only when the command has run, or never.
+    Effect::new(move || {
+        let is_running = block.view.with(|view| view.as_ref().is_some_and(|view| view.is_running));
+        if !is_running && !is_moving.get() && entry.draft.read().is_some() {
+            entry.draft.set(None);
+        }
+    });
+    let finish = move || {
+        if is_moving.get_untracked() {
+            if entry.has_actions {
+                entry.apply();
+            }
+            is_moving.set(false);
+        }
+    };
+    let on_input = move |event: web_sys::Event| {
+        let position = event_target_value(&event).parse().unwrap_or(0).min(last);
+        moves.update_value(|moves| *moves += 1);
+        is_moving.set(true);
+        entry.edit(steps.read_value().all()[position].value.clone());
+    };
+    let on_change = move |_| {
+        if !uses_keys.get_value() {
+            return finish();
+        }
+        let seen = moves.get_value();
+        spawn_local(async move {
+            TimeoutFuture::new(KEY_PAUSE_MS).await;
+            if moves.try_get_value() == Some(seen) {
+                finish();
+            }
+        });
+    };
+    view! {
+        <label for=entry.input_id()>{control.label.clone()}</label>
+        <b aria-hidden="true">{label}</b>
+        <input
+            type="range"
+            id=entry.input_id()
+            min="0"
+            max=last
+            aria-valuetext=label
+            prop:value=move || steps.read_value().nearest(&entry.shown.read())
+            on:pointerdown=move |_| uses_keys.set_value(false)
+            on:keydown=move |_| uses_keys.set_value(true)
+            on:input=on_input
+            on:change=on_change
+            on:blur=move |_| finish()
+        />
+    }
+    .into_any()
+}

@@ -1,0 +1,58 @@
+//! The user's last call as code, and its answer.
+
+use leptos::prelude::*;
+use windtunnel_view::model::controls::{Answer, LastCall};
+
+use crate::panels::code::languages;
+use crate::state::handle::PlayerHandle;
+use crate::state::language::CodeLanguage;
+
+/// The characters that fit on a line of the column of controls.
+const WIDTH: usize = 36;
+
+fn last_call() -> Memo<Option<LastCall>> {
+    let view = super::current(expect_context::<PlayerHandle>());
+    Memo::new(move |_| view.with(|view| view.as_ref()?.last_call.clone()))
+}
+
+/// The call in the chosen language, and its answer below it.
+#[component]
+pub(crate) fn LastCallCard() -> impl IntoView {
+    let language = expect_context::<CodeLanguage>().current;
+    let call = last_call();
+    let code = Memo::new(move |_| {
+        call.with(|call| Some(call.as_ref()?.code.brief_text(language.get(), WIDTH)))
+    });
+    view! {
+        <section class="last-call" aria-labelledby="last-call">
+            <h3 id="last-call">"Your last call"</h3>
+            {languages()}
+            <div class="last-call__box">
+                {move || match code.get() {
+                    Some(code) => view! { <pre tabindex="0">{code}</pre> }.into_any(),
+                    None => view! { <p class="quiet">"Press a button to see its code and its answer."</p> }.into_any(),
+                }}
+                <AnswerLine/>
+            </div>
+        </section>
+    }
+    .into_any()
+}
+
+/// The answer to the last call, if there is one.
+#[component]
+pub(crate) fn AnswerLine() -> impl IntoView {
+    let call = last_call();
+    let answer = Memo::new(move |_| call.with(|call| Some(call.as_ref()?.answer.clone())));
+    move || answer.get().map(answer_line)
+}
+
+/// Draws an answer.
+pub(crate) fn answer_line(answer: Answer) -> impl IntoView {
+    let (class, text) = match answer {
+        Answer::Waiting => ("answer quiet", "… waiting".to_owned()),
+        Answer::Value(value) => ("answer", format!("→ {}", value.replace('\n', "\n  "))),
+        Answer::Error(error) => ("answer answer--error", format!("✕ {error}")),
+    };
+    view! { <p class=class data-testid="answer">{text}</p> }
+}

@@ -1,0 +1,127 @@
+//! The controls of a playground or of a lesson's step. They are drawn from their data; none has code of its own.
+
+mod buttons;
+mod inputs;
+mod last_call;
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
+use windtunnel_player::PlayerCommand;
+use windtunnel_view::model::controls::ControlsView;
+
+use crate::state::handle::PlayerHandle;
+
+pub(crate) use last_call::{AnswerLine, LastCallCard, answer_line};
+
+/// The state that the controls of a block share.
+#[derive(Clone, Copy)]
+struct Block {
+    player: PlayerHandle,
+    controls: StoredValue<Arc<Controls>>,
+    view: Memo<Option<Arc<ControlsView>>>,
+    /// The values of the fields and sliders that show nothing of the world.
+    values: RwSignal<Values>,
+    /// An error of the page itself, or none if the player's is shown.
+    own_error: RwSignal<Option<OwnError>>,
+}
+
+/// Something that takes the place of the player's error.
+#[derive(Clone, PartialEq)]
+enum OwnError {
+    /// The user has begun to correct the value.
+    Dismissed,
+    /// The file of the control with this index cannot be used, for this reason.
+    File(usize, String),
+}
+
+impl Block {
+    /// Uses the control with this index. `own` is its new value, if it has one.
+    fn press(self, index: usize, own: Option<String>) {
+        let mut values = self.values.get_untracked();
+        let name = self.controls.with_value(|controls| Some(controls.all.get(index)?.name.clone()));
+        values.extend(name.zip(own));
+        self.own_error.set(None);
+        self.player.dispatch(PlayerCommand::UseControl { index, values });
+    }
+
+    /// Returns the state of a control in the world.
+    fn state(self, index: usize) -> Memo<ControlState> {
+        Memo::new(move |_| {
+            let state = self.view.with(|view| view.as_ref()?.states.get(index).cloned());
+            state.unwrap_or(ControlState::Local)
+        })
+    }
+
+    /// Returns the error to show at a control.
+    fn error(self, index: usize) -> Memo<Option<String>> {
+        Memo::new(move |_| match self.own_error.get() {
+            Some(OwnError::File(control, why)) if control == index => Some(why),
+            Some(_) => None,
+            None => {
+                let refusal = self.view.with(|view| view.as_ref()?.refusal.clone())?;
+                (refusal.control == index).then_some(refusal.why)
+            }
+        })
+    }
+}
+
+/// Returns the controls that are in view, with their states.
+pub(crate) fn current(player: PlayerHandle) -> Memo<Option<Arc<ControlsView>>> {
+    Memo::new(move |_| player.model.read().controls.clone())
+}
+
+/// The controls that are in view. They keep what the user has entered until another block takes their place.
+#[component]
+pub(crate) fn ControlList() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let view = current(player);
+    let controls = Memo::new(move |_| view.with(|view| Some(Arc::clone(&view.as_ref()?.controls))));
+    move || {
+        let controls = controls.get()?;
+        let block = Block {
+            player,
+            controls: StoredValue::new(Arc::clone(&controls)),
+            view,
+            values: RwSignal::default(),
+            own_error: RwSignal::new(None),
+        };
+        let all = controls.all.iter().enumerate().map(|(index, it)| control(block, index, it));
+        Some(view! {
+            <div class="controls" role="group" aria-label="Controls">{all.collect_view()}</div>
+        })
+    }
+}
+
+/// Draws a control, and its error after it.
+fn control(block: Block, index: usize, control: &Control) -> AnyView {
+    let error = block.error(index);
+    let (class, drawn) = match &control.kind {
+        ControlKind::Heading => {
+            return view! { <h3 class="controls__heading">{control.label.clone()}</h3> }.into_any();
+        }
+        ControlKind::Button => ("control--button", buttons::button(block, index, control)),
+        ControlKind::Switch(switch) => {
+            ("control--button", buttons::switch(block, index, control, switch))
+        }
+        ControlKind::File => ("control--file", buttons::file(block, index, control)),
+        ControlKind::Field => ("control--field", inputs::field(block, index, control)),
+        ControlKind::Slider(steps) => {
+            ("control--slider", inputs::slider(block, index, control, steps))
+        }
+    };
+    let is_main = control.is_main;
+    view! {
+        <div class=format!("control {class}") class:main=move || is_main || error.read().is_some()>
+            {drawn}
+        </div>
+        {move || error.get().map(|why| view! { <p class="controls__error" id=error_id(index) role="alert">{why}</p> })}
+    }
+    .into_any()
+}
+
+/// Returns the ID of the element with the error of a control.
+fn error_id(index: usize) -> String {
+    format!("control-{index}-error")
+}
