@@ -7,8 +7,8 @@ use crate::panels::code::languages;
 use crate::state::handle::PlayerHandle;
 use crate::state::language::CodeLanguage;
 
-/// The characters that fit on a line of the column of controls.
-const WIDTH: usize = 36;
+/// The length from which a line is broken into arguments. Shorter ones wrap, which takes less height.
+const WIDTH: usize = 72;
 
 fn last_call() -> Memo<Option<LastCall>> {
     let view = super::current(expect_context::<PlayerHandle>());

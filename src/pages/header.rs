@@ -68,8 +68,8 @@ pub(crate) fn Header(
                     _ if is_comparing.get() => view! { <RunSwitch/> }.into_any(),
                     true => view! { <Steps lesson/> }.into_any(),
                     false if let Some(playground) = playground.get() => {
-                        let mark = playground.is_third_party.then_some("Third-party");
-                        view! { <span class="quiet">{mark}</span> }.into_any()
+                        let mark = || view! { <span class="header__mark quiet">"Third-party"</span> };
+                        playground.is_third_party.then(mark).into_any()
                     }
                     false => {
                         player.opened.track();

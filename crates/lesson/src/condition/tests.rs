@@ -106,6 +106,7 @@ fn every_attribute_and_event_can_be_asked_for() {
             SelectorKind::App => format!("app audit {name}"),
             SelectorKind::Key => format!("key us-east/config db.host {name}"),
             SelectorKind::Store => format!("store us-east/assets {name}"),
+            SelectorKind::Link => format!("link us-east/n1 us-east/n2 {name}"),
             SelectorKind::Object => format!("object us-east/assets 'a logo.png' {name}"),
         };
         let condition = Condition::parse(&text, 1).unwrap_or_else(|why| panic!("{text}: {why}"));

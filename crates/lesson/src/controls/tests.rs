@@ -1,1 +1,153 @@
-//! Tests
+//! Blocks of controls: their errors by line, their states, and what a press does.
+
+use std::sync::Arc;
+
+use windtunnel_console::Session;
+use windtunnel_engine::kernel::Span;
+
+use super::*;
+use crate::Lesson;
+use crate::playground::{self, TEMPLATE};
+use crate::third_party::{Audience, Review};
+
+/// The text before a block, which has 12 lines with the fence.
+const FRONT: &str = "---\ntitle: T\nsummary: S\ntopology:\n  east: n1\napps:\n  \
+    shop: east publisher subject=orders.new every=1s running=no\nsetup:\n  \
+    nats stream add ORDERS --subjects 'orders.>' --defaults\n---\nText.\n```controls\n";
+
+fn text(block: &str) -> String {
+    format!("{FRONT}{block}\n```\n")
+}
+
+/// Returns the first error of a block: its line in the block, and its words.
+fn first_error(block: &str) -> (u32, String) {
+    let verdict = Review::new(&text(block), Audience::Author).finish();
+    let error = verdict.errors().next().unwrap_or_else(|| panic!("no error in {block}"));
+    (error.line - 12, error.what.clone())
+}
+
+struct Bench {
+    controls: Arc<Controls>,
+    console: Session,
+    world: World,
+}
+
+impl Bench {
+    fn new(block: &str) -> Self {
+        let lesson = Lesson::parse("a.md", &text(block)).unwrap();
+        let controls = Arc::clone(lesson.playground_controls().unwrap());
+        Self { controls, console: Session::new("cli"), world: lesson.initial_world().unwrap() }
+    }
+
+    /// Uses a control, and lets all its commands end.
+    fn press(&mut self, index: usize, values: &[(&str, &str)]) -> Result<(), Refusal> {
+        let values =
+            values.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
+        let mut press = self.controls.press(index, &values, &self.console, &self.world)?;
+        while !press.is_over() {
+            for input in press.poll(&mut self.console, &self.world)? {
+                self.world.try_apply_input(&input).unwrap();
+            }
+            self.console.run(&mut self.world, Span::secs(10));
+        }
+        Ok(())
+    }
+
+    fn state(&self, index: usize) -> ControlState {
+        self.controls.states(&self.world).swap_remove(index)
+    }
+}
+
+#[test]
+fn the_published_playgrounds_and_the_template_have_no_findings() {
+    for text in playground::ALL.map(|it| it.text).into_iter().chain([TEMPLATE]) {
+        let verdict = Review::new(text, Audience::Author).finish();
+        assert_eq!(verdict.findings, [], "{text}");
+        assert!(verdict.lesson.unwrap().is_playground);
+    }
+}
+
+#[test]
+fn each_mistake_is_named_at_its_line() {
+    for (block, line, words) in [
+        ("knob: Turn", 1, "there are button, field"),
+        ("do: nats rtt", 1, "belongs below a control"),
+        ("button: Go", 1, "does nothing"),
+        ("button: Go\nvalue: stream ORDERS messages", 2, "has no value line"),
+        ("button go: Go\ndo: nats rtt", 1, "has no name"),
+        ("field: Key", 1, "field NAME: LABEL"),
+        ("field a: A\nfield a: B", 2, "another control has the name a"),
+        ("field a: A\nbutton: Go\ndo: nats pub x {b}", 3, "there are a"),
+        ("button: Go\ndo: nats pubb x y", 2, "pub"),
+        ("field a: A\nbutton: Go\ndo: nats {a} x", 3, "can only be an argument"),
+        ("button: Go\ndo: nats pub x {stream ORDERS size}", 2, "stream attribute"),
+        ("button: Go\ndo: fault crash {which app shop exists}", 2, "needs a condition with *"),
+        ("slider a: A", 1, "1 to 10"),
+        ("slider a: A, 5 to 1", 1, "a smaller value"),
+        ("slider a: A, 1 to 5\ndo: app set shop retries {a}", 1, "must also show it"),
+        ("slider a: A, 1 to 5\nvalue: event stored\ndo: nats rtt", 2, "state of a thing"),
+        ("slider a: A, 1 to 5\nvalue: stream NONE max-messages\ndo: nats rtt", 1, "no stream NONE"),
+        (
+            "slider a: A, 1 to 5\nvalue: app shop setting speed\ndo: nats rtt",
+            1,
+            "has no setting speed",
+        ),
+        ("switch: A\nvalue: app shop exists\non: nats rtt", 1, "off: COMMAND"),
+        ("button: Go\ndo: fault crash nobody", 1, "this control fails"),
+        ("button: Go\ndo: nats rtt\n```\n```run\nnats rtt", 4, "begin a step with ##"),
+    ] {
+        let (found, what) = first_error(block);
+        assert!(found == line && what.contains(words), "{block}: line {found}: {what}");
+    }
+}
+
+#[test]
+fn a_slider_shows_what_it_has_set_and_what_is_set_elsewhere() {
+    let mut bench = Bench::new(
+        "slider rate: Rate, 0 0.5 2\nvalue: app shop setting per-second\ndo: app set shop per-second {rate}\n\
+         button: Slow\ndo: app set shop every 4s",
+    );
+    assert_eq!(bench.state(0), ControlState::Value("0".to_owned()));
+    bench.press(0, &[("rate", "0.5")]).unwrap();
+    assert_eq!(bench.state(0), ControlState::Value("0.5".to_owned()));
+    bench.press(1, &[]).unwrap();
+    assert_eq!(bench.state(0), ControlState::Value("0.25".to_owned()));
+}
+
+#[test]
+fn a_switch_does_the_opposite_of_its_state() {
+    let mut bench = Bench::new(
+        "switch: Cut\nvalue: link shop n1 state == cut\non: fault cut shop n1\noff: fault heal shop n1",
+    );
+    for is_on in [true, false] {
+        bench.press(0, &[]).unwrap();
+        assert_eq!(bench.state(0), ControlState::Switch(is_on));
+    }
+}
+
+#[test]
+fn a_wrong_value_is_refused_at_its_field_before_any_command_runs() {
+    let mut bench = Bench::new(
+        "field to: Subject = orders.new\nbutton: Go\ndo: nats pub -J orders.new a\ndo: nats pub -J {to} b",
+    );
+    let before = bench.world.digest();
+    for wrong in ["a b", "", "a\nb", &"a".repeat(300)] {
+        assert_eq!(bench.press(1, &[("to", wrong)]).unwrap_err().control, 0, "{wrong}");
+    }
+    assert_eq!((bench.world.digest(), bench.console.entries().len()), (before, 0));
+}
+
+#[test]
+fn an_argument_may_be_a_query_and_a_failed_command_ends_the_press() {
+    let mut bench = Bench::new(
+        "button: Publish\ndo: nats pub -J orders.new a\n\
+         button: Remove\ndo: nats stream rmm ORDERS {message ORDERS last sequence} -f\nelse: It is empty.\n\
+         button: Fail\ndo: nats pub -J nowhere a\ndo: fault crash shop",
+    );
+    assert_eq!(bench.press(1, &[]).unwrap_err().why, "It is empty.");
+    bench.press(0, &[]).unwrap();
+    bench.press(1, &[]).unwrap();
+    assert_eq!(bench.press(1, &[]).unwrap_err().why, "It is empty.");
+    assert!(bench.press(2, &[]).unwrap_err().why.contains("no responders"));
+    assert!(bench.console.entries().iter().all(|entry| !entry.line.contains("crash")));
+}

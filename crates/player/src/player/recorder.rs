@@ -3,7 +3,7 @@
 
 use windtunnel_engine::client;
 use windtunnel_engine::client::user_program::ProgramInput;
-use windtunnel_engine::kernel::{BranchId, EventKind, Span};
+use windtunnel_engine::kernel::{BranchId, EventId, EventKind, LoggedInput, Span};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, Input, Note};
 use windtunnel_view::base::names::Names;
@@ -64,7 +64,7 @@ impl Recording {
             self.moments.retain(|moment| moment.role() != Role::Step);
             return pick_moments::effects(&self.moments, self.busy, false);
         };
-        self.moments.retain(|moment| action.causes(moment));
+        self.moments.retain(|moment| action.causes(moment) || moment.reason == Reason::News);
         let mut steps = pick_moments::effects(&self.moments, self.busy, false);
         // A step that the summary would only repeat, or at which it stands, is no step of its own.
         steps.pop_if(|last| last.cursor.position == to.position || last.story == summary.story);
@@ -174,12 +174,15 @@ impl Recorder {
             action: None,
             summary: None,
         });
-        if self.sums_up && step.input && recording.action.is_none() {
-            let input = timeline.inputs().last().map(|logged| &logged.input);
-            recording.action = input.filter(|input| !input.is_reply()).map(|input| Action {
-                first_event: step.first,
-                is_call: matches!(input, Input::Call { .. }),
-            });
+        let input = timeline.inputs().last().filter(|last| last.position + 1 == world.position());
+        if let Some(LoggedInput { input, .. }) = input
+            && self.sums_up
+            && recording.action.is_none()
+            && !input.is_reply()
+        {
+            let is_call = matches!(input, Input::Call { .. });
+            let has_traffic = is_busy(world);
+            recording.action = Some(Action { first_event: step.first, is_call, has_traffic });
         }
         recording.has_burst = recording.has_burst || world.burst().is_some();
         if step.input || step.fault {
@@ -195,15 +198,10 @@ impl Recorder {
         }
         let Some(story) = caption::story(Names::new(world), &step) else { return };
         let wanted = is_explained && lesson.is_about(timeline, step);
-        let mut new = Moment { wanted, ..moment(timeline, step, story, recording.busy) };
         // The setup of a playground is no action of the user.
-        if self.sums_up
-            && new.root.0 < timeline.history().start().sim().trace().len()
-            && new.reason == Reason::Action
-            && !new.is_fault()
-        {
-            new.reason = Reason::Routine;
-        }
+        let start = timeline.history().start().sim().trace().len();
+        let since = EventId(if self.sums_up { start } else { 0 });
+        let new = Moment { wanted, ..moment(timeline, step, story, recording.busy, since) };
         let action = recording.action.filter(|action| action.causes(&new));
         recording.moments.push(new);
         if let Some(action) = action {
@@ -241,12 +239,12 @@ impl Recorder {
     }
 }
 
-/// Returns the moment of the latest step, which has this story.
-fn moment(timeline: &Timeline, step: Hop, story: Story, busy: bool) -> Moment {
+/// Returns the moment of the latest step, which has this story. Events before `since` are no actions.
+fn moment(timeline: &Timeline, step: Hop, story: Story, busy: bool, since: EventId) -> Moment {
     let names = Names::new(timeline.world());
     let event = story.caption.event.unwrap_or(step.first);
     let chain: Vec<&Event> = causes(names, event).take(CAUSES).collect();
-    let reason = match reason(names, &chain, &story) {
+    let reason = match reason(names, &chain, &story, since) {
         Reason::News | Reason::Expiry if busy && is_usual(timeline, &story) => Reason::Routine,
         reason => reason,
     };
@@ -278,9 +276,9 @@ fn is_usual(timeline: &Timeline, story: &Story) -> bool {
 }
 
 /// Returns the reason to tell the story of an event, which is the first of these causes.
-fn reason(names: Names<'_>, chain: &[&Event], story: &Story) -> Reason {
+fn reason(names: Names<'_>, chain: &[&Event], story: &Story, since: EventId) -> Reason {
     let (Some(event), Some(root)) = (chain.first(), chain.last()) else { return Reason::Routine };
-    let is_followed = |event: &Event| is_followed(names, event);
+    let is_followed = |event: &Event| event.id >= since && is_followed(names, event);
     let follows = match &event.kind {
         EventKind::Note(Note::Server(server::Note::Removed { reason: Removal::Age, .. })) => {
             return Reason::Expiry;

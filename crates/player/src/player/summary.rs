@@ -14,12 +14,18 @@ pub(super) struct Action {
     pub(super) first_event: EventId,
     /// True if it is a call of a client, and no fault or change of a setting.
     pub(super) is_call: bool,
+    /// True if applications run by themselves meanwhile.
+    pub(super) has_traffic: bool,
 }
 
 impl Action {
     /// Returns whether a moment follows from it.
     pub(super) fn causes(self, moment: &Moment) -> bool {
-        moment.reason != Reason::Routine && moment.root >= self.first_event
+        if moment.reason == Reason::Routine {
+            // A copy may have waited for a timer, which hides its cause.
+            return !self.has_traffic && moment.role() == Role::Effect;
+        }
+        moment.root >= self.first_event
     }
 
     /// Returns the moment that sums up these moments; none if none of them follows from it. Until there is a

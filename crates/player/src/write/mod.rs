@@ -125,7 +125,6 @@ fn has_exercise(lesson: &Lesson) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_lesson::playground;
     use windtunnel_lesson::third_party::{Audience, Review};
 
     #[test]

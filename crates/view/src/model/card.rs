@@ -23,13 +23,15 @@ pub struct Card {
 /// A key with its revisions, or an object with its chunks.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct CardRow {
+    /// Its whole area.
+    pub rect: Rect,
     /// Its labels: name, and value or state.
     pub words: Vec<Label>,
     /// Its revisions or chunks.
     pub cells: Vec<Cell>,
     /// The places of missing chunks.
     pub gaps: Vec<Rect>,
-    /// The message that a click on the labels selects: the newest revision, or the meta message.
+    /// The message that a click beside its cells selects: the newest revision, or the meta message.
     pub meta: Option<Entity>,
     /// The place of a rejected update: a red cross beside the newest cell.
     pub lost: Option<Point>,

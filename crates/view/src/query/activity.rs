@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use windtunnel_engine::client::app_config::{Publisher, Source};
-use windtunnel_engine::client::{Activity, App, Behaviour, Client, Task};
+use windtunnel_engine::client::{Activity, App, Behaviour, Call, Client, Task};
 use windtunnel_engine::kernel::Time;
 
 use crate::base::format::count;
@@ -52,10 +52,20 @@ fn settings_summary(values: &BTreeMap<String, String>, room: usize) -> String {
     texts.find(|text| text.chars().count() <= room).unwrap_or_else(|| text(room))
 }
 
+/// Returns whether an app is switched off. A publisher without a rate is not, if a person publishes with it.
+pub(crate) fn is_off(client: &Client) -> bool {
+    let is_publisher =
+        client.app().is_some_and(|app| matches!(**app.behaviour(), Behaviour::Publisher(_)));
+    let is_used =
+        || client.ops().any(|(_, op)| !op.own && matches!(*op.call, Call::JsPublish { .. }));
+    client.activity() == Some(Activity::Off) && !(is_publisher && is_used())
+}
+
 /// Describes the current activity: "working on 7".
 pub(crate) fn words(client: &Client) -> Option<String> {
     let program = client.app()?;
     Some(match client.activity()? {
+        Activity::Off if !is_off(client) => "publishes by hand".to_owned(),
         Activity::Off => "switched off".to_owned(),
         Activity::Preparing { why } => why.to_string(),
         Activity::Says { what } => what.to_string(),

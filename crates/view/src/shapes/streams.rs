@@ -108,8 +108,11 @@ fn card(card: &Card, tape: &Tape) -> Shape {
     for row in &card.rows {
         let words = row.words.iter().map(Shape::label);
         match &row.meta {
-            Some(meta) => shapes
-                .push(Shape::group("object-row").attr("data-entity", meta.id()).children(words)),
+            Some(meta) => {
+                let area = Shape::rect("object-row__area", row.rect, 0.0).attr("fill-opacity", "0");
+                let group = Shape::group("object-row").attr("data-entity", meta.id());
+                shapes.push(group.child(area).children(words));
+            }
             None => shapes.extend(words),
         }
         shapes.extend(row.cells.iter().map(|part| cell(part, tape.is_unreachable(part))));

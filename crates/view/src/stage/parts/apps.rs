@@ -112,7 +112,7 @@ fn app(view: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect:
         chips: Vec::new(),
         timer: None,
         state,
-        is_off: client.and_then(Client::activity) == Some(Activity::Off),
+        is_off: client.is_some_and(activity::is_off),
         connected_to: world.connected_to(process),
         button,
         mark: mark(view.names, view.faults, process, rect.w)

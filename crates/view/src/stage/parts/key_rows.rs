@@ -96,6 +96,7 @@ impl KeyColumns {
         let style = if key.is_live() { TextStyle::SmallMono } else { TextStyle::Small };
         let shown = fit(&value, style, self.expiry - self.value - APART);
         let mut drawn = CardRow {
+            rect: row,
             words: vec![
                 in_row(name, row, self.name, TextStyle::Mono, Token::Text),
                 in_row(shown, row, self.value, style, tone),

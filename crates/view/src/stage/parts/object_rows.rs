@@ -72,6 +72,7 @@ impl ObjectColumns {
         let name = fit_name(words.name, TextStyle::Mono, self.name_end - row.x + 0.1);
         let bytes = words.size.map(size).unwrap_or_default();
         let mut drawn = CardRow {
+            rect: row,
             words: vec![in_row(name, row, row.x, TextStyle::Mono, Token::Text)],
             a11y: format!(
                 "{}: {}",

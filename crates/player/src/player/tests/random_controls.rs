@@ -1,0 +1,226 @@
+//! The controls of each playground in random order, with extreme and hostile values.
+
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::Rng;
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
+use windtunnel_lesson::link::{Link, SceneRef};
+use windtunnel_lesson::playground::{self, Published};
+use windtunnel_view::model::controls::Answer;
+
+use super::*;
+
+/// The number of things that a visitor does in one run.
+const ACTIONS: usize = 40;
+
+/// Texts for fields: usual ones, extreme ones, and those that try to be a part of the command.
+const TEXTS: [&str; 22] = [
+    "a",
+    "orders.new",
+    "x.orders.>",
+    "*.orders.*",
+    "4",
+    "0",
+    "-1",
+    "99999999999999999999",
+    "",
+    " ",
+    "-f",
+    "--help",
+    "a b",
+    "'; fault dark us-east '",
+    "\"}]} --source X",
+    "a\nfault dark us-east",
+    "{key}",
+    "{{",
+    ">",
+    "é😀\u{202e}",
+    "<img src=x>",
+    "../\\",
+];
+
+struct Visitor {
+    player: Player,
+    playground: Arc<Lesson>,
+    controls: Arc<Controls>,
+    rng: Rng,
+    /// What was done, for the message of a failure.
+    log: Vec<String>,
+}
+
+impl Visitor {
+    fn new(published: Published, seed: u64) -> Self {
+        let playground = Arc::new(Lesson::parse(published.file, published.text).unwrap());
+        Self {
+            player: Player::for_lesson(Arc::clone(&playground)).unwrap(),
+            controls: Arc::clone(playground.playground_controls().unwrap()),
+            playground,
+            rng: Rng::new(seed),
+            log: vec![format!("{} with seed {seed}", published.file)],
+        }
+    }
+
+    fn below(&mut self, count: usize) -> usize {
+        self.rng.below(count as u64) as usize
+    }
+
+    /// Returns a value for a control that has one: often its usual one, or an end of its slider.
+    fn value(&mut self, control: &Control) -> Option<String> {
+        match &control.kind {
+            ControlKind::Field if control.query.is_none() && self.below(2) == 0 => None,
+            ControlKind::Field => Some(TEXTS[self.below(TEXTS.len())].to_owned()),
+            ControlKind::Slider(steps) => {
+                let all = steps.all();
+                let index = [0, all.len() - 1, self.below(all.len())][self.below(3)];
+                Some(all[index].value.clone())
+            }
+            _ => None,
+        }
+    }
+
+    fn states(&mut self) -> Vec<ControlState> {
+        self.player.view_model().controls.unwrap().states.clone()
+    }
+
+    fn pass(&mut self, ms: usize) {
+        for _ in 0..ms / 100 {
+            self.player.tick(100.0);
+        }
+        finish_work(&mut self.player);
+    }
+
+    /// Lets the commands of all presses end.
+    fn finish_presses(&mut self) {
+        for _ in 0..1_200 {
+            if !self.player.playback.is_command_running() {
+                return;
+            }
+            self.pass(100);
+        }
+        panic!("a command never ends: {:#?}", self.log);
+    }
+
+    fn use_control(&mut self, index: usize, values: Values) {
+        self.log.push(format!("{} {values:?}", self.controls.all[index].label));
+        self.player.dispatch(PlayerCommand::UseControl { index, values });
+        finish_work(&mut self.player);
+    }
+
+    /// Uses a random control, and checks that it agrees with the world.
+    fn use_random_control(&mut self) {
+        let controls = Arc::clone(&self.controls);
+        let index = self.below(controls.all.len());
+        let control = &controls.all[index];
+        if control.actions.is_empty() || control.kind == ControlKind::File {
+            return;
+        }
+        let is_local = |it: &&Control| it.query.is_none() || it.name == control.name;
+        let mut values = Values::new();
+        for other in controls.all.iter().filter(is_local) {
+            values.extend(self.value(other).map(|value| (other.name.clone(), value)));
+        }
+        let shows_world = self.states()[index] != ControlState::Local;
+        if shows_world && self.player.playback.timeline.at_head() {
+            // Its result is compared below, so no earlier press may change the same.
+            self.finish_presses();
+        }
+        let before = self.states().swap_remove(index);
+        let digest = self.player.world().digest();
+        self.use_control(index, values.clone());
+        let view = self.player.view_model().controls.unwrap();
+        if view.refusal.as_ref().is_some_and(|refusal| !refusal.is_answer) {
+            assert_eq!(self.player.world().digest(), digest, "{:#?}", self.log);
+            return;
+        }
+        if !shows_world {
+            return;
+        }
+        self.finish_presses();
+        let after = self.states().swap_remove(index);
+        let has_failed = self.player.playback.presses.refusal().is_some();
+        let agrees = match (&control.kind, &after) {
+            _ if has_failed => true,
+            (ControlKind::Switch(_), _) => after != before,
+            (ControlKind::Slider(steps), ControlState::Value(now)) => {
+                steps.position(now) == steps.position(&values[&control.name])
+            }
+            (_, now) => *now == ControlState::Value(values[&control.name].clone()),
+        };
+        assert!(agrees, "{before:?} became {after:?}: {:#?}", self.log);
+    }
+
+    fn act(&mut self) {
+        let command = match self.below(12) {
+            0 => PlayerCommand::Undo,
+            1 => PlayerCommand::Skip,
+            2 => PlayerCommand::StepBack,
+            3 => PlayerCommand::Pause,
+            _ => {
+                self.use_random_control();
+                let ms = [0, 100, 1_000, 4_000][self.below(4)];
+                return self.pass(ms);
+            }
+        };
+        self.log.push(format!("{command:?}"));
+        self.player.dispatch(command);
+        finish_work(&mut self.player);
+        self.player.dispatch(PlayerCommand::Play);
+    }
+
+    /// Checks that a link leads to the same world, with the same states of the controls.
+    fn check_link(&mut self) {
+        let start = self.player.playback.timeline.history().start();
+        let link = self.player.link(SceneRef::Own(Box::new(start.topology().clone())));
+        let link = Link::decode(&link.shareable().unwrap()).unwrap();
+        assert_eq!(link.lesson.as_ref().unwrap().file, *self.playground.file);
+        let source = Source::Lesson(Arc::clone(&self.playground), LessonStart::Link(link));
+        let mut other = Player::open(source).unwrap();
+        assert_eq!(other.world().digest(), self.player.world().digest(), "{:#?}", self.log);
+        assert_eq!(other.view_model().controls.unwrap().states, self.states());
+    }
+
+    /// Checks that the controls alone lead back to a world in which the first button works.
+    fn check_way_out(&mut self) {
+        self.player.dispatch(PlayerCommand::Last);
+        finish_work(&mut self.player);
+        for (index, state) in self.states().into_iter().enumerate() {
+            if state == ControlState::Switch(true) {
+                self.use_control(index, Values::new());
+            }
+        }
+        self.player.dispatch(PlayerCommand::Play);
+        self.pass(30_000);
+        let first = self.controls.all.iter().position(|it| it.kind == ControlKind::Button).unwrap();
+        self.use_control(first, Values::new());
+        self.finish_presses();
+        let view = self.player.view_model().controls.unwrap();
+        let answer = view.last_call.as_ref().map(|call| &call.answer);
+        let works = view.refusal.is_none() && matches!(answer, Some(Answer::Value(_)));
+        assert!(works, "{answer:?} {:?}: {:#?}", view.refusal, self.log);
+    }
+}
+
+fn visit(seeds: std::ops::Range<u64>) {
+    for seed in seeds {
+        for published in playground::ALL {
+            let mut visitor = Visitor::new(published, seed);
+            for _ in 0..ACTIONS {
+                visitor.act();
+            }
+            visitor.check_link();
+            visitor.check_way_out();
+        }
+    }
+}
+
+#[test]
+fn random_presses_lead_to_no_dead_end_and_their_link_replays_them() {
+    visit(0..3);
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn so_do_many_more() {
+    visit(3..20);
+}
