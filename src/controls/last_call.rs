@@ -23,11 +23,18 @@ pub(crate) fn LastCallCard() -> impl IntoView {
     let code = Memo::new(move |_| {
         call.with(|call| Some(call.as_ref()?.code.brief_text(language.get(), WIDTH)))
     });
+    // Here it moves no button away, and no earlier success stands beside it.
+    let view = super::current(expect_context::<PlayerHandle>());
+    let refusal =
+        Memo::new(move |_| view.with(|view| view.as_ref()?.refusal_of_button().map(str::to_owned)));
     view! {
         <section class="last-call" aria-labelledby="last-call">
             <h3 id="last-call">"Your last call"</h3>
             {languages()}
-            <div class="last-call__box">
+            {move || refusal.get().map(|why| view! {
+                <p class="last-call__box answer--error" role="alert">{format!("✕ {why}")}</p>
+            })}
+            <div class="last-call__box" tabindex="0" role="group" aria-labelledby="last-call" hidden=move || refusal.read().is_some()>
                 {move || match code.get() {
                     Some(code) => view! { <pre tabindex="0">{code}</pre> }.into_any(),
                     None => view! { <p class="quiet">"Press a button to see its code and its answer."</p> }.into_any(),
@@ -41,7 +48,7 @@ pub(crate) fn LastCallCard() -> impl IntoView {
 
 /// The answer to the last call, if there is one.
 #[component]
-pub(crate) fn AnswerLine() -> impl IntoView {
+pub(super) fn AnswerLine() -> impl IntoView {
     let call = last_call();
     let answer = Memo::new(move |_| call.with(|call| Some(call.as_ref()?.answer.clone())));
     move || answer.get().map(answer_line)

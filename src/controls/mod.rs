@@ -13,7 +13,8 @@ use windtunnel_view::model::controls::ControlsView;
 
 use crate::state::handle::PlayerHandle;
 
-pub(crate) use last_call::{AnswerLine, LastCallCard, answer_line};
+use last_call::AnswerLine;
+pub(crate) use last_call::{LastCallCard, answer_line};
 
 /// The state that the controls of a block share.
 #[derive(Clone, Copy)]
@@ -25,6 +26,8 @@ struct Block {
     values: RwSignal<Values>,
     /// An error of the page itself, or none if the player's is shown.
     own_error: RwSignal<Option<OwnError>>,
+    /// True once one of its controls was used.
+    is_used: RwSignal<bool>,
 }
 
 /// Something that takes the place of the player's error.
@@ -43,6 +46,7 @@ impl Block {
         let name = self.controls.with_value(|controls| Some(controls.all.get(index)?.name.clone()));
         values.extend(name.zip(own));
         self.own_error.set(None);
+        self.is_used.set(true);
         self.player.dispatch(PlayerCommand::UseControl { index, values });
     }
 
@@ -59,6 +63,7 @@ impl Block {
         Memo::new(move |_| match self.own_error.get() {
             Some(OwnError::File(control, why)) if control == index => Some(why),
             Some(_) => None,
+            None if !self.is_used.get() => None,
             None => {
                 let refusal = self.view.with(|view| view.as_ref()?.refusal.clone())?;
                 (refusal.control == index).then_some(refusal.why)
@@ -74,7 +79,11 @@ pub(crate) fn current(player: PlayerHandle) -> Memo<Option<Arc<ControlsView>>> {
 
 /// The controls that are in view. They keep what the user has entered until another block takes their place.
 #[component]
-pub(crate) fn ControlList() -> impl IntoView {
+pub(crate) fn ControlList(
+    /// True if the answer to their last call follows them.
+    #[prop(optional)]
+    shows_answer: bool,
+) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let view = current(player);
     let controls = Memo::new(move |_| view.with(|view| Some(Arc::clone(&view.as_ref()?.controls))));
@@ -86,10 +95,12 @@ pub(crate) fn ControlList() -> impl IntoView {
             view,
             values: RwSignal::default(),
             own_error: RwSignal::new(None),
+            is_used: RwSignal::new(false),
         };
         let all = controls.all.iter().enumerate().map(|(index, it)| control(block, index, it));
         Some(view! {
             <div class="controls" role="group" aria-label="Controls">{all.collect_view()}</div>
+            <Show when=move || shows_answer && block.is_used.get()><AnswerLine/></Show>
         })
     }
 }

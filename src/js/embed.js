@@ -11,7 +11,18 @@
   const script = /** @type {HTMLScriptElement | null} */ (document.currentScript);
   const SITE = script?.src || /\bhttps?:\/\/.+?(?=:\d+:\d+)/.exec(new Error().stack ?? "")?.[0];
   /** The attributes that choose the frame's address. */
-  const CONTENT = ["lesson", "scene", "demo", "playground", "link", "src", "panels", "start", "present", "tick"];
+  const CONTENT = [
+    "lesson",
+    "scene",
+    "demo",
+    "playground",
+    "link",
+    "src",
+    "panels",
+    "start",
+    "present",
+    "tick",
+  ];
   /** The time that a loaded frame has to say that it is ours, in milliseconds. */
   const READY_TIMEOUT_MS = 3000;
   const STYLE = `
@@ -301,7 +312,9 @@
     }
 
     #title() {
-      const name = ["lesson", "demo", "scene", "playground", "src"].map((kind) => this.getAttribute(kind)).find(Boolean);
+      const name = ["lesson", "demo", "scene", "playground", "src"]
+        .map((kind) => this.getAttribute(kind))
+        .find(Boolean);
       const words = name?.replace(/^.*\/|\.\w+$/g, "").replaceAll("-", " ");
       return this.title || `Windtunnel: ${words ?? "NATS JetStream"}`;
     }

@@ -123,7 +123,8 @@
     if (heading) heading.textContent = value("title") ?? heading.textContent;
     const summary = document.createElement("p");
     summary.className = "still__summary";
-    summary.textContent = `${value("summary") ?? ""}\nA third-party lesson, played by Windtunnel.`;
+    const kind = /^```controls/m.test(markdown) && !/^## /m.test(markdown) ? "playground" : "lesson";
+    summary.textContent = `${value("summary") ?? ""}\nA third-party ${kind}, played by Windtunnel.`;
     document.querySelector(".still__summary")?.remove();
     document.querySelector("#still .still__picture")?.append(summary);
     return true;

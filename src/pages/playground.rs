@@ -5,7 +5,7 @@ use leptos_use_media_query::use_media_query;
 use windtunnel_lesson::page;
 
 use super::lesson::{ThirdPartyNotes, prose};
-use crate::controls::{self, AnswerLine, ControlList, LastCallCard};
+use crate::controls::{self, ControlList, LastCallCard};
 use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::lesson_loader::LessonLoader;
@@ -79,7 +79,7 @@ pub(super) fn StepControls() -> impl IntoView {
     let has_controls = Memo::new(move |_| view.read().is_some());
     view! {
         <Show when=move || has_controls.get()>
-            <div class="step-controls bar"><ControlList/><AnswerLine/></div>
+            <div class="step-controls bar"><ControlList shows_answer=true/></div>
         </Show>
     }
 }

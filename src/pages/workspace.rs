@@ -17,6 +17,9 @@ use crate::state::lesson_loader::LessonLoader;
 use crate::state::panels::Panels;
 use crate::state::viewport;
 
+/// The width of the drawer in a playground, in percent of the window's.
+const WIDTH_BESIDE_CONTROLS: u8 = 28;
+
 /// Everything below the header.
 #[component]
 pub(super) fn Workspace(
@@ -39,6 +42,12 @@ pub(super) fn Workspace(
             .then(|| lesson.with(|view| view.as_ref().map(|view| view.file.clone())))
     });
     let is_playground = Memo::new(move |_| loader.playground.read().is_some());
+    // Beside the controls, the drawer leaves more of the stage at first.
+    Effect::new(move || {
+        if is_playground.get() {
+            panels.width.update(|width| *width = (*width).min(WIDTH_BESIDE_CONTROLS));
+        }
+    });
     let is_loading = move || column.get() == Some(None);
     // The place for a new stream would distract from most steps.
     let is_guided = Memo::new(move |_| {

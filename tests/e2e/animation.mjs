@@ -9,8 +9,8 @@ import { startHost } from "./support/host.mjs";
 import { caption } from "./support/page.mjs";
 import { PATIENCE, started } from "./support/wait.mjs";
 
-const FILE = process.argv[2] ?? fileURLToPath(new URL("../../docs/leader.png", import.meta.url));
-const SIZE = { width: 840, height: 560 };
+const FILE = process.argv[2] ?? fileURLToPath(new URL("../../docs/playground.png", import.meta.url));
+const SIZE = { width: 960, height: 600 };
 /** How much time passes on the page from frame to frame, and how long a frame is shown. */
 const STEP_MS = 100;
 const SHOWN_MS = 80;
@@ -77,47 +77,31 @@ try {
   page.setDefaultTimeout(PATIENCE);
   await page.addInitScript(hideServiceWorkers);
   const cutter = await browser.newPage();
-  await page.goto(`${host.url}scene-one-order.html?embed=1&start=auto&theme=dark`);
+  await page.goto(`${host.url}playground-mirror.html?embed=1&start=auto&theme=light`);
   await started(page);
   await page.locator(".server").first().waitFor();
   await page.clock.install();
   await page.clock.pauseAt(Date.now() + 1000);
 
   const frames = [];
-  /** Lets time pass, and records it unless `filmed` is false. */
-  const pass = async (ms, filmed = true) => {
+  /** Lets time pass, and records it. */
+  const pass = async (ms) => {
     for (let gone = 0; gone < ms; gone += STEP_MS) {
       await page.clock.runFor(STEP_MS);
-      if (!filmed) continue;
       const frame = await cutter.evaluate(changed, (await page.screenshot()).toString("base64"));
       if (frame) frames.push({ ...frame, ms: SHOWN_MS });
       else frames.at(-1).ms += SHOWN_MS;
     }
   };
-  const point = async (selector, button) => {
-    const { x, y, width, height } = await page.locator(selector).first().boundingBox();
-    await page.mouse.move(x + width / 2, y + height / 2);
-    if (button) await page.mouse.click(x + width / 2, y + height / 2, { button });
-  };
-  const publish = async () => {
-    await point(".press", "left");
-    await page.mouse.move(0, 0);
-  };
+  const slide = (name, step) => page.getByRole("slider", { name }).fill(String(step));
 
-  for (let n = 0; n < 3; n += 1) {
-    await publish();
-    await pass(6000, false);
-  }
   await pass(600);
-  await point(".server.crowned .server__hex", "right");
-  await pass(200);
-  await point(".menu__item:has-text('Kill')");
-  await pass(600);
-  await point(".menu__item:has-text('Kill')", "left");
-  await page.mouse.move(0, 0);
-  await pass(4800);
-  await publish();
-  await pass(5000);
+  await page.getByRole("button", { name: "Publish an order" }).dispatchEvent("click");
+  await pass(2400);
+  await slide("Latency", 15);
+  await pass(1000);
+  await slide("Orders a second", 3);
+  await pass(4000);
   frames.at(-1).ms += 1000;
 
   const film = animation(SIZE, frames);

@@ -44,7 +44,8 @@ test("an app is added to a scene, and the scene is left for another", async ({ p
   });
 
   await test.step("another scene is one choice away", async () => {
-    await page.getByTestId("scenes").selectOption("three-retentions");
+    await page.getByTestId("scenes").locator("summary").click();
+    await page.locator('.places__menu a[href="scene-three-retentions.html"]').click();
     await page.waitForURL(/scene-three-retentions\.html$/);
     await started(page);
     for (const stream of ["LIMITS", "INTEREST", "WORK"]) {

@@ -245,8 +245,8 @@ test("leaving a page while the engine loads is no failure", async ({ page, load 
   await load("", { host: { halfway: () => halfway() } });
   await page.waitForFunction(() => Math.abs(document.getElementById("loaded").position - 0.5) < 1e-6);
   halfway = () => {};
-  await page.getByRole("link", { name: "Open the sandbox" }).click();
-  await page.waitForURL(/scene-one-order/);
+  await page.getByRole("link", { name: "Open the playgrounds" }).click();
+  await page.waitForURL(/playground-key-value/);
   await started(page);
 });
 

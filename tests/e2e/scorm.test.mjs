@@ -1,7 +1,7 @@
 // The packages that the page makes, in scorm-again: a SCORM runtime that is not ours, and that
 // refuses values and calls which the standard does not allow.
 
-import { readdirSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { atStep, COURSE_WINDOW, folderWith, frameOf, learn, start } from "./support/course.mjs";
@@ -70,6 +70,21 @@ function kept({ suspend_data, core: { lesson_status, lesson_location } }) {
 }
 
 const completed = (page) => page.waitForFunction(() => committed?.core.lesson_status === "completed");
+
+test("a playground in a package is complete after its first action", async ({ page }) => {
+  await pack(folder, "play", ["Mirror (playground)"]);
+  await page.goto("./");
+  const manifest = readFileSync(join(folder, "play", "imsmanifest.xml"), "utf8");
+  const frame = await begin(page, {
+    href: /<resource [^>]*href="([^"]+)"/.exec(manifest)[1],
+    course: "play",
+  });
+  await start(frame);
+  expect(await page.evaluate(() => API.cmi.core.lesson_status)).not.toBe("completed");
+  await button(frame, "Publish an order").click();
+  await completed(page);
+  await leave(page);
+});
 
 test.describe("a package with two lessons", () => {
   // In one worker, so that the package is made only once.

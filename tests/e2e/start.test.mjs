@@ -63,12 +63,12 @@ test("lessons and scenes are a key away, and the name leads back", async ({ page
   const arrive = (address) => page.waitForURL(address).then(() => started(page));
   await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
   await expect(page.locator("#lessons .card")).toHaveCount(LESSONS.length);
-  await expect(page.locator("#scenes .card")).toHaveCount(10);
+  await expect(page.locator("#scenes .card")).toHaveCount(6);
   const about = await page.locator("#lessons h3").allTextContents();
   expect(about.slice(0, 3)).toEqual(["Start here", "Streams and replicas", "Consumers and workers"]);
   await page.getByRole("link", { name: "Lessons", exact: true }).focus();
   for (let n = 0; n < 60; n += 1) {
-    if (await page.evaluate(() => document.activeElement.matches('.card[href*="work-queue"]'))) break;
+    if (await page.evaluate(() => document.activeElement.matches('.card[href*="lesson-work-queue"]'))) break;
     await page.keyboard.press("Tab");
   }
   await page.keyboard.press("Enter");
@@ -77,14 +77,17 @@ test("lessons and scenes are a key away, and the name leads back", async ({ page
   await page.locator("a.brand").click();
   await arrive(/\/(index\.html)?(#.*)?$/);
   await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
-  await page.getByRole("link", { name: /^A work queue/ }).click();
-  await arrive(/scene-work-queue/);
+  await page
+    .locator("#playgrounds")
+    .getByRole("link", { name: /^Work queue/ })
+    .click();
+  await arrive(/playground-work-queue/);
   await expect(page.locator(".tape", { hasText: "TASKS" })).toBeVisible();
-  await expect(page).toHaveURL(/\/scene-work-queue\.html$/);
+  await expect(page).toHaveURL(/\/playground-work-queue\.html$/);
   await page.goBack();
   await started(page);
   await expect(page.locator(".card").nth(LESSONS.length)).toBeVisible();
-  await page.getByRole("link", { name: "Open the sandbox" }).click();
+  await page.getByRole("link", { name: /^One order/ }).click();
   await arrive(/scene-one-order/);
   await expect(page.getByTestId("first-step")).toBeVisible();
   await expect(page).toHaveURL(/\/scene-one-order\.html$/);

@@ -18,7 +18,7 @@ pub const WIDTH: usize = 60;
 /// Returns the warnings about a lesson's text.
 pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
     let mut found = guessing::advice(lesson);
-    if lesson.takeaway.is_empty() {
+    if lesson.takeaway.is_empty() && !lesson.is_playground {
         let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
         found.push(Diagnostic::new(1, why));
     }

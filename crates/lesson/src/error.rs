@@ -46,5 +46,8 @@ pub(super) fn unknown<'a>(
     known: impl IntoIterator<Item = &'a str>,
 ) -> String {
     let known: Vec<&str> = known.into_iter().collect();
-    format!("{what} {word:?} is not known; there are {}", known.join(", "))
+    // The flags of the CLI abbreviate this word.
+    let near = windtunnel_console::nearest(&word.replace("msg", "message"), known.iter().copied());
+    let guess = near.map(|near| format!(" (did you mean {near}?)")).unwrap_or_default();
+    format!("{what} {word:?} is not known{guess}; there are {}", known.join(", "))
 }

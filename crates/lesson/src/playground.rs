@@ -7,7 +7,7 @@ use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::world::World;
 
 use crate::condition::Query;
-use crate::controls::{ControlAction, ControlKind, Controls, Values};
+use crate::controls::{ControlAction, ControlKind, Controls, Press, Refusal, Values};
 use crate::error::Diagnostic;
 use crate::model::{Lesson, Part, Step};
 
@@ -48,6 +48,12 @@ pub const ALL: [Published; 5] = [
 
 /// The playground that authors begin with.
 pub const TEMPLATE: &str = include_str!("../../../docs/playground-template.md");
+
+/// Returns whether the text of a file has controls, but no steps.
+pub fn is_playground(text: &str) -> bool {
+    text.lines().any(|line| line.trim_end() == "```controls")
+        && text.lines().all(|line| !line.starts_with("## "))
+}
 
 impl Published {
     /// Returns the playground with this file.
@@ -94,18 +100,8 @@ pub(crate) fn broken_controls(controls: &Controls, world: &World) -> Vec<Diagnos
         };
         if let Some(why) = queries.into_iter().find_map(|query| query.missing_in(world)) {
             errors.push(Diagnostic::new(control.line, why));
-            continue;
-        }
-        // With other values, or in another state of the world, these may work.
-        let needs_more = control.kind == ControlKind::File
-            || control.actions.iter().any(ControlAction::has_query);
-        let mut values = Values::new();
-        if let ControlKind::Slider(steps) = &control.kind {
-            values.insert(control.name.clone(), steps.all()[0].value.clone());
-        }
-        if let Err(refusal) = controls.press(index, &values, &Session::new("cli"), world)
+        } else if let Some(Err(refusal)) = first_press(controls, index, world)
             && refusal.control == index
-            && !needs_more
         {
             errors.push(Diagnostic::new(
                 control.line,
@@ -114,4 +110,45 @@ pub(crate) fn broken_controls(controls: &Controls, world: &World) -> Vec<Diagnos
         }
     }
     errors
+}
+
+/// Returns the controls whose commands get an error if they are used first. An author may want that.
+pub(crate) fn failing_controls(controls: &Controls, start: &World) -> Vec<Diagnostic> {
+    let failing = controls.all.iter().enumerate().filter_map(|(index, control)| {
+        let press = first_press(controls, index, start)?.ok()?;
+        let why = run_briefly(press, start.clone()).err()?.why;
+        Some(Diagnostic::new(control.line, format!("at first, this control gets an error: {why}")))
+    });
+    failing.collect()
+}
+
+/// Prepares a use of a control with the values that it has at first. Returns none if it needs a file, or
+/// something that the world may have only later.
+fn first_press(controls: &Controls, index: usize, world: &World) -> Option<Result<Press, Refusal>> {
+    let control = controls.all.get(index)?;
+    if control.kind == ControlKind::File || control.actions.iter().any(ControlAction::has_query) {
+        return None;
+    }
+    let mut values = Values::new();
+    if let ControlKind::Slider(steps) = &control.kind {
+        values.insert(control.name.clone(), steps.all().first()?.value.clone());
+    }
+    Some(controls.press(index, &values, &Session::new("cli"), world))
+}
+
+/// Runs a press for as many steps as a few requests take.
+fn run_briefly(mut press: Press, mut world: World) -> Result<(), Refusal> {
+    const STEPS: usize = 150;
+    let mut console = Session::new("cli");
+    for _ in 0..STEPS {
+        let mut inputs = console.poll(&world);
+        if inputs.is_empty() {
+            inputs = press.poll(&mut console, &world)?;
+        }
+        let is_refused = inputs.iter().any(|input| world.try_apply_input(input).is_err());
+        if is_refused || press.is_over() || inputs.is_empty() && !world.step() {
+            break;
+        }
+    }
+    Ok(())
 }

@@ -145,13 +145,14 @@ pub enum Source<'a> {
     Text(&'a str),
 }
 
-/// Returns the HTML for an author's own lesson, with a tick that appears when it is completed, and stays.
-pub fn own_lesson(source: Source<'_>, site: &str) -> String {
+/// Returns the HTML for an author's own lesson, with a tick that appears when it is completed, and stays. A
+/// playground needs none.
+pub fn own_lesson(source: Source<'_>, has_tick: bool, site: &str) -> String {
     let lesson = match source {
         Source::File(name) => ("src", name.to_owned()),
         Source::Text(text) => Subject::third_party(text).attribute(),
     };
-    format!("{}\n{}", script(site), element([lesson, TICK]))
+    format!("{}\n{}", script(site), element([lesson].into_iter().chain(has_tick.then_some(TICK))))
 }
 
 fn script(site: &str) -> String {

@@ -91,8 +91,10 @@ fn last(client: &Client, own: bool) -> Option<LastCall<'_>> {
         }
         // `nats kv revert` gets the old value, writes it again, and shows the history.
         let acts = calls.clone().take(2).map(|(_, op)| act_of(&op.call));
+        let read = calls.clone().nth(1).map(|(_, op)| &*op.call);
         if act_of(&op.call) == Some(kv::OpKind::History)
             && acts.eq([Some(kv::OpKind::Update), Some(kv::OpKind::Get)])
+            && matches!(read, Some(Made::Kv(get)) if get.revision.is_some())
         {
             continue;
         }

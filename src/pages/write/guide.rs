@@ -5,10 +5,15 @@ use leptos::prelude::*;
 use windtunnel_player::write::guide::{self, Node};
 
 #[component]
-pub(super) fn Guide() -> impl IntoView {
-    let [short, full] = guide::parts();
+pub(super) fn Guide(is_playground: Memo<bool>) -> impl IntoView {
+    let [playground, lesson, full] = guide::parts();
+    // The reference for what is being written comes first.
+    let short = move || match is_playground.get() {
+        true => draw([playground.clone(), lesson.clone()].concat()),
+        false => draw([lesson.clone(), playground.clone()].concat()),
+    };
     view! {
-        {draw(short)}
+        {short}
         <details>
             <summary>"The full guide: all blocks, apps, faults and conditions"</summary>
             {draw(full)}

@@ -12,6 +12,7 @@ use leptos::html::{Iframe, Textarea};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_lesson::page;
+use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, Verdict, link};
 use windtunnel_player::write;
 
@@ -69,6 +70,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
             }
         });
     });
+    let is_playground = Memo::new(move |_| playground::is_playground(&text.read()));
     let tab = RwSignal::new(PREVIEW);
     let is_hidden = move |name: &'static str| move || tab.get() != name;
     view! {
@@ -79,7 +81,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
         >
             <header class="header">
                 <Brand/>
-                <h1>"Write a lesson"</h1>
+                <h1>{move || if is_playground.get() { "Write a playground" } else { "Write a lesson" }}</h1>
                 <span class="spacer"></span>
                 <ThemeButton theme/>
             </header>
@@ -95,7 +97,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                         <Preview playable theme/>
                     </div>
                     <div class="guide" role="tabpanel" tabindex="0" aria-labelledby=tab_id(FORMAT) hidden=is_hidden(FORMAT)>
-                        <Guide/>
+                        <Guide is_playground/>
                     </div>
                     <div class="guide" role="tabpanel" aria-labelledby=tab_id(PUBLISH) hidden=is_hidden(PUBLISH)>
                         {move || (tab.get() == PUBLISH).then(|| view! { <Publish store verdict/> })}

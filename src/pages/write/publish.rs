@@ -1,8 +1,8 @@
 //! The ways to publish a lesson: in the author's own page, as a link, as a talk, or as a package.
 
 use leptos::prelude::*;
-use windtunnel_lesson::page;
 use windtunnel_lesson::third_party::{Verdict, link};
+use windtunnel_lesson::{page, playground};
 use windtunnel_player::embed::{self, Source};
 use windtunnel_player::write;
 
@@ -22,7 +22,7 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
         let text = text.get();
         let file = file.get();
         let source = if is_inline.get() { Source::Text(&text) } else { Source::File(&file) };
-        embed::own_lesson(source, &site_url())
+        embed::own_lesson(source, !playground::is_playground(&text), &site_url())
     });
     let address =
         move |options: &str| format!("{}{options}{}", site_url(), link::encode(&text.read(), 0));
@@ -46,7 +46,12 @@ pub(super) fn Publish(store: DraftStore, verdict: RwSignal<Option<Verdict>>) -> 
                 <button type="button" class="btn" on:click=move |_| store.download()>"Download "{file}</button>
                 " and put it beside your page."
             </p>
-            <p>"Copy this HTML into your page. It shows a tick when a learner completes the lesson, and their browser remembers it."</p>
+            <p>
+                "Copy this HTML into your page. It shows the title and a start button until a learner uses it."
+                <span hidden=move || playground::is_playground(&text.read())>
+                    " A tick appears when they complete the lesson, and their browser remembers it."
+                </span>
+            </p>
             <CopyField text=html label="The HTML for your page" rows=4/>
             <p hidden=move || is_inline.get()>
                 "A page can load the file only from a web server. To try it on your computer, run "

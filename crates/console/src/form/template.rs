@@ -9,7 +9,7 @@ use windtunnel_engine::nats::{go_json, subject};
 
 use crate::commands::{Command, Kind, NATS};
 use crate::echo::LineBuilder;
-use crate::parse::{check, prompt};
+use crate::parse::{check, parse, prompt};
 use crate::usage::UsageError;
 
 /// Stands for a hole while the line is split into words. It is a character for private use.
@@ -63,9 +63,7 @@ impl Template {
         let words = classify(words);
         let mut fixed = words.iter().filter(|word| word.place == Place::Fixed);
         if fixed.any(|word| word.text.contains(HOLE)) || client.iter().any(|it| it.contains(HOLE)) {
-            return Err("a value in braces can only be an argument or the value of a flag; \
-                        check the command and its flags"
-                .to_owned());
+            return Err(misplaced_hole(&marked));
         }
         Ok(Self { client, words, holes })
     }
@@ -95,6 +93,20 @@ impl Template {
         }
         let prompt = self.client.as_ref().map(|client| format!("{client}> ")).unwrap_or_default();
         Ok(prompt + write(&filled).trim_start())
+    }
+}
+
+/// Returns the error for a hole that is no argument. Mostly, a word before it is misspelt.
+fn misplaced_hole(marked: &str) -> String {
+    let rule = "a value in braces can only be an argument or the value of a flag".to_owned();
+    match parse(marked) {
+        Err(
+            UsageError::UnknownCommand { word, .. } | UsageError::UnknownFlag { flag: word, .. },
+        ) if word.contains(HOLE) => rule,
+        Err(why @ (UsageError::UnknownCommand { .. } | UsageError::UnknownFlag { .. })) => {
+            why.hint().map_or_else(|| why.to_string(), |hint| format!("{why} ({hint})"))
+        }
+        _ => rule,
     }
 }
 
@@ -171,6 +183,12 @@ fn classify(words: &[String]) -> Vec<Word> {
             place = Place::Argument(if takes_patterns { Kind::Pattern } else { argument.kind });
         }
         classified.push(Word { text: word.clone(), place });
+    }
+    // No one is there to answer a question, and the use of a control is its own confirmation.
+    let can_ask =
+        path.last().is_some_and(|command| command.flags().any(|flag| flag.name == "force"));
+    if can_ask && !classified.iter().any(|word| word.text == "-f" || word.text == "--force") {
+        classified.push(Word { text: "--force".to_owned(), place: Place::Fixed });
     }
     classified
 }
@@ -255,7 +273,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::{Invocation, Parsed, parse};
+    use crate::{Invocation, Parsed};
 
     fn filled(line: &str, value: &str) -> Result<String, BadValue> {
         Template::parse(line).unwrap().fill(&[value.to_owned()])

@@ -174,6 +174,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
         "retention",
         "its retention policy: `limits`, `interest` or `workqueue`",
     ),
+    text(SelectorKind::Stream, "discard", "which messages give way at a limit: `old` or `new`"),
     number(
         SelectorKind::Stream,
         "max-messages",

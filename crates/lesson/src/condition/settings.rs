@@ -38,6 +38,9 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
             if text.is_empty() { Value::None } else { Value::Text(text.clone()) }
         }
         "retention" => Value::Text(config.retention.to_string()),
+        "discard" => {
+            Value::Text(if config.discard == api::Discard::New { "new" } else { "old" }.to_owned())
+        }
         "max-messages" => limit(config.max_msgs),
         "max-bytes" => limit(config.max_bytes),
         "max-per-subject" => limit(config.max_msgs_per_subject),

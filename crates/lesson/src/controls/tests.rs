@@ -59,10 +59,11 @@ impl Bench {
 }
 
 #[test]
-fn the_published_playgrounds_and_the_template_have_no_findings() {
+fn the_published_playgrounds_and_the_template_have_no_errors() {
     for text in playground::ALL.map(|it| it.text).into_iter().chain([TEMPLATE]) {
         let verdict = Review::new(text, Audience::Author).finish();
-        assert_eq!(verdict.findings, [], "{text}");
+        assert_eq!(verdict.errors().next(), None, "{text}");
+        assert!(text != TEMPLATE || verdict.findings.is_empty());
         assert!(verdict.lesson.unwrap().is_playground);
     }
 }
@@ -82,6 +83,14 @@ fn each_mistake_is_named_at_its_line() {
         ("field a: A\nbutton: Go\ndo: nats {a} x", 3, "can only be an argument"),
         ("button: Go\ndo: nats pub x {stream ORDERS size}", 2, "stream attribute"),
         ("button: Go\ndo: fault crash {which app shop exists}", 2, "needs a condition with *"),
+        ("field a: A\nbutton: Go\ndo: nats stream edit ORDERS --max-messages {a}", 3, "--max-msgs"),
+        ("button: Go\ndo: crash n1", 2, "write fault crash n1"),
+        (
+            "field a: A\nvalue: stream ORDERS max-msgs\ndo: nats rtt",
+            2,
+            "did you mean max-messages?",
+        ),
+        ("field a: A = 3\nvalue: stream ORDERS last\ndo: nats rtt", 1, "remove = 3"),
         ("slider a: A", 1, "1 to 10"),
         ("slider a: A, 5 to 1", 1, "a smaller value"),
         ("slider a: A, 1 to 5\ndo: app set shop retries {a}", 1, "must also show it"),
@@ -99,6 +108,16 @@ fn each_mistake_is_named_at_its_line() {
         let (found, what) = first_error(block);
         assert!(found == line && what.contains(words), "{block}: line {found}: {what}");
     }
+}
+
+#[test]
+fn an_author_hears_of_a_command_that_the_server_refuses_and_needs_no_confirmation() {
+    let findings = |stream| {
+        let block = format!("button: Go\ndo: nats stream edit {stream} --max-msgs 3");
+        Review::new(&text(&block), Audience::Author).finish().findings
+    };
+    assert_eq!(findings("ORDERS"), []);
+    assert!(findings("orders")[0].what.contains("gets an error"));
 }
 
 #[test]

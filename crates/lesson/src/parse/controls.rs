@@ -104,6 +104,11 @@ fn control(entries: &[Entry<'_>]) -> ParseResult<Control> {
     if matches!(head.key, "field" | "slider") {
         control.query = find("value").map(query).transpose()?;
     }
+    if control.query.is_some() && !start.is_empty() {
+        return Err(head.error(format!(
+            "this control shows the value of the world; remove = {start}, and set that value in the setup"
+        )));
+    }
     check_complete(&control).map_err(|why| head.error(why))?;
     Ok(control)
 }
@@ -228,6 +233,9 @@ fn check_commands(controls: &Controls) -> ParseResult<()> {
         match console::parse(&example) {
             Ok(console::Parsed::Run(_)) => {}
             Ok(_) => return Err(Diagnostic::new(*line, "this line does nothing")),
+            Err(_) if console::parse(&format!("fault {example}")).is_ok() => {
+                return Err(Diagnostic::new(*line, format!("write fault {example}")));
+            }
             Err(why) => return Err(Diagnostic::new(*line, super::action::usage_error(&why))),
         }
     }

@@ -42,7 +42,7 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
         return wrong("the front matter is not closed with ---");
     };
     let (front, body) = (&rest[..end], &rest[end + 1..]);
-    let is_playground = steps::is_playground(body);
+    let is_playground = crate::playground::is_playground(text);
     match (front_matter::read(file, front, is_playground), steps::read(body, is_playground)) {
         (Ok(front), Ok(mut steps)) => {
             if let (true, Some(step)) = (is_playground, steps.first_mut()) {

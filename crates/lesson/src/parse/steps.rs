@@ -35,12 +35,6 @@ impl<'a> Body<'a> {
 /// An event of the Markdown parser, and its place in the text.
 type Located<'a> = (Event<'a>, Range<usize>);
 
-/// Returns whether a body has controls, but no steps.
-pub(super) fn is_playground(lines: &[Line<'_>]) -> bool {
-    lines.iter().any(|(_, line)| *line == "```controls")
-        && lines.iter().all(|(_, line)| !line.starts_with("## "))
-}
-
 /// Returns the errors of the items of a playground.
 fn playground_errors(step: &Step) -> Vec<Diagnostic> {
     let mut errors = Vec::new();

@@ -206,3 +206,25 @@ fn random_actions_give_a_lesson_that_passes_the_checker() {
         assert!(export.markdown.contains("```run"), "seed {seed}: {}", export.markdown);
     }
 }
+
+#[test]
+fn a_stream_may_have_the_name_of_a_request() {
+    let lines = ["nats stream add INFO --subjects info --defaults", "nats pub -J info a"];
+    let player = played("one-order", &lines);
+    let linked = Player::open(Source::Link(player.link(scene("one-order")))).unwrap();
+    for player in [player, linked] {
+        let markdown = exported(&player, Some(1)).markdown;
+        assert!(markdown.contains("nats stream add INFO"), "{markdown}");
+    }
+}
+
+#[test]
+fn a_wait_of_the_setup_after_an_election_is_kept() {
+    let lines =
+        ["fault crash leader ORDERS", "fault pause audit", "until elapsed >= 2s", "nats rtt"];
+    let markdown = exported(&played("one-order", &lines), Some(2)).markdown;
+    let beginning = markdown.split("This is where").next().unwrap();
+    let waits = beginning.lines().filter_map(|line| line.strip_prefix("elapsed >= "));
+    let waits: Vec<u64> = waits.filter_map(windtunnel_engine::nats::time::parse_duration).collect();
+    assert!(waits.len() == 2 && waits[1] >= waits[0] + 2_000_000_000, "{markdown}");
+}

@@ -69,7 +69,7 @@ impl Player {
         if self.playback.timeline.is_full() {
             return self.stop_for_memory();
         }
-        let was_playing = self.runner.style == Style::Continuous;
+        let was_playing = self.runner.style == Style::Continuous || self.runner.is_held;
         let apps: Vec<ProcId> = busy_apps(self.world()).collect();
         self.pause();
         self.playback.prepare_for_input();

@@ -349,7 +349,9 @@ impl Player {
             let activity = self.world().client(app).and_then(Client::activity);
             let works = matches!(activity, Some(Activity::Working { .. }));
             if works && self.shows_highlights() && !self.playback.is_in_lesson() {
+                let was_playing = self.runner.style == Style::Continuous;
                 self.pause();
+                self.runner.is_held = was_playing;
             }
         }
         self.view.select(entity);

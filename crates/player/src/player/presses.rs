@@ -1,6 +1,6 @@
 //! The presses of controls that are under way. Each runs its commands one after the other, beside the others.
 
-use windtunnel_engine::kernel::BranchId;
+use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::Input;
 use windtunnel_lesson::controls::{Press, Refusal};
 
@@ -14,6 +14,8 @@ pub(super) struct Presses {
     /// The branch at whose end they run.
     branch: Option<BranchId>,
     refusal: Option<Refusal>,
+    /// The time of the last press.
+    last_at: Option<Time>,
 }
 
 impl Presses {
@@ -22,6 +24,7 @@ impl Presses {
         self.forget_other_branch(timeline);
         self.branch = Some(timeline.branch());
         self.refusal = None;
+        self.last_at = Some(timeline.world().now());
         self.running.push(press);
     }
 
@@ -33,6 +36,11 @@ impl Presses {
     /// Returns the reason why the last press did nothing, or failed.
     pub(super) const fn refusal(&self) -> Option<&Refusal> {
         self.refusal.as_ref()
+    }
+
+    /// Returns the time of the last press.
+    pub(super) const fn last_at(&self) -> Option<Time> {
+        self.last_at
     }
 
     /// Forgets all presses, because the user has left the moment at which they ran.

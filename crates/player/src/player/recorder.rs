@@ -61,13 +61,16 @@ impl Recording {
     /// or else the news.
     fn outcomes(mut self, to: Cursor) -> Vec<Moment> {
         let (Some(action), Some(summary)) = (self.action, self.summary) else {
-            self.moments.retain(|moment| moment.role() != Role::Step);
+            self.moments.retain(|moment| matches!(moment.role(), Role::Result | Role::Effect));
             return pick_moments::effects(&self.moments, self.busy, false);
         };
         self.moments.retain(|moment| action.causes(moment) || moment.reason == Reason::News);
         let mut steps = pick_moments::effects(&self.moments, self.busy, false);
-        // A step that the summary would only repeat, or at which it stands, is no step of its own.
-        steps.pop_if(|last| last.cursor.position == to.position || last.story == summary.story);
+        if let Some(same) = steps.iter().position(|step| step.story == summary.story) {
+            steps.truncate(same + 1);
+            return steps;
+        }
+        steps.pop_if(|last| last.cursor.position == to.position);
         steps.push(Moment { cursor: to, leaves: to.at, ..summary });
         steps
     }

@@ -37,6 +37,8 @@ pub(super) struct Runner {
     pub(super) mode: Mode,
     pub(super) style: Style,
     pub(super) pace: Pace,
+    /// True if the page has paused so that the user can act. It plays on after that action.
+    pub(super) is_held: bool,
     /// The rest of the current command, the next part last.
     rest: Vec<Task>,
     /// The parts that were just named, in order. They come before that rest.
@@ -163,6 +165,7 @@ impl Player {
     pub(super) fn pause(&mut self) {
         self.set_mode(Mode::Paused);
         self.runner.keep_playing(false);
+        self.runner.is_held = false;
     }
 
     /// Works on the mode for the rest of the slice. Returns whether it has ended.

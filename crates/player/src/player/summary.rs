@@ -3,9 +3,12 @@
 
 use windtunnel_engine::kernel::EventId;
 use windtunnel_view::model::CaptionSpan;
-use windtunnel_view::text::caption::{NEWS, Role, SLIGHT};
+use windtunnel_view::text::caption::{NEWS, PLAIN_ACK, Role, SLIGHT};
 
 use super::moments::{Moment, Reason};
+
+/// The most characters of two captions that become one: they fill two lines.
+const MAX_LENGTH: usize = 132;
 
 /// An action of the user.
 #[derive(Debug, Clone, Copy)]
@@ -33,17 +36,25 @@ impl Action {
     pub(super) fn sum_up(self, moments: &[Moment]) -> Option<Moment> {
         let own = || moments.iter().filter(|moment| self.causes(moment));
         let heaviest = |role| own().filter(|it| it.role() == role).max_by_key(|it| it.weight());
-        let beginning = own().find(|moment| moment.weight() >= SLIGHT).or_else(|| own().next())?;
-        let result = heaviest(Role::Result);
+        let mut told = own().filter(|moment| moment.role() != Role::Detail);
+        let beginning = told.clone().find(|it| it.weight() >= SLIGHT).or_else(|| told.next());
         // A fault or a setting is its own result, unless something more important follows.
-        let result = result.filter(|result| self.is_call || result.weight() >= NEWS);
-        let first = result.unwrap_or(beginning);
-        let effect = heaviest(Role::Effect).filter(|effect| effect.cursor != first.cursor);
+        let is_told = |moment: &&Moment| self.is_call || moment.weight() >= NEWS;
+        let first = heaviest(Role::Result).filter(is_told).or(beginning)?;
+        let effect = heaviest(Role::Effect).filter(is_told).filter(|it| it.cursor != first.cursor);
         Some(match effect {
-            Some(effect) if self.is_call || effect.weight() >= NEWS => joined(first, effect),
-            _ => first.clone(),
+            None => first.clone(),
+            Some(effect) if length(first) + length(effect) <= MAX_LENGTH => joined(first, effect),
+            // The last call shows a plain ack too.
+            Some(effect) if first.weight() <= PLAIN_ACK => effect.clone(),
+            Some(_) => first.clone(),
         })
     }
+}
+
+/// Returns the number of characters in the caption of a moment.
+fn length(moment: &Moment) -> usize {
+    moment.story.as_ref().map_or(0, |story| story.caption.text().chars().count())
 }
 
 /// Returns the second moment with the words of both.

@@ -3,8 +3,8 @@
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag};
 
 const GUIDE: &str = include_str!("../../../../docs/lessons.md");
-/// The headings with which the short reference and the full one begin.
-const PARTS: [&str; 2] = ["## In short", "## Front matter"];
+/// The headings with which the short references of playgrounds and of lessons begin, and the full one.
+const PARTS: [&str; 3] = ["## A playground in short", "## In short", "## Front matter"];
 
 /// A piece of the guide.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -15,10 +15,10 @@ pub enum Node {
     Text(String),
 }
 
-/// Returns the short reference and the full one.
-pub fn parts() -> [Vec<Node>; 2] {
-    let [short, full] = PARTS.map(|heading| GUIDE.find(heading).unwrap_or(0));
-    [GUIDE.get(short..full), GUIDE.get(full..)].map(|part| {
+/// Returns the short references of playgrounds and of lessons, and the full one.
+pub fn parts() -> [Vec<Node>; 3] {
+    let [playground, lesson, full] = PARTS.map(|heading| GUIDE.find(heading).unwrap_or(0));
+    [GUIDE.get(playground..lesson), GUIDE.get(lesson..full), GUIDE.get(full..)].map(|part| {
         children(&mut Parser::new_ext(part.unwrap_or_default(), Options::ENABLE_TABLES), "td")
     })
 }
@@ -58,6 +58,9 @@ const fn name(tag: &Tag<'_>, cell: &'static str) -> &'static str {
 
 #[cfg(test)]
 mod tests {
+    use windtunnel_lesson::playground;
+    use windtunnel_lesson::third_party::{Audience, Review};
+
     use super::*;
     use windtunnel_lesson::Lesson;
     use windtunnel_lesson::third_party::TEMPLATE;
@@ -72,7 +75,7 @@ mod tests {
 
     #[test]
     fn the_examples_of_the_short_reference_can_be_used() {
-        let short = &GUIDE[GUIDE.find(PARTS[0]).unwrap()..GUIDE.find(PARTS[1]).unwrap()];
+        let short = &GUIDE[GUIDE.find(PARTS[1]).unwrap()..GUIDE.find(PARTS[2]).unwrap()];
         let mut count = 0;
         for row in short.lines().filter(|line| line.starts_with("| `")) {
             let code: Vec<&str> = row.split('`').skip(1).step_by(2).collect();
@@ -85,5 +88,9 @@ mod tests {
             count += 1;
         }
         assert!(count > 10);
+
+        let (front, _) = playground::TEMPLATE.split_once("```controls").unwrap();
+        let block = GUIDE.split("````text\n").nth(1).unwrap().split("````").next().unwrap();
+        assert_eq!(Review::new(&format!("{front}{block}"), Audience::Author).finish().findings, []);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_lesson::controls::{ControlState, Controls, Refusal};
+use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Refusal};
 use windtunnel_lesson::prose::Block;
 use windtunnel_samples::Code;
 
@@ -36,6 +36,15 @@ pub struct ControlsView {
     pub is_running: bool,
     /// The user's last call.
     pub last_call: Option<LastCall>,
+}
+
+impl ControlsView {
+    /// Returns the refusal if it belongs to a button or a switch, and not to a value.
+    pub fn refusal_of_button(&self) -> Option<&str> {
+        let refusal = self.refusal.as_ref()?;
+        let kind = &self.controls.all.get(refusal.control)?.kind;
+        matches!(kind, ControlKind::Button | ControlKind::Switch(_)).then_some(&refusal.why)
+    }
 }
 
 /// A call that the user has made, with its answer.

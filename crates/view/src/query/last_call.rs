@@ -52,7 +52,8 @@ fn done() -> String {
 fn ack(message: &Message) -> Option<String> {
     let ack: PubAck = go_json::from_slice(&message.payload).ok()?;
     let duplicate = if ack.duplicate { ", a duplicate" } else { "" };
-    Some(format!("sequence {} in {}{duplicate}", ack.seq, ack.stream))
+    let domain = ack.domain.map(|domain| format!(" of {domain}")).unwrap_or_default();
+    Some(format!("sequence {} in {}{domain}{duplicate}", ack.seq, ack.stream))
 }
 
 /// Returns the subject and the headers of the message in an answer to a request for one.

@@ -20,6 +20,7 @@ mod outcomes;
 mod overload;
 mod picture;
 mod playgrounds;
+mod playing;
 pub(crate) mod programs;
 mod random_controls;
 mod regions;

@@ -107,7 +107,7 @@ fn presses_do_not_wait_for_each_other() {
     }
     watch_for(&mut player, 2);
     assert!(!player.is_showing());
-    assert_eq!(answer(&mut player), Answer::Value("sequence 8 in ORDERS".to_owned()));
+    assert_eq!(answer(&mut player), Answer::Value("sequence 8 in ORDERS of us-east".to_owned()));
 }
 
 #[test]
@@ -190,7 +190,7 @@ fn with_reduced_motion_the_queue_waits_for_the_user() {
 fn the_mirror_is_late_by_the_latency_takes_no_writes_and_catches_up() {
     let mut player = open("mirror");
     outcome(&mut player, "Latency", &[("latency", "1.5s")]);
-    assert_has(&outcome(&mut player, "Publish an order", &[]), &["gets the ack", "1.5 s after"]);
+    assert_has(&outcome(&mut player, "Publish an order", &[]), &["1.5 s after"]);
     assert_has(
         &outcome(&mut player, "Try to write to the mirror", &[]),
         &["A mirror takes no writes"],
@@ -208,7 +208,10 @@ fn the_mirror_is_late_by_the_latency_takes_no_writes_and_catches_up() {
         }
     }
     assert!(
-        waits.contains(&"Waiting: ORDERS is trying to reach its origin.".to_owned()),
+        waits.contains(
+            &"Waiting: ORDERS is trying to reach its origin, and pauses between its tries."
+                .to_owned()
+        ),
         "{waits:?}"
     );
     assert!(player.world().now().since(began) > Span::secs(5));

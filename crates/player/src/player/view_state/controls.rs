@@ -27,16 +27,16 @@ impl ViewState {
         let world = timeline.world();
         let version = 2 * lesson.version() + u64::from(presses.is_running(timeline));
         let key = Key { hover: None, selection: None, hints: None, version, ..self.key(timeline) };
-        // The calls of the setup and of earlier steps are not the user's.
-        let step_start = lesson.playthrough().and_then(|play| play.world_at_step_start());
-        let since = step_start.unwrap_or_else(|| timeline.history().start()).now();
+        // The calls of a setup or of a lesson are not the user's.
+        let start = timeline.history().start().now();
+        let since = if playback.playground.is_some() { Some(start) } else { presses.last_at() };
         let view = self.cache.controls.get(key, || {
             Arc::new(ControlsView {
                 controls: Arc::clone(controls),
                 states: controls.states(world),
                 refusal: None,
                 is_running: presses.is_running(timeline),
-                last_call: last_call(world, since),
+                last_call: since.and_then(|since| last_call(world, since)),
             })
         });
         let Some(refusal) = presses.refusal() else { return Some(view) };

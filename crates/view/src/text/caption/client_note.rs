@@ -180,7 +180,11 @@ fn describe_behaviour(
             out.text(&format!(" is now {}", super::kv::kind(behaviour.kind())))
         }
         [] => out.text(&format!(" is {}, switched off", super::kv::kind(behaviour.kind()))),
-        [("Running", _), ("One every", every)] if behaviour.is_running() => {
+        [("Running", _)] | [("Running", _), ("One every", _)] | [("One every", _)]
+            if let Behaviour::Publisher(publisher) = behaviour
+                && publisher.running =>
+        {
+            let every = crate::base::format::brief(publisher.every);
             out.text(&format!(" now publishes a message every {every}"))
         }
         turned => out.text(" ").text(&describe_changes(turned)),

@@ -39,7 +39,7 @@ pub(crate) use api_name::api_name;
 pub(crate) use input::describe_call;
 pub use input_summary::describe_input;
 pub(crate) use pulls_and_acks::{AckKind, AckMessage, Pull};
-pub use story::topic::{MATTERS, NEWS, Role, SLIGHT};
+pub use story::topic::{MATTERS, NEWS, PLAIN_ACK, Role, SLIGHT};
 pub use story::{Story, story};
 
 /// The number of earlier events that are searched for a similar one.

@@ -101,7 +101,8 @@ impl Collector<'_> {
                     self.all.push(UnderWay { due: Due::Blocked, what, about, ends: None });
                 }
             } else if is_trying {
-                let what = format!("{name} is trying to reach {origin}");
+                let what =
+                    format!("{name} is trying to reach {origin}, and pauses between its tries");
                 self.all.push(UnderWay { due: Due::Soon, what, about: Some(stream), ends: None });
             } else if one.behind > self.usual_lag() {
                 let behind = count(one.behind, "message");

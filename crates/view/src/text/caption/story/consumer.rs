@@ -54,7 +54,13 @@ pub(super) fn consumer<'a>(
                     what,
                     to
                 ),
-                _ => tell!(topic::REDELIVERED, "{} sends {} again, to {}", of, what, to),
+                _ => tell!(
+                    topic::REDELIVERED,
+                    "The consumer {} sends {} again, to {}",
+                    name,
+                    what,
+                    to
+                ),
             }
         }
         ConsumerNote::AckWaitOver { seq } => {

@@ -46,7 +46,7 @@ fn change<'a>(cx: &Context<'a>, stream: &str, name: Word<'a>) -> Option<Template
         }
         (Some(changed), Some(_)) if has_same_origins(old, new) => tell!(
             topic::SOURCE_ADDED,
-            "{} copies from {} with new settings. To NATS, that is a new source",
+            "To {}, the changed source {} is a new source",
             name,
             changed
         ),

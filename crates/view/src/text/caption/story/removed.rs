@@ -66,6 +66,12 @@ pub(super) fn removed<'a>(
                 return match config.max_age() {
                     Some(ttl) if count == 1 => expires(key, Word::Wait(ttl)),
                     _ if count == 1 => tell!(topic::KEY_EXPIRES, "{} expires", key),
+                    _ if config.delete_marker_ttl().is_none() && is_watched(cx, stream) => tell!(
+                        topic::KEY_EXPIRES,
+                        "{} values of {} expire. The watch is not told: this bucket stores no marker for that",
+                        Word::Spelled(count),
+                        name
+                    ),
                     _ => tell!(
                         topic::KEY_EXPIRES,
                         "{} values of {} expire",
@@ -157,13 +163,13 @@ fn has_newer(bucket: &StreamView<'_>, key: &str, revision: u64) -> bool {
     last.is_some_and(|last| last.seq > revision)
 }
 
-/// Returns whether a person watches the bucket of this stream.
+/// Returns whether a person or an app watches the bucket of this stream.
 fn is_watched(cx: &Context<'_>, stream: &str) -> bool {
     let bucket = BucketKind::of_name(stream).map_or(stream, BucketKind::name);
     let mut ops = cx.names().world().clients().flat_map(|(.., client)| client.ops());
     ops.any(|(_, op)| {
         let watches =
             matches!(&*op.call, Call::Kv(call) if call.act == OpKind::Watch && call.bucket == bucket);
-        watches && !op.own && op.outcome.is_none()
+        watches && op.outcome.is_none()
     })
 }

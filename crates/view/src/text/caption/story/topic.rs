@@ -5,6 +5,8 @@ use Label::{Fixed, OfProcess};
 
 /// The least weight of a story that is news, whatever its event.
 pub const NEWS: u8 = 86;
+/// The weight of an ack about which there is nothing more to say.
+pub const PLAIN_ACK: u8 = ACK.weight;
 /// The least weight of a routine story that matters while no application runs by itself.
 pub const MATTERS: u8 = 60;
 /// The least weight of a story that is told, unless it must be or nothing else happens.
@@ -27,6 +29,8 @@ pub(super) struct Topic {
 /// The part that a story has in the outcome of an action.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
+    /// A request of the CLI or of a library that means little to the user.
+    Detail,
     /// Its beginning, or a step on its way.
     Step,
     /// Something that the user wanted to know or to bring about.
@@ -40,6 +44,10 @@ impl Topic {
     const fn new(weight: u8, fault: bool, label: Label) -> Self {
         let role = if weight >= LEAST_RESULT { Role::Result } else { Role::Step };
         Self { weight, fault, label, role }
+    }
+
+    const fn detail(self) -> Self {
+        Self { role: Role::Detail, ..self }
     }
 
     const fn step(self) -> Self {
@@ -247,12 +255,12 @@ pub(super) const SUBSCRIBE: Topic = normal(44, Fixed("subscribes"));
 pub(super) const CONNECTED: Topic = normal(44, Fixed("connected"));
 pub(super) const DISCONNECTED: Topic = fault(43, Fixed("disconnected"));
 pub(super) const PRINTS: Topic = normal(42, OfProcess("prints"));
-pub(super) const API_REQUEST: Topic = normal(41, Fixed("request"));
+pub(super) const API_REQUEST: Topic = normal(41, Fixed("request")).detail();
 pub(super) const CAMPAIGN: Topic = normal(40, OfProcess("asks for votes"));
 pub(super) const CHUNK_UPLOAD: Topic = normal(40, Fixed("chunk"));
 
 // Details.
-pub(super) const INFO: Topic = normal(39, Fixed("info"));
+pub(super) const INFO: Topic = normal(39, Fixed("info")).detail();
 pub(super) const FETCH: Topic = normal(39, Fixed("fetch"));
 pub(super) const PROGRAM_API_ERROR: Topic = normal(38, Fixed("error"));
 pub(super) const DELIVERED: Topic = normal(38, Fixed("delivered"));
@@ -265,11 +273,11 @@ pub(super) const KEY_PUT_AGAIN: Topic = normal(30, OfProcess("puts again"));
 pub(super) const ADVISORY: Topic = normal(30, OfProcess("gets it"));
 pub(super) const FIRST_CAMPAIGN: Topic = normal(30, OfProcess("asks for votes"));
 pub(super) const ORIGIN_STARTING: Topic = fault(30, Fixed("rejected"));
-pub(super) const API_LOOKUP: Topic = normal(30, Fixed("request"));
+pub(super) const API_LOOKUP: Topic = normal(30, Fixed("request")).detail();
 pub(super) const STORED_AFTER_TAKEN: Topic = normal(30, Fixed("stored"));
 pub(super) const PASSED_TO_LEADER: Topic = normal(28, Fixed("passed on"));
 pub(super) const VOTE: Topic = normal(24, OfProcess("votes"));
 pub(super) const CHUNK_STORED: Topic = normal(22, Fixed("chunks"));
 pub(super) const REPLICATED: Topic = normal(14, OfProcess("has a copy"));
-pub(super) const OTHER_ANSWER: Topic = normal(10, Fixed("answer"));
-pub(super) const OTHER_REQUEST: Topic = normal(8, Fixed("request"));
+pub(super) const OTHER_ANSWER: Topic = normal(10, Fixed("answer")).detail();
+pub(super) const OTHER_REQUEST: Topic = normal(8, Fixed("request")).detail();

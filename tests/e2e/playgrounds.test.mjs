@@ -1,0 +1,240 @@
+// The playgrounds: each tab with motion on and by keyboard, their place in the page, and an author's own. What
+// the controls do to the world is tested natively.
+
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { button, caption, inspector, open, openMenu, visit } from "./support/page.mjs";
+import { drawn, started } from "./support/wait.mjs";
+
+const controls = (page) => page.getByRole("group", { name: "Controls" });
+const field = (page, name) => controls(page).getByRole("textbox", { name, exact: true });
+const slider = (page, name) => controls(page).getByRole("slider", { name });
+const answer = (page) => page.locator(".last-call").getByTestId("answer");
+const tab = (page, name) => page.getByTestId("scenes").getByRole("link", { name, exact: true });
+const isPlaying = (page) => expect(page.getByTestId("play")).toHaveAccessibleName("Pause");
+const rests = (page) => expect(page.getByTestId("playback")).not.toHaveAttribute("data-busy");
+
+/** Goes to a control with Tab, as someone without a mouse does. */
+async function reach(page, control) {
+  await controls(page).locator("input, button").first().focus();
+  for (let presses = 0; presses < 30; presses += 1) {
+    if (await control.evaluate((it) => it === document.activeElement)) return;
+    await page.keyboard.press("Tab");
+  }
+  throw new Error(`Tab does not lead to ${control}`);
+}
+
+async function press(page, name) {
+  await reach(page, button(controls(page), name));
+  await page.keyboard.press("Enter");
+}
+
+async function write(page, name, text) {
+  await reach(page, field(page, name));
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.type(text);
+  await page.keyboard.press("Enter");
+}
+
+async function slide(page, name, key) {
+  await reach(page, slider(page, name));
+  await page.keyboard.press(key);
+}
+
+/** Checks that all controls are in view without scrolling, and that axe has no objection. */
+async function looksRight(page) {
+  for (const control of await controls(page).locator(".control").all()) {
+    await expect(control).toBeInViewport({ ratio: 1 });
+  }
+  expect(await accessibilityFindings(page)).toEqual([]);
+}
+
+test.describe("with motion", () => {
+  test.use({ reducedMotion: "no-preference", viewport: { width: 1280, height: 720 } });
+
+  test("key-value: a put, a wrong key and a lost update", { tag: "@main" }, async ({ page }) => {
+    await open(page, "playground-key-value.html");
+    await write(page, "Value", "<b>db9");
+    await expect(answer(page)).toHaveText("→ revision 4");
+    await expect(caption(page)).toContainText("api gets the change: db.host is <b>db9");
+    await expect(page.locator(".last-call pre")).toContainText('kv.put("db.host", b"<b>db9")');
+    await press(page, "Update");
+    await expect(answer(page)).toContainText("wrong last sequence: 4");
+    await rests(page);
+    await looksRight(page);
+    await write(page, "Key", "no key");
+    await expect(field(page, "Key")).toHaveAccessibleDescription(/^Invalid key/);
+    expect(await accessibilityFindings(page)).toEqual([]);
+  });
+
+  test("objects: chunks, a missing one, and one's own file", async ({ page }) => {
+    await open(page, "playground-objects.html");
+    await slide(page, "Chunk size", "ArrowRight");
+    await press(page, "Put");
+    await expect(answer(page)).toHaveText("→ 600 KiB in 3 chunks");
+    await press(page, "Delete a chunk");
+    await expect(answer(page)).toHaveText("→ done");
+    await press(page, "Get");
+    await expect(answer(page)).toContainText("digests do not match");
+    const file = { name: "my notes.txt", mimeType: "text/plain", buffer: Buffer.from("hello") };
+    await controls(page).getByLabel("Put your own file…").setInputFiles(file);
+    await expect(answer(page)).toHaveText("→ 5 B in 1 chunk");
+    await expect(field(page, "Name")).toHaveValue(file.name);
+    await rests(page);
+    await looksRight(page);
+  });
+
+  test("work queue: it runs by itself, and a crashed worker's task comes again", async ({ page }) => {
+    await open(page, "playground-work-queue.html");
+    await isPlaying(page);
+    await slide(page, "Time for a task", "End");
+    await slide(page, "Ack wait", "End");
+    await expect(answer(page)).toHaveText("→ done");
+    await expect(page.locator(".app", { hasText: /Working, 1\d s left/ }).first()).toBeVisible();
+    await press(page, "Crash a busy worker");
+    await expect(page.getByTestId("outlook")).toContainText("the ack wait for message");
+    await button(page, "Skip ahead").press("Enter");
+    await expect(page.locator(".timeline")).toContainText("ack wait over");
+    await page.getByTestId("play").press("Enter");
+    await rests(page);
+    await looksRight(page);
+  });
+
+  test("mirror: a slider is one action, and follows Undo", async ({ page }) => {
+    await open(page, "playground-mirror.html");
+    const { x, y, width, height } = await slider(page, "Latency").boundingBox();
+    await page.mouse.move(x + width / 4, y + height / 2);
+    await page.mouse.down();
+    await page.mouse.move(x + width, y + height / 2, { steps: 12 });
+    await page.mouse.up();
+    await expect(caption(page)).toContainText("now takes 2 s");
+    await button(page, "Undo").click();
+    await expect(slider(page, "Latency")).toHaveAttribute("aria-valuetext", "500 ms");
+    await expect(button(page, "Undo")).toBeDisabled();
+
+    await slide(page, "Latency", "ArrowRight");
+    await press(page, "Publish an order");
+    await expect(caption(page)).toContainText("600 ms after it was stored");
+    await press(page, "Cut the link");
+    await expect(button(controls(page), "Heal the link")).toBeFocused();
+    await rests(page);
+    await looksRight(page);
+  });
+
+  test("sources: a new name copies again, and the server's error stands at its field", async ({ page }) => {
+    await open(page, "playground-sources.html");
+    const name = "Rename those from us-east to";
+    await expect(field(page, name)).toHaveValue("us.orders.>");
+    await write(page, name, "usa.orders.>");
+    await expect(caption(page)).toContainText("is a duplicate of message");
+    await press(page, "in asia");
+    await expect(caption(page)).toContainText("as asia.orders.premium");
+    await rests(page);
+    await looksRight(page);
+    await write(page, name, "usa.*");
+    await expect(field(page, name)).toHaveAccessibleDescription(/invalid subject/);
+  });
+});
+
+test("each tab keeps its world through other tabs, a reload and a link, until Reset", async ({
+  page,
+  newVisitor,
+}) => {
+  await open(page, "playground-key-value.html");
+  await button(controls(page), "Put").click();
+  await expect(answer(page)).toHaveText("→ revision 4");
+  await tab(page, "Mirror").click();
+  await expect(page).toHaveURL(/playground-mirror\.html$/);
+  await button(controls(page), "Cut the link").click();
+  await page.reload();
+  await started(page);
+  await expect(button(controls(page), "Heal the link")).toBeVisible();
+  await tab(page, "Key-value").click();
+  await expect(tab(page, "Key-value")).toHaveAttribute("aria-current", "page");
+  await expect(answer(page)).toHaveText("→ revision 4");
+  await expect(button(page, "Undo")).toBeEnabled();
+
+  await button(page, "Share").click();
+  const other = await newVisitor();
+  await open(other, await page.getByRole("textbox", { name: "The link" }).inputValue());
+  await expect(answer(other)).toHaveText("→ revision 4");
+  await page.keyboard.press("Escape");
+
+  await button(page, "Reset").click();
+  await expect(answer(page)).toHaveCount(0);
+  await page.getByText("Take a lesson").click();
+  await expect(page.getByRole("link", { name: "Delete is not purge" })).toBeVisible();
+});
+
+test("a playground is the sandbox: inspector, what-if and talk keep its controls", async ({ page }) => {
+  await open(page, "playground-key-value.html");
+  await button(controls(page), "Put").click();
+  await rests(page);
+  // A click anywhere in a key's row selects that key, and its answer stays in the inspector.
+  await page
+    .locator(".object-row", { hasText: "db.port" })
+    .locator("rect")
+    .click({ position: { x: 200, y: 4 } });
+  await button(inspector(page), "Get").click();
+  await expect(inspector(page).getByTestId("answer")).toHaveText('→ "5432" at revision 2');
+  await expect(page.locator(".drawer__panel")).toHaveCount(0);
+
+  await (await openMenu(page, "What if…")).getByRole("button").first().click();
+  await expect(button(page, "End comparison")).toBeVisible();
+  await expect(button(controls(page), "Put")).toBeVisible();
+  await button(page, "End comparison").click();
+  await button(page, "Present").click();
+  await drawn(page);
+  await expect(button(controls(page), "Put")).toBeInViewport({ ratio: 1 });
+});
+
+for (const [width, height] of [
+  [700, 520],
+  [358, 640],
+]) {
+  test(`an embed of ${width}x${height} has the stage, the main controls, the caption and Reset`, async ({
+    page,
+  }) => {
+    await page.setViewportSize({ width, height });
+    await open(page, "playground-mirror.html?embed=1&start=auto");
+    const publish = button(controls(page), "Publish an order");
+    const parts = [page.locator(".tape").last(), publish, slider(page, "Latency"), caption(page)];
+    for (const part of [...parts, button(page, "Reset")]) await expect(part).toBeInViewport({ ratio: 1 });
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await expect(button(controls(page), "Kill us-east")).toHaveCount(0);
+    await button(page, "More controls").click();
+    await button(controls(page), "Kill us-east").click();
+    await expect(caption(page)).toContainText("All servers of us-east crash");
+  });
+}
+
+test("an author writes a playground with a slider for a limit, and has errors by line", async ({ page }) => {
+  await visit(page, "?write#playground");
+  const editor = page.getByRole("textbox", { name: "Your lesson, in Markdown" });
+  await expect(editor).toHaveValue(/My playground/);
+  const front = (await editor.inputValue()).split("```controls")[0];
+  const block = (flag) =>
+    [
+      "```controls",
+      "button: Publish",
+      "do: nats pub -J orders.new hello",
+      "slider limit: Limit, 1 to 5",
+      "value: stream ORDERS max-messages",
+      `do: nats stream edit ORDERS ${flag} {limit}`,
+      "switch: Crashed",
+      "value: server n3 state == down",
+      "on: fault crash n3",
+      "off: fault restart n3",
+      "```",
+    ].join("\n");
+  await editor.fill(front + block("--max-messages"));
+  await expect(button(page, /^Error in line 20: .*--max-msgs/)).toBeVisible();
+  await editor.fill(front + block("--max-msgs"));
+  const preview = page.frameLocator("iframe");
+  await slider(preview, "Limit").fill("0");
+  await expect(caption(preview)).toContainText("now keeps at most");
+  await button(controls(preview), "Publish").click();
+  await expect(caption(preview)).toContainText("message 1");
+  await controls(preview).getByRole("switch").click();
+  await expect(controls(preview).getByRole("switch")).toBeChecked();
+});
