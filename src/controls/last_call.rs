@@ -1,7 +1,7 @@
 //! The user's last call as code, and its answer.
 
 use leptos::prelude::*;
-use windtunnel_view::model::controls::{Answer, LastCall};
+use windtunnel_view::query::last_call::{Answer, LastCall};
 
 use crate::panels::code::languages;
 use crate::state::handle::PlayerHandle;

@@ -1,4 +1,5 @@
-//! The controls of a playground or of a lesson's step. They are drawn from their data; none has code of its own.
+//! The controls of a playground or of a lesson's step. They are drawn from their data; none has code of its
+//! own.
 
 mod buttons;
 mod inputs;

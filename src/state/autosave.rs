@@ -133,7 +133,8 @@ fn keep_saved(player: PlayerHandle, save: impl Fn(bool) -> Result<(), SaveError>
     });
 }
 
-/// Returns whether this is an embed. Several may have the same address, so `src/js/host.js` keeps their states.
+/// Returns whether this is an embed. Several may have the same address, so `src/js/host.js` keeps their
+/// states.
 fn is_kept_by_host() -> bool {
     is_framed() && UrlOptions::read().embed
 }

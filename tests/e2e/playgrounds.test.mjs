@@ -1,5 +1,5 @@
-// The playgrounds: each tab with motion on and by keyboard, their place in the page, and an author's own. What
-// the controls do to the world is tested natively.
+// The playgrounds: each tab with motion on and by keyboard, their place in the page, and an author's own.
+// What the controls do to the world is tested natively.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";

@@ -9,8 +9,8 @@
 //! * `build`: a [`Snippet`] of a world as [`Code`]; `action`: the same for a call that a client made.
 //!
 //! The test step `lessons` runs the programs that lessons show, and those for the calls that
-//! `tests/clients/samples.md` makes, on the real nats-server. Those in Go are compiled; the commands of the CLI
-//! are only parsed, by this page's console.
+//! `tests/clients/samples.md` makes, on the real nats-server. Those in Go are compiled; the commands of the
+//! CLI are only parsed, by this page's console.
 
 mod action;
 mod build;

@@ -163,9 +163,13 @@ fn address(link: &str) -> Option<String> {
     let (path, fragment) = link.split_at(link.find('#').unwrap_or(link.len()));
     let name =
         page::name(path.trim_start_matches("../").trim_start_matches("docs/")).to_lowercase();
-    match GUIDES.iter().any(|guide| guide.name == name) {
-        true => Some(page::of_guide(&name) + fragment),
-        false => (name == "lesson-template").then(|| "./?write".to_owned()),
+    match name.as_str() {
+        "lesson-template" => Some("./?write".to_owned()),
+        "playground-template" => Some("./?write#playground".to_owned()),
+        _ if GUIDES.iter().any(|guide| guide.name == name) => {
+            Some(page::of_guide(&name) + fragment)
+        }
+        _ => None,
     }
 }
 

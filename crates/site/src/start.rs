@@ -1,4 +1,5 @@
-//! The start page: a scene, the playgrounds, the lessons, the scenes, the demonstrations, and how to embed one.
+//! The start page: a scene, the playgrounds, the lessons, the scenes, the demonstrations, and how to embed
+//! one.
 //!
 //! It stays when the engine runs. `src/pages/start.rs` then brings the elements with an id to life.
 

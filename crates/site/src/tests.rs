@@ -38,7 +38,10 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
         let html = page.html(TEMPLATE, Some(URL)).unwrap();
         assert!(html.contains(&format!("\"og:image\" content=\"{URL}stills/")), "{file}");
         let is_linked = pages[0].body.0.contains(&format!("href=\"{file}"));
-        assert!(is_linked || file == document::START, "{file}");
+        // Playgrounds have replaced these scenes, which keep only their addresses.
+        let replaced = ["work-queue", "config-bucket", "object-store", "two-regions"];
+        let is_replaced = replaced.iter().any(|name| *file == format!("scene-{name}.html"));
+        assert_eq!(is_linked, !is_replaced && file != document::START, "{file}");
 
         assert_pictures_fit(page);
 

@@ -1,4 +1,5 @@
-//! Puts a lesson or a playground into the player, at the place where the learner left it or where a link leads.
+//! Puts a lesson or a playground into the player, at the place where the learner left it or where a link
+//! leads.
 
 use std::sync::Arc;
 

@@ -24,10 +24,9 @@ use windtunnel_player::what_if::{WhatIf, WhatIfModel};
 use windtunnel_player::{LessonStart, Opened, Player, PlayerCommand, Revision, Source};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
-use windtunnel_view::model::controls::Answer;
 use windtunnel_view::query::calls::Calls;
 use windtunnel_view::query::files::{self, FilePanel};
-use windtunnel_view::query::last_call::last_call;
+use windtunnel_view::query::last_call::{Answer, last_call};
 use windtunnel_view::{Entity, ViewModel};
 
 use super::opener::Opener;

@@ -354,8 +354,9 @@ fn the_conditions_in_the_guide_are_understood() {
             || ["event", "looked"].contains(&word)
     };
     // Capitals are placeholders for names.
-    let is_usage =
-        |text: &str| ["CLUSTER", "NAME", "KIND", "THING", "…"].iter().any(|w| text.contains(w));
+    let is_usage = |text: &str| {
+        ["CLUSTER", "NAME", "KIND", "THING", "A B", "…"].iter().any(|w| text.contains(w))
+    };
     let mut read = 0;
     for text in code.filter(|text| text.contains(' ') && begins(text) && !is_usage(text)) {
         let condition = Condition::parse(text, 1);

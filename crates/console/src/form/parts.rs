@@ -1,4 +1,5 @@
-//! Flags in the line. Several fields may belong to one: an origin is written as JSON, a header as `name:value`.
+//! Flags in the line. Several fields may belong to one: an origin is written as JSON, a header as
+//! `name:value`.
 
 use serde_json::json;
 
@@ -34,8 +35,8 @@ pub(super) fn write(fields: &[Field], name: &str, line: &mut LineBuilder) {
     }
 }
 
-/// Lets a transform that puts a prefix before all subjects fit a filter whose value was `old`, unless the user
-/// has changed the transform.
+/// Lets a transform that puts a prefix before all subjects fit a filter whose value was `old`, unless the
+/// user has changed the transform.
 pub(super) fn follow_filter(fields: &mut [Field], filter: &Field, old: &str) {
     let is_its_transform =
         |it: &&mut Field| it.place == filter.place && it.flag.name == "transform";

@@ -1,4 +1,5 @@
-//! Command lines with holes, such as `nats kv put config {key} {value}`, which the controls of lessons fill in.
+//! Command lines with holes, such as `nats kv put config {key} {value}`, which the controls of lessons fill
+//! in.
 //!
 //! The line is split into words before any value is known. So a value is always a part of one argument,
 //! whatever it contains, and never becomes a flag or a command.

@@ -225,8 +225,8 @@ fn ask(number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     }))
 }
 
-/// Returns the value and the label of a choice that the author judges. Its text may contain a colon, so only a
-/// number before it is a value.
+/// Returns the value and the label of a choice that the author judges. Its text may contain a colon, so only
+/// a number before it is a value.
 fn without_number(text: &str) -> (&str, &str) {
     match text.split_once(": ") {
         Some((value, label)) if value.parse::<u64>().is_ok() => (value, label),

@@ -1,4 +1,5 @@
-//! Parses a `controls` block: a line for each control, and below it the lines that say what it shows and does.
+//! Parses a `controls` block: a line for each control, and below it the lines that say what it shows and
+//! does.
 
 use windtunnel_console as console;
 

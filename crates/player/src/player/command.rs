@@ -72,8 +72,8 @@ pub enum PlayerCommand {
     },
     /// Lets a playground that has just been opened go on, if something is under way in it.
     Resume,
-    /// Adds an application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]) near the selected thing,
-    /// and selects it.
+    /// Adds an application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]) near the
+    /// selected thing, and selects it.
     AddApp(&'static str),
     /// Applies an input to the world. In the past, that begins a new branch.
     ApplyInput(Input),

@@ -343,7 +343,8 @@ impl Player {
         }
     }
 
-    /// Jumps to the end of the highlights, if any are shown, and stays there. While the clock runs, skips its wait.
+    /// Jumps to the end of the highlights, if any are shown, and stays there. While the clock runs, skips its
+    /// wait.
     pub(super) fn skip(&mut self) {
         if self.skip_wait() {
             return;

@@ -185,17 +185,20 @@ pub(crate) async fn open(
     let opener = Opener { meter, status, playground: None };
     let is_users_own =
         matches!(source, Source::Saved { .. } | Source::Lesson(_, LessonStart::Saved(..)));
+    // These futures hold players. Together, they would fill the stack of a build without optimisation.
     let mut opened = match source {
         Source::Scene(scene) => {
             let world = World::build(scene.topology()?, meter, World::MAX_SETUP).await?;
             Opened { player: Player::new(world), scene, is_whole: true }
         }
-        Source::Link(link) => opener.shared(link).await?,
-        Source::Saved { link, shown, is_talk } => opener.session(link, shown, is_talk).await?,
-        Source::Lesson(lesson, start) if lesson.is_playground => {
-            opener.playground(lesson, start).await?
+        Source::Link(link) => Box::pin(opener.shared(link)).await?,
+        Source::Saved { link, shown, is_talk } => {
+            Box::pin(opener.session(link, shown, is_talk)).await?
         }
-        Source::Lesson(lesson, start) => opener.lesson(lesson, start).await?,
+        Source::Lesson(lesson, start) if lesson.is_playground => {
+            Box::pin(opener.playground(lesson, start)).await?
+        }
+        Source::Lesson(lesson, start) => Box::pin(opener.lesson(lesson, start)).await?,
     };
     opened.is_whole = !status.is_stopped.get();
     if status.is_too_large.get() {

@@ -1,5 +1,5 @@
-//! Controls and playgrounds. A playground is the sandbox with a block of controls and an even clock; a step of
-//! a lesson can have controls too.
+//! Controls and playgrounds. A playground is the sandbox with a block of controls and an even clock; a step
+//! of a lesson can have controls too.
 
 use std::sync::Arc;
 

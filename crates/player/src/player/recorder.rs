@@ -57,8 +57,8 @@ struct Recording {
 }
 
 impl Recording {
-    /// Returns the moments of a part of a playground that ends at `to`: the steps of an action and its summary,
-    /// or else the news.
+    /// Returns the moments of a part of a playground that ends at `to`: the steps of an action and its
+    /// summary, or else the news.
     fn outcomes(mut self, to: Cursor) -> Vec<Moment> {
         let (Some(action), Some(summary)) = (self.action, self.summary) else {
             self.moments.retain(|moment| matches!(moment.role(), Role::Result | Role::Effect));

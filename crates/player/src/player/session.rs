@@ -106,8 +106,8 @@ impl Player {
         self.playthrough().is_none().then(from_start)
     }
 
-    /// Returns a link to the end of this branch, and the position that is shown. Returns none in a lesson or a playground:
-    /// see [`Self::save_lesson`].
+    /// Returns a link to the end of this branch, and the position that is shown. Returns none in a lesson or
+    /// a playground: see [`Self::save_lesson`].
     pub fn save(&self, scene: SceneRef) -> Option<(Link, u64)> {
         if self.playthrough().is_some() || self.playground().is_some() {
             return None;

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Refusal};
 use windtunnel_lesson::prose::Block;
-use windtunnel_samples::Code;
 
 use super::lesson::WordsView;
+use crate::query::last_call::LastCall;
 
 /// The text of a playground.
 #[derive(Debug, Clone, PartialEq)]
@@ -45,24 +45,4 @@ impl ControlsView {
         let kind = &self.controls.all.get(refusal.control)?.kind;
         matches!(kind, ControlKind::Button | ControlKind::Switch(_)).then_some(&refusal.why)
     }
-}
-
-/// A call that the user has made, with its answer.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LastCall {
-    /// The call.
-    pub code: Code,
-    /// The answer so far.
-    pub answer: Answer,
-}
-
-/// The answer to a call.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Answer {
-    /// None has come yet.
-    Waiting,
-    /// The call has succeeded, with this result.
-    Value(String),
-    /// The call has failed, with this error of the client library or the server.
-    Error(String),
 }

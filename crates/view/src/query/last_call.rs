@@ -9,13 +9,32 @@ use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::api::response::{MsgGetResponse, decode_base64};
 use windtunnel_engine::nats::{Message, go_json};
 use windtunnel_engine::world::World;
-use windtunnel_samples as samples;
+use windtunnel_samples::{self as samples, Code};
 
 use crate::base::format::count;
-use crate::model::controls::{Answer, LastCall};
 
 /// The most characters of a value that an answer quotes.
 const MAX_QUOTED: usize = 40;
+
+/// A call that the user has made, with its answer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LastCall {
+    /// The call.
+    pub code: Code,
+    /// The answer so far.
+    pub answer: Answer,
+}
+
+/// The answer to a call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Answer {
+    /// None has come yet.
+    Waiting,
+    /// The call has succeeded, with this result.
+    Value(String),
+    /// The call has failed, with this error of the client library or the server.
+    Error(String),
+}
 
 /// Returns the last call that a person has made at or after a time.
 pub fn last_call(world: &World, since: Time) -> Option<LastCall> {

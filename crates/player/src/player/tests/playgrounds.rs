@@ -7,7 +7,8 @@ use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::playground::{self, Published};
 use windtunnel_lesson::{Lesson, WaitReason, index};
 use windtunnel_view::model::LayoutHints;
-use windtunnel_view::model::controls::{Answer, ControlsView};
+use windtunnel_view::model::controls::ControlsView;
+use windtunnel_view::query::last_call::Answer;
 
 use super::actions::{Told, outlook, watch, watch_for};
 use super::legibility::illegible;
@@ -224,7 +225,7 @@ fn a_changed_source_copies_again_and_the_caption_says_so() {
     assert_has(&outcome(&mut player, "Publish in us", &[]), &["as us.orders.premium"]);
     let label = "Rename those from us-east to";
     let caption = outcome(&mut player, label, &[("transform", "america.orders.>")]);
-    assert_has(&caption, &["a new source", "again"]);
+    assert_has(&caption, &["A changed source starts over", "again"]);
     outcome(&mut player, label, &[("transform", "america.*")]);
     let refusal = controls(&mut player).refusal.clone().unwrap();
     assert_eq!(refusal.control, index_of(&mut player, label));

@@ -7,7 +7,7 @@ use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_view::model::controls::Answer;
+use windtunnel_view::query::last_call::Answer;
 
 use super::*;
 

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use windtunnel_lesson::controls::ControlKind;
-use windtunnel_view::model::controls::{Answer, ControlsView, PlaygroundView};
+use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::panels::lesson_panel;
-use windtunnel_view::query::last_call::last_call;
+use windtunnel_view::query::last_call::{Answer, last_call};
 
 use super::ViewState;
 use super::cache::Key;

@@ -184,7 +184,7 @@ fn describe_behaviour(
             if let Behaviour::Publisher(publisher) = behaviour
                 && publisher.running =>
         {
-            let every = crate::base::format::brief(publisher.every);
+            let every = brief(publisher.every);
             out.text(&format!(" now publishes a message every {every}"))
         }
         turned => out.text(" ").text(&describe_changes(turned)),

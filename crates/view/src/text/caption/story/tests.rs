@@ -184,7 +184,8 @@ fn a_marker_is_removed_but_a_value_expires() {
     in_order(
         &told_of("10.md", &text),
         &[
-            "No one has written svc.web-2 for six seconds, so it expires.",
+            "No one has written svc.web-2 for six seconds, so it expires. The watch is not told: this bucket \
+             stores no marker for that.",
             "svc.web-2 has expired, and services stores a marker in its place.",
             "The marker of svc.web-2 is removed after five seconds.",
         ],
