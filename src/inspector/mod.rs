@@ -83,8 +83,11 @@ pub(crate) fn Inspector() -> impl IntoView {
     });
     let read_key = expect_context::<Overlays>().read_key;
     let answer = Memo::new(move |_| {
-        let is_asked = read_key.read().is_some() && read_key.get() == entity.get();
-        is_asked.then(|| player.model.with(|_| player.last_answer())).flatten()
+        if read_key.get()? != entity.get()? {
+            return None;
+        }
+        player.model.track();
+        player.last_answer()
     });
     view! {
         <div class="insp__top">

@@ -107,9 +107,10 @@ impl LessonLoader {
                     let progress = progress.of(&lesson.file).filter(|_| is_first);
                     // A link to a finished lesson leads to its beginning.
                     let unfinished = matches!(progress, Some(LessonProgress::Reached { .. }));
-                    let continues = match lesson.is_playground {
-                        true => link.is_none() || is_revisit(),
-                        false => is_first && (is_revisit() || unfinished),
+                    let continues = if lesson.is_playground {
+                        link.is_none() || is_revisit()
+                    } else {
+                        is_first && (is_revisit() || unfinished)
                     };
                     let saved = if continues { saved } else { None };
                     player

@@ -51,7 +51,7 @@ async function misfits(selectors) {
     if (text.scrollWidth > text.clientWidth) yield "the text is too wide";
     const title = one(".workbar h1");
     if (title.scrollWidth > title.clientWidth) yield "the title is cut off";
-    const publishers = [...document.querySelectorAll(".stage__svg .press")];
+    const publishers = [...document.querySelectorAll(".stage__svg .press, .controls .btn.pri")];
     const wantsPress = task?.closest(".goal") && task.textContent.startsWith("Publish");
     if (wantsPress && !publishers.some(isInView)) yield "no button to publish is in view";
   }

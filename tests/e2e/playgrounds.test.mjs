@@ -3,7 +3,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, caption, inspector, open, openMenu, visit } from "./support/page.mjs";
+import { button, caption, inspector, open, visit } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const controls = (page) => page.getByRole("group", { name: "Controls" });
@@ -90,7 +90,7 @@ test.describe("with motion", () => {
     await slide(page, "Time for a task", "End");
     await slide(page, "Ack wait", "End");
     await expect(answer(page)).toHaveText("→ done");
-    await expect(page.locator(".app", { hasText: /Working, 1\d s left/ }).first()).toBeVisible();
+    await expect(page.locator(".stage__svg")).toContainText(/Working,\s1\d\ss\sleft/);
     await press(page, "Crash a busy worker");
     await expect(page.getByTestId("outlook")).toContainText("the ack wait for message");
     await button(page, "Skip ahead").press("Enter");
@@ -179,7 +179,8 @@ test("a playground is the sandbox: inspector, what-if and talk keep its controls
   await expect(inspector(page).getByTestId("answer")).toHaveText('→ "5432" at revision 2');
   await expect(page.locator(".drawer__panel")).toHaveCount(0);
 
-  await (await openMenu(page, "What if…")).getByRole("button").first().click();
+  await page.getByText("What if…", { exact: true }).click();
+  await button(page, "R1").click();
   await expect(button(page, "End comparison")).toBeVisible();
   await expect(button(controls(page), "Put")).toBeVisible();
   await button(page, "End comparison").click();

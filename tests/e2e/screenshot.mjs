@@ -31,13 +31,18 @@ try {
   const page = await browser.newPage(SURROUNDINGS);
   page.setDefaultTimeout(PATIENCE);
   await page.addInitScript(hideServiceWorkers);
+  await page.goto(`${host.url}playground-key-value.html?motion=reduce&theme=light`);
+  await started(page);
+  await button(page, "Put").click();
+  await rest(page);
+  await save(page, "screenshot.png");
+
   await page.goto(`${host.url}scene-one-order.html?motion=reduce&theme=dark`);
   await started(page);
   for (let n = 0; n < 3; n += 1) await publishAndRest(page);
   await fault(page, /^Kill leader/);
   await rest(page);
   await publishAndRest(page);
-  await save(page, "screenshot.png");
 
   await page.getByText("What if…", { exact: true }).click();
   await button(page, "R1").click();

@@ -47,7 +47,7 @@ test("the start page shows an order on its way, and fits every window", async ({
   }
 
   await test.step("the header fits at every width, and leads to writing a lesson", async () => {
-    for (const width of [360, 700, 701, 960, 961]) {
+    for (const width of [360, 700, 701, 1020, 1021]) {
       await page.setViewportSize({ width, height: 720 });
       await drawn(page);
       expect(await page.locator(".header").evaluate((header) => header.scrollWidth)).toBe(width);

@@ -152,7 +152,8 @@ pub fn own_lesson(source: Source<'_>, has_tick: bool, site: &str) -> String {
         Source::File(name) => ("src", name.to_owned()),
         Source::Text(text) => Subject::third_party(text).attribute(),
     };
-    format!("{}\n{}", script(site), element([lesson].into_iter().chain(has_tick.then_some(TICK))))
+    let attributes = if has_tick { vec![lesson, TICK] } else { vec![lesson] };
+    format!("{}\n{}", script(site), element(attributes))
 }
 
 fn script(site: &str) -> String {

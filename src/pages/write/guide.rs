@@ -8,9 +8,10 @@ use windtunnel_player::write::guide::{self, Node};
 pub(super) fn Guide(is_playground: Memo<bool>) -> impl IntoView {
     let [playground, lesson, full] = guide::parts();
     // The reference for what is being written comes first.
-    let short = move || match is_playground.get() {
-        true => draw([playground.clone(), lesson.clone()].concat()),
-        false => draw([lesson.clone(), playground.clone()].concat()),
+    let short = move || {
+        let order =
+            if is_playground.get() { [&playground, &lesson] } else { [&lesson, &playground] };
+        draw(order.into_iter().flatten().cloned().collect())
     };
     view! {
         {short}

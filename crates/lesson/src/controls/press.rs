@@ -14,8 +14,8 @@ use crate::condition::{Condition, Context};
 /// The most characters of a value.
 const MAX_LENGTH: usize = 255;
 
-/// The most things for which a command with `each` runs.
-const MAX_REPEATS: usize = 60;
+/// The most commands and waits of one press. Those that need no answer all run at once.
+const MAX_TASKS: usize = 100;
 
 /// The longest wait for a condition. After that, the rest of the press is dropped.
 const PATIENCE: Span = Span::secs(30);
@@ -82,6 +82,12 @@ impl Controls {
         let mut tasks = VecDeque::new();
         for action in actions {
             tasks.extend(form.tasks(action)?);
+            if tasks.len() > MAX_TASKS {
+                return Err(Refusal::new(
+                    index,
+                    &format!("a control can run at most {MAX_TASKS} commands"),
+                ));
+            }
         }
         let press = Press { control: index, tasks, awaited_entry: None, context };
         // The first command is tried on copies, because the console would keep its error.
@@ -111,7 +117,7 @@ impl Filling<'_> {
         };
         let texts: Vec<Vec<String>> =
             arguments.iter().map(|argument| self.texts(argument)).collect::<Result<_, _>>()?;
-        let repeats = texts.iter().map(Vec::len).max().unwrap_or(1).min(MAX_REPEATS);
+        let repeats = texts.iter().map(Vec::len).max().unwrap_or(1);
         let command = |repeat: usize| {
             let values: Vec<String> =
                 texts.iter().map(|all| all[repeat % all.len()].clone()).collect();

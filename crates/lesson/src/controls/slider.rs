@@ -104,7 +104,7 @@ impl Steps {
     /// Parses a range or a list.
     ///
     /// # Errors
-    /// What is wrong with it, and what would be right.
+    /// A sentence with the right forms.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let steps = match text.split_once(" to ") {
             Some((from, to)) => range(from.trim(), to.trim()).ok_or(

@@ -70,7 +70,7 @@ pub(crate) fn words(client: &Client) -> Option<String> {
         Activity::Preparing { why } => why.to_string(),
         Activity::Says { what } => what.to_string(),
         Activity::Idle => idle(program.behaviour()),
-        Activity::Publishing { count } => format!("waiting for ack {count}"),
+        Activity::Publishing { .. } => "waiting for its ack".to_owned(),
         Activity::Working { task, in_hand, .. } => match in_hand {
             0 | 1 => format!("working on {}", task_words(&task)),
             n => format!("working on {}, has {n}", task_words(&task)),

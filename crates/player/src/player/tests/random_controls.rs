@@ -45,7 +45,7 @@ struct Visitor {
     playground: Arc<Lesson>,
     controls: Arc<Controls>,
     rng: Rng,
-    /// What was done, for the message of a failure.
+    /// The actions so far, for the message of a failure.
     log: Vec<String>,
 }
 

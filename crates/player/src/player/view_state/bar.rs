@@ -121,12 +121,14 @@ pub(super) fn build(
     }
 }
 
-/// Returns the number of the tenth of a second of screen time that the clock is in, while it runs too fast
+/// Returns the number of the short slice of screen time that the clock is in, while it runs too fast
 /// to follow each step by eye.
 pub(super) fn clock_slice(playback: &Playback, runner: &Runner) -> Option<u64> {
     let (Mode::Clock(_), Pace::Clock { factor }) = (&runner.mode, runner.pace) else { return None };
     let now = playback.timeline.world().now();
-    (factor >= FAST_CLOCK).then(|| (now.0 as f64 / (factor * 1e8)) as u64)
+    // In a playground, a message that lands has to be in its cell at once.
+    let slice_ns = if playback.playground.is_some() { 3e7 } else { 1e8 };
+    (factor >= FAST_CLOCK).then(|| (now.0 as f64 / (factor * slice_ns)) as u64)
 }
 
 /// Returns whether the speaker of a talk last typed a command at a console.

@@ -13,12 +13,7 @@ use crate::model::caption_builder::CaptionBuilder;
 use crate::text::caption::{AckKind, AckMessage, MATTERS, Story};
 
 fn story(label: &str, sentence: CaptionBuilder) -> Story {
-    Story {
-        caption: sentence.build(),
-        weight: MATTERS,
-        label: label.to_owned(),
-        role: crate::text::caption::Role::Step,
-    }
+    Story { caption: sentence.build(), weight: MATTERS, label: label.to_owned(), role: Role::Step }
 }
 
 /// Returns the name of a stream, with its region if there are several.

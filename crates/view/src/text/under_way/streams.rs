@@ -52,7 +52,7 @@ impl Collector<'_> {
     }
 
     pub(super) fn expiry(&mut self, stream: &StreamView<'_>) {
-        let Some(best) = stream.best().filter(|_| stream.leader().is_some()) else { return };
+        let (Some(best), Some(_)) = (stream.best(), stream.leader()) else { return };
         let store = best.stream.store();
         let config = best.stream.config();
         let with_ttl = store.ttls().next().and_then(|(_, seq)| get(best.stream, seq));
@@ -142,14 +142,12 @@ impl Collector<'_> {
             return;
         };
         let what = format!("message {} of {}", first.sseq, display_name(consumer.stream));
-        let Some(at) = first.deadline.filter(|_| !first.queued) else {
+        if first.queued {
             let what =
                 format!("The consumer {name} delivers {what} again when a worker asks for more");
-            if first.queued {
-                self.add(Due::Blocked, what);
-            }
-            return;
-        };
+            return self.add(Due::Blocked, what);
+        }
+        let Some(at) = first.deadline else { return };
         // The ack wait must not pass while the user decides on an answer.
         let by_hand = running().any(|(.., client)| !client.unanswered().is_empty());
         let left = at.since(world.now());
