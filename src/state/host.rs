@@ -116,6 +116,7 @@ impl Connection {
                     opened.map_err(|why| format!("The state cannot be restored: {why}."))?;
                 reporter.set_value(its_reporter);
                 player.open_world(opened);
+                player.dispatch(PlayerCommand::Resume);
             }
         }
         Ok(None)

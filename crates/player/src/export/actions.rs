@@ -4,13 +4,14 @@
 use std::sync::Arc;
 
 use windtunnel_console::{TypedCommand, command_for};
-use windtunnel_engine::client::{Call, kv, object};
+use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, Meter, Span, Time};
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{Input, Role, TopologyError, World};
 use windtunnel_lesson::suits_setup;
 use windtunnel_view::events::routine::busy_apps;
 use windtunnel_view::model::Caption;
+use windtunnel_view::query::calls::is_lookup;
 use windtunnel_view::text::caption::describe_input;
 
 use crate::player::{Player, ToldStory};
@@ -178,21 +179,6 @@ impl Recording {
         let first = told.next();
         let outcome = told.max_by_key(|story| story.weight);
         first.into_iter().chain(outcome).map(|story| story.caption.clone()).collect()
-    }
-}
-
-/// Returns whether an input only asks for the state of a stream, a consumer or a bucket.
-pub(super) fn is_lookup(input: &Input) -> bool {
-    match input {
-        Input::Call { call: Call::Api { subject, .. }, .. } => {
-            // A stream may have such a name too, so only the tokens that name the request count.
-            let request = subject.split_once(".API.").map_or("", |(_, request)| request);
-            let tokens: Vec<&str> = request.split('.').collect();
-            matches!(tokens[..], ["INFO"] | ["STREAM" | "CONSUMER", "INFO" | "NAMES" | "LIST", ..])
-        }
-        Input::Call { call: Call::Kv(op), .. } => op.act == kv::OpKind::Status,
-        Input::Call { call: Call::Object(op), .. } => op.act == object::OpKind::Status,
-        _ => false,
     }
 }
 

@@ -10,8 +10,9 @@ use windtunnel_lesson::suits_setup;
 use windtunnel_lesson::third_party::MAX_LESSON_STEPS;
 use windtunnel_view::base::format::count;
 use windtunnel_view::model::CaptionSpan;
+use windtunnel_view::query::calls::is_lookup;
 
-use super::actions::{Action, Leader, is_lookup};
+use super::actions::{Action, Leader};
 use super::front_matter::{FrontMatter, section};
 
 /// The time for the longest election timeout, and for all servers to hear of the winner. A publish at the

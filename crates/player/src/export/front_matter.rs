@@ -8,9 +8,8 @@ use windtunnel_engine::world::{
     ClientSpec, ClusterLink, Input, LinkKind, Role, Topology, TopologyError, World, scenes,
 };
 use windtunnel_lesson::Lesson;
+use windtunnel_view::query::calls::is_lookup;
 use windtunnel_view::text::caption::describe_input;
-
-use super::actions::is_lookup;
 
 /// A world as text.
 #[derive(Debug, Clone, Default)]

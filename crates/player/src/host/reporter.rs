@@ -29,6 +29,8 @@ pub struct Reporter {
     score: Option<Score>,
     /// The revision of a playground whose state was reported last.
     revision: Option<Revision>,
+    /// True if the effects of an action were under way in that state.
+    was_under_way: bool,
 }
 
 impl Reporter {
@@ -90,7 +92,8 @@ impl Reporter {
         reports
     }
 
-    /// Reports the state of a playground after each action, and that the first one completes it.
+    /// Reports the state of a playground after each action and after its effects, and that the first one
+    /// completes it.
     fn follow_playground(&mut self, player: &Player, playground: &Lesson) -> Vec<Report> {
         if self.file.as_ref() != Some(&playground.file) {
             *self = Self { file: Some(Arc::clone(&playground.file)), ..Self::default() };
@@ -103,7 +106,9 @@ impl Reporter {
             let title = playground.title.clone();
             reports.push(Report::Step { lesson: lesson.clone(), step: 1, of: 1, title });
         }
-        if before.is_none_or(|before| revision.has_action_since(before)) {
+        let is_under_way = player.is_action_under_way();
+        let has_ended = std::mem::replace(&mut self.was_under_way, is_under_way) && !is_under_way;
+        if has_ended || before.is_none_or(|before| revision.has_action_since(before)) {
             reports.push(Report::State { state: state::of_playground(player, playground) });
         }
         let score = Score { correct: 0, of: 0 };

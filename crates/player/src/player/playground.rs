@@ -29,6 +29,11 @@ impl Player {
         self.playback.playground.as_ref()
     }
 
+    /// Returns whether a command of the user is running, or messages that follow from one are on their way.
+    pub(crate) fn is_action_under_way(&self) -> bool {
+        self.playback.is_action_under_way()
+    }
+
     /// Makes it the player of a playground.
     pub(crate) fn set_playground(&mut self, playground: Arc<Lesson>) {
         self.playback.playground = Some(playground);

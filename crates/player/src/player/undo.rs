@@ -1,6 +1,7 @@
 //! The moments to which *Undo* leads back.
 
 use windtunnel_engine::kernel::BranchId;
+use windtunnel_view::query::calls::is_lookup;
 use windtunnel_view::text::caption::describe_input;
 
 use super::lesson_runner::ActiveLesson;
@@ -57,7 +58,16 @@ impl UndoStack {
         let position = entry.cursor.position;
         let parent = timeline.history().branches().get(timeline.branch().0)?.parent;
         let passes = entry.branch == timeline.branch() || parent == Some((entry.branch, position));
-        let next = timeline.inputs().iter().find(|logged| passes && logged.position == position);
+        let first = timeline.inputs().iter().find(|logged| passes && logged.position == position);
+        // A command may look something up before it does what the user has asked for.
+        let undone = position..timeline.world().position();
+        let mut inputs = timeline.inputs().iter().filter(|it| undone.contains(&it.position));
+        let next = match first {
+            Some(lookup) if is_lookup(&lookup.input) => {
+                inputs.find(|it| !is_lookup(&it.input)).or(first)
+            }
+            _ => first,
+        };
         self.undone =
             next.map(|next| (position, format!("Undone: {}.", describe_input(&next.input))));
         Some(entry)

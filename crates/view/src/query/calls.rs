@@ -1,6 +1,8 @@
 //! The calls that a developer would write for the selected thing, and the last one that was made.
 
 use windtunnel_engine::client::object::name::{SubjectKind, subject_kind};
+use windtunnel_engine::client::{Call, kv, object};
+use windtunnel_engine::world::Input;
 use windtunnel_engine::world::World;
 use windtunnel_samples::{self as samples, Code, KeyCall, ObjectCall, Snippet, WorkAnswer};
 
@@ -29,6 +31,21 @@ pub fn calls(world: &World, selection: Option<&Entity>) -> Calls {
         }
     }
     Calls { thing, action }
+}
+
+/// Returns whether an input only asks for the state of a stream, a consumer or a bucket.
+pub fn is_lookup(input: &Input) -> bool {
+    match input {
+        Input::Call { call: Call::Api { subject, .. }, .. } => {
+            // A stream may have such a name too, so only the tokens that name the request count.
+            let request = subject.split_once(".API.").map_or("", |(_, request)| request);
+            let tokens: Vec<&str> = request.split('.').collect();
+            matches!(tokens[..], ["INFO"] | ["STREAM" | "CONSUMER", "INFO" | "NAMES" | "LIST", ..])
+        }
+        Input::Call { call: Call::Kv(op), .. } => op.act == kv::OpKind::Status,
+        Input::Call { call: Call::Object(op), .. } => op.act == object::OpKind::Status,
+        _ => false,
+    }
 }
 
 fn of_thing(world: &World, thing: &Entity) -> Vec<Code> {

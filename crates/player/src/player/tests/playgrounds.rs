@@ -139,6 +139,9 @@ fn a_countdown_runs_evenly_says_what_it_is_for_and_can_be_skipped() {
     player.dispatch(PlayerCommand::Skip);
     assert_told(&watch_for(&mut player, 2), "db.host");
     assert!(player.world().now().since(began) > Span::secs(45));
+    player.dispatch(PlayerCommand::Undo);
+    finish_work(&mut player);
+    assert_eq!(outlook(&mut player), "Undone: web changes bucket config.");
 }
 
 #[test]
@@ -260,10 +263,12 @@ fn a_host_hears_that_the_first_action_completes_a_playground_and_can_restore_it(
     let mut reporter = Reporter::default();
     let is_completed = |report: &Report| matches!(report, Report::Completed { .. });
     assert!(!reporter.follow(&player).iter().any(is_completed));
-    outcome(&mut player, "Put", &[]);
-    let reports = reporter.follow(&player);
+    press(&mut player, "Put", &[]);
+    let mut reports = reporter.follow(&player);
+    watch(&mut player);
+    reports.extend(reporter.follow(&player));
     assert_eq!(reports.iter().filter(|report| is_completed(report)).count(), 1);
-    let Some(Report::State { state }) = reports.first() else { panic!("{reports:?}") };
+    let Some(Report::State { state }) = reports.last() else { panic!("{reports:?}") };
     let (source, _) = Reporter::restore(&SceneRef::default(), &open("key-value"), state).unwrap();
     assert_eq!(Player::open(source).unwrap().world().digest(), player.world().digest());
 }

@@ -10,7 +10,7 @@ use windtunnel_engine::world::results::{Outcome, Placement, TrackedMessage};
 use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::model::caption_builder::CaptionBuilder;
-use crate::text::caption::{AckKind, AckMessage, MATTERS, Story};
+use crate::text::caption::{AckKind, AckMessage, MATTERS, Role, Story};
 
 fn story(label: &str, sentence: CaptionBuilder) -> Story {
     Story { caption: sentence.build(), weight: MATTERS, label: label.to_owned(), role: Role::Step }

@@ -94,8 +94,9 @@ impl Collector<'_> {
                 let gateway = led_in
                     .and_then(|there| describe_broken_gateway(world, name, one.cluster, there));
                 let about = gateway.is_none().then_some(stream);
-                let what =
-                    gateway.unwrap_or_else(|| format!("{name} gets nothing from its origin"));
+                // Its other sources may work.
+                let origin = if one.is_mirror() { "its origin" } else { origin };
+                let what = gateway.unwrap_or_else(|| format!("{name} gets nothing from {origin}"));
                 // One gateway can stop several sources.
                 if self.all.iter().all(|other| other.what != what) {
                     self.all.push(UnderWay { due: Due::Blocked, what, about, ends: None });
