@@ -23,6 +23,9 @@ impl Player {
         self.playback.recorder.hides_routine = false;
         if matches!(self.runner.pace, Pace::Clock { .. }) {
             self.playback.leave_waiting_lesson();
+            if self.playback.is_at_rest() {
+                return self.set_mode(Mode::Clock(Clock::until_paused()));
+            }
             return self.play_by_clock();
         }
         // With reduced motion, only applications that run by themselves are worth watching.

@@ -31,9 +31,16 @@ pub(crate) struct Clock {
     wait: Option<Wait>,
     /// The time at which that began.
     wait_began: Time,
+    /// True if it does not stop when a playground is at rest.
+    runs_until_paused: bool,
 }
 
 impl Clock {
+    /// Creates a clock that runs although nothing is under way, because the user has asked for that.
+    pub(crate) fn until_paused() -> Self {
+        Self { runs_until_paused: true, ..Self::default() }
+    }
+
     /// Lets screen time pass. `factor` is the number of virtual seconds in one of the screen.
     pub(crate) fn pass(&mut self, ms: f64, factor: f64, now: Time) {
         let nanos = factor.clamp(0.000_1, 100.0) * 1_000_000.0 * ms;
@@ -94,7 +101,7 @@ impl Clock {
         if playback.is_action_under_way() {
             return false;
         }
-        if playback.is_at_rest() && !playback.timeline.has_flights() {
+        if !self.runs_until_paused && playback.is_at_rest() && !playback.timeline.has_flights() {
             playback.flush_moments();
             return true;
         }

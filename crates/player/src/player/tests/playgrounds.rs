@@ -100,6 +100,15 @@ fn a_put_shows_at_once_and_one_caption_tells_its_outcome_within_two_seconds() {
 }
 
 #[test]
+fn play_lets_the_time_pass_even_if_nothing_is_under_way() {
+    let mut player = open("key-value");
+    player.dispatch(PlayerCommand::Play);
+    watch_for(&mut player, 3);
+    assert!(player.is_showing());
+    outcome(&mut player, "Put", &[]);
+}
+
+#[test]
 fn presses_do_not_wait_for_each_other() {
     let mut player = open("mirror");
     for _ in 0..5 {
