@@ -23,6 +23,8 @@ pub(crate) struct UrlOptions {
     pub(crate) author: bool,
     /// True for the page *Write a lesson*.
     pub(crate) write: bool,
+    /// True if that page begins with the template of a playground: `?write=playground`.
+    pub(crate) new_playground: bool,
     /// The names of the drawer's tabs that are offered, with commas between them; none for all.
     pub(crate) panels: Option<String>,
     /// The name of the drawer's tab that is open at first.
@@ -68,6 +70,7 @@ impl UrlOptions {
             present: get("present").is_some_and(|value| value != "0"),
             author: get("author").is_some(),
             write: get("write").is_some(),
+            new_playground: get("write").is_some_and(|value| value == "playground"),
             panels: get("panels"),
             tab: get("tab"),
             theme: get("theme").and_then(|theme| theme.parse().ok()),

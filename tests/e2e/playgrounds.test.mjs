@@ -210,7 +210,7 @@ for (const [width, height] of [
 }
 
 test("an author writes a playground with a slider for a limit, and has errors by line", async ({ page }) => {
-  await visit(page, "?write#playground");
+  await visit(page, "?write=playground");
   const editor = page.getByRole("textbox", { name: "Your lesson, in Markdown" });
   await expect(editor).toHaveValue(/My playground/);
   const front = (await editor.inputValue()).split("```controls")[0];

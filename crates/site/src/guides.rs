@@ -165,7 +165,7 @@ fn address(link: &str) -> Option<String> {
         page::name(path.trim_start_matches("../").trim_start_matches("docs/")).to_lowercase();
     match name.as_str() {
         "lesson-template" => Some("./?write".to_owned()),
-        "playground-template" => Some("./?write#playground".to_owned()),
+        "playground-template" => Some("./?write=playground".to_owned()),
         _ if GUIDES.iter().any(|guide| guide.name == name) => {
             Some(page::of_guide(&name) + fragment)
         }

@@ -222,7 +222,7 @@ fn embed(url: Option<&str>) -> Markup {
             "Your own lesson is one Markdown file. Write it here, beside its preview."
         }
         p .start__write {
-            a .btn href="./?write#playground" { "Write a playground" }
+            a .btn href="./?write=playground" { "Write a playground" }
             "Buttons and sliders for a world of your own, in the same format."
         }
         p .start__write {

@@ -43,15 +43,16 @@ impl DraftStore {
     /// Opens the lesson or the template that the address names, and takes that out of there: a reload must
     /// not undo the edits.
     pub(super) fn take_linked(self) {
-        let fragment = window().location().hash().unwrap_or_default();
-        match UrlOptions::read().markdown.map(|fragment| link::decode(&fragment)) {
+        let options = UrlOptions::read();
+        match options.markdown.map(|fragment| link::decode(&fragment)) {
             Some(Ok((text, _))) => self.replace(&text, "the lesson from the link"),
             Some(Err(why)) => self.note.set(why),
-            None if fragment == "#playground" => self.start_playground(),
+            None if options.new_playground => self.start_playground(),
             None => return,
         }
         if let Ok(history) = window().history() {
-            let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&path_and_query()));
+            let address = path_and_query().replace("write=playground", "write");
+            let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
         }
     }
 
