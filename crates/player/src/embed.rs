@@ -42,7 +42,10 @@ impl Subject {
     /// nothing was done in it, or else that moment.
     pub fn default_for(link: &str) -> Self {
         let is_untouched = Link::decode(link).is_ok_and(|link| link.inputs().is_empty());
-        let is_lesson = |origin: &Self| matches!(origin, Self::Lesson(file) if !file.starts_with(playground::FOLDER));
+        let is_lesson = |origin: &Self| match origin {
+            Self::Lesson(file) => !file.starts_with(playground::FOLDER),
+            Self::Scene(_) | Self::Linked { .. } => false,
+        };
         let origin = Self::origin(link).filter(|origin| is_untouched || is_lesson(origin));
         origin.unwrap_or_else(|| Self::moment(link))
     }
