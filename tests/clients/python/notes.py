@@ -57,6 +57,17 @@ async def evaluate(text, scope):
     return await value if asyncio.iscoroutine(value) else value
 
 
+async def once_listening(write):
+    """Makes the first write to a new stream. On a busy machine, our server hears of its subjects late."""
+    for left in reversed(range(20)):
+        try:
+            return await write()
+        except errors.NoStreamResponseError:
+            if left == 0:
+                raise
+            await asyncio.sleep(0.1)
+
+
 async def make_scope(home, leaf, text):
     """What the notes name: a bucket, a store, a stream, an entry and a watcher."""
     js = home.jetstream(timeout=10)
@@ -64,13 +75,12 @@ async def make_scope(home, leaf, text):
     if "create_" in text:
         return {"js": js}
     kv = await js.create_key_value(bucket="config", history=5)
-    await kv.put("db.host", b"db-1")
+    await once_listening(lambda: kv.put("db.host", b"db-1"))
     await kv.put("db.port", b"5432")
     obj = await js.create_object_store("assets")
     with open("logo.png", "wb") as file:
         file.write(bytes(300))
-    with open("logo.png", "rb") as file:
-        await obj.put("logo.png", file)
+    await once_listening(lambda: obj.put("logo.png", bytes(300)))
     watcher = await kv.watch("db.port")
     entry = await watcher.updates(timeout=5)
     scope = {
