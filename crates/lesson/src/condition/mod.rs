@@ -27,7 +27,7 @@ pub use context::{Context, ViewedItem};
 pub(super) use cost::Extent;
 pub use events::EVENTS;
 pub use facts::facts;
-pub use query::{Query, result_name};
+pub use query::Query;
 pub use selector::{MessagePosition, Property, Selector};
 pub use value::{Kind, Operator, Value};
 

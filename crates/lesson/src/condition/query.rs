@@ -33,7 +33,7 @@ pub enum Query {
 }
 
 /// Returns the word for a count of *Results*: its label with dashes, without a remark in brackets.
-pub fn result_name(count: Count) -> String {
+fn result_name(count: Count) -> String {
     let label = count.label();
     label.split_once(" (").map_or(label, |(label, _)| label).to_lowercase().replace(' ', "-")
 }

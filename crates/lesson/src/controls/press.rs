@@ -78,10 +78,10 @@ impl Controls {
             ControlKind::Switch(switch) if switch.is_on.holds(world, &context) => &switch.off,
             _ => &control.actions,
         };
-        let form = Filling { controls: self, index, control, values, world, context: &context };
+        let filling = Filling { controls: self, index, control, values, world, context: &context };
         let mut tasks = VecDeque::new();
         for action in actions {
-            tasks.extend(form.tasks(action)?);
+            tasks.extend(filling.tasks(action)?);
             if tasks.len() > MAX_TASKS {
                 return Err(Refusal::new(
                     index,

@@ -152,9 +152,11 @@ fn make_slider(control: &mut Control) -> Result<(), String> {
 fn make_switch(control: &mut Control, head: Entry<'_>, details: &[Entry<'_>]) -> ParseResult<()> {
     let value = details.iter().find(|entry| entry.key == "value");
     let off = actions(details, "off")?;
-    let (Some(value), false) = (value, off.is_empty() || control.actions.is_empty()) else {
-        return Err(head.error("a switch needs value: CONDITION, on: COMMAND and off: COMMAND"));
-    };
+    let incomplete = || head.error("a switch needs value: CONDITION, on: COMMAND and off: COMMAND");
+    let value = value.ok_or_else(incomplete)?;
+    if off.is_empty() || control.actions.is_empty() {
+        return Err(incomplete());
+    }
     let mut label_when_on = None;
     if let Some((when_off, when_on)) = head.text.split_once(" / ") {
         when_off.trim().clone_into(&mut control.label);

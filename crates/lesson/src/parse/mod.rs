@@ -45,7 +45,7 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
     let is_playground = crate::playground::is_playground(text);
     match (front_matter::read(file, front, is_playground), steps::read(body, is_playground)) {
         (Ok(front), Ok(mut steps)) => {
-            if let (true, Some(step)) = (is_playground, steps.first_mut()) {
+            if is_playground && let Some(step) = steps.first_mut() {
                 step.title.clone_from(&front.title);
             }
             Ok(Lesson { steps, ..front })

@@ -61,7 +61,7 @@ pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Vec<Step>,
     let mut events = Parser::new_ext(&body.text, Options::ENABLE_TABLES).into_offset_iter();
     let mut steps = Vec::<Step>::new();
     let mut errors = Vec::new();
-    if let (true, Some(&(line, _))) = (is_playground, lines.first()) {
+    if is_playground && let Some(&(line, _)) = lines.first() {
         steps.push(Step { title: String::new(), line, items: Vec::new(), show: Show::default() });
     }
     while let Some((event, range)) = events.next() {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_lesson::controls::ControlKind;
+use windtunnel_lesson::controls::{ControlKind, Refusal};
 use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::panels::lesson_panel;
 use windtunnel_view::query::last_call::{Answer, last_call};
@@ -25,7 +25,7 @@ impl ViewState {
         let controls = playback.controls()?;
         let Playback { timeline, lesson, presses, .. } = playback;
         let world = timeline.world();
-        let version = 2 * lesson.version() + u64::from(presses.is_running(timeline));
+        let version = lesson.version();
         let key = Key { hover: None, selection: None, hints: None, version, ..self.key(timeline) };
         // The calls of a setup or of a lesson are not the user's.
         let start = timeline.history().start().now();
@@ -35,16 +35,21 @@ impl ViewState {
                 controls: Arc::clone(controls),
                 states: controls.states(world),
                 refusal: None,
-                is_running: presses.is_running(timeline),
+                is_running: false,
                 last_call: since.and_then(|since| last_call(world, since)),
             })
         });
-        let Some(refusal) = presses.refusal() else { return Some(view) };
+        // The presses change without an event, so what they say is not cached.
         let has_failed = view.last_call.iter().any(|call| matches!(call.answer, Answer::Error(_)));
-        let kind = controls.all.get(refusal.control).map(|control| &control.kind);
-        if has_failed && refusal.is_answer && kind == Some(&ControlKind::Button) {
-            return Some(view);
-        }
-        Some(Arc::new(ControlsView { refusal: Some(refusal.clone()), ..(*view).clone() }))
+        let is_in_last_call = |refusal: &Refusal| {
+            let kind = controls.all.get(refusal.control).map(|control| &control.kind);
+            has_failed && refusal.is_answer && kind == Some(&ControlKind::Button)
+        };
+        let refusal = presses.refusal().filter(|refusal| !is_in_last_call(refusal)).cloned();
+        Some(Arc::new(ControlsView {
+            refusal,
+            is_running: presses.is_running(timeline),
+            ..(*view).clone()
+        }))
     }
 }
