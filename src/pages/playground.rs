@@ -42,7 +42,7 @@ pub(super) fn PlaygroundColumn() -> impl IntoView {
                 class="btn playground__more"
                 hidden=move || !is_small.get()
                 aria-expanded=move || shows_all.get().to_string()
-                aria-label=move || if shows_all.get() { "Less of the controls" } else { "More controls" }
+                aria-label=move || if shows_all.get() { "Show less" } else { "More controls" }
                 on:click=move |_| shows_all.update(|all| *all = !*all)
             >
                 {move || if shows_all.get() { "Less" } else { "More" }}

@@ -1,4 +1,4 @@
-//! What is under way in streams, mirrors, sources and consumers.
+//! Finds the unfinished work of streams, mirrors, sources and consumers, such as an election or an ack wait.
 
 use super::reachability::describe_broken_gateway;
 use super::{Collector, Due, SOON, UnderWay, display_name};

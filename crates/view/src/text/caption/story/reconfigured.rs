@@ -46,7 +46,7 @@ fn change<'a>(cx: &Context<'a>, stream: &str, name: Word<'a>) -> Option<Template
         }
         (Some(changed), Some(_)) if has_same_origins(old, new) => tell!(
             topic::SOURCE_ADDED,
-            "To {}, the changed source {} is a new source",
+            "{} treats its changed source {} as a new one",
             name,
             changed
         ),
