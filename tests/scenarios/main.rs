@@ -30,5 +30,6 @@ mod placement;
 mod results;
 mod streams;
 mod super_cluster_page;
+mod transcripts;
 mod two_regions;
 mod whole_picture;

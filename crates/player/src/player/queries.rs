@@ -57,7 +57,7 @@ impl Playback {
     }
 
     /// Returns the story of the current moment.
-    pub(crate) fn story(&self) -> Option<&Story> {
+    pub fn story(&self) -> Option<&Story> {
         self.current_moment()?.story.as_ref()
     }
 

@@ -1,0 +1,88 @@
+//! Transcripts of what the page says, in `tests/transcripts`, whose README explains their format. A change of
+//! a sentence is a diff of these files.
+//!
+//! `SNAPSHOTS=overwrite cargo test --test scenarios transcripts` renews them.
+
+mod lesson;
+mod script;
+mod writer;
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use snapbox::{Data, assert_data_eq};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::playground::{self, Published};
+
+fn in_repository(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_WORKSPACE_DIR")).join(path)
+}
+
+/// Returns the names of the files with this extension in a folder of the repository, without it.
+fn names_in(folder: &str, extension: &str) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for entry in fs::read_dir(in_repository(folder)).unwrap() {
+        let path = entry.unwrap().path();
+        if path.extension().is_some_and(|it| it == extension) {
+            names.insert(path.file_stem().unwrap().to_string_lossy().into_owned());
+        }
+    }
+    assert!(!names.is_empty(), "{folder} is empty");
+    names
+}
+
+fn transcript_path(name: &str) -> PathBuf {
+    in_repository(&format!("tests/transcripts/{name}.txt"))
+}
+
+fn assert_transcript(name: &str, text: String) {
+    assert_data_eq!(text, Data::read_from(&transcript_path(name), None).raw());
+}
+
+fn check_lessons(folder: &str) {
+    let names = names_in(folder, "md");
+    for name in &names {
+        let file = format!("{folder}/{name}.md");
+        let lesson = Lesson::parse(&file, &fs::read_to_string(in_repository(&file)).unwrap());
+        assert_transcript(&format!("{folder}/{name}"), lesson::transcribe(lesson.unwrap()));
+    }
+    let transcripts = names_in(&format!("tests/transcripts/{folder}"), "txt");
+    assert_eq!(transcripts, names, "a transcript has lost its lesson");
+}
+
+/// Repeats the actions of a transcript, and compares it. Returns the labels of the controls that it uses.
+fn check_script(name: &str) -> BTreeSet<String> {
+    let played = script::play(&fs::read_to_string(transcript_path(name)).unwrap());
+    assert_transcript(name, played.text);
+    played.used_controls
+}
+
+#[test]
+fn each_lesson_matches_its_transcript() {
+    check_lessons("lessons");
+}
+
+#[test]
+fn each_demonstration_matches_its_transcript() {
+    check_lessons("demos");
+}
+
+#[test]
+fn each_playground_matches_a_transcript_that_uses_all_its_controls() {
+    for Published { file, text } in playground::ALL {
+        let used = check_script(file.trim_end_matches(".md"));
+        let playground = Lesson::parse(file, text).unwrap();
+        for control in &playground.playground_controls().unwrap().all {
+            let is_covered = control.actions.is_empty() || used.contains(&control.label);
+            assert!(is_covered, "the transcript of {file} does not use {:?}", control.label);
+        }
+    }
+}
+
+#[test]
+fn each_session_matches_its_transcript() {
+    for name in names_in("tests/transcripts/sessions", "txt") {
+        check_script(&format!("sessions/{name}"));
+    }
+}

@@ -1,0 +1,152 @@
+//! Transcripts that are their own scripts: their actions and comments are written by hand, and the rest is
+//! what the page says then.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use windtunnel_console::LineKind;
+use windtunnel_engine::client::object::Content;
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::{World, scenes};
+use windtunnel_lesson::Lesson;
+use windtunnel_lesson::controls::{ControlKind, Values};
+use windtunnel_lesson::playground::Published;
+use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_view::Entity;
+
+use super::writer::Writer;
+
+/// The screen time for which an action is watched, unless it names another, in seconds.
+const DEFAULT_SECONDS: u32 = 30;
+/// The size of the file that a file picker gets, in bytes.
+const FILE_SIZE: usize = 200_000;
+
+/// The result of a script.
+#[derive(Default)]
+pub(super) struct Played {
+    /// The new transcript.
+    pub(super) text: String,
+    /// The labels of the controls that were used.
+    pub(super) used_controls: BTreeSet<String>,
+}
+
+/// Repeats the actions of a transcript.
+pub(super) fn play(transcript: &str) -> Played {
+    let mut played = Played::default();
+    let mut writer = None;
+    for line in transcript.lines().filter(|line| !line.starts_with(' ')) {
+        played.text.extend([line, "\n"]);
+        let Some(action) = line.strip_prefix("> ") else { continue };
+        let (action, seconds) = split_seconds(action);
+        let (verb, rest) = action.split_once(' ').unwrap_or((action, ""));
+        if verb == "open" {
+            writer = Some(Writer::new(open(rest)));
+        }
+        let writer = writer.as_mut().expect("a script begins with: > open NAME");
+        match verb {
+            "open" => writer.player.dispatch(PlayerCommand::Resume),
+            "look" | "results" => {}
+            "hop" => writer.hop_to_end(),
+            "type" => writer.player.enter(rest),
+            "use" => _ = played.used_controls.insert(use_control(&mut writer.player, rest)),
+            _ => {
+                let command = command(writer.player.world(), verb, rest);
+                writer.player.dispatch(command);
+            }
+        }
+        let model = writer.watch(if ["look", "results", "select", "inspect"].contains(&verb) {
+            0
+        } else {
+            seconds
+        });
+        match verb {
+            "look" | "use" => writer.write_stage(&model),
+            "type" => write_console_errors(writer),
+            "select" => writer.write_status(&model),
+            "inspect" => writer.write_inspector(&model),
+            "results" => writer.write_results(),
+            _ => {}
+        }
+        played.text.push_str(&std::mem::take(&mut writer.text));
+    }
+    played
+}
+
+/// Splits `press Play (5 s)` into the action and its seconds.
+fn split_seconds(line: &str) -> (&str, u32) {
+    match line.strip_suffix(" s)").and_then(|rest| rest.rsplit_once(" (")) {
+        Some((action, seconds)) => (action, seconds.parse().unwrap()),
+        None => (line, DEFAULT_SECONDS),
+    }
+}
+
+/// Opens a playground by its file, or a scene by its name.
+fn open(name: &str) -> Player {
+    match Published::find(name) {
+        Some(Published { file, text }) => {
+            Player::for_lesson(Arc::new(Lesson::parse(file, text).unwrap())).unwrap()
+        }
+        None => Player::new(World::new(scenes::named(name).expect(name)).unwrap()),
+    }
+}
+
+/// Uses a control as in `Put with key=db.port value=1`, and returns its label.
+fn use_control(player: &mut Player, action: &str) -> String {
+    let (label, values) = action.split_once(" with ").unwrap_or((action, ""));
+    let values = values.split_whitespace().map(|pair| pair.split_once('=').expect(pair));
+    let values: Values = values.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+    let controls = Arc::clone(&player.view_model().controls.unwrap().controls);
+    let index = controls.all.iter().position(|control| control.label == label).expect(label);
+    let control = &controls.all[index];
+    if control.kind == ControlKind::File
+        && let Content::File(file) = Content::file(&values[&control.name], vec![0; FILE_SIZE])
+    {
+        player.dispatch(PlayerCommand::AddFile(file));
+    }
+    player.dispatch(PlayerCommand::UseControl { index, values });
+    label.to_owned()
+}
+
+fn command(world: &World, verb: &str, rest: &str) -> PlayerCommand {
+    match (verb, rest) {
+        ("press", "Play") => PlayerCommand::Play,
+        ("press", "Pause") => PlayerCommand::Pause,
+        ("press", "Skip") => PlayerCommand::Skip,
+        ("press", "First") => PlayerCommand::First,
+        ("press", "Undo") => PlayerCommand::Undo,
+        ("press", "Back") => PlayerCommand::StepBack,
+        ("press", "Forward") => PlayerCommand::StepForward,
+        ("reduce", "motion") => PlayerCommand::SetReducedMotion(true),
+        ("select" | "inspect", name) => PlayerCommand::Select(Some(entity(world, name))),
+        ("publish", app) => PlayerCommand::Press(world.process(app).expect(app)),
+        ("skip", seconds) => {
+            let seconds = seconds.trim_end_matches(" s").parse().unwrap();
+            PlayerCommand::SeekTime(world.now() + Span::secs(seconds))
+        }
+        _ => panic!("there is no action {verb} {rest}"),
+    }
+}
+
+/// Returns the thing that is written as `APP`, `REGION/STREAM`, `REGION/STREAM/CONSUMER`, `REGION/STREAM/SEQ`,
+/// or `REGION/STREAM/<` for the arrow into that stream.
+fn entity(world: &World, name: &str) -> Entity {
+    let parts: Vec<&str> = name.split('/').collect();
+    let [region, stream, rest @ ..] = parts.as_slice() else {
+        return Entity::App(world.process(name).expect(name));
+    };
+    let cluster = world.topology().cluster_id(region).expect(region);
+    let stream = Arc::from(*stream);
+    match rest {
+        [] => Entity::Stream { cluster, name: stream },
+        ["<"] => Entity::Flow { cluster, stream, source: 0 },
+        [seq] if let Ok(seq) = seq.parse() => Entity::Message { cluster, stream, seq },
+        [name, ..] => Entity::Consumer { cluster, stream, name: Arc::from(*name) },
+    }
+}
+
+fn write_console_errors(writer: &mut Writer) {
+    let (_, output) = writer.player.playback().console_output().pop().unwrap();
+    for line in output.lines.iter().filter(|line| line.kind == LineKind::Error) {
+        writer.write("console!", &line.text);
+    }
+}

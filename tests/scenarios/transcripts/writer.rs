@@ -1,0 +1,217 @@
+//! Watches a player as a reader does, and writes down what it says.
+
+use std::fmt::{Display, Write};
+
+use windtunnel_engine::world::results::Count;
+use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_view::model::{LayoutHints, Section, ViewModel};
+use windtunnel_view::query::last_call::Answer;
+use windtunnel_view::shapes::{self, Shape};
+
+/// The number of ticks in a second of screen time.
+const TICKS_PER_SECOND: u32 = 10;
+
+/// The most hops that one action takes.
+const MAX_HOPS: usize = 60;
+
+/// The stage beside a lesson or beside controls, in a window of 1440x900. The timeline is wide enough for all
+/// its labels.
+const HINTS: LayoutHints = LayoutHints {
+    width: 1_000.0,
+    height: 700.0,
+    diagram_width: 0.0,
+    diagram_height: 0.0,
+    timeline_width: 100_000.0,
+};
+
+/// A player, and the transcript of it so far.
+pub(super) struct Writer {
+    pub(super) player: Player,
+    pub(super) text: String,
+    /// The caption that was written last.
+    caption: String,
+    /// The line below it, if that was written.
+    outlook: Option<String>,
+    /// The position of the last mark of the timeline that was written.
+    last_mark: Option<u64>,
+}
+
+impl Writer {
+    pub(super) fn new(mut player: Player) -> Self {
+        player.dispatch(PlayerCommand::SetHints(HINTS));
+        player.view_mut().show_wire(false);
+        Self { player, text: String::new(), caption: String::new(), outlook: None, last_mark: None }
+    }
+
+    /// Writes words of the page, after the name of the place where they stand.
+    pub(super) fn write(&mut self, place: &str, words: impl Display) {
+        let line = format!("  {place:<9}{}", words.to_string().replace('\n', " / "));
+        writeln!(self.text, "{}", line.trim_end()).unwrap();
+    }
+
+    /// Watches until playback rests, but for no more than this screen time. Writes each caption, and what
+    /// the page says in the end. Returns the last picture.
+    pub(super) fn watch(&mut self, max_seconds: u32) -> ViewModel {
+        let mut story = None;
+        for tick in 0..max_seconds * TICKS_PER_SECOND {
+            self.finish_work();
+            if !self.player.runner().is_showing() {
+                break;
+            }
+            // A picture takes long to build, so most ticks only look for a new story.
+            if self.player.playback().story() != story.as_ref() || tick % TICKS_PER_SECOND == 0 {
+                story = self.player.playback().story().cloned();
+                let model = self.player.view_model();
+                self.write_caption(&model);
+                // A line that counts down is written only once.
+                if self.outlook.is_none() {
+                    self.write_outlook(&model);
+                }
+            }
+            self.player.tick(1_000.0 / f64::from(TICKS_PER_SECOND));
+        }
+        self.finish_work();
+        let model = self.player.view_model();
+        self.write_caption(&model);
+        self.write_outlook(&model);
+        self.write_answer(&model);
+        self.write_timeline(&model);
+        if self.player.runner().is_showing() {
+            self.write("playback", "goes on");
+        }
+        model
+    }
+
+    /// Writes the words on the stage, a line for each of its parts.
+    pub(super) fn write_stage(&mut self, model: &ViewModel) {
+        let mut parts = shapes::topology(&model.stage, "", "");
+        parts.extend(shapes::motion(&model.motion));
+        let mut place = "stage";
+        for part in &parts {
+            let words = words_in(part);
+            if !words.is_empty() {
+                self.write(place, words.join(" | "));
+                place = "";
+            }
+        }
+    }
+
+    /// Goes from hop to hop until nothing more happens, and writes the exact sentence of each.
+    pub(super) fn hop_to_end(&mut self) {
+        for _ in 0..MAX_HOPS {
+            if let Some(details) = self.player.view_model().details {
+                self.write("hop", details.text());
+            }
+            let before = self.player.world().position();
+            self.player.dispatch(PlayerCommand::HopForward);
+            while self.player.tick(100.0) {}
+            if self.player.world().position() == before {
+                return;
+            }
+        }
+    }
+
+    /// Writes the *Why* and the *Status* of the selected thing.
+    pub(super) fn write_status(&mut self, model: &ViewModel) {
+        if let Some(diagnosis) = &model.diagnosis {
+            self.write("why", diagnosis.cause.explain().plain_text());
+        }
+        for line in model.status_lines.iter() {
+            self.write("status", format!("{}: {}", line.title, line.text));
+        }
+    }
+
+    /// Writes the notes, facts and tables on the inspector's first tab.
+    pub(super) fn write_inspector(&mut self, model: &ViewModel) {
+        let inspection = model.inspection.as_ref().unwrap();
+        self.write("title", format!("{}, {}", inspection.title, inspection.place));
+        for section in &inspection.tabs[0].sections {
+            match section {
+                Section::Note(note) => self.write("note", note),
+                Section::Facts { facts, .. } => {
+                    for fact in facts {
+                        self.write("fact", format!("{}: {}", fact.name, fact.value));
+                    }
+                }
+                Section::Table { title, rows, .. } => {
+                    self.write("table", title.as_deref().unwrap_or_default());
+                    for row in rows {
+                        self.write("", row.cells.join(" | "));
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Writes the counts of *Results* that are not zero.
+    pub(super) fn write_results(&mut self) {
+        let results = self.player.world().results();
+        for count in Count::ALL.into_iter().filter(|count| results.count(*count) > 0) {
+            self.write("count", format!("{}: {}", count.label(), results.count(count)));
+        }
+    }
+
+    fn finish_work(&mut self) {
+        while self.player.runner().is_working() {
+            self.player.tick(0.0);
+        }
+    }
+
+    fn write_caption(&mut self, model: &ViewModel) {
+        let caption = model.caption.text();
+        if caption == self.caption {
+            return;
+        }
+        if !caption.is_empty() {
+            self.write(if model.caption.fault { "caption!" } else { "caption" }, &caption);
+        }
+        self.caption = caption;
+        self.outlook = None;
+    }
+
+    fn write_outlook(&mut self, model: &ViewModel) {
+        if let Some(outlook) = &model.playback.outlook
+            && model.playback.outlook != self.outlook
+        {
+            self.write("below", outlook);
+        }
+        self.outlook.clone_from(&model.playback.outlook);
+    }
+
+    /// Writes the notice, and the answer or the error below the controls.
+    fn write_answer(&mut self, model: &ViewModel) {
+        if let Some(notice) = &model.notice {
+            self.write("notice", notice);
+        }
+        let Some(controls) = &model.controls else { return };
+        if let Some(refusal) = &controls.refusal {
+            return self.write("refusal", &refusal.why);
+        }
+        match controls.last_call.as_ref().map(|call| &call.answer) {
+            Some(Answer::Value(value)) => self.write("answer", value),
+            Some(Answer::Error(error)) => self.write("answer!", error),
+            Some(Answer::Waiting) => self.write("answer", "(none yet)"),
+            None => {}
+        }
+    }
+
+    /// Writes the labels of the marks that playback has passed since the last call.
+    fn write_timeline(&mut self, model: &ViewModel) {
+        let passed = || model.playback.events.iter().filter(|mark| mark.past);
+        let new = passed().filter(|mark| Some(mark.position) > self.last_mark);
+        let labels: Vec<&str> = new.filter_map(|mark| Some(&*mark.label.as_ref()?.text)).collect();
+        if !labels.is_empty() {
+            self.write("timeline", labels.join(" | "));
+        }
+        self.last_mark = passed().map(|mark| mark.position).max();
+    }
+}
+
+/// Returns the visible texts in a shape, in drawing order.
+fn words_in(shape: &Shape) -> Vec<&str> {
+    if shape.tag == "text" && !shape.text.is_empty() {
+        return vec![&shape.text];
+    }
+    shape.children.iter().flat_map(words_in).collect()
+}
