@@ -6,8 +6,9 @@ use windtunnel_view::panels::journey::MessageKey;
 
 use super::Player;
 use super::command::PlayerCommand;
-use super::modes::{Goal, Timing};
+use super::modes::Goal;
 use super::timeline::{Cursor, Destination};
+use super::timing::Timing;
 
 /// The time after a publish up to which a busy world is run, so that a new message has a journey to follow.
 const ARRIVAL_WINDOW: Span = Span::secs(3);
@@ -25,8 +26,7 @@ impl Player {
             return;
         };
         let left = timeline.cursor();
-        // A lesson and a talk decide by themselves when time passes.
-        if timeline.end().at < until && !self.playback.is_in_lesson() && !timeline.is_on_talk() {
+        if timeline.end().at < until && !self.playback.policy().is_guided {
             self.go_to(timeline.branch(), Destination::Cursor(timeline.end()));
             self.runner.then(move |player| {
                 if !player.playback.is_at_rest() {

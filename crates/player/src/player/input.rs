@@ -1,12 +1,12 @@
-//! Inputs of the user: clicks, and lines of the console. Playback follows the latest input: its effects are
-//! run until they are complete, and shown as highlights.
+//! Inputs of the user: clicks, and lines of the console. Playback follows the latest action, and plays its
+//! effects as the policy says.
 
 use windtunnel_console::Session;
 use windtunnel_engine::client::Call;
 use windtunnel_engine::client::Client;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{Input, World};
-use windtunnel_view::Pace;
+use windtunnel_lesson::controls::Press;
 use windtunnel_view::actions::add_app::new_app;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::events::routine::busy_apps;
@@ -14,15 +14,21 @@ use windtunnel_view::events::routine::busy_apps;
 use super::Player;
 use super::modes::{Goal, Mode, Run, Showing, Until};
 use super::playback::Playback;
-use super::runner::Style;
+use super::policy::Effects;
 
-/// The way in which the user has triggered an action.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Trigger {
-    /// A button or a control.
-    Click,
-    /// A line of the console, whose answer the user waits for.
-    TypedLine,
+/// Something that the user does to the world.
+#[derive(Debug)]
+pub(super) enum Action {
+    /// A click on the stage or in a panel. The console shows the line that does the same.
+    Click(Input),
+    /// The use of a control.
+    Press(Press),
+    /// The commands that are offered for a program.
+    Offer(Press),
+    /// The inputs that run or stop a program.
+    Program(Vec<Input>),
+    /// A line of the console: a copy of the console in which it has started, and its first inputs.
+    Line { console: Session, inputs: Vec<Input> },
 }
 
 /// Returns the input that cancels the call of a burst, if one is under way.
@@ -37,7 +43,7 @@ impl Playback {
     /// command lets time pass.
     pub(super) fn end_burst(&mut self) {
         let timeline = &self.timeline;
-        if !timeline.at_head() || timeline.is_full() || self.is_in_lesson() {
+        if !timeline.at_head() || timeline.is_full() || !self.policy().shows_work_live {
             return;
         }
         if let Some(input) = cancel_burst(self.world()) {
@@ -55,7 +61,7 @@ impl Player {
         self.catch_up_with_waiting_programs();
         self.runner.then(|player| {
             if player.accepts(&input) {
-                player.act(Trigger::Click, |player| player.echo_and_apply(input));
+                player.act(Action::Click(input));
             }
         });
     }
@@ -80,7 +86,7 @@ impl Player {
     /// the progress of a large transfer.
     pub(super) fn run_operation(&mut self, client: ProcId, input: Input) {
         let op = self.world().client(client).map(Client::next_op);
-        if self.playback.is_in_lesson() || self.playback.timeline.is_full() {
+        if !self.playback.policy().shows_work_live || self.playback.timeline.is_full() {
             self.apply_input(input);
         } else if self.accepts(&input) {
             self.pause();
@@ -92,49 +98,57 @@ impl Player {
         }
     }
 
-    /// Performs an action at the moment that the user sees, and plays its effects. At the clock's pace, a
-    /// typed line first runs to its answer, while a click just lets the clock run.
-    pub(super) fn act(&mut self, trigger: Trigger, action: impl FnOnce(&mut Self)) {
+    /// Performs an action at the moment that the user sees, and plays its effects.
+    pub(super) fn act(&mut self, action: Action) {
         if self.playback.timeline.is_full() {
             return self.stop_for_memory();
         }
-        let was_playing = self.runner.style == Style::Continuous || self.runner.is_held;
-        let busy_before: Vec<ProcId> = busy_apps(self.world()).collect();
+        let was_playing = self.runner.plays_on || self.runner.is_held;
         self.pause();
         self.playback.prepare_for_input();
-        let is_outside_lesson = !self.playback.is_in_lesson();
-        let action = |player: &mut Self| {
-            action(player);
-            let world = player.playback.timeline.world();
-            // Routine traffic gets captions only if this action has started the application that causes it. A
-            // program starts anew with each piece of code, even if its timers have kept it busy.
-            let has_new_code = |app| world.program(app).is_some_and(|it| it.is_fresh(world.now()));
-            let started_app =
-                busy_apps(world).find(|app| !busy_before.contains(app) || has_new_code(*app));
-            player.playback.recorder.hides_routine = started_app.is_none();
-            // With reduced motion, an action starts no endless animation. A program still runs to its end.
-            let should_keep_playing =
-                |app| !player.view.reduced_motion() || world.program(app).is_some();
-            player.runner.keep_playing(
-                is_outside_lesson && (was_playing || started_app.is_some_and(should_keep_playing)),
-            );
-        };
-        let by_clock = is_outside_lesson && matches!(self.runner.pace, Pace::Clock { .. });
-        if !by_clock || self.runner.style == Style::ByHop {
-            return self.look_ahead(Until::Effects, Showing::default(), action);
+        let is_typed = matches!(action, Action::Line { .. } | Action::Offer(_));
+        let perform = |player: &mut Self| player.perform(action, was_playing);
+        match self.playback.policy().effects {
+            Effects::Highlights | Effects::Hops => {
+                self.look_ahead(Until::Effects, Showing::default(), perform);
+            }
+            Effects::AnswerThenClock if is_typed => {
+                self.look_ahead(Until::Effects, Showing::default(), perform);
+                self.runner.then(Self::await_answer);
+                self.runner.then(Self::play_by_clock);
+            }
+            Effects::AnswerThenClock | Effects::Clock => {
+                perform(self);
+                self.play_by_clock();
+            }
         }
-        if self.playback.playground().is_some() {
-            // A change of the mode would end the part that the action begins.
-            self.play_by_clock();
-            return action(self);
+    }
+
+    /// Applies the first inputs of an action, and decides whether playback goes on after its effects.
+    fn perform(&mut self, action: Action, was_playing: bool) {
+        let busy_before: Vec<ProcId> = busy_apps(self.world()).collect();
+        match action {
+            Action::Click(input) => self.echo_and_apply(input),
+            Action::Program(inputs) => self.playback.apply_inputs(inputs),
+            Action::Press(press) | Action::Offer(press) => self.playback.start_press(press),
+            Action::Line { console, inputs } => {
+                self.apply_console_inputs(console, inputs);
+                self.start_concurrent_commands();
+                self.playback.poll_console();
+            }
         }
-        if trigger == Trigger::TypedLine {
-            self.look_ahead(Until::Effects, Showing::default(), action);
-            self.runner.then(Self::await_answer);
-        } else {
-            action(self);
-        }
-        self.runner.then(Self::play_by_clock);
+        let world = self.playback.timeline.world();
+        // Routine traffic gets captions only if this action has started the application that causes it. A
+        // program starts anew with each piece of code, even if its timers have kept it busy.
+        let has_new_code = |app| world.program(app).is_some_and(|it| it.is_fresh(world.now()));
+        let started_app =
+            busy_apps(world).find(|app| !busy_before.contains(app) || has_new_code(*app));
+        self.playback.recorder.hides_routine = started_app.is_none();
+        let policy = self.playback.policy();
+        // A program runs to its end even without animations.
+        let is_watched = |app| policy.is_animated || world.program(app).is_some();
+        self.runner.plays_on =
+            policy.may_play_on() && (was_playing || started_app.is_some_and(is_watched));
     }
 
     /// Runs until the console's running commands have their answers, or to the end of the known events.
@@ -142,7 +156,7 @@ impl Player {
         let timeline = &self.playback.timeline;
         if timeline.console().is_running(timeline.world()) {
             self.set_mode(Mode::Run(Box::new(Run::new(Goal::Answer, timeline))));
-            self.runner.then(|player| _ = player.play_known(player.playback.timing()));
+            self.runner.then(|player| _ = player.play_known(player.playback.policy().timing));
         }
     }
 
@@ -186,21 +200,15 @@ impl Player {
     }
 
     /// Replaces the console with a copy in which a command has started, and plays that command.
-    pub(super) fn run_command(&mut self, mut console: Session, inputs: Vec<Input>) {
-        let mut wait_condition = console.take_wait_condition();
+    pub(super) fn run_command(&mut self, console: Session, inputs: Vec<Input>) {
         // Only a line that does something may start a new branch.
         if inputs.is_empty() {
             *self.playback.timeline.console_mut().0 = console;
         } else {
-            self.runner.end_hops();
-            self.act(Trigger::TypedLine, |player| {
-                player.apply_console_inputs(console, inputs);
-                player.start_concurrent_commands();
-                wait_condition = player.playback.timeline.console_mut().0.take_wait_condition();
-                player.playback.poll_console();
-            });
+            self.playback.preferences.is_by_hop = false;
+            self.act(Action::Line { console, inputs });
         }
-        if let Some(condition) = wait_condition {
+        if let Some(condition) = self.playback.timeline.console_mut().0.take_wait_condition() {
             self.runner.then(move |player| player.run_until(&condition));
         }
     }
@@ -224,7 +232,7 @@ impl Player {
             // After a reload, a burst may still run although the console has no line for it.
             self.playback.end_burst();
         } else {
-            self.act(Trigger::TypedLine, |player| player.apply_console_inputs(console, inputs));
+            self.act(Action::Line { console, inputs });
         }
     }
 

@@ -7,6 +7,7 @@
 //!
 //! - `Timeline`: all branches of history, and the cursor.
 //! - `LessonRunner`: the lesson that is played on one of these branches.
+//! - `Policy`: how time passes, what is told and when playback rests, in the current situation.
 //! - `Playback`: takes one step, and lets the lesson, the console and the `Recorder` of moments follow.
 //! - `Mode`: a way to take many steps: by the clock, as highlights, to a goal, ahead, or to a known moment.
 //! - `Runner`: works on the mode in slices, and keeps the commands that wait for it.
@@ -27,6 +28,7 @@ mod opening;
 mod pick_moments;
 mod playback;
 mod playground;
+mod policy;
 mod presses;
 mod programs;
 mod queries;
@@ -39,6 +41,7 @@ mod summary;
 mod terminal;
 mod timeline;
 mod timeline_scale;
+mod timing;
 mod undo;
 mod view_state;
 
@@ -54,7 +57,7 @@ use windtunnel_view::query::promotion::successor;
 use command::{PlayerCommand, ProgramCommand};
 use lesson_runner::LessonRunner;
 use modes::{Goal, Mode};
-use runner::Style;
+use policy::Rest;
 use timeline::{Destination, END_OF_BRANCH, Timeline};
 use timeline_scale::Scale;
 
@@ -163,7 +166,7 @@ impl Player {
 
     fn execute(&mut self, command: PlayerCommand) {
         if command.ends_stepping() {
-            self.runner.end_hops();
+            self.playback.preferences.is_by_hop = false;
         }
         let Some(command) = self.execute_following(command) else { return };
         let Self { playback: Playback { timeline, .. }, view, .. } = self;
@@ -224,7 +227,9 @@ impl Player {
             PlayerCommand::Fold(cluster) => view.fold(cluster),
             PlayerCommand::Hover(entity) => view.set_hover(entity),
             PlayerCommand::SetHints(hints) => view.set_hints(hints),
-            PlayerCommand::SetReducedMotion(reduced) => view.set_reduced_motion(reduced),
+            PlayerCommand::SetReducedMotion(reduced) => {
+                self.playback.preferences.reduced_motion = reduced
+            }
             PlayerCommand::ShowNotice(notice) => self.notice = Some(notice),
             PlayerCommand::DismissNotice => {
                 self.dismissed_notice = self.notice.take().or(self.dismissed_notice.take());
@@ -326,7 +331,7 @@ impl Player {
     }
 
     fn is_fading(&self) -> bool {
-        self.playback.feedback.is_active(self.view.reduced_motion())
+        self.playback.feedback.is_active(!self.playback.policy().is_animated)
     }
 
     /// Stops at the current moment until the user's next command.
@@ -351,8 +356,11 @@ impl Player {
             // The user may want to do something to a worker before it is done.
             let activity = self.world().client(app).and_then(Client::activity);
             let is_working = matches!(activity, Some(Activity::Working { .. }));
-            if is_working && self.runner.shows_highlights() && !self.playback.is_in_lesson() {
-                let was_playing = self.runner.style == Style::Continuous;
+            if is_working
+                && self.runner.shows_highlights()
+                && self.playback.policy().rest != Rest::ForLearner
+            {
+                let was_playing = self.runner.plays_on;
                 self.pause();
                 self.runner.is_held = was_playing;
             }
@@ -373,7 +381,7 @@ impl Player {
             let (console, world) = timeline.console_mut();
             player.terminal.poll(console, world);
             player.select_successor();
-            player.playback.announce_caption(player.runner.style == Style::ByHop);
+            player.playback.announce_caption();
         });
     }
 

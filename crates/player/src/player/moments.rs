@@ -82,9 +82,17 @@ impl Moment {
     /// Returns whether it may replace the result of an action in the caption. `busy` is true if applications
     /// run by themselves.
     pub(super) fn matters(&self, busy: bool) -> bool {
-        self.wanted
-            || self.reason != Reason::Routine
-            || (!busy && self.weight() >= MIN_NOTABLE_WEIGHT)
+        if busy { self.stands_out() } else { self.is_notable() }
+    }
+
+    /// Returns whether it is told even among routine traffic.
+    pub(super) fn stands_out(&self) -> bool {
+        self.wanted || self.reason != Reason::Routine
+    }
+
+    /// Returns whether it is told while no application runs by itself.
+    pub(super) fn is_notable(&self) -> bool {
+        self.stands_out() || self.weight() >= MIN_NOTABLE_WEIGHT
     }
 }
 

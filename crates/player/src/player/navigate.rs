@@ -7,21 +7,12 @@ use windtunnel_view::events::routine::is_busy;
 
 use super::Player;
 use super::command::LessonCommand;
-use super::modes::{
-    Clock, Highlights, Lookahead, Mode, Outcome, Showing, Timing, Until, reading_ms,
-};
+use super::modes::{Clock, Highlights, Lookahead, Mode, Outcome, Showing, Until};
 use super::moments::{Moment, Part};
-use super::playback::Playback;
+use super::policy::{Effects, Telling};
 use super::recorder::Purpose;
-use super::runner::Style;
 use super::timeline::{Cursor, Destination, END_OF_BRANCH};
-
-impl Playback {
-    /// Returns the timing of highlights on the current branch.
-    pub(super) fn timing(&self) -> Timing {
-        if self.is_in_lesson() { Timing::LESSON } else { Timing::FREE }
-    }
-}
+use super::timing::{Timing, reading_ms};
 
 /// Playing.
 impl Player {
@@ -29,7 +20,8 @@ impl Player {
     /// part again.
     pub(super) fn play(&mut self) {
         self.playback.recorder.hides_routine = false;
-        if matches!(self.runner.pace, Pace::Clock { .. }) {
+        let policy = self.playback.policy();
+        if matches!(policy.pace, Pace::Clock { .. }) {
             self.playback.leave_waiting_lesson();
             if self.playback.is_at_rest() {
                 return self.set_mode(Mode::Clock(Clock::until_paused()));
@@ -37,9 +29,9 @@ impl Player {
             return self.play_by_clock();
         }
         // With reduced motion, only applications that run by themselves are worth watching.
-        let should_keep_playing = !self.view.reduced_motion() || is_busy(self.world());
-        self.runner.keep_playing(should_keep_playing && !self.playback.is_in_lesson());
-        if self.play_known(self.playback.timing()) {
+        self.runner.plays_on =
+            policy.may_play_on() && (policy.is_animated || is_busy(self.world()));
+        if self.play_known(policy.timing) {
             return;
         }
         if !self.playback.is_at_rest() {
@@ -57,14 +49,14 @@ impl Player {
 
     /// Sets the pace. Running playback continues at the new pace.
     pub(super) fn set_pace(&mut self, pace: Pace) {
-        self.runner.pace = pace;
-        match (pace, &self.runner.mode) {
-            (Pace::Clock { .. }, Mode::Highlights(_)) if !self.playback.is_in_lesson() => {
-                self.play_by_clock();
+        self.playback.preferences.pace = pace;
+        match (self.playback.policy().effects, pace, &self.runner.mode) {
+            (Effects::Clock | Effects::AnswerThenClock, _, Mode::Highlights(_)) => {
+                self.play_by_clock()
             }
-            (Pace::Highlights { .. }, Mode::Clock(_)) => {
+            (_, Pace::Highlights { .. }, Mode::Clock(_)) => {
                 self.pause();
-                self.runner.keep_playing(true);
+                self.runner.plays_on = true;
             }
             _ => {}
         }
@@ -73,8 +65,8 @@ impl Player {
     /// Plays for this many milliseconds of screen time.
     pub(super) fn play_for(&mut self, ms: f64) {
         let now = self.world().now();
-        match (&mut self.runner.mode, self.runner.pace) {
-            (Mode::Paused, _) if self.runner.style == Style::Continuous => return self.play_more(),
+        match (&mut self.runner.mode, self.playback.policy().pace) {
+            (Mode::Paused, _) if self.runner.plays_on => return self.play_more(),
             (Mode::Clock(clock), Pace::Clock { factor }) => clock.pass(ms, factor, now),
             (Mode::Clock(_), _) => self.pause(),
             (Mode::Highlights(highlights), Pace::Highlights { speed }) => {
@@ -88,13 +80,14 @@ impl Player {
 
     /// Goes on after highlights, as long as there is something to see.
     fn play_more(&mut self) {
-        if matches!(self.runner.pace, Pace::Clock { .. }) {
+        let policy = self.playback.policy();
+        if matches!(policy.pace, Pace::Clock { .. }) {
             return self.play_by_clock();
         }
         let story = self.playback.current_moment().and_then(|moment| moment.story.as_ref());
         let first_ms =
             (story.map_or(0.0, reading_ms) - self.playback.feedback.caption_ms()).max(0.0);
-        if self.play_known(self.playback.timing().after(first_ms)) {
+        if self.play_known(policy.timing.after(first_ms)) {
             return;
         }
         if is_busy(self.world()) || self.playback.timeline.filter().shows_inner() {
@@ -165,7 +158,7 @@ impl Player {
         }
         if !lesson.is_active() {
             let is_talk = timeline.is_on_talk();
-            if !self.play_known(self.playback.timing()) && !is_talk {
+            if !self.play_known(self.playback.policy().timing) && !is_talk {
                 self.step_forward();
             }
             return;
@@ -233,7 +226,8 @@ impl Player {
         self.set_mode(Mode::Paused);
         self.playback.recorder.purpose = Purpose::Lookahead;
         // A lesson shows nothing of its next part before the highlights.
-        let picture_before = self.playback.is_in_lesson().then(|| self.picture(true));
+        let hides_outcome = self.playback.policy().telling == Telling::LessonStep;
+        let picture_before = hides_outcome.then(|| self.picture(true));
         let log_len = self.playback.lesson.log_len();
         action(self);
         let picture = picture_before.unwrap_or_else(|| {
@@ -269,7 +263,7 @@ impl Player {
         if world.programs().next().is_some() && !is_busy(world) && !timeline.filter().shows_inner()
         {
             // The code has run to its end, so these highlights are the last, and can be skipped.
-            self.runner.keep_playing(false);
+            self.runner.plays_on = false;
         }
         timeline.moments_mut().add(from, to, &moments);
         if was_live {
@@ -278,12 +272,13 @@ impl Player {
         self.playback.recorder.hide_after(timeline.branch(), from.position);
         timeline.go_to(timeline.branch(), Destination::Cursor(from));
         self.playback.poll_lesson();
+        let policy = self.playback.policy();
         match showing {
             Showing::FirstMoment => _ = self.step_to_known(),
-            Showing::Highlights { .. } if self.runner.style == Style::ByHop => {}
+            Showing::Highlights { .. } if policy.effects == Effects::Hops => {}
             Showing::Highlights { first_ms } => {
                 let lingers = self.playback.lesson.has_diverged();
-                self.show(to, moments, self.playback.timing().after(first_ms).lingering(lingers));
+                self.show(to, moments, policy.timing.after(first_ms).lingering(lingers));
             }
         }
     }
@@ -312,7 +307,7 @@ impl Player {
         self.runner.then(move |player| {
             player.playback.poll_lesson();
             let moments = player.playback.timeline.moments().in_part(part).to_vec();
-            player.show(part.to, moments, player.playback.timing());
+            player.show(part.to, moments, player.playback.policy().timing);
         });
     }
 
@@ -336,7 +331,7 @@ impl Player {
     /// to a worker at work.
     pub(super) fn show(&mut self, to: Cursor, moments: Vec<Moment>, timing: Timing) {
         let highlights = Highlights::ahead(&self.playback.timeline, to, moments, timing);
-        let is_still = self.view.reduced_motion() && self.runner.style != Style::Continuous;
+        let is_still = !self.playback.policy().is_animated && !self.runner.plays_on;
         if highlights.is_over() {
             self.end_highlights_at(to);
         } else if is_still {
@@ -352,7 +347,7 @@ impl Player {
         if self.skip_wait() {
             return;
         }
-        self.runner.keep_playing(false);
+        self.runner.plays_on = false;
         self.end_highlights();
     }
 

@@ -20,6 +20,7 @@ use super::command::LessonCommand;
 use super::lesson_runner::{LessonRunner, PrepareUntil};
 use super::modes::{Mode, Showing, Until};
 use super::playback::Playback;
+use super::policy::Content;
 use super::replay::{Replay, Status, is_talk};
 use super::timeline::Timeline;
 use super::undo::UndoStack;
@@ -195,7 +196,8 @@ pub(crate) async fn open(
         }
         Source::Link(link) => Box::pin(opener.open_link(link)).await?,
         Source::Saved { link, shown, is_talk } => {
-            Box::pin(opener.replay_session(link, shown, is_talk)).await?
+            let content = if is_talk { Content::Talk } else { Content::Sandbox };
+            Box::pin(opener.replay_session(link, shown, content)).await?
         }
         Source::Lesson(lesson, start) if lesson.is_playground => {
             Box::pin(opener.open_playground(lesson, start)).await?
@@ -236,8 +238,8 @@ struct Opener<'a> {
 impl Opener<'_> {
     async fn open_link(self, link: Link) -> Result<Opened, OpenError> {
         let shown = link.position;
-        let is_talk = is_talk(&link.inputs(), shown);
-        let mut opened = self.replay_session(link, shown, is_talk).await?;
+        let content = if is_talk(&link.inputs(), shown) { Content::Talk } else { Content::Sandbox };
+        let mut opened = self.replay_session(link, shown, content).await?;
         // The actions in a link are someone else's.
         opened.player.playback.undo = UndoStack::default();
         Ok(opened)
@@ -259,8 +261,7 @@ impl Opener<'_> {
                     Some(mut link) => {
                         link.scene = new.scene;
                         let shown = saved.shown.unwrap_or(link.position);
-                        let is_talk = false;
-                        opener.replay_session(link, shown, is_talk).await?
+                        opener.replay_session(link, shown, Content::Sandbox).await?
                     }
                     None => new,
                 }
@@ -287,13 +288,13 @@ impl Opener<'_> {
         self,
         link: Link,
         shown: u64,
-        is_talk: bool,
+        content: Content,
     ) -> Result<Opened, OpenError> {
         let world = World::build(link.scene.topology()?, self.meter, World::MAX_SETUP).await;
         let world = world.map_err(LinkError::from)?;
         check_setup(&world)?;
         let mut player = self.player(world);
-        player.playback.timeline.set_talk(is_talk);
+        player.playback.timeline.set_talk(content == Content::Talk);
         self.replay(&link, async |replay| replay.run(&mut player.playback).await).await;
         // The digest of a link is that of the world at its position.
         self.show(&mut player, link.position).await;

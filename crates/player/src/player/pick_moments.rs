@@ -28,9 +28,19 @@ pub(super) fn for_lesson(moments: Vec<Moment>) -> Vec<Moment> {
     pick_by_weight(moments, MAX_PER_LESSON_STEP, have_same_label)
 }
 
-/// Returns the moments that matter. `busy` is true if applications run by themselves, and `is_program_run` if
-/// the user's action was to run code.
-pub(super) fn effects(moments: &[Moment], busy: bool, is_program_run: bool) -> Vec<Moment> {
+/// Returns the moments for an action of the user. `busy` is true if applications run by themselves.
+pub(super) fn for_action(moments: &[Moment], busy: bool) -> Vec<Moment> {
+    pick_by_weight(effects(moments, busy), MAX_PER_ACTION, have_same_label)
+}
+
+/// Returns the moments for a run of the user's code. The user looks for each of their calls, so a put of
+/// another key or value is no repeat.
+pub(super) fn for_program_run(moments: &[Moment], busy: bool) -> Vec<Moment> {
+    pick_by_weight(effects(moments, busy), MAX_PER_PROGRAM_RUN, have_same_words)
+}
+
+/// Returns the moments that matter, and marks those that must be told.
+fn effects(moments: &[Moment], busy: bool) -> Vec<Moment> {
     let mut kept: Vec<Moment> = Vec::new();
     let mut works_until = None;
     for moment in moments.iter().filter(|moment| moment.matters(busy)) {
@@ -46,12 +56,7 @@ pub(super) fn effects(moments: &[Moment], busy: bool, is_program_run: bool) -> V
         works_until = moment.works_until.or(works_until);
         kept.push(Moment { wanted: moment.wanted || is_action || is_first_work, ..moment.clone() });
     }
-    if is_program_run {
-        // The user looks for each of their calls: a put of another key or value is no repeat.
-        pick_by_weight(kept, MAX_PER_PROGRAM_RUN, have_same_words)
-    } else {
-        pick_by_weight(kept, MAX_PER_ACTION, have_same_label)
-    }
+    kept
 }
 
 /// Returns the moments of one message. Each value of `turn` picks another message, so that all applications

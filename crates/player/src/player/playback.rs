@@ -18,6 +18,7 @@ use windtunnel_view::text::pending::{goes_on, is_spreading};
 use super::feedback::Feedback;
 use super::lesson_runner::LessonRunner;
 use super::moments::Moment;
+use super::policy::{Content, Policy, Preferences, Situation};
 use super::presses::Presses;
 use super::recorder::{Purpose, Recorder};
 use super::timeline::{Cursor, Destination, Timeline};
@@ -39,6 +40,7 @@ pub struct Playback {
     pub(super) feedback: Feedback,
     pub(super) undo: UndoStack,
     pub(super) presses: Presses,
+    pub(super) preferences: Preferences,
     /// The playground, if one is played.
     pub(super) playground: Option<Arc<Lesson>>,
     /// The next time at which the console must be polled, even if nothing happens until then.
@@ -55,6 +57,7 @@ impl Playback {
             feedback: Feedback::new(),
             undo: UndoStack::default(),
             presses: Presses::default(),
+            preferences: Preferences::default(),
             playground: None,
             wake_at: None,
         }
@@ -63,6 +66,25 @@ impl Playback {
     /// Returns the world at the cursor.
     pub(super) fn world(&self) -> &World {
         self.timeline.world()
+    }
+
+    /// Returns the policy for the current branch.
+    pub(super) fn policy(&self) -> Policy {
+        let content = if self.is_in_lesson() {
+            Content::Lesson
+        } else if self.lesson.test_here(&self.timeline).is_some() {
+            Content::LessonTest
+        } else if self.timeline.is_on_talk() {
+            Content::Talk
+        } else {
+            Content::Sandbox
+        };
+        Policy::new(Situation {
+            content,
+            is_playground: self.playground.is_some(),
+            is_following: self.timeline.is_following(),
+            preferences: self.preferences,
+        })
     }
 
     /// Begins a new slice of work.
@@ -148,7 +170,7 @@ impl Playback {
             // Events that are not shown may have a story too: a message has reached a majority, or a
             // mirror is up to date.
             let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
-            self.recorder.record(&mut self.timeline, &self.lesson, before, step);
+            self.record(before, step);
         }
         self.poll_lesson();
         if concerns_console(self.timeline.world(), first) {
@@ -181,16 +203,25 @@ impl Playback {
         let hop = self.timeline.apply_input(input);
         let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
         // A part begins after its action.
-        let after = self.timeline.cursor();
-        self.recorder.record(&mut self.timeline, &self.lesson, after, step);
+        self.record(self.timeline.cursor(), step);
+    }
+
+    /// Applies inputs in order.
+    pub(super) fn apply_inputs(&mut self, inputs: Vec<Input>) {
+        for input in inputs {
+            self.apply_input(input);
+        }
+    }
+
+    fn record(&mut self, before: Cursor, step: Hop) {
+        let policy = self.policy();
+        self.recorder.record(&mut self.timeline, &self.lesson, policy, before, step);
     }
 
     /// Polls the lesson, and applies its next inputs.
     pub(super) fn poll_lesson(&mut self) {
         while let Some(inputs) = self.lesson.poll(&mut self.timeline) {
-            for input in inputs {
-                self.apply_input(input);
-            }
+            self.apply_inputs(inputs);
         }
     }
 
@@ -215,9 +246,7 @@ impl Playback {
             if inputs.is_empty() {
                 break;
             }
-            for input in inputs {
-                self.apply_input(input);
-            }
+            self.apply_inputs(inputs);
         }
         self.poll_presses();
     }
@@ -236,9 +265,7 @@ impl Playback {
             if inputs.is_empty() {
                 return;
             }
-            for input in inputs {
-                self.apply_input(input);
-            }
+            self.apply_inputs(inputs);
         }
     }
 
@@ -252,13 +279,13 @@ impl Playback {
     /// Makes a part of what was recorded outside a lookahead. It must be called before the cursor leaves the
     /// end of its branch.
     pub(super) fn flush_moments(&mut self) {
-        self.recorder.flush(&mut self.timeline);
+        let telling = self.policy().telling;
+        self.recorder.flush(&mut self.timeline, telling);
     }
 
-    /// Announces the caption if it has changed. With `by_hop`, announces the exact sentence of the hop
-    /// instead.
-    pub(super) fn announce_caption(&mut self, by_hop: bool) {
-        let hop = if by_hop { self.timeline.hop() } else { None };
+    /// Announces the caption, or the exact sentence of the hop, if it has changed.
+    pub(super) fn announce_caption(&mut self) {
+        let hop = if self.policy().tells_hops() { self.timeline.hop() } else { None };
         let moment = self.current_moment().cloned();
         let fallback = (!self.lesson.is_active()).then_some("The beginning.");
         self.feedback.announce(self.timeline.world(), hop, moment.as_ref(), fallback);

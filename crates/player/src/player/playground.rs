@@ -8,7 +8,7 @@ use windtunnel_lesson::controls::{Controls, Values};
 use windtunnel_view::Pace;
 
 use super::Player;
-use super::input::Trigger;
+use super::input::Action;
 use super::modes::{Goal, Mode, Run};
 use super::playback::Playback;
 
@@ -30,17 +30,17 @@ impl Playback {
 }
 
 impl Player {
-    /// Configures the player for a playground: it plays by the clock and sums up each action.
+    /// Configures the player for a playground, which begins in real time.
     pub(crate) fn set_playground(&mut self, playground: Arc<Lesson>) {
         self.playback.playground = Some(playground);
-        self.playback.recorder.sums_up = true;
-        self.runner.pace = Pace::Clock { factor: 1.0 };
+        self.playback.preferences.pace = Pace::Clock { factor: 1.0 };
     }
 
     /// Starts the clock of a playground that has traffic or a countdown, unless the user has gone back in
     /// it or prefers less motion.
     pub(super) fn resume_playground(&mut self) {
-        let may_autoplay = self.playback.playground().is_some() && !self.view.reduced_motion();
+        let may_autoplay =
+            self.playback.playground().is_some() && self.playback.policy().is_animated;
         if may_autoplay && self.playback.timeline.at_head() && !self.playback.is_at_rest() {
             self.play();
         }
@@ -55,9 +55,9 @@ impl Player {
             match controls.press(index, &values, timeline.console(), timeline.world()) {
                 Err(refusal) => player.playback.presses.refuse(refusal),
                 Ok(press) => {
-                    player.runner.end_hops();
+                    player.playback.preferences.is_by_hop = false;
                     player.notice = None;
-                    player.act(Trigger::Click, |player| player.playback.start_press(press));
+                    player.act(Action::Press(press));
                 }
             }
         });

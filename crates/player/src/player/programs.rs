@@ -19,7 +19,7 @@ use windtunnel_view::panels::inspect::program::programs;
 
 use super::Player;
 use super::command::ProgramCommand;
-use super::input::Trigger;
+use super::input::Action;
 use super::modes::{Mode, Showing, Until};
 use super::playback::Playback;
 use super::timeline::Destination;
@@ -203,8 +203,8 @@ impl Player {
             }
             _ => false,
         });
-        let is_sandbox = !self.playback.is_in_lesson() && !timeline.is_on_talk();
-        if only_waits && is_sandbox && timeline.moments().after(here).is_empty() {
+        let is_guided = self.playback.policy().is_guided;
+        if only_waits && !is_guided && timeline.moments().after(here).is_empty() {
             self.catch_up_with_programs();
         }
     }
@@ -230,11 +230,7 @@ impl Player {
         // Only the first input is checked, because the others may depend on it.
         self.notice = None;
         if inputs.first().is_some_and(|input| self.accepts(input)) {
-            self.act(Trigger::Click, |player| {
-                for input in inputs {
-                    player.playback.apply_input(input);
-                }
-            });
+            self.act(Action::Program(inputs));
         }
     }
 
@@ -269,7 +265,7 @@ impl Player {
         }
         let press = Press::from_lines(lines, rerun, self.world());
         self.notice = None;
-        self.act(Trigger::TypedLine, |player| player.playback.start_press(press));
+        self.act(Action::Offer(press));
     }
 
     /// Runs code in the test of the lesson's exercise, on a new branch from the end of its step.
@@ -287,9 +283,7 @@ impl Player {
             if player.accepts(&Input::AddClient(app)) {
                 player.playback.lesson.begin_test(&player.playback.timeline);
                 player.look_ahead(Until::LessonWaits, Showing::default(), |player| {
-                    for input in inputs {
-                        player.playback.apply_input(input);
-                    }
+                    player.playback.apply_inputs(inputs);
                     player.playback.poll_lesson();
                 });
             }

@@ -73,9 +73,7 @@ impl Playback {
 
     /// Returns the stories of the current branch, except those about routine traffic.
     pub(crate) fn stories(&self) -> impl Iterator<Item = ToldStory> {
-        // In a busy world, routine traffic never matters.
-        let busy = true;
-        let moments = self.timeline.moments().all().iter().filter(move |it| it.matters(busy));
+        let moments = self.timeline.moments().all().iter().filter(|it| it.stands_out());
         moments.filter_map(|it| {
             Some(ToldStory {
                 position: it.cursor.position,

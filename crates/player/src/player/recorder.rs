@@ -15,6 +15,7 @@ use windtunnel_view::text::caption::{self, MIN_NEWS_WEIGHT, Role, Story};
 use super::lesson_runner::LessonRunner;
 use super::moments::{Moment, Reason, departure_time};
 use super::pick_moments;
+use super::policy::{Policy, Telling};
 use super::summary::Action;
 use super::timeline::{Cursor, Timeline};
 
@@ -61,13 +62,12 @@ impl Recording {
     /// Returns the moments of a part of a playground that ends at `to`: the steps of an action and its
     /// summary, or else the news.
     fn outcomes(mut self, to: Cursor) -> Vec<Moment> {
-        let is_program_run = false;
         let (Some(action), Some(summary)) = (self.action, self.summary) else {
             self.moments.retain(|moment| matches!(moment.role(), Role::Result | Role::Effect));
-            return pick_moments::effects(&self.moments, self.busy, is_program_run);
+            return pick_moments::for_action(&self.moments, self.busy);
         };
         self.moments.retain(|moment| action.causes(moment) || moment.reason == Reason::News);
-        let mut steps = pick_moments::effects(&self.moments, self.busy, is_program_run);
+        let mut steps = pick_moments::for_action(&self.moments, self.busy);
         if let Some(same) = steps.iter().position(|step| step.story == summary.story) {
             steps.truncate(same + 1);
             return steps;
@@ -84,8 +84,6 @@ pub(super) struct Recorder {
     pub(super) purpose: Purpose,
     /// True if the routine of applications has no captions, because the user does not watch them.
     pub(super) hides_routine: bool,
-    /// True if a part tells only outcomes, as in a playground.
-    pub(super) sums_up: bool,
     recording: Option<Recording>,
     /// The branch whose end was run ahead last, and the furthest position of it that the user has seen.
     unseen: Option<(BranchId, u64)>,
@@ -129,10 +127,12 @@ impl Recorder {
 
     /// Picks the moments to show. `busy` is true if applications run by themselves.
     pub(super) fn pick(&self, timeline: &Timeline, moments: &[Moment], busy: bool) -> Vec<Moment> {
-        let action = timeline.last_action();
-        let is_program_run =
-            matches!(action, Some(Input::Program { does: ProgramInput::Run { .. }, .. }));
-        let effects = pick_moments::effects(moments, busy, is_program_run);
+        let effects = match timeline.last_action() {
+            Some(Input::Program { does: ProgramInput::Run { .. }, .. }) => {
+                pick_moments::for_program_run(moments, busy)
+            }
+            _ => pick_moments::for_action(moments, busy),
+        };
         if !effects.is_empty() || !busy {
             return effects;
         }
@@ -146,7 +146,7 @@ impl Recorder {
     }
 
     /// Makes a part of what was recorded outside a lookahead.
-    pub(super) fn flush(&mut self, timeline: &mut Timeline) {
+    pub(super) fn flush(&mut self, timeline: &mut Timeline, telling: Telling) {
         let purpose = self.purpose;
         if purpose == Purpose::Lookahead {
             return;
@@ -156,7 +156,7 @@ impl Recorder {
         if let Some(last) = recording.moments.last_mut() {
             last.wanted |= purpose != Purpose::Watching && last.cursor.position == to.position;
         }
-        if self.sums_up && purpose != Purpose::Condition {
+        if telling == Telling::Summary && purpose != Purpose::Condition {
             let from = recording.from;
             return timeline.moments_mut().add(from, to, &recording.outcomes(to));
         }
@@ -173,6 +173,7 @@ impl Recorder {
         &mut self,
         timeline: &mut Timeline,
         lesson: &LessonRunner,
+        policy: Policy,
         before: Cursor,
         step: Hop,
     ) {
@@ -185,9 +186,10 @@ impl Recorder {
             action: None,
             summary: None,
         });
+        let sums_up = policy.telling == Telling::Summary;
         let input = timeline.inputs().last().filter(|last| last.position + 1 == world.position());
         if let Some(LoggedInput { input, .. }) = input
-            && self.sums_up
+            && sums_up
             && recording.action.is_none()
             && !input.is_reply()
         {
@@ -199,20 +201,20 @@ impl Recorder {
         if step.input || step.fault {
             recording.busy = is_busy(world);
         }
-        let is_in_lesson_or_test = lesson.is_on_lesson_or_test_branch(timeline);
         let max_moments = if recording.has_burst { 1 } else { MAX_ROUTINE_MOMENTS };
         let is_full =
             (recording.busy || recording.has_burst) && recording.moments.len() >= max_moments;
         // A lesson or a condition may be about any moment, so neither skips routine ones.
-        let skips_routine = is_full && !is_in_lesson_or_test && self.purpose != Purpose::Condition;
+        let skips_routine =
+            is_full && !policy.tells_lesson_topic && self.purpose != Purpose::Condition;
         if skips_routine && step.events(world).all(|event| is_routine(world, event)) {
             return;
         }
         let Some(story) = caption::story(Names::new(world), &step) else { return };
-        let wanted = is_in_lesson_or_test && lesson.is_about(timeline, step);
+        let wanted = policy.tells_lesson_topic && lesson.is_about(timeline, step);
         // The setup of a playground is no action of the user.
         let setup_events = timeline.history().start().sim().trace().len();
-        let since = EventId(if self.sums_up { setup_events } else { 0 });
+        let since = EventId(if sums_up { setup_events } else { 0 });
         let new = Moment { wanted, ..make_moment(timeline, step, story, recording.busy, since) };
         let action = recording.action.filter(|action| action.causes(&new));
         recording.moments.push(new);
@@ -220,7 +222,7 @@ impl Recorder {
             recording.summary = action.sum_up(&recording.moments);
         }
         if world.now() > recording.from.at + MAX_PART_DURATION {
-            self.flush(timeline);
+            self.flush(timeline, policy.telling);
         }
     }
 }

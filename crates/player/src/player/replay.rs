@@ -7,7 +7,7 @@ use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::WaitReason;
 use windtunnel_lesson::link::LessonPosition;
 
-use super::modes::{Lookahead, Outcome, Until};
+use super::modes::{AtTurn, Lookahead, Outcome, Until};
 use super::playback::Playback;
 use super::recorder::Purpose;
 use super::undo::{UndoEntry, UndoStack};
@@ -94,9 +94,7 @@ impl Replay<'_> {
                 playback.timeline.idle_until(logged.at);
                 let inputs =
                     playback.lesson.replay_task_input(&logged.input, playback.timeline.world());
-                for input in inputs {
-                    playback.apply_input(input);
-                }
+                playback.apply_inputs(inputs);
                 continue;
             }
             if has_read && here >= self.end && checked_inputs >= self.inputs.len() {
@@ -140,8 +138,7 @@ impl Replay<'_> {
         let lesson_log_len = 0;
         let mut lookahead = Lookahead::new(Until::Effects, playback, lesson_log_len);
         // No worker replies during a replay, so the lookahead must end instead of waiting for one.
-        let ends_at_turn = true;
-        while !lookahead.run(playback, ends_at_turn) {
+        while !lookahead.run(playback, AtTurn::End) {
             if !self.await_turn(playback).await || playback.is_out_of_memory() {
                 lookahead.cut_short();
             }

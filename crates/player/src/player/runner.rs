@@ -8,10 +8,11 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use windtunnel_engine::world::World;
-use windtunnel_view::model::{Busy, Pace};
+use windtunnel_view::model::Busy;
 
 use super::Player;
-use super::modes::Mode;
+use super::modes::{AtTurn, Mode};
+use super::policy::Telling;
 
 /// The screen time after which the progress of work is shown, in milliseconds.
 const PROGRESS_DELAY_MS: f64 = 200.0;
@@ -19,24 +20,12 @@ const PROGRESS_DELAY_MS: f64 = 200.0;
 /// A command, or a part of one.
 type Task = Box<dyn FnOnce(&mut Player)>;
 
-/// The way in which playback advances.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(super) enum Style {
-    /// The effects of an action are shown, and then time stands still.
-    #[default]
-    ByAction,
-    /// More highlights follow, as long as there is something to see.
-    Continuous,
-    /// From hop to hop: the effects of the user's actions are not played automatically.
-    ByHop,
-}
-
 /// The current mode, and the queue of tasks that wait for it.
 #[derive(Default)]
 pub struct Runner {
     pub(super) mode: Mode,
-    pub(super) style: Style,
-    pub(super) pace: Pace,
+    /// True if more highlights follow those that are shown, as long as there is something to see.
+    pub(super) plays_on: bool,
     /// True if the page has paused so that the user can act. It plays on after that action.
     pub(super) is_held: bool,
     /// The remaining parts of the current command, as a stack: the next one is last.
@@ -77,7 +66,7 @@ impl Runner {
 
     /// Returns whether the picture moves, or is about to.
     pub(super) fn is_playing(&self) -> bool {
-        self.style == Style::Continuous
+        self.plays_on
             || matches!(self.mode, Mode::Clock(_) | Mode::Highlights(_) | Mode::Lookahead(_))
     }
 
@@ -106,22 +95,6 @@ impl Runner {
         self.remaining_tasks.clear();
         self.newly_queued.clear();
         self.commands.clear();
-    }
-
-    /// Sets whether more highlights follow those that are shown.
-    pub(super) fn keep_playing(&mut self, is_continuous: bool) {
-        self.style = match (is_continuous, self.style) {
-            (_, Style::ByHop) => Style::ByHop,
-            (true, _) => Style::Continuous,
-            (false, _) => Style::ByAction,
-        };
-    }
-
-    /// Ends going from hop to hop.
-    pub(super) fn end_hops(&mut self) {
-        if self.style == Style::ByHop {
-            self.style = Style::ByAction;
-        }
     }
 
     /// Counts screen time, in milliseconds.
@@ -176,7 +149,12 @@ impl Player {
 
     /// Replaces the mode, after storing the moments that the previous mode has recorded as a part.
     pub(super) fn set_mode(&mut self, mode: Mode) {
-        self.playback.flush_moments();
+        // A summary needs an action and the effects that the clock brings in one part.
+        let continues_part =
+            matches!(mode, Mode::Clock(_)) && self.playback.policy().telling == Telling::Summary;
+        if !continues_part {
+            self.playback.flush_moments();
+        }
         self.playback.recorder.purpose = mode.purpose();
         self.runner.mode = mode;
     }
@@ -184,20 +162,20 @@ impl Player {
     /// Lets virtual time stand still.
     pub(super) fn pause(&mut self) {
         self.set_mode(Mode::Paused);
-        self.runner.keep_playing(false);
+        self.runner.plays_on = false;
         self.runner.is_held = false;
     }
 
     /// Works on the mode for the rest of the slice. Returns whether it has ended.
     pub(super) fn continue_mode(&mut self) -> bool {
         let playback = &mut self.playback;
-        let has_commands = self.runner.has_commands();
+        let at_turn = if self.runner.has_commands() { AtTurn::End } else { AtTurn::Wait };
         let has_ended = match &mut self.runner.mode {
             Mode::Paused | Mode::Stopped => false,
             Mode::Clock(clock) => clock.run(playback),
             Mode::Highlights(highlights) => highlights.run(playback),
             Mode::Run(run) => run.run(playback),
-            Mode::Lookahead(lookahead) => lookahead.run(playback, has_commands),
+            Mode::Lookahead(lookahead) => lookahead.run(playback, at_turn),
             Mode::Seek(seek) => seek.run(&mut playback.timeline),
             Mode::Prepare(until) => playback.lesson.play_ahead(*until, playback.timeline.filter()),
         };

@@ -7,7 +7,6 @@ use windtunnel_view::actions::run_until::suggestions;
 
 use super::Player;
 use super::modes::{CONDITION_LIMIT, Goal, Highlights, Mode, Run, Seek};
-use super::runner::Style;
 use super::timeline::Destination;
 use super::undo::UndoEntry;
 
@@ -49,15 +48,15 @@ impl Player {
     /// Goes to the next hop, and animates the frame that leads to it.
     pub(super) fn hop_forward(&mut self) {
         // A second press ends the animation of the first at once.
-        if self.runner.style == Style::ByHop {
+        if self.playback.policy().tells_hops() {
             self.end_highlights();
         }
         self.runner.then(|player| {
             player.pause();
-            player.runner.style = Style::ByHop;
+            player.playback.preferences.is_by_hop = true;
             let timeline = &player.playback.timeline;
             match timeline.later_hops().first().copied() {
-                Some(hop) if player.view.reduced_motion() => player.seek(hop.position),
+                Some(hop) if !player.playback.policy().is_animated => player.seek(hop.position),
                 Some(hop) => player.set_mode(Mode::Highlights(Highlights::to_hop(timeline, hop))),
                 None if player.playback.has_no_more_hops() => {}
                 None => player.run_to(Goal::Hop),
@@ -67,7 +66,7 @@ impl Player {
 
     /// Goes to the hop before this moment, or to the beginning.
     pub(super) fn hop_back(&mut self) {
-        self.runner.style = Style::ByHop;
+        self.playback.preferences.is_by_hop = true;
         let timeline = &self.playback.timeline;
         let here = timeline.cursor();
         let mut earlier = timeline.hops()[..timeline.hop_number()].iter().rev();
@@ -139,7 +138,7 @@ impl Player {
         if matches!(goal, Goal::Hop | Goal::Idle) {
             self.playback.leave_waiting_lesson();
         }
-        self.runner.keep_playing(false);
+        self.runner.plays_on = false;
         self.set_mode(Mode::Run(Box::new(Run::new(goal, &self.playback.timeline))));
         self.continue_mode();
     }

@@ -10,7 +10,6 @@ use windtunnel_view::model::{Caption, CaptionSpan};
 use super::Player;
 use super::command::PlayerCommand;
 use super::modes::Mode;
-use super::runner::Style;
 
 impl Player {
     /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
@@ -52,7 +51,7 @@ impl Player {
 
     /// Returns the caption for the console's open question, unless the user has turned to something else.
     pub(super) fn question_caption(&self) -> Option<Caption> {
-        if self.runner.style == Style::ByHop {
+        if self.playback.policy().tells_hops() {
             return None;
         }
         let console = self.playback.timeline.console();

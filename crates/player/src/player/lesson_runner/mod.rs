@@ -129,11 +129,6 @@ impl LessonRunner {
         self.branch() == Some(timeline.branch())
     }
 
-    /// Returns whether the current branch is the lesson's, or that of the test of its exercise.
-    pub(super) fn is_on_lesson_or_test_branch(&self, timeline: &Timeline) -> bool {
-        self.is_on_branch(timeline) || self.test_here(timeline).is_some()
-    }
-
     /// Returns the position at which the current branch left the lesson's, directly or through other
     /// branches; none on the lesson's own.
     pub(super) fn left_at(&self, timeline: &Timeline) -> Option<u64> {

@@ -1,10 +1,11 @@
 //! Playing by the clock: virtual time passes at a fixed rate, and the captions keep up as well as they can
-//! be read. In a playground, the clock also names long waits, and stops when nothing is under way any more.
+//! be read. Under [`Rest::WhenIdle`], the clock also names long waits, and stops when nothing is under way.
 
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_view::text::pending::Wait;
 
 use crate::player::playback::Playback;
+use crate::player::policy::Rest;
 
 /// The minimum time for which a caption stays before news replaces it, in screen milliseconds.
 const MIN_CAPTION_MS: f64 = 1_200.0;
@@ -28,11 +29,11 @@ pub(crate) struct Clock {
     recording_ms: f64,
     /// The screen time since the last check for pending work, in milliseconds.
     unchecked_ms: f64,
-    /// The first long wait of a playground.
+    /// The first long wait.
     wait: Option<Wait>,
     /// The time at which `wait` began.
     wait_began: Time,
-    /// True if the clock keeps running when a playground is at rest.
+    /// True if the clock keeps running when playback is at rest.
     runs_until_paused: bool,
 }
 
@@ -50,7 +51,7 @@ impl Clock {
         self.unchecked_ms += ms;
     }
 
-    /// Returns the playground's current wait, once it has lasted long enough to be named.
+    /// Returns the current wait, once it has lasted long enough to be named.
     pub(crate) fn wait(&self) -> Option<&Wait> {
         if self.time < self.wait_began + MIN_NAMED_WAIT {
             return None;
@@ -58,7 +59,7 @@ impl Clock {
         self.wait.as_ref()
     }
 
-    /// Advances the world to the clock's time. Returns true if a playground has come to rest.
+    /// Advances the world to the clock's time. Returns true if playback has come to rest.
     pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
         while playback.admits_more() {
             if playback.timeline.next_at().is_none_or(|next| next > self.time) {
@@ -71,8 +72,8 @@ impl Clock {
                 None => break,
             }
         }
-        if playback.playground.is_some() {
-            return self.watch_playground(playback);
+        if playback.policy().rest == Rest::WhenIdle {
+            return self.check_pending_work(playback);
         }
         self.flush_moments_if_due(playback);
         false
@@ -88,9 +89,8 @@ impl Clock {
         }
     }
 
-    /// Periodically checks a playground for pending work. Returns true if there is none and the clock should
-    /// stop.
-    fn watch_playground(&mut self, playback: &mut Playback) -> bool {
+    /// Periodically checks for pending work. Returns true if there is none and the clock should stop.
+    fn check_pending_work(&mut self, playback: &mut Playback) -> bool {
         if self.unchecked_ms < CHECK_INTERVAL_MS || !playback.timeline.at_head() {
             return false;
         }

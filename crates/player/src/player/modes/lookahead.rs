@@ -21,6 +21,7 @@ use crate::player::lesson_runner::{Divergence, PrepareUntil};
 use crate::player::moments::{Moment, Reason};
 use crate::player::pick_moments;
 use crate::player::playback::Playback;
+use crate::player::policy::{Rest, Telling};
 use crate::player::timeline::{Cursor, Destination};
 
 /// The screen time after which a search for the next event shows its progress, in milliseconds.
@@ -70,6 +71,14 @@ impl Default for Showing {
     fn default() -> Self {
         Self::Highlights { first_ms: 0.0 }
     }
+}
+
+/// The behaviour of a lookahead when a program's turn is due.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum AtTurn {
+    /// It waits for the worker's reply.
+    Wait,
+    End,
 }
 
 /// The result of looking ahead.
@@ -142,7 +151,7 @@ impl Lookahead {
             Until::Next if busy => (MESSAGE_TRANSIT_TIME, MAX_SHORT_WAIT),
             Until::Next => (next_due(world), next_due(world)),
             // The goal of a task may be reached long after the action.
-            _ if playback.is_in_lesson() => (MAX_SHORT_WAIT, MAX_SHORT_WAIT),
+            _ if playback.policy().rest == Rest::ForLearner => (MAX_SHORT_WAIT, MAX_SHORT_WAIT),
             _ => (
                 if last.is_some_and(is_fault) { FAULT_DETECTION_TIME } else { Span::ZERO },
                 if is_obstructed(world) { FAULT_DETECTION_TIME } else { MAX_SHORT_WAIT },
@@ -217,13 +226,12 @@ impl Lookahead {
         self.has_ended = true;
     }
 
-    /// Advances until the lookahead has come far enough, or a worker has to reply. If a command of the user
-    /// is queued (`has_queued_command`), it ends instead of waiting for that reply. Returns whether it has
+    /// Advances until the lookahead has come far enough, or a worker has to reply. Returns whether it has
     /// ended.
-    pub(crate) fn run(&mut self, playback: &mut Playback, has_queued_command: bool) -> bool {
+    pub(crate) fn run(&mut self, playback: &mut Playback, at_turn: AtTurn) -> bool {
         while !self.has_ended {
             if !playback.admits_more() {
-                self.is_live |= playback.recorder.has_burst() && !playback.is_in_lesson();
+                self.is_live |= playback.recorder.has_burst() && playback.policy().shows_work_live;
                 break;
             }
             if self.is_far_enough(playback) {
@@ -231,7 +239,7 @@ impl Lookahead {
             } else if !playback.timeline.waits_for_worker() {
                 self.has_ended = !playback.advance_or_wake();
                 self.steps = self.steps.saturating_add(1);
-            } else if has_queued_command {
+            } else if at_turn == AtTurn::End {
                 self.has_ended = true;
             } else {
                 break;
@@ -288,10 +296,9 @@ impl Lookahead {
                 return Outcome::Failed(divergence);
             }
         }
-        let moments = if playback.is_in_lesson() {
+        let moments = if playback.policy().telling == Telling::LessonStep {
             // After a call, what happens by itself would only replace its caption.
-            let busy = false;
-            moments.retain(|moment| !self.is_call || moment.matters(busy));
+            moments.retain(|moment| !self.is_call || moment.is_notable());
             pick_moments::for_lesson(moments)
         } else {
             playback.recorder.pick(&playback.timeline, &moments, self.busy)
@@ -318,7 +325,7 @@ impl Lookahead {
         }
         let has_lesson_advanced = lesson.log_len() > self.log_len;
         if (self.until == Until::LessonWaits || has_lesson_advanced)
-            && lesson.is_on_lesson_or_test_branch(timeline)
+            && playback.policy().tells_lesson_topic
         {
             return true;
         }

@@ -11,8 +11,8 @@ use super::lesson_runner::PrepareUntil;
 use super::recorder::Purpose;
 
 pub(super) use clock::Clock;
-pub(super) use highlights::{Highlights, Timing, reading_ms};
-pub(super) use lookahead::{Lookahead, Outcome, Showing, Until};
+pub(super) use highlights::Highlights;
+pub(super) use lookahead::{AtTurn, Lookahead, Outcome, Showing, Until};
 pub(super) use run::{CONDITION_LIMIT, Goal, Run};
 pub(super) use seek::Seek;
 

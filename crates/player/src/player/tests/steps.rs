@@ -24,7 +24,7 @@ fn step(player: &mut Player) -> String {
 
 fn settle(player: &mut Player) {
     for _ in 0..2_000 {
-        player.runner.keep_playing(false);
+        player.runner.plays_on = false;
         if !player.runner.is_showing() {
             return;
         }

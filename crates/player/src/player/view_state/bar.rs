@@ -15,7 +15,7 @@ use windtunnel_view::text::pending::{Wait, describe, waits_for_run};
 use crate::player::modes::Mode;
 use crate::player::moments::Moment;
 use crate::player::playback::Playback;
-use crate::player::runner::{Runner, Style};
+use crate::player::runner::Runner;
 use crate::player::timeline::Timeline;
 use crate::player::timeline_scale::Scale;
 
@@ -93,12 +93,14 @@ pub(super) fn build(
     let timeline = &playback.timeline;
     let history = timeline.history();
     let world = timeline.world();
+    let policy = playback.policy();
     let highlights =
         if let Mode::Highlights(highlights) = &runner.mode { Some(highlights) } else { None };
     let wait = if let Mode::Clock(clock) = &runner.mode { clock.wait() } else { None };
     PlaybackView {
         playing: runner.is_playing(),
-        can_skip: wait.is_some() || (highlights.is_some() && runner.style == Style::ByAction),
+        can_skip: wait.is_some()
+            || (highlights.is_some() && !runner.plays_on && !policy.tells_hops()),
         passing: highlights.and_then(|highlights| highlights.passing()).map(brief),
         working: runner.is_working(),
         busy: None,
@@ -114,7 +116,7 @@ pub(super) fn build(
         ends_part: timeline.moments().ends_part(world.position()),
         can_back: world.position() > history.start_position(),
         can_undo: !playback.undo.is_empty(),
-        pace: runner.pace,
+        pace: policy.pace,
         events,
         branches: branches(timeline),
         at_rest: paused.at_rest,
@@ -126,10 +128,10 @@ pub(super) fn build(
 /// Returns the number of the short slice of screen time that the clock is in, while it runs too fast
 /// to follow each step by eye.
 pub(super) fn clock_slice(playback: &Playback, runner: &Runner) -> Option<u64> {
-    let (Mode::Clock(_), Pace::Clock { factor }) = (&runner.mode, runner.pace) else { return None };
+    let policy = playback.policy();
+    let (Mode::Clock(_), Pace::Clock { factor }) = (&runner.mode, policy.pace) else { return None };
     let now = playback.timeline.world().now();
-    // In a playground, a message that lands has to be in its cell at once.
-    let slice_ns = if playback.playground.is_some() { 3e7 } else { 1e8 };
+    let slice_ns = policy.redraw_interval.0 as f64;
     (factor >= MIN_FAST_CLOCK_FACTOR).then(|| (now.0 as f64 / (factor * slice_ns)) as u64)
 }
 

@@ -22,7 +22,7 @@ use windtunnel_view::events::wire;
 use windtunnel_view::model::lesson::LessonView;
 use windtunnel_view::model::{
     Caption, CaptionSpan, Diagram, Faults, Following, Inspection, LayoutHints, LinkSliders, Motion,
-    Pace, PlaybackView, Programs, Stage, Status, StatusLine, ViewModel, WireLine,
+    PlaybackView, Programs, Stage, Status, StatusLine, ViewModel, WireLine,
 };
 use windtunnel_view::panels::diagram::lanes::Folds;
 use windtunnel_view::panels::diagram::{self, DiagramInput};
@@ -34,7 +34,8 @@ use windtunnel_view::stage::parts::{countdowns, motion};
 use windtunnel_view::text::caption;
 
 use super::playback::Playback;
-use super::runner::{Runner, Style};
+use super::policy::{Policy, Rest};
+use super::runner::Runner;
 use super::timeline::Timeline;
 use super::timeline_scale::Scale;
 use bar::PausedStatus;
@@ -52,7 +53,6 @@ pub struct ViewState {
     /// The selected thing.
     selection: Option<Entity>,
     hover: Option<Entity>,
-    reduced_motion: bool,
     /// True while the page does not show the wire view, so that it need not be drawn.
     hides_wire: bool,
     /// True if the exact sentence for the latest hop is shown.
@@ -97,10 +97,6 @@ impl ViewState {
         self.hints
     }
 
-    pub(super) const fn reduced_motion(&self) -> bool {
-        self.reduced_motion
-    }
-
     pub(super) fn select(&mut self, entity: Option<Entity>) {
         self.selection = entity;
         self.rows = DEFAULT_ROWS;
@@ -118,10 +114,6 @@ impl ViewState {
 
     pub(super) const fn set_hints(&mut self, hints: LayoutHints) {
         self.hints = hints;
-    }
-
-    pub(super) const fn set_reduced_motion(&mut self, reduced: bool) {
-        self.reduced_motion = reduced;
     }
 
     /// Sets whether view models include the wire view. By default they do.
@@ -180,16 +172,15 @@ impl ViewState {
         runner: &Runner,
         is_playing: bool,
     ) -> ViewModel {
+        let policy = playback.policy();
         self.slice = bar::clock_slice(playback, runner);
         // The publishes of a lesson or a talk are not the user's.
-        let is_guided = playback.is_in_lesson() || playback.timeline.is_on_talk();
         let lit = playback.timeline.highlighted_message(self.selection.as_ref());
         let (lit, following) =
-            lit.filter(|(_, why)| !is_guided || *why != Following::Published).unzip();
+            lit.filter(|(_, why)| !policy.is_guided || *why != Following::Published).unzip();
         let step =
             playback.lesson.playthrough().and_then(|play| play.lesson().steps.get(play.step()));
-        let is_about_hops =
-            runner.style == Style::ByHop || step.is_some_and(|step| step.show.servers);
+        let is_about_hops = policy.tells_hops() || step.is_some_and(|step| step.show.servers);
         let unfolding = if is_about_hops { Unfolding::Always } else { self.unfolding };
         if std::mem::replace(&mut self.slots.unfolding, unfolding) != unfolding {
             self.version += 1;
@@ -201,9 +192,9 @@ impl ViewState {
             playback,
             Subject { lit: lit.as_ref(), pins_lit, caption: &caption, lesson: lesson.as_deref() },
         );
-        let motion = self.motion(playback, runner, &stage, is_playing);
+        let motion = self.motion(playback, &stage, is_playing);
         let timeline = &playback.timeline;
-        let details = self.details(timeline, runner.style);
+        let details = self.details(timeline, policy);
         let world = timeline.world();
         let follows_selection =
             timeline.is_following() && matches!(self.selection, Some(Entity::Message { .. }));
@@ -267,7 +258,7 @@ impl ViewState {
     }
 
     fn in_use(&mut self, playback: &Playback, caption: &Caption) -> Vec<Entity> {
-        if playback.is_in_lesson() || playback.timeline.is_following() {
+        if !playback.policy().shows_things_in_use {
             return Vec::new();
         }
         let timeline = &playback.timeline;
@@ -320,8 +311,8 @@ impl ViewState {
 
     /// Returns the exact sentence for the latest hop, if the user has asked for details, goes from hop to
     /// hop, or shows Raft's messages.
-    fn details(&mut self, timeline: &Timeline, style: Style) -> Option<Caption> {
-        if !self.details && style != Style::ByHop && !timeline.filter().shows_inner() {
+    fn details(&mut self, timeline: &Timeline, policy: Policy) -> Option<Caption> {
+        if !self.details && !policy.tells_hops() && !timeline.filter().shows_inner() {
             return None;
         }
         let key = Key { hover: None, selection: None, hints: None, ..self.key(timeline) };
@@ -358,26 +349,17 @@ impl ViewState {
         bar::build(playback, runner, events, paused)
     }
 
-    fn motion(
-        &self,
-        playback: &mut Playback,
-        runner: &Runner,
-        stage: &Stage,
-        is_playing: bool,
-    ) -> Motion {
+    fn motion(&self, playback: &mut Playback, stage: &Stage, is_playing: bool) -> Motion {
         let mut flights = playback.timeline.flights().to_vec();
-        let is_over = playback.timeline.at_head() || playback.is_in_lesson();
-        let is_at_rest = is_over
-            && !playback.timeline.is_following()
-            && !is_playing
-            && runner.style != Style::ByHop;
-        if is_at_rest && matches!(runner.pace, Pace::Highlights { .. }) {
+        let policy = playback.policy();
+        let is_over = playback.timeline.at_head() || policy.rest == Rest::ForLearner;
+        if is_over && !is_playing && !policy.shows_leftover_frames {
             // Frames still in flight don't belong to the story that was told.
             flights.retain(|flight| flight.arrives == Time::MAX);
         }
         let world = playback.timeline.world();
-        let reduced_motion = self.reduced_motion;
-        if runner.style != Style::ByHop {
+        let reduced_motion = !policy.is_animated;
+        if !policy.tells_hops() {
             flights.retain(|flight| !playback.timeline.is_unrelated_to_followed(flight.sent));
         }
         let selected = Related::new(world, &self.selection);
