@@ -57,7 +57,7 @@ pub(super) fn FirstStepHint() -> impl IntoView {
         FirstAction::Publish(name) => {
             let stage = player.model.with_untracked(|model| model.stage.clone());
             if let Some(app) = stage.apps.iter().find(|app| app.name.text == name) {
-                player.dispatch(PlayerCommand::Press(app.process));
+                player.dispatch(PlayerCommand::Publish(app.process));
             }
         }
     };

@@ -146,7 +146,7 @@ fn Hero() -> impl IntoView {
     let press = move |_| {
         let HeroPlayback { playing, over } = playback.get_untracked();
         match publisher() {
-            Some(process) if over && !playing => player.dispatch(PlayerCommand::Press(process)),
+            Some(process) if over && !playing => player.dispatch(PlayerCommand::Publish(process)),
             _ => player.dispatch(PlayerCommand::Toggle),
         }
     };

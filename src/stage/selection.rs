@@ -172,7 +172,7 @@ fn button_command(event: &Event) -> Option<PlayerCommand> {
         return Some(PlayerCommand::SwitchView(Entity::from_id(&stream)?));
     }
     let process = button.get_attribute("data-press")?.parse().ok()?;
-    Some(PlayerCommand::Press(ProcId(process)))
+    Some(PlayerCommand::Publish(ProcId(process)))
 }
 
 /// Returns the thing to which an element with the focus belongs.

@@ -90,7 +90,7 @@ fn an_order_of_the_scene_gets_into_the_aggregate_and_then_the_page_rests() {
     let mut player = Player::new(World::new(super_cluster()).unwrap());
     let shop = player.world().process("shop-eu").unwrap();
     let before = player.world().now();
-    player.dispatch(PlayerCommand::Press(shop));
+    player.dispatch(PlayerCommand::Publish(shop));
     let captions = watch(&mut player);
     assert!(captions.contains("ALL-ORDERS") && !captions.contains("meta"), "{captions}");
     assert!(player.world().now().since(before) < Span::secs(2), "{captions}");

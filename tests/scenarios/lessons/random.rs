@@ -48,7 +48,7 @@ pub(crate) fn act_randomly(learner: &mut Learner, rng: &mut Rng) {
     };
     let command = match rng.below(18) {
         0..=3 => match app {
-            Some(app) => PlayerCommand::Press(app),
+            Some(app) => PlayerCommand::Publish(app),
             None => PlayerCommand::HopBack,
         },
         4 => PlayerCommand::ApplyInput(CRASH.set(process, i64::from(rng.below(4) == 0))),

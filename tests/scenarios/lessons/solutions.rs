@@ -96,7 +96,7 @@ pub(crate) fn perform(learner: &mut Learner, step: &str) {
     };
     let name = |n: usize| words.get(n).copied().unwrap_or_default().to_owned();
     let command = match words[0] {
-        "press" => PlayerCommand::Press(process(words[1])),
+        "press" => PlayerCommand::Publish(process(words[1])),
         "turn" => {
             let (setting, value) = words[2].split_once('=').unwrap();
             PlayerCommand::ApplyInput(Input::ChangeSetting {

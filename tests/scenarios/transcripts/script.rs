@@ -118,7 +118,7 @@ fn command(world: &World, verb: &str, rest: &str) -> PlayerCommand {
         ("press", "Forward") => PlayerCommand::StepForward,
         ("reduce", "motion") => PlayerCommand::SetReducedMotion(true),
         ("select" | "inspect", name) => PlayerCommand::Select(Some(entity(world, name))),
-        ("publish", app) => PlayerCommand::Press(world.process(app).expect(app)),
+        ("publish", app) => PlayerCommand::Publish(world.process(app).expect(app)),
         ("skip", seconds) => {
             let seconds = seconds.trim_end_matches(" s").parse().unwrap();
             PlayerCommand::SeekTime(world.now() + Span::secs(seconds))

@@ -142,7 +142,7 @@ fn a_step_ends_with_the_leader_that_its_text_names() {
 #[test]
 fn an_order_after_an_election_is_stored_in_the_lesson_too() {
     let mut player = played("one-order", &[]);
-    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    player.dispatch(PlayerCommand::Publish(player.world().process("checkout").unwrap()));
     watch(&mut player);
     for line in ["fault crash n2", "nats pub -J orders.new tea"] {
         player.type_text(line);

@@ -15,6 +15,40 @@ use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::model::{LayoutHints, Pace};
 
+/// Something that the user asks of the player. Requests are executed one after the other.
+#[derive(Debug)]
+pub(super) enum Request {
+    Command(PlayerCommand),
+    /// A complete line for the console, from a form or a button.
+    Line(String),
+    /// Text that was typed or pasted at the console.
+    Text(String),
+    /// A file for the console's open question.
+    File(Arc<File>),
+}
+
+impl Request {
+    /// Returns whether it may apply inputs to the world at the moment that the user sees.
+    pub(super) const fn has_inputs(&self) -> bool {
+        use PlayerCommand::{AddApp, ApplyInput, Publish, UseControl};
+        match self {
+            Self::Command(command) => {
+                matches!(command, Publish(_) | UseControl { .. } | AddApp(_) | ApplyInput(_))
+            }
+            Self::Line(_) | Self::Text(_) => true,
+            Self::File(_) => false,
+        }
+    }
+
+    /// Returns whether it waits for the console's running command, as in a shell. A fault does not.
+    pub(super) fn waits_for_console(&self) -> bool {
+        match self {
+            Self::Line(text) | Self::Text(text) => !text.trim_start().starts_with("fault"),
+            Self::Command(_) | Self::File(_) => false,
+        }
+    }
+}
+
 /// A command to the player.
 #[derive(Debug, Clone, PartialEq)]
 pub enum PlayerCommand {
@@ -63,8 +97,8 @@ pub enum PlayerCommand {
     StopFollowing,
     /// Changes the pace.
     SetPace(Pace),
-    /// Presses the button of an application (see [`windtunnel_view::model::AppButton`]).
-    Press(ProcId),
+    /// Lets an application publish, as its button does (see [`windtunnel_view::model::AppButton`]).
+    Publish(ProcId),
     /// Uses a control of the playground or of the lesson's step.
     UseControl {
         /// The index of the control.

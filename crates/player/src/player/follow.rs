@@ -28,13 +28,13 @@ impl Player {
         let left = timeline.cursor();
         if timeline.end().at < until && !self.playback.policy().is_guided {
             self.go_to(timeline.branch(), Destination::Cursor(timeline.end()));
-            self.runner.then(move |player| {
+            self.runner.then("let the message arrive", move |player| {
                 if !player.playback.is_at_rest() {
                     player.run_to(Goal::Arrivals(until));
                 }
             });
         }
-        self.runner.then(move |player| player.follow_from_publish(key, left));
+        self.runner.then("go to the publish", move |player| player.follow_from_publish(key, left));
     }
 
     /// Follows the message of a link that has been replayed to its end.
@@ -43,7 +43,7 @@ impl Player {
         let position = link.position;
         self.view.select(Some(key.entity()));
         self.follow_from_publish(key, self.playback.timeline.cursor());
-        self.runner.then(move |player| player.seek(position));
+        self.runner.then("go to the linked moment", move |player| player.seek(position));
     }
 
     /// Goes to a message's publish and starts following it. `left` is the moment to return to afterwards.
@@ -53,7 +53,7 @@ impl Player {
         let Some(position) = timeline.tracked(&key).map(|it| it.published.position) else { return };
         // If history has forgotten that stretch, this computes its events again.
         self.go_to(branch, Destination::Position(position));
-        self.runner.then(move |player| {
+        self.runner.then("begin to follow", move |player| {
             player.playback.timeline.follow(key, left);
             player.view.clear_cache();
             if player.playback.timeline.is_following() {
@@ -92,12 +92,12 @@ impl Player {
                 if self.playback.is_at_rest() {
                     self.seek_followed(0);
                 }
-                self.runner.then(Self::play_followed);
+                self.runner.then("play the journey", Self::play_followed);
             }
             // These are meant for the present, not for the past of the message.
             PlayerCommand::Lesson(_) | PlayerCommand::Undo | PlayerCommand::SwitchBranch(_) => {
                 self.stop_following();
-                self.runner.then(|player| player.execute(command));
+                self.runner.then("execute", |player| player.execute(command));
             }
             command => return Some(command),
         }

@@ -12,6 +12,7 @@ use windtunnel_view::base::entity::Entity;
 use windtunnel_view::events::routine::busy_apps;
 
 use super::Player;
+use super::command::Request;
 use super::modes::{Goal, Mode, Run, Showing, Until};
 use super::playback::Playback;
 use super::policy::Effects;
@@ -58,12 +59,9 @@ impl Playback {
 impl Player {
     /// Applies an input to the world, now. In the past that starts a new branch.
     pub(super) fn apply_input(&mut self, input: Input) {
-        self.catch_up_with_waiting_programs();
-        self.runner.then(|player| {
-            if player.accepts(&input) {
-                player.act(Action::Click(input));
-            }
-        });
+        if self.accepts(&input) {
+            self.act(Action::Click(input));
+        }
     }
 
     /// Returns whether an input is possible now. Sets the notice to the reason if it is not, and clears the
@@ -94,7 +92,8 @@ impl Player {
             self.echo_and_apply(input);
         }
         if let Some(op) = op {
-            self.runner.then(move |player| player.run_to(Goal::Op(client, op)));
+            self.runner
+                .then("run the operation", move |player| player.run_to(Goal::Op(client, op)));
         }
     }
 
@@ -114,8 +113,8 @@ impl Player {
             }
             Effects::AnswerThenClock if is_typed => {
                 self.look_ahead(Until::Effects, Showing::default(), perform);
-                self.runner.then(Self::await_answer);
-                self.runner.then(Self::play_by_clock);
+                self.runner.then("await the answer", Self::await_answer);
+                self.runner.then("play by the clock", Self::play_by_clock);
             }
             Effects::AnswerThenClock | Effects::Clock => {
                 perform(self);
@@ -156,7 +155,9 @@ impl Player {
         let timeline = &self.playback.timeline;
         if timeline.console().is_running(timeline.world()) {
             self.set_mode(Mode::Run(Box::new(Run::new(Goal::Answer, timeline))));
-            self.runner.then(|player| _ = player.play_known(player.playback.policy().timing));
+            self.runner.then("show the rest", |player| {
+                _ = player.play_known(player.playback.policy().timing)
+            });
         }
     }
 
@@ -165,7 +166,7 @@ impl Player {
         let Some(spec) = new_app(self.world(), kind, self.view.selection()) else { return };
         let name = spec.name.clone();
         self.apply_input(Input::AddClient(spec));
-        self.runner.then(move |player| {
+        self.runner.then("select the app", move |player| {
             if let Some(process) = player.world().process(&name) {
                 player.view.select(Some(Entity::App(process)));
             }
@@ -175,28 +176,21 @@ impl Player {
     /// Enters a complete line in the console, as a form or a button does. It asks no questions; see
     /// [`Self::type_text`].
     pub fn enter(&mut self, line: &str) {
-        self.submit_line(line, |player, line| {
-            player.lines.push(line);
-            let mut console = player.playback.timeline.console().clone();
-            let inputs = console.enter(line, player.world());
-            player.run_command(console, inputs);
-        });
+        self.submit(Request::Line(line.to_owned()));
     }
 
-    /// Goes to the moment at which a line can run, and runs it.
-    pub(super) fn submit_line(&mut self, line: &str, run: fn(&mut Self, &str)) {
-        // As in a shell, a command waits for the one before. A fault does not.
-        let waits_for_previous = !line.trim_start().starts_with("fault");
-        let line = line.to_owned();
-        self.playback.begin_slice();
-        self.interrupt_optional_work(waits_for_previous);
-        self.submit(move |player| {
-            player.catch_up_with_waiting_programs();
-            if waits_for_previous && player.runner.shows_highlights() {
-                player.await_answer();
-            }
-            player.runner.then(move |player| run(player, &line));
-        });
+    pub(super) fn run_line(&mut self, line: &str) {
+        self.lines.push(line);
+        let mut console = self.playback.timeline.console().clone();
+        let inputs = console.enter(line, self.world());
+        self.run_command(console, inputs);
+    }
+
+    /// Goes to the answer of the command whose highlights are being shown, if there is one.
+    pub(super) fn await_shown_command(&mut self) {
+        if self.runner.shows_highlights() {
+            self.await_answer();
+        }
     }
 
     /// Replaces the console with a copy in which a command has started, and plays that command.
@@ -209,7 +203,8 @@ impl Player {
             self.act(Action::Line { console, inputs });
         }
         if let Some(condition) = self.playback.timeline.console_mut().0.take_wait_condition() {
-            self.runner.then(move |player| player.run_until(&condition));
+            self.runner
+                .then("run until the condition holds", move |player| player.run_until(&condition));
         }
     }
 

@@ -30,11 +30,11 @@ impl Player {
         let has_passed = self.playback.lesson.end_test();
         self.return_to_lesson();
         if has_passed && command != LessonCommand::Again {
-            self.runner.then(|player| player.playback.pass_exercise());
+            self.runner.then("pass the exercise", |player| player.playback.pass_exercise());
         }
         if command != LessonCommand::Return {
-            self.runner.then(Self::skip);
-            self.runner.then(move |player| player.execute_lesson_command(command));
+            self.runner.then("skip", Self::skip);
+            self.runner.then("execute", move |player| player.execute_lesson_command(command));
         }
     }
 
@@ -128,7 +128,7 @@ impl Player {
             self.go_in_lesson(head);
         }
         // The lesson knows what it waits for only after a poll.
-        self.runner.then(|player| player.playback.poll_lesson());
+        self.runner.then("poll the lesson", |player| player.playback.poll_lesson());
     }
 
     fn go_in_lesson(&mut self, cursor: Cursor) {
@@ -142,7 +142,7 @@ impl Player {
         let Some(start) = self.playback.lesson.start_of_step() else { return };
         self.playback.remember_lesson();
         self.go_in_lesson(start);
-        self.runner.then(|player| {
+        self.runner.then("restart the step", |player| {
             player.playback.lesson.restart_step(&mut player.playback.timeline);
             player.continue_lesson();
         });
@@ -155,8 +155,8 @@ impl Player {
     /// the learner's world, it first switches to the reference run.
     fn act_in_working_world(&mut self, step: usize, action: impl FnOnce(&mut Self) + 'static) {
         self.go_to_lesson_head();
-        self.runner.then(move |player| player.leave_world_that_fails_by(step));
-        self.runner.then(action);
+        self.runner.then("check the trial", move |player| player.leave_world_that_fails_by(step));
+        self.runner.then("act", action);
     }
 
     /// Completes the trial of the lesson in the learner's world, if there is one, and switches to the
@@ -166,7 +166,7 @@ impl Player {
             return;
         }
         self.set_mode(Mode::Prepare(PrepareUntil::All));
-        self.runner.then(move |player| {
+        self.runner.then("switch if the trial fails", move |player| {
             if player.playback.lesson.fails_by(step) {
                 let log_len = player.playback.lesson.log_len();
                 let left = player.playback.timeline.cursor();
@@ -233,7 +233,7 @@ impl Player {
         action: impl FnOnce(&mut Self) + 'static,
     ) {
         self.set_mode(Mode::Prepare(PrepareUntil::Step(step)));
-        self.runner.then(move |player| {
+        self.runner.then("go to the reference run", move |player| {
             let playback = &mut player.playback;
             let Some(adopted) =
                 playback.lesson.branch_from_reference_run(&mut playback.timeline, step, &event)
@@ -241,7 +241,7 @@ impl Player {
                 return;
             };
             player.go_to(adopted.branch, Destination::Cursor(adopted.cursor));
-            player.runner.then(|player| {
+            player.runner.then("continue there", |player| {
                 player.playback.feedback.clear_pulses();
                 player.playback.lesson.continue_on(adopted, &mut player.playback.timeline);
                 action(player);

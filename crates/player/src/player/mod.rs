@@ -10,7 +10,7 @@
 //! - `Policy`: how time passes, what is told and when playback rests, in the current situation.
 //! - `Playback`: takes one step, and lets the lesson, the console and the `Recorder` of moments follow.
 //! - `Mode`: a way to take many steps: by the clock, as highlights, to a goal, ahead, or to a known moment.
-//! - `Runner`: works on the mode in slices, and keeps the commands that wait for it.
+//! - `Runner`: works on the mode in slices, and keeps the steps and requests that wait for it.
 //! - `ViewState`: selection, folds and size; builds the view model.
 //!
 //! An [`Opening`] makes a player of a scene, a link, saved work or a lesson, in slices too.
@@ -54,7 +54,7 @@ use windtunnel_view::base::entity::Entity;
 use windtunnel_view::model::ViewModel;
 use windtunnel_view::query::promotion::successor;
 
-use command::{PlayerCommand, ProgramCommand};
+use command::{PlayerCommand, ProgramCommand, Request};
 use lesson_runner::LessonRunner;
 use modes::{Goal, Mode};
 use policy::Rest;
@@ -140,27 +140,54 @@ impl Player {
             }
             return;
         }
-        match command {
-            PlayerCommand::Cancel | PlayerCommand::Interrupt if self.runner.is_busy() => {
-                self.stop_work()
-            }
-            _ => {
-                let waits_for_previous = false;
-                self.interrupt_optional_work(waits_for_previous);
-            }
+        if matches!(command, PlayerCommand::Cancel | PlayerCommand::Interrupt)
+            && self.runner.is_busy()
+        {
+            self.stop_work();
         }
-        self.submit(|player| {
-            let was_off_talk = player.playback.timeline.is_off_talk();
-            if command.is_step() && !was_off_talk {
-                // The notice belongs to the moment that this step leaves.
-                player.notice = None;
+        self.submit(Request::Command(command));
+    }
+
+    /// Queues the steps of a request whose turn has come.
+    fn begin(&mut self, request: Request) {
+        if matches!(self.runner.mode, Mode::Stopped) {
+            self.runner.mode = Mode::Paused;
+        }
+        self.playback.flush_moments();
+        self.leave_failed_world();
+        match request {
+            Request::Command(PlayerCommand::Program(_)) => {
+                self.runner.then("catch up", Self::catch_up_with_programs);
             }
-            player.execute(command);
-            player.runner.then(move |player| {
-                if player.playback.timeline.is_off_talk() != was_off_talk {
-                    player.notice = (!was_off_talk).then(|| OFF_TALK_NOTICE.to_owned());
-                }
-            });
+            _ if request.has_inputs() => {
+                self.runner.then("catch up", Self::catch_up_with_waiting_programs)
+            }
+            _ => {}
+        }
+        if request.waits_for_console() {
+            self.runner.then("await the previous line", Self::await_shown_command);
+        }
+        self.runner.then("execute", |player| match request {
+            Request::Command(command) => player.execute_with_notice(command),
+            Request::Line(line) => player.run_line(&line),
+            Request::Text(text) => player.run_text(&text),
+            Request::File(file) => player.answer_with_file(&file),
+        });
+        self.runner.then("react", Self::react);
+    }
+
+    /// Executes a command, and shows or removes the notice if it leaves a talk or returns to it.
+    fn execute_with_notice(&mut self, command: PlayerCommand) {
+        let was_off_talk = self.playback.timeline.is_off_talk();
+        if command.is_step() && !was_off_talk {
+            // The notice belongs to the moment that this step leaves.
+            self.notice = None;
+        }
+        self.execute(command);
+        self.runner.then("update the notice", move |player| {
+            if player.playback.timeline.is_off_talk() != was_off_talk {
+                player.notice = (!was_off_talk).then(|| OFF_TALK_NOTICE.to_owned());
+            }
         });
     }
 
@@ -198,12 +225,12 @@ impl Player {
             PlayerCommand::Follow => self.follow(),
             PlayerCommand::StopFollowing => self.stop_following(),
             PlayerCommand::SetPace(pace) => self.set_pace(pace),
-            PlayerCommand::Press(process) => {
+            PlayerCommand::Publish(process) => {
                 if let Some(input) = buttons::publish(self.world(), process) {
                     self.apply_input(input);
                 }
             }
-            PlayerCommand::UseControl { index, values } => self.use_control(index, values),
+            PlayerCommand::UseControl { index, values } => self.use_control(index, &values),
             PlayerCommand::Resume => self.resume_playground(),
             PlayerCommand::AddApp(kind) => self.add_app(kind),
             PlayerCommand::ApplyInput(input) => self.apply_input(input),
@@ -213,7 +240,7 @@ impl Player {
                     .retain(|old| !matches!(old, Content::File(old) if old.name == file.name));
                 self.files.push(Content::File(file));
             }
-            PlayerCommand::Program(command) => self.dispatch_program(command),
+            PlayerCommand::Program(command) => self.execute_program_command(command),
             PlayerCommand::Interrupt => self.interrupt(),
             PlayerCommand::Lesson(command) => self.dispatch_lesson(command),
             PlayerCommand::ShowClass(class, shown) => _ = timeline.show_classes(&[class], shown),
@@ -248,16 +275,9 @@ impl Player {
         self.count_worker_wait(ms);
         if !self.runner.is_working() {
             self.play_for(ms);
-            self.runner.then(|player| player.playback.wake_console());
-            self.runner.then(Self::react);
-            self.runner.then(|player| {
-                if player.is_command_due() {
-                    player.start_next_command();
-                    player.runner.then(Self::react);
-                } else if player.runner.is_resting() && !player.is_fading() {
-                    player.prepare_lesson();
-                }
-            });
+            self.runner.then("wake the console", |player| player.playback.wake_console());
+            self.runner.then("react", Self::react);
+            self.runner.then("start due work", Self::start_due_work);
         }
         self.run_slice();
         self.playback.feedback.fade();
@@ -373,16 +393,29 @@ impl Player {
         if self.runner.is_resting() {
             self.leave_failed_world();
         }
-        self.runner.then(Self::poll_and_continue_lesson);
-        self.runner.then(|player| {
-            let Playback { timeline, lesson, recorder, .. } = &mut player.playback;
-            lesson.mark_as_read(timeline);
-            recorder.mark_seen(timeline);
-            let (console, world) = timeline.console_mut();
-            player.terminal.poll(console, world);
-            player.select_successor();
-            player.playback.announce_caption();
-        });
+        self.runner.then("continue the lesson", Self::poll_and_continue_lesson);
+        self.runner.then("mark as seen", Self::mark_as_seen);
+    }
+
+    /// Notes that the user sees the current moment, and announces it.
+    fn mark_as_seen(&mut self) {
+        let Playback { timeline, lesson, recorder, .. } = &mut self.playback;
+        lesson.mark_as_read(timeline);
+        recorder.mark_seen(timeline);
+        let (console, world) = timeline.console_mut();
+        self.terminal.poll(console, world);
+        self.select_successor();
+        self.playback.announce_caption();
+    }
+
+    /// Starts the next command of a pasted block, or else uses the idle time to play the lesson ahead.
+    fn start_due_work(&mut self) {
+        if self.is_command_due() {
+            self.start_next_command();
+            self.runner.then("react", Self::react);
+        } else if self.runner.is_resting() && !self.is_fading() {
+            self.prepare_lesson();
+        }
     }
 
     /// Moves the selection from a deleted origin to its promoted mirror, where the user's next action

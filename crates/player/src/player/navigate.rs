@@ -103,7 +103,7 @@ impl Player {
     /// Goes to the next moment.
     pub(super) fn step_forward(&mut self) {
         let is_known = self.step_to_known();
-        self.runner.then(move |player| {
+        self.runner.then("look ahead", move |player| {
             if !is_known && !player.playback.is_at_rest() {
                 player.playback.recorder.hides_routine = false;
                 player.look_ahead(Until::Next, Showing::FirstMoment, |_| {});
@@ -203,7 +203,7 @@ impl Player {
             return false;
         }
         self.dispatch_lesson(LessonCommand::Next);
-        self.runner.then(|player| {
+        self.runner.then("show the first part", |player| {
             let start = player.playback.lesson.step_start();
             let first = player.playback.timeline.moments().part_after(start);
             if let Some(first) = first.filter(|it| it.to.position <= player.world().position()) {
@@ -304,7 +304,7 @@ impl Player {
     /// Shows a known part from its beginning.
     fn show_part(&mut self, part: Part) {
         self.go_to(self.playback.timeline.branch(), Destination::Cursor(part.from));
-        self.runner.then(move |player| {
+        self.runner.then("show the part", move |player| {
             player.playback.poll_lesson();
             let moments = player.playback.timeline.moments().in_part(part).to_vec();
             player.show(part.to, moments, player.playback.policy().timing);
@@ -364,6 +364,6 @@ impl Player {
             self.set_mode(Mode::Paused);
             self.playback.timeline.idle_until(end.at);
         }
-        self.runner.then(|player| player.playback.poll_lesson());
+        self.runner.then("poll the lesson", |player| player.playback.poll_lesson());
     }
 }

@@ -430,7 +430,7 @@ impl Opener<'_> {
         }
         if saved.has_passed {
             player.return_to_lesson();
-            player.runner.then(|player| player.playback.pass_exercise());
+            player.runner.then("pass the exercise", |player| player.playback.pass_exercise());
             self.settle(&mut player).await;
         }
         if player.playback.is_in_lesson() && saved.step < saved.furthest {
@@ -478,7 +478,7 @@ impl Opener<'_> {
 
     /// Lets a player finish its work, and its lesson go on to the first picture.
     async fn settle(self, player: &mut Player) {
-        player.runner.then(Player::react);
+        player.runner.then("react", Player::react);
         self.finish_work(player).await;
     }
 

@@ -47,20 +47,16 @@ impl Player {
     }
 
     /// Uses the control with this index. If a value is wrong, nothing changes, and the control says why.
-    pub(super) fn use_control(&mut self, index: usize, values: Values) {
-        self.catch_up_with_waiting_programs();
-        self.runner.then(move |player| {
-            let Playback { timeline, .. } = &player.playback;
-            let Some(controls) = player.playback.controls() else { return };
-            match controls.press(index, &values, timeline.console(), timeline.world()) {
-                Err(refusal) => player.playback.presses.refuse(refusal),
-                Ok(press) => {
-                    player.playback.preferences.is_by_hop = false;
-                    player.notice = None;
-                    player.act(Action::Press(press));
-                }
+    pub(super) fn use_control(&mut self, index: usize, values: &Values) {
+        let Some(controls) = self.playback.controls() else { return };
+        match controls.press(index, values, self.playback.timeline.console(), self.world()) {
+            Err(refusal) => self.playback.presses.refuse(refusal),
+            Ok(press) => {
+                self.playback.preferences.is_by_hop = false;
+                self.notice = None;
+                self.act(Action::Press(press));
             }
-        });
+        }
     }
 
     /// Runs to the end of the long wait that the clock has named. Returns false if there is no such wait.
@@ -69,7 +65,7 @@ impl Player {
         let Some(wait) = clock.wait().cloned() else { return false };
         let run = Run::new(Goal::EndOfWait(Box::new(wait)), &self.playback.timeline);
         self.set_mode(Mode::Run(Box::new(run)));
-        self.runner.then(Self::play_by_clock);
+        self.runner.then("play by the clock", Self::play_by_clock);
         true
     }
 }

@@ -120,7 +120,7 @@ impl Player {
         self.playback.begin_slice();
         let is_running = matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_));
         if is_running && self.continue_mode() {
-            self.runner.then(Self::react);
+            self.runner.then("react", Self::react);
         }
         self.run_slice();
     }
@@ -170,15 +170,10 @@ impl Player {
 
 /// The user's commands.
 impl Player {
-    pub(super) fn dispatch_program(&mut self, command: ProgramCommand) {
-        self.catch_up_with_programs();
-        self.runner.then(|player| player.execute_program_command(command));
-    }
-
     /// Goes to the end of what was run ahead, if programs have taken turns there. An input before those turns
     /// would need new workers, which take seconds to start. It also goes there if the remaining steps of an
     /// offer lie ahead, because an input would drop them.
-    fn catch_up_with_programs(&mut self) {
+    pub(super) fn catch_up_with_programs(&mut self) {
         let timeline = &self.playback.timeline;
         let here = self.world().position();
         let has_steps_left = !self.playback.is_in_lesson()
@@ -187,7 +182,7 @@ impl Player {
             && (timeline.has_turns_since(here) || has_steps_left)
         {
             self.go_to(timeline.branch(), Destination::Cursor(timeline.end()));
-            self.runner.then(|player| player.playback.poll_lesson());
+            self.runner.then("poll the lesson", |player| player.playback.poll_lesson());
         }
     }
 
@@ -209,7 +204,7 @@ impl Player {
         }
     }
 
-    fn execute_program_command(&mut self, command: ProgramCommand) {
+    pub(super) fn execute_program_command(&mut self, command: ProgramCommand) {
         let inputs = match command {
             ProgramCommand::New { language, region, code } => self.start_inputs(
                 &self.playback.new_program_name(language),
@@ -275,8 +270,8 @@ impl Player {
         let step = play.step();
         let app = exercise.client(self.world());
         self.return_to_lesson();
-        self.runner.then(move |player| player.go_to_step(step));
-        self.runner.then(move |player| {
+        self.runner.then("go to the step", move |player| player.go_to_step(step));
+        self.runner.then("begin the test", move |player| {
             player.pause();
             player.playback.leave_lesson();
             let inputs = player.start_inputs(&app.name, &app.cluster, language, code);

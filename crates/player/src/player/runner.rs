@@ -1,8 +1,8 @@
 //! The runner: the one loop that advances the player's world, a slice at a time.
 //!
-//! Only a [`Mode`] simulates. A command does little by itself: it sets a mode, and uses [`Runner::then`] to
-//! queue what follows when the mode has ended. So any command can take as many slices as it needs, and can be
-//! stopped between two of them.
+//! Only a [`Mode`] simulates. A request does little by itself: it sets a mode, and uses [`Runner::then`] to
+//! queue the steps that follow when the mode has ended. So any request can take as many slices as it needs,
+//! and can be stopped between two of them.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -11,42 +11,53 @@ use windtunnel_engine::world::World;
 use windtunnel_view::model::Busy;
 
 use super::Player;
+use super::command::Request;
 use super::modes::{AtTurn, Mode};
 use super::policy::Telling;
 
 /// The screen time after which the progress of work is shown, in milliseconds.
 const PROGRESS_DELAY_MS: f64 = 200.0;
 
-/// A command, or a part of one.
-type Task = Box<dyn FnOnce(&mut Player)>;
+/// A part of a request that waits for the end of the mode.
+struct Step {
+    /// What it does, for `Debug`.
+    name: &'static str,
+    run: Box<dyn FnOnce(&mut Player)>,
+}
 
-/// The current mode, and the queue of tasks that wait for it.
-#[derive(Default)]
+impl fmt::Debug for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name)
+    }
+}
+
+/// The current mode, and the steps and requests that wait for it.
+#[derive(Debug, Default)]
 pub struct Runner {
     pub(super) mode: Mode,
     /// True if more highlights follow those that are shown, as long as there is something to see.
     pub(super) plays_on: bool,
     /// True if the page has paused so that the user can act. It plays on after that action.
     pub(super) is_held: bool,
-    /// The remaining parts of the current command, as a stack: the next one is last.
-    remaining_tasks: Vec<Task>,
-    /// The tasks that [`Runner::then`] has just queued, in order. They run before `remaining_tasks`.
-    newly_queued: Vec<Task>,
-    /// The user's commands that wait for the current one.
-    commands: VecDeque<Task>,
+    /// The remaining steps of the current request, in order.
+    steps: VecDeque<Step>,
+    /// The number of steps that the running step or mode has queued. They come before the older ones.
+    newly_queued: usize,
+    /// The requests that wait for the current one.
+    requests: VecDeque<Request>,
     /// The screen time for which the user has waited for work, in milliseconds.
     waited_ms: f64,
 }
 
 impl Runner {
-    /// Returns whether a command has yet to be finished. Ticks go on with it, even if no time passes in them.
+    /// Returns whether a request has yet to be finished. Ticks go on with it, even if no time passes in them.
     pub fn is_working(&self) -> bool {
-        self.mode.is_work() || self.has_tasks()
+        self.mode.is_work() || !self.steps.is_empty() || !self.requests.is_empty()
     }
 
     /// Returns whether the player is showing or computing the next events, so that the user has to wait.
     pub fn is_showing(&self) -> bool {
-        !self.mode.is_paused() || self.is_playing() || self.has_commands()
+        !self.mode.is_paused() || self.is_playing() || !self.requests.is_empty()
     }
 
     /// Returns whether time stands still, and may go on by itself if a lesson needs that.
@@ -70,80 +81,50 @@ impl Runner {
             || matches!(self.mode, Mode::Clock(_) | Mode::Highlights(_) | Mode::Lookahead(_))
     }
 
-    /// Returns whether commands of the user wait for the current one.
-    pub(super) fn has_commands(&self) -> bool {
-        !self.commands.is_empty()
+    /// Returns the number of requests that wait for the current one.
+    pub(super) fn waiting_requests(&self) -> usize {
+        self.requests.len()
     }
 
-    /// Returns the number of the user's commands that wait for the current one.
-    pub(super) fn waiting_commands(&self) -> usize {
-        self.commands.len()
-    }
-
-    /// Returns whether anything waits for the end of the mode.
-    pub(super) fn has_tasks(&self) -> bool {
-        self.has_commands() || !self.remaining_tasks.is_empty() || !self.newly_queued.is_empty()
-    }
-
-    /// Queues the next part of the current command. It runs when the work that was begun before is done.
-    pub(super) fn then(&mut self, task: impl FnOnce(&mut Player) + 'static) {
-        self.newly_queued.push(Box::new(task));
-    }
-
-    /// Forgets all that waits for the end of the mode.
-    pub(super) fn drop_tasks(&mut self) {
-        self.remaining_tasks.clear();
-        self.newly_queued.clear();
-        self.commands.clear();
+    /// Queues the next step of the current request. It runs when the work that was begun before is done.
+    pub(super) fn then(&mut self, name: &'static str, run: impl FnOnce(&mut Player) + 'static) {
+        self.steps.insert(self.newly_queued, Step { name, run: Box::new(run) });
+        self.newly_queued += 1;
     }
 
     /// Counts screen time, in milliseconds.
     pub(super) fn count_wait_time(&mut self, ms: f64) {
         self.waited_ms = if self.is_working() { self.waited_ms + ms } else { 0.0 };
     }
-
-    fn schedule_newly_queued(&mut self) {
-        self.remaining_tasks.extend(self.newly_queued.drain(..).rev());
-    }
-}
-
-impl fmt::Debug for Runner {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Runner").field("mode", &self.mode).finish_non_exhaustive()
-    }
 }
 
 impl Player {
-    /// Takes a command of the user, and works for one slice.
-    pub(super) fn submit(&mut self, command: impl FnOnce(&mut Self) + 'static) {
-        self.runner.commands.push_back(Box::new(|player| {
-            if matches!(player.runner.mode, Mode::Stopped) {
-                player.runner.mode = Mode::Paused;
-            }
-            player.playback.flush_moments();
-            player.leave_failed_world();
-            player.runner.then(command);
-            player.runner.then(Self::react);
-        }));
+    /// Takes a request of the user, and works for one slice.
+    pub(super) fn submit(&mut self, request: Request) {
+        self.playback.begin_slice();
+        self.interrupt_optional_work(&request);
+        self.runner.requests.push_back(request);
         self.run_slice();
     }
 
-    /// Works on the mode and on the commands that wait, until the slice is used up or nothing is left.
+    /// Works on the mode, then on the steps, then on the requests, until the slice is used up or nothing is
+    /// left.
     pub(super) fn run_slice(&mut self) {
         loop {
-            self.runner.schedule_newly_queued();
+            self.runner.newly_queued = 0;
             if self.runner.mode.is_work() {
-                if self.continue_mode() {
-                    continue;
+                if !self.continue_mode() {
+                    return;
                 }
+            } else if let Some(step) = self.runner.steps.pop_front() {
+                (step.run)(self);
+            } else if self.world().meter().admits_more()
+                && let Some(request) = self.runner.requests.pop_front()
+            {
+                self.begin(request);
+            } else {
                 return;
             }
-            let task = self.runner.remaining_tasks.pop().or_else(|| {
-                let has_room = self.playback.timeline.world().meter().admits_more();
-                if has_room { self.runner.commands.pop_front() } else { None }
-            });
-            let Some(task) = task else { return };
-            task(self);
         }
     }
 
@@ -169,7 +150,7 @@ impl Player {
     /// Works on the mode for the rest of the slice. Returns whether it has ended.
     pub(super) fn continue_mode(&mut self) -> bool {
         let playback = &mut self.playback;
-        let at_turn = if self.runner.has_commands() { AtTurn::End } else { AtTurn::Wait };
+        let at_turn = if self.runner.requests.is_empty() { AtTurn::Wait } else { AtTurn::End };
         let has_ended = match &mut self.runner.mode {
             Mode::Paused | Mode::Stopped => false,
             Mode::Clock(clock) => clock.run(playback),
@@ -198,14 +179,13 @@ impl Player {
         true
     }
 
-    /// Ends the work that a new command need not wait for. With `waits_for_previous`, as for a typed line, a
-    /// live lookahead is left to finish, like a command in a shell.
-    pub(super) fn interrupt_optional_work(&mut self, waits_for_previous: bool) {
-        let is_queue_empty = !self.runner.has_commands();
+    /// Ends the work that a new request need not wait for.
+    fn interrupt_optional_work(&mut self, request: &Request) {
+        let is_queue_empty = self.runner.requests.is_empty();
         match &mut self.runner.mode {
             Mode::Seek(seek) if seek.can_be_given_up() && is_queue_empty => self.stop_work(),
             Mode::Run(run) if run.awaits_condition() => self.pause(),
-            Mode::Lookahead(lookahead) if lookahead.is_live() && !waits_for_previous => {
+            Mode::Lookahead(lookahead) if lookahead.is_live() && !request.waits_for_console() => {
                 lookahead.cut_short()
             }
             // The search for the next thing that happens by itself may take long.
@@ -214,7 +194,7 @@ impl Player {
         }
     }
 
-    /// Ends all work at the moment that is on screen, and drops the commands that wait.
+    /// Ends all work at the moment that is on screen, and drops the requests that wait.
     pub(super) fn stop_work(&mut self) {
         self.give_up_lookahead();
         self.stop_here();
@@ -240,7 +220,9 @@ impl Player {
     }
 
     fn stop_here(&mut self) {
-        self.runner.drop_tasks();
+        self.runner.steps.clear();
+        self.runner.newly_queued = 0;
+        self.runner.requests.clear();
         if let Mode::Lookahead(lookahead) = std::mem::take(&mut self.runner.mode) {
             lookahead.keep(&mut self.playback);
         }

@@ -11,7 +11,7 @@ use super::timeline::Destination;
 use super::undo::UndoEntry;
 
 impl Player {
-    /// Begins to go to a known moment of a branch. Tasks queued with `Runner::then` run once the cursor is
+    /// Begins to go to a known moment of a branch. Steps queued with `Runner::then` run once the cursor is
     /// there.
     pub(super) fn go_to(&mut self, branch: BranchId, destination: Destination) {
         self.playback.flush_moments();
@@ -42,7 +42,7 @@ impl Player {
             return self.seek_on(branch, Destination::Time(at));
         }
         self.seek_on(branch, Destination::Cursor(end));
-        self.runner.then(move |player| player.run_to(Goal::Time(at)));
+        self.runner.then("run to the time", move |player| player.run_to(Goal::Time(at)));
     }
 
     /// Goes to the next hop, and animates the frame that leads to it.
@@ -51,7 +51,7 @@ impl Player {
         if self.playback.policy().tells_hops() {
             self.end_highlights();
         }
-        self.runner.then(|player| {
+        self.runner.then("go to the hop", |player| {
             player.pause();
             player.playback.preferences.is_by_hop = true;
             let timeline = &player.playback.timeline;
@@ -152,7 +152,7 @@ impl Player {
         };
         let final_values = condition.describe_values(self.world(), &context);
         self.go_to(self.playback.timeline.branch(), Destination::Cursor(run.from));
-        self.runner.then(move |player| {
+        self.runner.then("report the failure", move |player| {
             if run.was_at_head {
                 player.playback.discard_after(run.from);
             }

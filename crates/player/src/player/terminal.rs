@@ -8,34 +8,37 @@ use windtunnel_engine::client::object::File;
 use windtunnel_view::model::{Caption, CaptionSpan};
 
 use super::Player;
-use super::command::PlayerCommand;
+use super::command::{PlayerCommand, Request};
 use super::modes::Mode;
 
 impl Player {
     /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
     pub fn type_text(&mut self, text: &str) {
-        self.submit_line(text, |player, text| {
-            let (console, world) = player.playback.timeline.console_mut();
-            player.terminal.poll(console, world);
-            if player.terminal.type_text(text, console, world) {
-                player.lines.push(text);
-            }
-            player.start_next_command();
-        });
+        self.submit(Request::Text(text.to_owned()));
+    }
+
+    pub(super) fn run_text(&mut self, text: &str) {
+        let (console, world) = self.playback.timeline.console_mut();
+        self.terminal.poll(console, world);
+        if self.terminal.type_text(text, console, world) {
+            self.lines.push(text);
+        }
+        self.start_next_command();
     }
 
     /// Takes a file that the user has given to the console.
     pub fn give_file(&mut self, file: &Arc<File>) {
-        let file = Arc::clone(file);
-        self.dispatch(PlayerCommand::AddFile(Arc::clone(&file)));
-        self.submit(move |player| {
-            let is_awaited = player.terminal.question().is_some();
-            let (console, world) = player.playback.timeline.console_mut();
-            player.terminal.give_file(&file, console, world);
-            if is_awaited {
-                player.start_next_command();
-            }
-        });
+        self.dispatch(PlayerCommand::AddFile(Arc::clone(file)));
+        self.submit(Request::File(Arc::clone(file)));
+    }
+
+    pub(super) fn answer_with_file(&mut self, file: &Arc<File>) {
+        let is_awaited = self.terminal.question().is_some();
+        let (console, world) = self.playback.timeline.console_mut();
+        self.terminal.give_file(file, console, world);
+        if is_awaited {
+            self.start_next_command();
+        }
     }
 
     /// Returns the console's open question and waiting commands.
@@ -46,7 +49,7 @@ impl Player {
     /// Returns the number of commands that have not started: the rest of a block, and those that came during
     /// long work.
     pub fn waiting_commands(&self) -> usize {
-        self.terminal.waiting() + self.runner.waiting_commands()
+        self.terminal.waiting() + self.runner.waiting_requests()
     }
 
     /// Returns the caption for the console's open question, unless the user has turned to something else.

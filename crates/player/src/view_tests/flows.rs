@@ -45,7 +45,7 @@ fn apply_input(player: &mut Player, input: Input) {
 
 fn publish(player: &mut Player) {
     let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Publish(checkout));
     run_to_idle(player);
     // It is acknowledged before it has crossed the ocean.
     wait(player, 1);
@@ -158,7 +158,7 @@ fn a_mirror_that_is_cut_off_has_no_contact_until_it_catches_up() {
     let b = "eu-west".to_owned();
     apply_input(&mut player, CUT.between(a.clone(), b.clone()));
     let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Publish(checkout));
     wait(&mut player, 5);
     let model = player.view_model();
     assert_eq!(model.stage.flows[0].state, FlowState::Stalled);

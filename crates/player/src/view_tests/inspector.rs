@@ -15,7 +15,7 @@ fn player() -> Player {
     let mut player = Player::new(World::new(one_order()).unwrap());
     player.dispatch(PlayerCommand::SetReducedMotion(true));
     let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Publish(checkout));
     player.dispatch(PlayerCommand::StepOver);
     player
 }
@@ -118,7 +118,7 @@ fn a_stream_tells_what_it_was_one_hop_before() {
     let checkout = player.world().process("checkout").unwrap();
     // After a step by one hop, an action waits for more steps.
     player.dispatch(PlayerCommand::HopForward);
-    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Publish(checkout));
     let mut changes = 0;
     for _ in 0..30 {
         player.dispatch(PlayerCommand::HopForward);
@@ -229,7 +229,7 @@ fn the_raft_log_is_listed_entry_by_entry_as_far_as_each_member_is() {
     // While the followers write the next entry, only the leader's log has it.
     let checkout = world.process("checkout").unwrap();
     player.dispatch(PlayerCommand::HopForward);
-    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Publish(checkout));
     let mut seen = Vec::new();
     for _ in 0..20 {
         player.dispatch(PlayerCommand::HopForward);

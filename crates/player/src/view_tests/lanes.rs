@@ -16,7 +16,7 @@ fn player(height: f64) -> Player {
     let hints = LayoutHints { diagram_height: height, ..LayoutHints::default() };
     player.dispatch(PlayerCommand::SetHints(hints));
     let web = player.world().process("web").unwrap();
-    player.dispatch(PlayerCommand::Press(web));
+    player.dispatch(PlayerCommand::Publish(web));
     player.dispatch(PlayerCommand::RunToIdle);
     while player.is_active() {
         player.tick(50.0);

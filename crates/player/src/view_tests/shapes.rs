@@ -93,7 +93,7 @@ fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
     let stage = player.view_model().stage;
     let publisher = stage.apps.iter().find(|app| app.button.is_some()).unwrap().process;
     let cells = with_class(&topology(&stage, "", ""), "cell").len();
-    player.dispatch(PlayerCommand::Press(publisher));
+    player.dispatch(PlayerCommand::Publish(publisher));
     let mut packets = Vec::new();
     while player.tick(50.0) {
         packets.extend(with_class(&motion(&player.view_model().motion), "packet"));

@@ -7,7 +7,7 @@ use windtunnel_engine::world::scenes::{
 };
 use windtunnel_engine::world::{ClusterId, Input, Topology, World};
 use windtunnel_view::actions::add_app::new_app;
-use windtunnel_view::actions::add_menu::AddTarget;
+use windtunnel_view::actions::add_menu::GROUPS;
 use windtunnel_view::actions::quick_faults::quick_faults;
 use windtunnel_view::model::{LayoutHints, Rect, ServerHex, StreamRow, UpState};
 use windtunnel_view::{Class, Entity, Symbol, Token};
@@ -84,7 +84,7 @@ fn consumers_at_the_same_message_are_all_named() {
 fn a_server_has_what_is_in_its_log() {
     let mut player = player(one_order());
     let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Publish(checkout));
     // The order is safe as soon as checkout has its ack: by then two servers have it, whether others know or
     // not.
     let acked = |player: &Player| {
@@ -232,7 +232,7 @@ fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
         stage.apps.iter().all(|app| !app.name.text.starts_with("cli")),
         "idle consoles take no room"
     );
-    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    player.dispatch(PlayerCommand::Publish(player.world().process("checkout").unwrap()));
     let mut packets = Vec::new();
     while player.tick(50.0) {
         packets.extend(player.view_model().motion.packets);
@@ -260,7 +260,9 @@ fn the_menus_mean_the_streams_that_are_in_use() {
     while player.tick(100.0) {}
     let stage = player.view_model().stage;
     assert!(quick_faults(&stage)[0].label.ends_with(" of ORDERS"));
-    let (action, origin) = AddTarget::Copy("Mirror").action(&stage).unwrap();
+    let [(_, on_servers), _] = GROUPS;
+    let mirror = on_servers.iter().find(|item| item.name == "Mirror").unwrap();
+    let (action, origin) = mirror.adds.action(&stage).unwrap();
     assert!(player.playback().form(action, &origin).unwrap().line().contains("ORDERS-COPY"));
     player.dispatch(PlayerCommand::AddApp("worker"));
     let publisher = new_app(player.world(), "publisher", None).unwrap();

@@ -22,7 +22,7 @@ impl Page {
     /// Returns a page on which an order was published, and the leader was killed.
     fn after_a_kill() -> Self {
         let mut page = Self::new();
-        page.dispatch(PlayerCommand::Press(page.player.world().process("checkout").unwrap()));
+        page.dispatch(PlayerCommand::Publish(page.player.world().process("checkout").unwrap()));
         let world = page.player.world();
         let leader =
             world.name(world.stream(ClusterId(0), "ORDERS").unwrap().leader().unwrap()).to_owned();

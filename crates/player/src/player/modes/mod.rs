@@ -39,7 +39,7 @@ pub(super) enum Mode {
 }
 
 impl Mode {
-    /// Returns whether the mode is part of a command, so that later tasks wait for its end.
+    /// Returns whether the mode is part of a request, so that later steps wait for its end.
     pub(super) fn is_work(&self) -> bool {
         match self {
             Self::Lookahead(_) | Self::Seek(_) | Self::Prepare(_) => true,

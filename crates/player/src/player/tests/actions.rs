@@ -278,7 +278,7 @@ fn a_lesson_stays_in_the_learners_world_while_it_can_and_says_why_it_leaves() {
     let mut player = Player::open(Source::Lesson(lesson, LessonStart::Step(3))).unwrap();
     watch(&mut player);
     run(&mut player, &["fault crash us-east/n3"]);
-    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    player.dispatch(PlayerCommand::Publish(player.world().process("checkout").unwrap()));
     assert_captions_end_with(
         &watch(&mut player),
         &["publishes an order", "Two of three servers", "gets the ack"],

@@ -45,7 +45,7 @@ fn no_scene_begins_before_its_mirrors_and_sources_are_connected() {
 #[test]
 fn the_first_publish_of_the_super_cluster_ends_in_the_aggregate() {
     let mut player = Player::new(World::new(scenes::super_cluster()).unwrap());
-    player.dispatch(PlayerCommand::Press(player.world().process("shop-eu").unwrap()));
+    player.dispatch(PlayerCommand::Publish(player.world().process("shop-eu").unwrap()));
     let captions = watch_seconds(&mut player, 60);
     assert!(captions.last().unwrap().0.starts_with("ALL-ORDERS copies the order"), "{captions:#?}");
     let all = player.world().stream(ClusterId(0), "ALL-ORDERS").unwrap();

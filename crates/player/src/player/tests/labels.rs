@@ -20,7 +20,7 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
         player.dispatch(PlayerCommand::SetHints(hints));
         let checkout = player.world().process("checkout").unwrap();
-        player.dispatch(PlayerCommand::Press(checkout));
+        player.dispatch(PlayerCommand::Publish(checkout));
         for hop in 0..40 {
             let model = player.view_model();
             let case = format!("{width} x {height}, hop {hop}");

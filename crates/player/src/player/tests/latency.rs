@@ -25,7 +25,7 @@ fn copy_with(latency: Span) -> SeenCopy {
     let input = Input::Link { a: "eu-west".to_owned(), b: "us-east".to_owned(), spec };
     player.dispatch(PlayerCommand::ApplyInput(input));
     watch(&mut player);
-    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    player.dispatch(PlayerCommand::Publish(player.world().process("checkout").unwrap()));
     finish_work(&mut player);
     let mut times = Vec::new();
     while player.runner.is_showing() {

@@ -116,7 +116,7 @@ fn the_learner_reaches_a_goal_by_the_button() {
     run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
     run_lesson_command(&mut player, LessonCommand::Next);
     let shop = player.world().process("shop").unwrap();
-    player.dispatch(PlayerCommand::Press(shop));
+    player.dispatch(PlayerCommand::Publish(shop));
     while player.tick(16.0) {}
     let end = panel(&mut player);
     assert_eq!((end.next, end.is_free), (NextStep::End, false));
@@ -165,10 +165,10 @@ fn an_action_during_highlights_applies_at_the_shown_moment() {
     run_lesson_command(&mut player, LessonCommand::Choose(1, Some(0)));
     run_lesson_command(&mut player, LessonCommand::Next);
     let shop = player.world().process("shop").unwrap();
-    player.dispatch(PlayerCommand::Press(shop));
+    player.dispatch(PlayerCommand::Publish(shop));
     player.tick(16.0);
     let branches = player.playback.timeline.history().branches().len();
-    player.dispatch(PlayerCommand::Press(shop));
+    player.dispatch(PlayerCommand::Publish(shop));
     let now = player.playback.timeline.history().branches().len();
     assert_eq!(now, branches, "nobody has seen what would have been");
     while player.tick(16.0) {}

@@ -21,7 +21,7 @@ fn with_mirror() -> Player {
 }
 
 fn publish(player: &mut Player) {
-    player.dispatch(PlayerCommand::Press(player.world().process("checkout").unwrap()));
+    player.dispatch(PlayerCommand::Publish(player.world().process("checkout").unwrap()));
     watch(player);
 }
 

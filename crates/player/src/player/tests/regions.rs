@@ -78,7 +78,7 @@ impl User {
     fn publishes(&mut self, app: &str, count: usize) -> ShownCaptions {
         let process = self.0.world().process(app).unwrap();
         let press = |_| {
-            self.0.dispatch(PlayerCommand::Press(process));
+            self.0.dispatch(PlayerCommand::Publish(process));
             watch_seconds(&mut self.0, 60)
         };
         (0..count).flat_map(press).collect()

@@ -22,7 +22,7 @@ fn player() -> Player {
 
 fn press(player: &mut Player) {
     let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Publish(checkout));
 }
 
 /// Hops to the end. Returns the position, digest and caption at every hop.

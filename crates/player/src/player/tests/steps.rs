@@ -52,7 +52,7 @@ fn apply_input(player: &mut Player, input: Input) {
 
 fn publish(player: &mut Player) {
     let checkout = player.world().process("checkout").unwrap();
-    player.dispatch(PlayerCommand::Press(checkout));
+    player.dispatch(PlayerCommand::Publish(checkout));
 }
 
 #[test]
