@@ -55,7 +55,6 @@ impl Player {
         self.go_to(branch, Destination::Position(position));
         self.runner.then("begin to follow", move |player| {
             player.playback.timeline.follow(key, left);
-            player.view.clear_cache();
             if player.playback.timeline.is_following() {
                 player.seek_followed(0);
             } else {

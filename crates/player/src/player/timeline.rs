@@ -17,7 +17,6 @@ use windtunnel_view::base::entity::Entity;
 use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::events::filter::Filter;
 use windtunnel_view::events::step_index::{Hop, StepIndex};
-use windtunnel_view::model::Caption;
 use windtunnel_view::query::in_use::in_use;
 use windtunnel_view::stage::parts::motion::Flight;
 
@@ -162,15 +161,15 @@ impl Timeline {
         self.inputs().iter().map(|logged| &logged.input).rfind(|input| !input.is_reply())
     }
 
-    /// Returns the things that the user's program or command works with at the moment of this caption.
-    pub(super) fn in_use(&self, caption: &Caption) -> Vec<Entity> {
+    /// Returns the things that the user's program or command works with while a caption names these.
+    pub(super) fn in_use(&self, in_caption: &[Entity]) -> Vec<Entity> {
         let world = self.world();
         let actor = self.actor();
         let is_at_work = match actor.and_then(|actor| world.program(actor)) {
             Some(program) => program.is_running(),
             None => self.console().is_running(world),
         };
-        in_use(world, &caption.entities().cloned().collect::<Vec<_>>(), actor, is_at_work)
+        in_use(world, in_caption, actor, is_at_work)
     }
 
     /// Returns the application that got the last input.
@@ -181,6 +180,11 @@ impl Timeline {
             }
             _ => None,
         }
+    }
+
+    /// Returns the number of programs whose code the user has allowed to run.
+    pub(super) fn approved_programs(&self) -> usize {
+        self.world().programs().filter(|(.., program)| self.workers.may_run(program)).count()
     }
 
     /// Returns the console of the current branch.

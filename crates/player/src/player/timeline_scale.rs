@@ -105,8 +105,8 @@ impl<'a> Scale<'a> {
     }
 
     /// Returns the marks for a timeline of this width. `passed` is the number of moments up to the cursor.
-    /// Moments after the position `seen` have no label.
-    pub(super) fn events(self, passed: usize, seen: u64, width: f64) -> Vec<TimelineEvent> {
+    /// Only the first `seen` moments have a label.
+    pub(super) fn events(self, passed: usize, seen: usize, width: f64) -> Vec<TimelineEvent> {
         // Where room is short, the current moment wins, then the latest, faults, wanted ones, and the
         // heaviest.
         let rank = |index: &usize| {
@@ -132,7 +132,7 @@ impl<'a> Scale<'a> {
             let Some(place) = free_place(&events, moment, place, MARK_DISTANCE / width) else {
                 continue;
             };
-            let is_revealed = self.is_journey || position <= seen;
+            let is_revealed = self.is_journey || index < seen;
             let story = if is_revealed { moment.story.as_ref() } else { None };
             let half_width = (moment.label().chars().count() as f64 * LETTER_WIDTH + LABEL_GAP)
                 / 2.0
@@ -216,7 +216,7 @@ mod tests {
         }
         let scale = Scale { moments: &moments, start: 0, end: 20_000, is_journey: false };
         for width in [850.0, 362.0, 177.0] {
-            let events = scale.events(100, u64::MAX, width);
+            let events = scale.events(100, moments.len(), width);
             assert!(events.len() > LATEST_MOMENTS, "{width}");
             for pair in events.windows(2) {
                 // A mark has 13 pixels, and the current one 19.
@@ -230,7 +230,7 @@ mod tests {
         let moments = moments(300);
         let scale = Scale { moments: &moments, start: 0, end: 40_000, is_journey: false };
         for (width, least) in [(850.0, 6), (362.0, 2)] {
-            let events = scale.events(17, u64::MAX, width);
+            let events = scale.events(17, moments.len(), width);
             assert!(events.len() <= MAX_EARLIER_MARKS + LATEST_MOMENTS);
             assert!(events.iter().any(|event| event.now && event.label.is_some()));
             let labels: Vec<f64> =

@@ -45,6 +45,13 @@ pub(crate) struct ActiveLesson {
     version: u64,
 }
 
+/// A value that changes whenever the lesson does, even if the position stays the same.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct LessonVersion {
+    changes: u64,
+    log_len: usize,
+}
+
 /// Runs a lesson; the default one has none, and never waits for anything.
 #[derive(Debug, Default)]
 pub(crate) struct LessonRunner {
@@ -117,11 +124,10 @@ impl LessonRunner {
         last.filter(|moment| timeline.is_following() || moment.cursor.position > self.step_start())
     }
 
-    /// Returns a counter of lesson changes that don't show in the position.
-    pub(super) fn version(&self) -> u64 {
-        let active = self.active.as_ref();
-        // Packs two counters into one number; a log has far fewer than 2^24 entries.
-        active.map_or(0, |active| (active.version << 24) + active.play.log().len() as u64)
+    /// Returns the version of the lesson, if there is one.
+    pub(super) fn version(&self) -> Option<LessonVersion> {
+        let active = self.active.as_ref()?;
+        Some(LessonVersion { changes: active.version, log_len: active.play.log().len() })
     }
 
     /// Returns whether the current branch is the lesson's.

@@ -77,6 +77,11 @@ impl Timeline {
             .is_some_and(|it| !it.roots.contains(&root(Names::new(self.world()), event)))
     }
 
+    /// Returns the message that is followed.
+    pub(crate) fn followed_message(&self) -> Option<&MessageKey> {
+        self.followed.as_ref().map(|followed| &followed.key)
+    }
+
     pub(crate) const fn is_following(&self) -> bool {
         self.followed.is_some()
     }

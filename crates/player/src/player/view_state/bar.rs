@@ -8,15 +8,19 @@ use windtunnel_engine::world::{Input, Role};
 use windtunnel_lesson::WaitReason;
 use windtunnel_view::base::format::{brief, clock};
 use windtunnel_view::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
+use windtunnel_view::panels::journey::MessageKey;
 use windtunnel_view::query::diagnosis;
 use windtunnel_view::text::caption::describe_input;
 use windtunnel_view::text::pending::{Wait, describe, waits_for_run};
 
+use super::ViewState;
+use super::cache::{Cached, WorldKey};
+use crate::player::lesson_runner::LessonVersion;
 use crate::player::modes::Mode;
 use crate::player::moments::Moment;
 use crate::player::playback::Playback;
 use crate::player::runner::Runner;
-use crate::player::timeline::Timeline;
+use crate::player::timeline::{Cursor, Timeline};
 use crate::player::timeline_scale::Scale;
 
 /// The speed of the clock from which on a frame between two servers arrives within one picture.
@@ -24,9 +28,83 @@ const MIN_FAST_CLOCK_FACTOR: f64 = 0.1;
 /// The line below the caption after the last part of a talk.
 const END_OF_TALK: &str = "That was the last part of this talk.";
 
+/// The last parts of the bar.
+#[derive(Debug, Default)]
+pub(super) struct BarCache {
+    marks: Cached<MarksKey, Arc<Vec<TimelineEvent>>>,
+    paused: Cached<PausedKey, PausedStatus>,
+}
+
+/// Identifies the moments on the timeline.
+#[derive(Debug, Clone, PartialEq)]
+struct MomentsKey {
+    branch: BranchId,
+    followed: Option<MessageKey>,
+    version: u64,
+}
+
+#[derive(Debug, PartialEq)]
+struct MarksKey {
+    moments: MomentsKey,
+    /// The number of moments up to the cursor.
+    passed: usize,
+    /// The number of moments that the user has seen.
+    seen: usize,
+    width: f64,
+}
+
+#[derive(Debug, PartialEq)]
+struct PausedKey {
+    world: WorldKey,
+    /// The cursor and the end of the branch.
+    extent: [Cursor; 2],
+    moments: MomentsKey,
+    lesson: Option<LessonVersion>,
+    approved_programs: usize,
+    /// The sentence about the undo that has led here.
+    undone: Option<String>,
+}
+
+impl ViewState {
+    pub(super) fn playback_bar(
+        &mut self,
+        playback: &Playback,
+        runner: &Runner,
+        is_playing: bool,
+    ) -> PlaybackView {
+        let timeline = &playback.timeline;
+        let here = timeline.world().position();
+        let shown = timeline.shown_moments();
+        let followed = timeline.followed_message().cloned();
+        let moments = MomentsKey { branch: timeline.branch(), followed, version: shown.version() };
+        let key = MarksKey {
+            moments: moments.clone(),
+            passed: shown.until(here).len(),
+            seen: shown.until(playback.recorder.seen_until(timeline)).len(),
+            width: self.hints.timeline_width,
+        };
+        let marks = self.bar.marks.get(key, timeline, |key, timeline| {
+            Arc::new(Scale::new(timeline).events(key.passed, key.seen, key.width))
+        });
+        if !runner.mode.is_paused() || is_playing {
+            let bar = build(playback, runner, marks, PausedStatus::default());
+            return PlaybackView { playing: is_playing, ..bar };
+        }
+        let key = PausedKey {
+            world: WorldKey::exact(timeline),
+            extent: [timeline.cursor(), timeline.end()],
+            moments,
+            lesson: playback.lesson.version(),
+            approved_programs: timeline.approved_programs(),
+            undone: playback.undo.undone_at(here).map(str::to_owned),
+        };
+        build(playback, runner, marks, self.bar.paused.get(key, playback, PausedStatus::new))
+    }
+}
+
 /// The status of the playback bar while it is paused.
 #[derive(Debug, Clone, Default)]
-pub(super) struct PausedStatus {
+struct PausedStatus {
     /// True if nothing more happens by itself.
     at_rest: bool,
     /// The line below the caption: what is still to come, or why something has failed.
@@ -35,8 +113,8 @@ pub(super) struct PausedStatus {
 
 impl PausedStatus {
     /// Computes the status that the bar shows while playback is paused at this moment.
-    pub(super) fn new(playback: &Playback) -> Self {
-        let Playback { timeline, lesson, undo, .. } = playback;
+    fn new(key: &PausedKey, playback: &Playback) -> Self {
+        let Playback { timeline, lesson, .. } = playback;
         let here = timeline.world().position();
         let is_task = matches!(lesson.wait_reason(timeline), Some(WaitReason::Goal(_)));
         let outlook = if timeline.is_following() {
@@ -50,8 +128,8 @@ impl PausedStatus {
             ))
         } else if timeline.is_on_talk() {
             timeline.moments().after(here).is_empty().then(|| END_OF_TALK.to_owned())
-        } else if let Some(undone) = undo.undone_at(here) {
-            Some(undone.to_owned())
+        } else if let Some(undone) = &key.undone {
+            Some(undone.clone())
         } else if lesson.is_at_end_of_test(timeline) {
             Some("The test is over.".to_owned())
         } else if let Some((program, ..)) = timeline.world().programs().find(|(.., it)| {
@@ -84,7 +162,7 @@ fn diagnosis_line(timeline: &Timeline, current: &Moment) -> Option<String> {
 }
 
 /// Returns the state of the playback bar, without the work under way.
-pub(super) fn build(
+fn build(
     playback: &Playback,
     runner: &Runner,
     events: Arc<Vec<TimelineEvent>>,

@@ -1,21 +1,10 @@
-//! A cache for the parts of the last picture.
+//! A cache for the parts of the last picture. Each part has a type of key, and is computed from that key by a
+//! function that captures nothing. So the compiler rejects a part that reads the view's state past its key.
 
-use std::sync::Arc;
-
-use windtunnel_diagnosis::Diagnosis;
-use windtunnel_engine::kernel::{BranchId, Time};
-use windtunnel_view::LayoutHints;
+use windtunnel_engine::kernel::BranchId;
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
-use windtunnel_view::model::lesson::LessonView;
-use windtunnel_view::model::{
-    Caption, Diagram, Faults, Inspection, JourneyView, Programs, Stage, StatusLine, TimelineEvent,
-    WireLine,
-};
-use windtunnel_view::panels::journey::Journey;
 
-use super::bar::PausedStatus;
+use crate::player::timeline::Timeline;
 
 /// The moment that a part of the picture shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,77 +15,61 @@ pub(super) enum DrawnAt {
     Slice(u64),
 }
 
-/// The inputs from which a part of the picture was drawn. Equal keys give equal parts.
-#[derive(Debug, Clone, PartialEq)]
-pub(super) struct Key {
+/// Identifies the world that a part shows, and the traffic that is shown of it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct WorldKey {
     pub(super) branch: BranchId,
-    pub(super) moment: DrawnAt,
-    /// Only set if the exact time matters.
-    pub(super) now: Option<Time>,
-    /// A number on which the part also depends, such as the end of the branch or the caption's event; 0 if
-    /// there is none.
-    pub(super) end: u64,
-    pub(super) version: u64,
-    pub(super) is_following: bool,
-    pub(super) selection: Option<Entity>,
-    pub(super) hover: Option<Entity>,
-    pub(super) hints: Option<LayoutHints>,
+    pub(super) at: DrawnAt,
+    filter_version: u64,
 }
 
-/// A part of the picture and its key.
-#[derive(Debug)]
-pub(super) struct Cached<T>(Option<(Key, T)>);
+impl WorldKey {
+    /// Returns the key of the world at the cursor.
+    pub(super) fn exact(timeline: &Timeline) -> Self {
+        let at = DrawnAt::Position(timeline.world().position());
+        Self { branch: timeline.branch(), at, filter_version: timeline.filter_version() }
+    }
 
-impl<T> Default for Cached<T> {
+    /// Returns a key that stays the same during a slice of the clock, if it has one. While the clock runs
+    /// fast, something happens in every frame; a part that takes long is then drawn once per slice.
+    pub(super) fn within(self, slice: Option<u64>) -> Self {
+        Self { at: slice.map_or(self.at, DrawnAt::Slice), ..self }
+    }
+}
+
+/// The things that the user has selected and points at.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(super) struct Focus {
+    pub(super) selection: Option<Entity>,
+    pub(super) hover: Option<Entity>,
+}
+
+/// A part of the picture, with the key from which it was computed.
+#[derive(Debug)]
+pub(super) struct Cached<K, V>(Option<(K, V)>);
+
+impl<K, V> Default for Cached<K, V> {
     fn default() -> Self {
         Self(None)
     }
 }
 
-impl<T> Cached<T> {
-    /// Returns the branch on which it was drawn.
-    pub(super) fn branch(&self) -> Option<BranchId> {
-        self.0.as_ref().map(|(key, _)| key.branch)
+impl<K: PartialEq, V: Clone> Cached<K, V> {
+    /// Returns the key of the cached part.
+    pub(super) fn key(&self) -> Option<&K> {
+        self.0.as_ref().map(|(key, _)| key)
     }
-}
 
-impl<T: Clone> Cached<T> {
-    /// Returns the cached part if its key is the same; else makes a new one.
-    pub(super) fn get(&mut self, key: Key, make: impl FnOnce() -> T) -> T {
-        match &self.0 {
-            Some((cached, part)) if *cached == key => part.clone(),
-            _ => {
-                let part = make();
-                self.0 = Some((key, part.clone()));
-                part
-            }
+    /// Returns the part for a key, and computes it unless it is cached. `source` is the data that the key
+    /// identifies, such as the timeline for a [`WorldKey`].
+    pub(super) fn get<S>(&mut self, key: K, source: S, compute: fn(&K, S) -> V) -> V {
+        if let Some((cached, part)) = &self.0
+            && *cached == key
+        {
+            return part.clone();
         }
+        let part = compute(&key, source);
+        self.0 = Some((key, part.clone()));
+        part
     }
-}
-
-/// Parts of the last picture.
-#[derive(Debug, Default)]
-pub(super) struct Cache {
-    pub(super) stage: Cached<Arc<Stage>>,
-    pub(super) classes: Cached<Vec<(Class, bool)>>,
-    pub(super) faults: Cached<Arc<Faults>>,
-    pub(super) programs: Cached<Arc<Programs>>,
-    pub(super) in_use: Cached<Vec<Entity>>,
-    pub(super) diagram: Cached<Arc<Diagram>>,
-    pub(super) lesson: Cached<Option<Arc<LessonView>>>,
-    pub(super) controls: Cached<Arc<ControlsView>>,
-    pub(super) playground: Option<Arc<PlaygroundView>>,
-    pub(super) wire: Cached<Arc<Vec<WireLine>>>,
-    pub(super) details: Cached<Option<Caption>>,
-    pub(super) events: Cached<Arc<Vec<TimelineEvent>>>,
-    pub(super) paused_status: Cached<PausedStatus>,
-    pub(super) journey: Cached<Option<Arc<Journey>>>,
-    pub(super) journey_view: Cached<Option<Arc<JourneyView>>>,
-    pub(super) diagnosis: Cached<Option<Diagnosis>>,
-    pub(super) status: Cached<Arc<[StatusLine]>>,
-    pub(super) inspection: Cached<Option<Arc<Inspection>>>,
-    /// The inspection at the previous hop, for "was → is": number of the hop and contents.
-    pub(super) before: Option<(usize, Arc<Inspection>)>,
-    /// The inspection of the last picture.
-    pub(super) last: Option<(usize, Arc<Inspection>)>,
 }

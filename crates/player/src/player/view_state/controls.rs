@@ -2,14 +2,23 @@
 
 use std::sync::Arc;
 
-use windtunnel_lesson::controls::{ControlKind, PressError};
+use windtunnel_engine::kernel::Time;
+use windtunnel_lesson::controls::{ControlKind, Controls, PressError};
 use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::panels::lesson_panel;
 use windtunnel_view::query::last_call::{Answer, last_call};
 
 use super::ViewState;
-use super::cache::Key;
+use super::cache::WorldKey;
 use crate::player::playback::Playback;
+
+#[derive(Debug, PartialEq)]
+pub(super) struct ControlsKey {
+    world: WorldKey,
+    controls: Arc<Controls>,
+    /// The time from which calls are the user's, if there is one.
+    since: Option<Time>,
+}
 
 impl ViewState {
     /// Returns the text of the playground, if one is played.
@@ -17,26 +26,25 @@ impl ViewState {
         let playground = playback.playground.as_ref()?;
         let start = playback.timeline.history().start();
         let view = || Arc::new(lesson_panel::playground(playground, start));
-        Some(Arc::clone(self.cache.playground.get_or_insert_with(view)))
+        Some(Arc::clone(self.playground.get_or_insert_with(view)))
     }
 
     /// Returns the controls that are in view, with their states.
     pub(super) fn controls(&mut self, playback: &Playback) -> Option<Arc<ControlsView>> {
         let controls = playback.controls()?;
-        let Playback { timeline, lesson, presses, .. } = playback;
-        let world = timeline.world();
-        let version = lesson.version();
-        let key = Key { hover: None, selection: None, hints: None, version, ..self.key(timeline) };
+        let Playback { timeline, presses, .. } = playback;
         // The calls of a setup or of a lesson are not the user's.
         let start = timeline.history().start().now();
         let since = if playback.playground.is_some() { Some(start) } else { presses.last_at() };
-        let view = self.cache.controls.get(key, || {
+        let key =
+            ControlsKey { world: WorldKey::exact(timeline), controls: Arc::clone(controls), since };
+        let view = self.controls.get(key, timeline.world(), |key, world| {
             Arc::new(ControlsView {
-                controls: Arc::clone(controls),
-                states: controls.states(world),
+                controls: Arc::clone(&key.controls),
+                states: key.controls.states(world),
                 refusal: None,
                 is_running: false,
-                last_call: since.and_then(|since| last_call(world, since)),
+                last_call: key.since.and_then(|since| last_call(world, since)),
             })
         });
         // The presses change without an event, so what they say is not cached.
