@@ -87,7 +87,7 @@ impl Block {
             None if !self.is_used.get() => None,
             None => {
                 let refusal = self.view.with(|view| view.as_ref()?.refusal.clone())?;
-                (refusal.control == index).then_some(refusal.why)
+                (refusal.control == Some(index)).then_some(refusal.why)
             }
         })
     }

@@ -12,6 +12,8 @@ pub struct Line {
     pub kind: LineKind,
     /// The text as it is shown, with the prefix of an error.
     pub text: String,
+    /// The prefix of an error, with which `text` begins.
+    prefix: &'static str,
 }
 
 /// The kind of a line.
@@ -26,24 +28,31 @@ pub enum LineKind {
 }
 
 impl Line {
+    /// Returns the text without the prefix of an error.
+    pub fn without_prefix(&self) -> &str {
+        self.text.get(self.prefix.len()..).unwrap_or_default()
+    }
+
     /// Creates a line as the CLI prints it.
     pub(crate) fn plain(text: impl Into<String>) -> Self {
-        Self { kind: LineKind::Plain, text: text.into() }
+        Self { kind: LineKind::Plain, text: text.into(), prefix: "" }
     }
 
     /// Creates an error as the CLI prints it.
     pub(crate) fn error(text: impl std::fmt::Display) -> Self {
-        Self { kind: LineKind::Error, text: format!("nats: error: {text}") }
+        let prefix = "nats: error: ";
+        Self { kind: LineKind::Error, text: format!("{prefix}{text}"), prefix }
     }
 
     /// Creates an error of this console, about something that is no command of the CLI.
     pub(crate) fn own_error(text: &str) -> Self {
-        Self { kind: LineKind::Error, text: format!("error: {text}") }
+        let prefix = "error: ";
+        Self { kind: LineKind::Error, text: format!("{prefix}{text}"), prefix }
     }
 
     /// Creates a remark of this console.
     pub(crate) fn hint(text: impl Into<String>) -> Self {
-        Self { kind: LineKind::Hint, text: text.into() }
+        Self { kind: LineKind::Hint, text: text.into(), prefix: "" }
     }
 }
 

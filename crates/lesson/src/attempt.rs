@@ -132,7 +132,7 @@ impl OpenTask<'_> {
 
     /// Starts to play these actions as the learner's.
     pub(super) fn begin(&self, actions: &[LessonAction]) -> AttemptRun {
-        let is_typed = |action: &LessonAction| matches!(action.kind, ActionKind::Type(_));
+        let is_typed = |action: &LessonAction| matches!(action.kind, ActionKind::Type { .. });
         let only_commands = !actions.is_empty() && actions.iter().all(is_typed);
         let mut learner = self.play.clone();
         let mut play = self.play.clone();

@@ -103,8 +103,8 @@ impl Lesson {
 
     /// Returns whether the learner must type what this action does for them.
     fn is_typed(&self, goal: &Goal, action: &LessonAction) -> bool {
-        let ActionKind::Type(line) = &action.kind else { return false };
-        let Ok(Parsed::Run(typed)) = console::parse(line.trim_end_matches(" &")) else {
+        let ActionKind::Type { line, .. } = &action.kind else { return false };
+        let Ok(Parsed::Run(typed)) = console::parse(line) else {
             return false;
         };
         match typed.verb {

@@ -14,6 +14,7 @@
 //! * [`index`]: the list of published lessons; [`page`]: the names of their pages.
 //! * [`glossary`]: the terms that are explained to learners.
 //! * [`link`]: a session as a link; [`limits`]: how large links, saved work and lessons may be.
+//! * `script`: runs the actions of lessons, setups and controls in order.
 //! * `focus`: the events a step is about, and the panels it needs.
 //!
 //! This crate knows the engine and the console: nothing of drawing, playback or the browser. It gets texts
@@ -46,6 +47,7 @@ pub mod playground;
 pub mod prose;
 #[cfg(test)]
 pub(crate) mod sample;
+mod script;
 mod start;
 pub mod third_party;
 pub mod wrong_answers;

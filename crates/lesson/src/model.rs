@@ -252,7 +252,12 @@ pub struct LessonAction {
 #[derive(Debug, Clone, PartialEq)]
 pub enum ActionKind {
     /// A line to type at the console.
-    Type(String),
+    Type {
+        /// The line.
+        line: String,
+        /// True if the next action does not wait for its end, because it was written with `&` at its end.
+        is_background: bool,
+    },
     /// An input for the world.
     Input(Input),
     /// New values for settings of an app.

@@ -101,7 +101,7 @@ pub(crate) fn broken_controls(controls: &Controls, world: &World) -> Vec<Diagnos
         if let Some(why) = queries.into_iter().find_map(|query| query.missing_in(world)) {
             errors.push(Diagnostic::new(control.line, why));
         } else if let Some(Err(refusal)) = first_press(controls, index, world)
-            && refusal.control == index
+            && refusal.control == Some(index)
         {
             errors.push(Diagnostic::new(
                 control.line,

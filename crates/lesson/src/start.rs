@@ -1,16 +1,19 @@
 //! The world a lesson begins in.
 
-use windtunnel_console::{CommandState, Session};
+use windtunnel_console::Session;
 use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::{Meter, Span, block_on};
 use windtunnel_engine::world::{Growth, Input, Setup, Topology, TopologyError, World};
 
 use super::budget::Budget;
+use super::condition::Context;
 use super::error::Diagnostic;
-use super::model::{ActionKind, Lesson};
+use super::model::{ActionKind, Lesson, LessonAction};
+use super::script::{Script, ScriptError, Timeouts};
 
 /// The maximum time for one line of the setup.
 const MAX_LINE_TIME: Span = Span::secs(20);
+const TIMEOUTS: Timeouts = Timeouts { command: Some(MAX_LINE_TIME), condition: MAX_LINE_TIME };
 
 /// The error for a line that is not allowed in a setup.
 const ONLY_IN_A_STEP: &str =
@@ -64,50 +67,23 @@ impl Lesson {
             SetupRun { topology: self.topology.clone(), failures: Vec::new(), overrun: None };
         let mut session = Session::new("cli");
         for action in &self.setup {
-            let ActionKind::Type(line) = &action.kind else { continue };
-            if let Some(ping) = ping_before(line, &session, &world, &run.topology.setup) {
-                let inputs = session.enter(&ping, &world);
-                // If that exceeds the budget, so does the line itself.
-                let _ = run_line_to_end(
-                    &mut session,
-                    inputs,
-                    &mut world,
-                    budget,
-                    &mut run.topology.setup,
-                )
-                .await;
-            }
-            let submission = match session.submit(line, &world) {
-                Ok(submission) => submission,
+            let ActionKind::Type { line, .. } = &action.kind else { continue };
+            let ping = ping_before(line, &session, &world, &run.topology.setup);
+            let lines = ping.into_iter().chain([line.clone()]);
+            let typed = |line| ActionKind::Type { line, is_background: false };
+            let actions = lines.map(|line| LessonAction { line: action.line, kind: typed(line) });
+            let script = Script::new(actions.collect(), TIMEOUTS);
+            let calls = &mut run.topology.setup;
+            let ended = match run_to_end(script, &mut session, &mut world, budget, calls).await {
+                Ok(ended) => ended,
                 Err(why) => {
-                    run.failures.push(Diagnostic::new(action.line, why.to_string()));
-                    continue;
+                    run.overrun = Some(Diagnostic::new(action.line, why));
+                    break;
                 }
             };
-            if !submission.inputs.iter().all(is_allowed_in_setup) {
-                run.failures.push(Diagnostic::new(action.line, ONLY_IN_A_STEP));
-                continue;
-            }
-            let grows = submission.inputs.iter().any(|input| matches!(input, Input::Grow(_)));
-            let calls = &mut run.topology.setup;
-            if let Err(why) =
-                run_line_to_end(&mut session, submission.inputs, &mut world, budget, calls).await
-            {
-                run.overrun = Some(Diagnostic::new(action.line, why));
-                break;
-            }
-            let entry = submission.entry.and_then(|entry| session.entries().get(entry));
-            let output = entry.map(|entry| session.render(entry, &world));
-            if let Some(output) = output.filter(|output| output.state == CommandState::Failed) {
-                let printed: Vec<&str> =
-                    output.lines.iter().map(|line| line.text.as_str()).collect();
-                run.failures.push(Diagnostic::new(
-                    action.line,
-                    format!("this command fails: {}", printed.join(" ")),
-                ));
-            }
+            run.failures.extend(ended.failure.map(|why| Diagnostic::new(action.line, why)));
             run.topology = Topology { setup: run.topology.setup, ..topology_now(&world) };
-            if grows {
+            if ended.has_grown {
                 // The lesson's world has the new servers from the start, and none of them restarts.
                 match budget.build(run.topology.clone(), world.meter()).await {
                     Ok(grown) => world = grown,
@@ -151,32 +127,64 @@ fn topology_now(world: &World) -> Topology {
     topology
 }
 
-/// Runs a typed line to its end, and appends its calls. Fails if that exceeds the budget.
-async fn run_line_to_end(
+/// The result of a line of the setup.
+#[derive(Default)]
+struct Ended {
+    /// True if it has added servers or links.
+    has_grown: bool,
+    failure: Option<String>,
+}
+
+/// Runs a script to its end, and appends its calls. Fails if that exceeds the budget.
+async fn run_to_end(
+    mut script: Script,
     session: &mut Session,
-    mut inputs: Vec<Input>,
     world: &mut World,
     budget: &mut Budget,
     calls: &mut Vec<Setup>,
-) -> Result<(), String> {
-    let end = world.now() + MAX_LINE_TIME;
-    loop {
+) -> Result<Ended, String> {
+    let context = Context::now(world);
+    let mut ended = Ended::default();
+    while !script.is_over() {
         world.meter().pause().await;
+        budget.admit_commands(session, world)?;
+        let mut inputs = session.poll(world);
+        if inputs.is_empty() {
+            match script.poll(session, world, &context) {
+                Ok(due) => inputs = due,
+                Err(error) => {
+                    ended.failure = describe(error);
+                    continue;
+                }
+            }
+        }
+        if !inputs.iter().all(is_allowed_in_setup) {
+            ended.failure = Some(ONLY_IN_A_STEP.to_owned());
+            break;
+        }
+        if inputs.is_empty() && !script.is_over() && !budget.step(world)? {
+            break;
+        }
         for input in inputs {
+            ended.has_grown |= matches!(input, Input::Grow(_));
             if let Input::Call { client, call } = &input {
                 calls.push(Setup { client: client.clone(), call: call.clone() });
             }
             // An input that is rejected here is rejected again later, where the error is reported.
             budget.apply(world, &input)?;
         }
-        budget.admit_commands(session, world)?;
-        inputs = session.poll(world);
-        if inputs.is_empty()
-            && (!session.is_running(world)
-                || world.next_at().is_none_or(|next| next > end)
-                || !budget.step(world)?)
-        {
-            return Ok(());
+    }
+    Ok(ended)
+}
+
+/// Returns the error for the author. A line that is still running is none.
+fn describe(error: ScriptError) -> Option<String> {
+    match error {
+        ScriptError::Refused(why) => Some(why),
+        ScriptError::CommandFailed(output) => {
+            let printed: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
+            Some(format!("this command fails: {}", printed.join(" ")))
         }
+        ScriptError::NoAnswer(_) | ScriptError::NotMet(_) | ScriptError::NotReady => None,
     }
 }

@@ -2,32 +2,30 @@
 //!
 //! Like a console session, a press sends nothing by itself. The caller polls it for inputs.
 
-use std::collections::VecDeque;
-
-use windtunnel_console::{CommandState, LineKind, Output, Session, capitalized};
-use windtunnel_engine::kernel::{ProcState, Span};
-use windtunnel_engine::world::{Growth, Input, Role, World};
+use windtunnel_console::{LineKind, Session, capitalized};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::{Growth, Input, World};
 
 use super::{Argument, Control, ControlAction, ControlKind, ControlState, Controls, Values};
-use crate::condition::{Condition, Context};
+use crate::condition::Context;
+use crate::model::{ActionKind, LessonAction};
+use crate::script::{Script, ScriptError, Timeouts};
 
 /// The most characters of a value.
 const MAX_VALUE_CHARS: usize = 255;
 
 /// The most commands and waits of one press. Those that need no answer all run at once.
-const MAX_TASKS: usize = 100;
+const MAX_ACTIONS: usize = 100;
 
-/// The longest wait for a condition. After that, the rest of the press is dropped.
-const MAX_WAIT: Span = Span::secs(30);
+/// A command may wait as long as its client does. After a long wait for a condition, the rest of the press is
+/// dropped.
+const TIMEOUTS: Timeouts = Timeouts { command: None, condition: Span::secs(30) };
 
-/// The control index of a press that belongs to no control.
-const NO_CONTROL: usize = usize::MAX;
-
-/// The reason why a control has done nothing, or has failed.
+/// The reason why a press has done nothing, or has failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PressError {
-    /// The index of the control at which it is shown.
-    pub control: usize,
+    /// The index of the control at which it is shown; none if the press has no control.
+    pub control: Option<usize>,
     /// A sentence, or the error of a command.
     pub why: String,
     /// True if a command has run, and this is its error.
@@ -35,36 +33,21 @@ pub struct PressError {
 }
 
 impl PressError {
-    fn new(control: usize, why: &str) -> Self {
+    fn new(control: Option<usize>, why: &str) -> Self {
         let end = if why.ends_with(['.', '?']) { "" } else { "." };
-        // An error of the client library stays as it is.
-        let why = if why.starts_with("nats:") { why.to_owned() } else { capitalized(why) + end };
-        Self { control, why, is_answer: false }
+        Self { control, why: capitalized(why) + end, is_answer: false }
     }
 }
 
 /// A use of a control that is in progress, with the actions that remain.
 #[derive(Debug, Clone)]
 pub struct Press {
-    control: usize,
-    tasks: VecDeque<Task>,
-    /// The index of the console's entry that must end first.
-    awaited_entry: Option<usize>,
+    control: Option<usize>,
+    script: Script,
+    /// The inputs to apply after the script.
+    final_inputs: Vec<Input>,
     /// The moment of the press, from which conditions count.
     context: Context,
-}
-
-/// An action with its values.
-#[derive(Debug, Clone)]
-enum Task {
-    Command {
-        line: String,
-        is_background: bool,
-    },
-    Until(Condition),
-    /// Waits until servers and consoles have found each other.
-    UntilReady,
-    Apply(Vec<Input>),
 }
 
 impl Controls {
@@ -81,7 +64,7 @@ impl Controls {
         world: &World,
     ) -> Result<Press, PressError> {
         let control =
-            self.all.get(index).ok_or_else(|| PressError::new(0, "there is no such control"))?;
+            self.all.get(index).ok_or_else(|| PressError::new(None, "there is no such control"))?;
         let context = Context::now(world);
         let actions = match &control.kind {
             ControlKind::Switch(switch) if switch.is_on.holds(world, &context) => &switch.off,
@@ -89,20 +72,21 @@ impl Controls {
         };
         let placeholders =
             Placeholders { controls: self, index, control, values, world, context: &context };
-        let mut tasks = VecDeque::new();
+        let mut filled = Vec::new();
         for action in actions {
-            tasks.extend(placeholders.tasks(action)?);
-            if tasks.len() > MAX_TASKS {
+            filled.extend(placeholders.fill(action)?);
+            if filled.len() > MAX_ACTIONS {
                 return Err(PressError::new(
-                    index,
-                    &format!("a control can run at most {MAX_TASKS} commands"),
+                    Some(index),
+                    &format!("a control can run at most {MAX_ACTIONS} commands"),
                 ));
             }
         }
-        let press = Press { control: index, tasks, awaited_entry: None, context };
+        let script = Script::new(filled, TIMEOUTS);
+        let press = Press { control: Some(index), script, final_inputs: Vec::new(), context };
         // The first command is tried on copies, because the console would keep its error.
         let trial = press.clone().poll(&mut console.clone(), world);
-        trial.map_err(|refusal| PressError::new(index, &refusal.why))?;
+        trial.map_err(|refusal| PressError { is_answer: false, ..refusal })?;
         Ok(press)
     }
 }
@@ -118,9 +102,13 @@ struct Placeholders<'a> {
 }
 
 impl Placeholders<'_> {
-    fn tasks(&self, action: &ControlAction) -> Result<Vec<Task>, PressError> {
+    /// Returns the actions that result from one with placeholders.
+    fn fill(&self, action: &ControlAction) -> Result<Vec<LessonAction>, PressError> {
+        let located = |kind| LessonAction { line: self.control.line, kind };
         let (template, arguments, is_background) = match action {
-            ControlAction::Until(condition) => return Ok(vec![Task::Until(condition.clone())]),
+            ControlAction::Until(condition) => {
+                return Ok(vec![located(ActionKind::Await(condition.clone()))]);
+            }
             ControlAction::Command { template, arguments, is_background, .. } => {
                 (template, arguments, *is_background)
             }
@@ -134,9 +122,9 @@ impl Placeholders<'_> {
                 texts.iter().map(|choices| choices[repeat % choices.len()].clone()).collect();
             let line = template.fill(&values).map_err(|bad| {
                 let names = arguments.get(bad.placeholder).map(Argument::names).unwrap_or_default();
-                PressError::new(self.control_index(names.first().copied()), &bad.why)
+                PressError::new(Some(self.control_index(names.first().copied())), &bad.why)
             })?;
-            Ok(Task::Command { line, is_background })
+            Ok(located(ActionKind::Type { line, is_background }))
         };
         (0..repeats).map(command).collect()
     }
@@ -147,14 +135,14 @@ impl Placeholders<'_> {
             let value = self.value(name);
             if value.chars().count() > MAX_VALUE_CHARS || value.contains(char::is_control) {
                 let why = format!("enter one line of at most {MAX_VALUE_CHARS} characters");
-                return Err(PressError::new(self.control_index(Some(name)), &why));
+                return Err(PressError::new(Some(self.control_index(Some(name))), &why));
             }
         }
         let texts = argument.texts(self.world, |name| self.value(name));
         if texts.is_empty() {
             let default_reason = "there is nothing that this control can act on at the moment";
             return Err(PressError::new(
-                self.index,
+                Some(self.index),
                 self.control.otherwise.as_deref().unwrap_or(default_reason),
             ));
         }
@@ -184,9 +172,10 @@ impl Placeholders<'_> {
 impl Press {
     /// Creates a press without a control. It runs these lines, and then applies `final_inputs`.
     pub fn from_lines(lines: Vec<String>, final_inputs: Vec<Input>, world: &World) -> Self {
-        let commands = lines.into_iter().map(|line| Task::Command { line, is_background: false });
-        let tasks = commands.chain([Task::Apply(final_inputs)]).collect();
-        Self { control: NO_CONTROL, tasks, awaited_entry: None, context: Context::now(world) }
+        let typed = |line| ActionKind::Type { line, is_background: false };
+        let actions = (1..).zip(lines).map(|(line, text)| LessonAction { line, kind: typed(text) });
+        let script = Script::new(actions.collect(), TIMEOUTS);
+        Self { control: None, script, final_inputs, context: Context::now(world) }
     }
 
     /// Starts the next command if it is due, and returns its inputs. The caller applies them and polls again,
@@ -195,95 +184,55 @@ impl Press {
     /// # Errors
     /// The error of a command. The press is over then.
     pub fn poll(&mut self, console: &mut Session, world: &World) -> Result<Vec<Input>, PressError> {
-        let result = self.next_inputs(console, world);
-        if result.is_err() {
-            self.tasks.clear();
-            self.awaited_entry = None;
-        }
-        result.map_err(|why| PressError { control: self.control, why, is_answer: true })
+        self.next_inputs(console, world).map_err(|error| {
+            self.script = Script::new(Vec::new(), TIMEOUTS);
+            self.final_inputs.clear();
+            self.explain(error)
+        })
     }
 
-    fn next_inputs(&mut self, console: &mut Session, world: &World) -> Result<Vec<Input>, String> {
-        loop {
-            if let Some(entry) = self.awaited_entry.and_then(|index| console.entries().get(index)) {
-                let output = console.render(entry, world);
-                match output.state {
-                    CommandState::NotYet | CommandState::Running => return Ok(Vec::new()),
-                    CommandState::Failed => return Err(error_message(&output)),
-                    CommandState::Listening | CommandState::Done => {}
-                }
-            }
-            self.awaited_entry = None;
-            let awaited = match self.tasks.front() {
-                Some(Task::Until(condition)) if !condition.holds(world, &self.context) => {
-                    Some(&*condition.text)
-                }
-                Some(Task::UntilReady) if !is_ready(world) => Some("the servers are ready"),
-                _ => None,
-            };
-            if let Some(awaited) = awaited {
-                if world.now() > self.context.at + MAX_WAIT {
-                    return Err(format!("This did not happen in time: {awaited}"));
-                }
-                return Ok(Vec::new());
-            }
-            let (line, is_background) = match self.tasks.pop_front() {
-                Some(Task::Command { line, is_background }) => (line, is_background),
-                Some(Task::Until(_) | Task::UntilReady) => continue,
-                Some(Task::Apply(inputs)) => {
-                    // Only the first input is checked: the others may be valid only after it.
-                    if let Some(first) = inputs.first() {
-                        world.check(first).map_err(|why| why.to_string())?;
-                    }
-                    return Ok(inputs);
-                }
-                None => return Ok(Vec::new()),
-            };
-            let submission = console.submit(&line, world).map_err(|why| why.to_string())?;
-            // Servers restart when a region is added, so the next command has to wait for them.
-            if submission
-                .inputs
-                .iter()
-                .any(|it| matches!(it, Input::Grow(Growth::AddRegion { .. })))
-            {
-                self.tasks.push_front(Task::UntilReady);
-            }
-            if !is_background || submission.inputs.is_empty() {
-                self.awaited_entry = submission.entry;
-            }
-            if !submission.inputs.is_empty() {
-                return Ok(submission.inputs);
-            }
+    fn next_inputs(
+        &mut self,
+        console: &mut Session,
+        world: &World,
+    ) -> Result<Vec<Input>, ScriptError> {
+        let inputs = self.script.poll(console, world, &self.context)?;
+        // Servers restart when a region is added, so the next command has to wait for them.
+        if inputs.iter().any(|it| matches!(it, Input::Grow(Growth::AddRegion { .. }))) {
+            self.script.await_ready(world);
         }
+        if !inputs.is_empty() || !self.script.is_over() {
+            return Ok(inputs);
+        }
+        // Only the first input is checked: the others may be valid only after it.
+        if let Some(first) = self.final_inputs.first() {
+            world.check(first).map_err(|why| ScriptError::Refused(why.to_string()))?;
+        }
+        Ok(std::mem::take(&mut self.final_inputs))
+    }
+
+    fn explain(&self, error: ScriptError) -> PressError {
+        let late = |what: &str| format!("This did not happen in time: {what}");
+        let why = match error {
+            ScriptError::Refused(why) => PressError::new(self.control, &why).why,
+            ScriptError::CommandFailed(output) => {
+                let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
+                error.map_or("The command has failed.", |line| line.without_prefix()).to_owned()
+            }
+            ScriptError::NoAnswer(line) => late(&line),
+            ScriptError::NotMet(condition) => late(&condition.text),
+            ScriptError::NotReady => late("the servers are ready"),
+        };
+        PressError { control: self.control, why, is_answer: true }
     }
 
     /// Returns whether all its actions have ended.
     pub fn is_over(&self) -> bool {
-        self.tasks.is_empty() && self.awaited_entry.is_none()
+        self.script.is_over() && self.final_inputs.is_empty()
     }
 
     /// Returns whether it waits for a condition, which any event may make true.
     pub fn awaits_condition(&self) -> bool {
-        self.awaited_entry.is_none()
-            && matches!(self.tasks.front(), Some(Task::Until(_) | Task::UntilReady))
+        self.script.awaits_condition()
     }
-}
-
-/// Returns whether the servers have found each other, and all consoles that run are connected.
-fn is_ready(world: &World) -> bool {
-    let mut consoles = world.topology().clients.iter().filter(|spec| spec.role == Role::Console);
-    let is_connecting = |name: &str| {
-        let process =
-            world.process(name).filter(|it| world.sim().state(*it) == Some(ProcState::Up));
-        let client = process.and_then(|it| world.client(it));
-        client.is_some_and(|it| it.connection().connected_to().is_none())
-    };
-    world.is_ready() && !consoles.any(|spec| is_connecting(&spec.name))
-}
-
-/// Returns the error with which a command has failed.
-fn error_message(output: &Output) -> String {
-    let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
-    let text = error.map_or("the command has failed", |line| &line.text);
-    text.trim_start_matches("nats: error: ").trim_start_matches("error: ").to_owned()
 }

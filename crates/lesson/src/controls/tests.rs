@@ -49,6 +49,9 @@ impl Fixture {
                 self.world.try_apply_input(&input).unwrap();
             }
             self.console.run(&mut self.world, Span::secs(10));
+            if press.awaits_condition() {
+                self.world.run_until(self.world.now() + Span::secs(1));
+            }
         }
         Ok(())
     }
@@ -156,7 +159,11 @@ fn a_wrong_value_is_refused_at_its_field_before_any_command_runs() {
     );
     let before = fixture.world.digest();
     for wrong in ["a b", "", "a\nb", &"a".repeat(300)] {
-        assert_eq!(fixture.press(BUTTON, &[("to", wrong)]).unwrap_err().control, FIELD, "{wrong}");
+        assert_eq!(
+            fixture.press(BUTTON, &[("to", wrong)]).unwrap_err().control,
+            Some(FIELD),
+            "{wrong}"
+        );
     }
     assert_eq!((fixture.world.digest(), fixture.console.entries().len()), (before, 0));
 }
@@ -174,4 +181,13 @@ fn an_argument_may_be_a_query_and_a_failed_command_ends_the_press() {
     assert_eq!(fixture.press(1, &[]).unwrap_err().why, "It is empty.");
     assert!(fixture.press(2, &[]).unwrap_err().why.contains("no responders"));
     assert!(fixture.console.entries().iter().all(|entry| !entry.line.contains("crash")));
+}
+
+#[test]
+fn each_wait_of_a_press_has_its_own_thirty_seconds() {
+    let mut fixture =
+        Fixture::new("button: Go\ndo: until elapsed >= 25s\ndo: until elapsed >= 50s");
+    assert_eq!(fixture.press(0, &[]), Ok(()));
+    let mut fixture = Fixture::new("button: Go\ndo: until elapsed >= 35s");
+    assert!(fixture.press(0, &[]).is_err());
 }

@@ -52,19 +52,19 @@ pub(super) fn typed(
     line: &str,
     console_client: Option<&str>,
 ) -> ParseResult<LessonAction> {
-    // The lesson does not wait for a line that ends with &.
-    match console::parse(line.strip_suffix(" &").unwrap_or(line)) {
+    let background_line = line.strip_suffix(" &");
+    let command = background_line.unwrap_or(line);
+    let names_client = match console::parse(command) {
         Err(why) => return Err(Diagnostic::new(line_number, usage_error(&why))),
-        Ok(console::Parsed::Run(_)) => {}
+        Ok(console::Parsed::Run(invocation)) => invocation.client.is_some(),
         Ok(_) => return Err(Diagnostic::new(line_number, format!("{line:?} does nothing"))),
-    }
-    let names_client = line.split_whitespace().next().is_some_and(|word| word.ends_with('>'))
-        || line.contains(" --as");
-    let line = match console_client {
-        Some(console_client) if !names_client => format!("{console_client}> {line}"),
-        _ => line.to_owned(),
     };
-    Ok(LessonAction { line: line_number, kind: ActionKind::Type(line) })
+    let line = match console_client {
+        Some(console_client) if !names_client => format!("{console_client}> {command}"),
+        _ => command.to_owned(),
+    };
+    let kind = ActionKind::Type { line, is_background: background_line.is_some() };
+    Ok(LessonAction { line: line_number, kind })
 }
 
 /// Returns the error of a console line for an author. The error's hint is meant for someone at a console, so
@@ -115,5 +115,22 @@ fn fault(line_number: u32, line: &str) -> ParseResult<ActionKind> {
         Some(Ok(change)) => Ok(ActionKind::Change(change)),
         Some(Err(why)) => Err(Diagnostic::new(line_number, format!("{line:?}: {why}"))),
         None => Err(Diagnostic::new(line_number, format!("{line:?} does nothing"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_runs_as_the_client_of_its_block_unless_it_names_another() {
+        for (written, wanted) in [
+            ("nats pub a 'x --as y'", "shop> nats pub a 'x --as y'"),
+            ("nats pub a x --as web", "nats pub a x --as web"),
+            ("web> nats pub a x", "web> nats pub a x"),
+        ] {
+            let wanted = ActionKind::Type { line: wanted.to_owned(), is_background: false };
+            assert_eq!(typed(1, written, Some("shop")).map(|action| action.kind), Ok(wanted));
+        }
     }
 }

@@ -126,8 +126,14 @@ fn a_whole_lesson_is_read() {
     assert_eq!(
         actions.iter().map(|action| action.kind.clone()).collect::<Vec<_>>(),
         [
-            ActionKind::Type("shop> nats pub orders.new hello".to_owned()),
-            ActionKind::Type("cli> nats pub orders.new hello".to_owned()),
+            ActionKind::Type {
+                line: "shop> nats pub orders.new hello".to_owned(),
+                is_background: false
+            },
+            ActionKind::Type {
+                line: "cli> nats pub orders.new hello".to_owned(),
+                is_background: false
+            },
         ]
     );
     let Part::Until(until) = &first.items[4].part else { panic!("until") };

@@ -327,7 +327,8 @@ impl Playthrough {
 
     /// Returns the next time at which a wait may end without any event.
     fn next_wake(&self, world: &World) -> Option<Time> {
-        let console = self.session.wakes_at(world).into_iter().chain(self.command_deadline());
+        let deadline = self.work.as_ref().and_then(|work| work.script.fails_at());
+        let console = self.session.wakes_at(world).into_iter().chain(deadline);
         let console = console.chain(self.replicates_until);
         let console = console.filter(|at| *at > world.now()).min();
         let next = self.lesson.item(self.place());

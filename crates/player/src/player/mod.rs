@@ -404,6 +404,11 @@ impl Player {
         recorder.mark_seen(timeline);
         let (console, world) = timeline.console_mut();
         self.terminal.poll(console, world);
+        if self.playback.timeline.at_head()
+            && let Some(error) = self.playback.presses.take_error_without_control()
+        {
+            self.notice = Some(format!("The offer has stopped at an error: {}", error.why));
+        }
         self.select_successor();
         self.playback.announce_caption();
     }

@@ -39,6 +39,11 @@ impl Presses {
         self.refusal.as_ref()
     }
 
+    /// Takes the error of the last press if no control shows it, as for an offer.
+    pub(super) fn take_error_without_control(&mut self) -> Option<PressError> {
+        self.refusal.take_if(|refusal| refusal.control.is_none())
+    }
+
     /// Returns the time of the last press.
     pub(super) const fn last_at(&self) -> Option<Time> {
         self.last_at

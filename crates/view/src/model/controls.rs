@@ -45,7 +45,7 @@ impl ControlsView {
     /// value.
     pub fn refusal_of_button(&self) -> Option<&str> {
         let refusal = self.refusal.as_ref()?;
-        let kind = &self.controls.all.get(refusal.control)?.kind;
+        let kind = &self.controls.all.get(refusal.control?)?.kind;
         matches!(kind, ControlKind::Button | ControlKind::Switch(_)).then_some(&refusal.why)
     }
 }

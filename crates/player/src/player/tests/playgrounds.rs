@@ -243,7 +243,7 @@ fn a_changed_source_copies_again_and_the_caption_says_so() {
     assert_contains_all(&caption, &["A changed source starts over", "again"]);
     outcome(&mut player, label, &[("transform", "america.*")]);
     let refusal = controls(&mut player).refusal.clone().unwrap();
-    assert_eq!(refusal.control, index_of(&mut player, label));
+    assert_eq!(refusal.control, Some(index_of(&mut player, label)));
     assert_contains_all(&refusal.why, &["invalid subject"]);
     assert_eq!(state(&mut player, label), value("america.orders.>"));
 }

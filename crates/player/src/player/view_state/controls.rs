@@ -51,8 +51,10 @@ impl ViewState {
         let has_failed = view.last_call.iter().any(|call| matches!(call.answer, Answer::Error(_)));
         // A button's error is not repeated if the panel of the last call shows it already.
         let is_in_last_call = |refusal: &PressError| {
-            let kind = controls.all.get(refusal.control).map(|control| &control.kind);
-            has_failed && refusal.is_answer && kind == Some(&ControlKind::Button)
+            let control = refusal.control.and_then(|index| controls.all.get(index));
+            has_failed
+                && refusal.is_answer
+                && control.is_some_and(|it| it.kind == ControlKind::Button)
         };
         let refusal = presses.refusal().filter(|refusal| !is_in_last_call(refusal)).cloned();
         Some(Arc::new(ControlsView {

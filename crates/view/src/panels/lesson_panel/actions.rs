@@ -10,7 +10,8 @@ use crate::text::caption::describe_input;
 /// Describes an action to the reader; none for those they need not see.
 pub(super) fn describe(action: &LessonAction) -> Option<ActionText> {
     Some(match &action.kind {
-        ActionKind::Type(line) => ActionText::Typed(line.clone()),
+        ActionKind::Type { line, is_background: true } => ActionText::Typed(format!("{line} &")),
+        ActionKind::Type { line, .. } => ActionText::Typed(line.clone()),
         ActionKind::Input(input) | ActionKind::Change(Change::Input(input)) => input_text(input),
         // The lesson's own text says what changes, or what it waits for.
         ActionKind::ChangeSettings { .. } | ActionKind::Await(_) => return None,

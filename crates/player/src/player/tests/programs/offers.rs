@@ -146,3 +146,19 @@ fn half_an_hour_of_two_polling_watchers_is_saved() {
     let (link, _) = page.player.playback.save(SceneRef::Named("one-order".into())).unwrap();
     assert!(!link.has_only_code && link.inputs().len() > 14_000, "{}", link.inputs().len());
 }
+
+#[test]
+fn the_error_of_an_offer_is_shown() {
+    let mut page =
+        page_with_stream(&[], &json!({ "name": "ALL", "sources": [{ "name": "LOGS" }] }));
+    page.player.enter("fault crash cli");
+    page.settle();
+    let program = page.program();
+    page.command(ProgramCommand::Accept {
+        program: program.name,
+        offer: program.offers[0].clone(),
+    });
+    page.settle();
+    let notice = page.player.view_model().notice.unwrap();
+    assert!(notice.starts_with("The offer has stopped at an error: "), "{notice}");
+}
