@@ -9,10 +9,11 @@ use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, Meter, Span, Time
 use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{ClusterId, Input, Role, TopologyError, World};
 use windtunnel_lesson::is_allowed_in_setup;
+use windtunnel_view::base::entity::Entity;
 use windtunnel_view::events::routine::busy_apps;
 use windtunnel_view::model::Caption;
 use windtunnel_view::query::calls::is_lookup;
-use windtunnel_view::text::caption::describe_input;
+use windtunnel_view::text::caption::{Story, Topic, describe_input};
 
 use crate::player::{Player, ToldStory};
 
@@ -108,13 +109,10 @@ impl Recording {
                     after.into_iter().filter(|it| !action.leaders.contains(it)).collect();
             }
             action.wait = ends_at.since(action.at);
-            action.captions = self.captions(action, end);
-            if let (Input::Call { call: Call::Api { .. }, .. }, Some(caption)) =
-                (&action.input, action.captions.last())
-                && let Some((effect, _)) = caption.text().split_once(": ")
-            {
-                // "COPY is promoted" says more than "nats stream edit COPY".
-                action.title = effect.replace('\n', " ");
+            let stories = self.stories(action, end);
+            action.captions = stories.iter().map(|story| story.caption.clone()).collect();
+            if let Some(title) = stories.last().and_then(|story| title_of_outcome(story)) {
+                action.title = title;
             }
             (end, ends_at) = (action.position, action.at);
         }
@@ -171,15 +169,15 @@ impl Recording {
         }
     }
 
-    /// Returns the first caption of an action, and the most important later one up to the position `end`.
+    /// Returns the first story of an action, and the most important later one up to the position `end`.
     /// Late effects of earlier actions are left out, because in the lesson they are over by then.
-    fn captions(&self, action: &Action, end: u64) -> Vec<Caption> {
+    fn stories(&self, action: &Action, end: u64) -> Vec<&Story> {
         let in_range =
             self.stories.iter().filter(|it| action.position < it.position && it.position <= end);
         let mut caused = in_range.filter(|it| it.root >= action.first_event).map(|it| &it.story);
         let first = caused.next();
         let outcome = caused.max_by_key(|story| story.weight);
-        first.into_iter().chain(outcome).map(|story| story.caption.clone()).collect()
+        first.into_iter().chain(outcome).collect()
     }
 }
 
@@ -195,6 +193,16 @@ fn title(input: &Input, line: Option<&str>) -> String {
         _ => describe_input(input),
     };
     title.replace(['\n', '\r'], " ")
+}
+
+/// Returns the heading for an outcome that says more than its command, "nats stream edit COPY".
+fn title_of_outcome(story: &Story) -> Option<String> {
+    let Entity::Stream { name, .. } = story.caption.entities().next()? else { return None };
+    match story.topic {
+        Topic::Promoted => Some(format!("{name} is promoted")),
+        Topic::Fenced => Some(format!("{name} is fenced")),
+        _ => None,
+    }
 }
 
 async fn run_to(world: &mut World, position: u64, at: Time) {

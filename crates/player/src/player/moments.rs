@@ -6,7 +6,7 @@ use windtunnel_engine::world::Event;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::query::causes::causes;
-use windtunnel_view::text::caption::{MIN_NOTABLE_WEIGHT, Role, Story};
+use windtunnel_view::text::caption::{MIN_NOTABLE_WEIGHT, Role, Story, StoryKind};
 
 /// The least latency of a link whose crossing is shown although it has no caption.
 const MIN_SLOW_LINK_LATENCY: Span = Span::millis(5);
@@ -72,6 +72,11 @@ impl Moment {
     /// Returns the part that its story has in the outcome of an action.
     pub(super) fn role(&self) -> Role {
         self.story.as_ref().map_or(Role::Step, |story| story.role)
+    }
+
+    /// Returns the kind of its story, by which repeats are recognised.
+    pub(super) fn kind(&self) -> Option<StoryKind> {
+        self.story.as_ref().map(Story::kind)
     }
 
     /// Returns the label of its story.

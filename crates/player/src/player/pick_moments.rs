@@ -25,12 +25,12 @@ const MIN_REPEAT_WEIGHT: u8 = 60;
 
 /// Returns the moments for a step of a lesson.
 pub(super) fn for_lesson(moments: Vec<Moment>) -> Vec<Moment> {
-    pick_by_weight(moments, MAX_PER_LESSON_STEP, have_same_label)
+    pick_by_weight(moments, MAX_PER_LESSON_STEP, have_same_kind)
 }
 
 /// Returns the moments for an action of the user. `busy` is true if applications run by themselves.
 pub(super) fn for_action(moments: &[Moment], busy: bool) -> Vec<Moment> {
-    pick_by_weight(effects(moments, busy), MAX_PER_ACTION, have_same_label)
+    pick_by_weight(effects(moments, busy), MAX_PER_ACTION, have_same_kind)
 }
 
 /// Returns the moments for a run of the user's code. The user looks for each of their calls, so a put of
@@ -75,7 +75,7 @@ pub(super) fn routine(moments: &[Moment], turn: usize) -> Vec<Moment> {
     let mut picked = pick_by_weight(
         with_root(*root).cloned().collect(),
         MAX_PER_ROUTINE_MESSAGE,
-        have_same_label,
+        have_same_kind,
     );
     // What went wrong stays in the caption, unless something more important follows.
     let most_important = picked.iter().enumerate().max_by_key(|(_, moment)| moment.weight());
@@ -85,8 +85,8 @@ pub(super) fn routine(moments: &[Moment], turn: usize) -> Vec<Moment> {
     picked
 }
 
-fn have_same_label(a: &Moment, b: &Moment) -> bool {
-    a.label() == b.label()
+fn have_same_kind(a: &Moment, b: &Moment) -> bool {
+    a.kind() == b.kind()
 }
 
 fn have_same_words(a: &Moment, b: &Moment) -> bool {

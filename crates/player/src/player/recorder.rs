@@ -280,13 +280,13 @@ fn make_moment(timeline: &Timeline, step: Hop, story: Story, busy: bool, since: 
     }
 }
 
-/// Returns whether a story with the same label was told recently, and no fault has been injected lately.
+/// Returns whether a story of the same kind was told recently, and no fault has been injected lately.
 fn is_usual(timeline: &Timeline, story: &Story) -> bool {
     let now = timeline.world().now();
     let mut recent_inputs =
         timeline.inputs().iter().rev().take_while(|logged| now < logged.at + MAX_PART_DURATION);
     let mut recent_moments = timeline.moments().all().iter().rev().take(RECENT_MOMENTS);
-    recent_moments.any(|moment| moment.label() == story.label)
+    recent_moments.any(|moment| moment.kind() == Some(story.kind()))
         && recent_inputs
             .all(|logged| matches!(logged.input, Input::Call { .. }) || logged.input.is_reply())
 }

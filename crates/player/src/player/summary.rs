@@ -3,7 +3,9 @@
 
 use windtunnel_engine::kernel::EventId;
 use windtunnel_view::model::CaptionSpan;
-use windtunnel_view::text::caption::{MIN_NEWS_WEIGHT, MIN_SHOWN_WEIGHT, PLAIN_ACK_WEIGHT, Role};
+use windtunnel_view::text::caption::{
+    MIN_NEWS_WEIGHT, MIN_SHOWN_WEIGHT, PLAIN_ACK_WEIGHT, Role, Story,
+};
 
 use super::moments::{Moment, Reason};
 
@@ -72,8 +74,7 @@ fn joined(first: &Moment, second: &Moment) -> Moment {
         story.caption.spans.splice(..0, before.caption.spans.iter().cloned().chain([space]));
         story.caption.fault |= before.caption.fault;
         if before.weight > story.weight {
-            story.weight = before.weight;
-            story.label.clone_from(&before.label);
+            *story = Story { caption: story.caption.clone(), role: story.role, ..before.clone() };
         }
     }
     both

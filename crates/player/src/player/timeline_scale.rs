@@ -182,14 +182,16 @@ mod tests {
     use crate::player::moments::Cursor;
     use windtunnel_engine::kernel::Time;
     use windtunnel_view::model::Caption;
-    use windtunnel_view::text::caption::Story;
+    use windtunnel_view::text::caption::{Role, Story, Topic};
 
     fn moments(count: u64) -> Vec<Moment> {
         let story = Story {
             caption: Caption::default(),
+            topic: Topic::Crashes,
+            process: None,
             weight: 50,
             label: "n2 crashes".to_owned(),
-            role: windtunnel_view::text::caption::Role::Result,
+            role: Role::Result,
         };
         let at = |n| Moment::without_story(Cursor { position: n * 100, at: Time(0) }, Time(0));
         (1..=count).map(|n| Moment { story: Some(story.clone()), ..at(n) }).collect()

@@ -12,7 +12,7 @@ use windtunnel_engine::world::{Input, World};
 use windtunnel_view::base::format::count;
 use windtunnel_view::events::routine::is_busy;
 use windtunnel_view::model::{Busy, ViewModel};
-use windtunnel_view::text::caption::MIN_SHOWN_WEIGHT;
+use windtunnel_view::text::caption::{MIN_SHOWN_WEIGHT, StoryKind};
 use windtunnel_view::text::pending::{
     self, Due, MAX_SHORT_WAIT, is_obstructed, is_spreading, pending_effects,
 };
@@ -120,8 +120,8 @@ pub(crate) struct Lookahead {
     examined_moments: usize,
     /// The number of inputs that were examined.
     examined_inputs: usize,
-    /// The labels of the moments that matter.
-    labels: BTreeSet<String>,
+    /// The kinds of the moments that matter.
+    kinds: BTreeSet<Option<StoryKind>>,
     /// True if there is something to show, even if it is only routine traffic.
     has_routine: bool,
     /// The first place, after the last important moment, at which the action's messages have arrived.
@@ -172,7 +172,7 @@ impl Lookahead {
             limit: from.at + limit,
             examined_moments: 0,
             examined_inputs: 0,
-            labels: BTreeSet::new(),
+            kinds: BTreeSet::new(),
             has_routine: shows_raft,
             arrived_at: None,
             settled_at: None,
@@ -265,7 +265,7 @@ impl Lookahead {
     /// Ends the recording, and discards the events that are not worth showing.
     pub(crate) fn finish(self, playback: &mut Playback) -> Outcome {
         let mut moments = playback.recorder.take();
-        let is_routine = self.until == Until::Next && self.labels.is_empty();
+        let is_routine = self.until == Until::Next && self.kinds.is_empty();
         // A worker cannot take its turns back, and a new one takes seconds to start.
         let can_discard = |after: Cursor| {
             self.has_settled_or_timed_out
@@ -339,7 +339,7 @@ impl Lookahead {
             && timeline.world().programs().next().is_some()
             && !is_busy(timeline.world());
         self.examine(playback);
-        let awaits_effects = self.until != Until::Next || !self.labels.is_empty();
+        let awaits_effects = self.until != Until::Next || !self.kinds.is_empty();
         let interval =
             STEPS_PER_CHECK * (1 + timeline.world().frames_in_flight() / FRAMES_PER_CHECK);
         if awaits_effects && self.settled_at.is_none() && self.steps.is_multiple_of(interval) {
@@ -370,7 +370,7 @@ impl Lookahead {
             let is_ignored_expiry = moment.reason == Reason::Expiry && self.until != Until::Next;
             let is_call_complete = self.is_call && self.settled_at.is_some();
             if moment.matters(self.busy) && !is_ignored_expiry && !is_call_complete {
-                has_new_effects |= self.labels.insert(moment.label().to_owned());
+                has_new_effects |= self.kinds.insert(moment.kind());
             }
         }
         self.examined_moments = moments.len();

@@ -13,12 +13,14 @@ use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::model::caption_builder::CaptionBuilder;
 use crate::panels::status::stream_name;
-use crate::text::caption::{AckKind, AckMessage, MIN_NOTABLE_WEIGHT, Role, Story};
+use crate::text::caption::{AckKind, AckMessage, MIN_NOTABLE_WEIGHT, Role, Story, Topic};
 
 /// Returns a step of a journey. All steps have the same weight: the least that counts as notable.
 fn story(label: &str, sentence: CaptionBuilder) -> Story {
     Story {
         caption: sentence.build(),
+        topic: Topic::JourneyStep,
+        process: None,
         weight: MIN_NOTABLE_WEIGHT,
         label: label.to_owned(),
         role: Role::Step,

@@ -43,9 +43,9 @@ pub(crate) use input::describe_call;
 pub use input_summary::describe_input;
 pub(crate) use pulls_and_acks::{AckKind, AckMessage, Pull};
 pub use story::topic::{
-    MIN_NEWS_WEIGHT, MIN_NOTABLE_WEIGHT, MIN_SHOWN_WEIGHT, PLAIN_ACK_WEIGHT, Role,
+    MIN_NEWS_WEIGHT, MIN_NOTABLE_WEIGHT, MIN_SHOWN_WEIGHT, PLAIN_ACK_WEIGHT, Role, Topic,
 };
-pub use story::{Story, story};
+pub use story::{Story, StoryKind, story};
 
 /// The number of earlier events that are searched for a similar one.
 const MAX_EVENTS_SEARCHED: usize = 20_000;

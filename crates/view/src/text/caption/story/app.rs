@@ -14,7 +14,7 @@ use super::call::{AppCall, Prospect, is_routine};
 use super::key_change::KeyChange;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{Context, call_result, topic};
+use super::{Context, Topic, call_result};
 use crate::events::routine::is_retry;
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
@@ -39,7 +39,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                     || has_happened_before(cx, |note| matches!(note, Note::Disconnected { .. })))
             {
                 return tell!(
-                    topic::NO_CONNECTION,
+                    Topic::NoConnection,
                     "{} is not connected to any server, so it cannot publish {} yet",
                     me,
                     Word::The(&message.subject)
@@ -52,7 +52,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                 return call_started(call);
             }
             // Whatever the user does has a caption, if only its exact sentence.
-            call_started(call).or_else(|| exact(topic::OTHER_REQUEST))
+            call_started(call).or_else(|| exact(Topic::OtherRequest))
         }
         Note::OpEnded { op, outcome } => {
             let app_call = AppCall::from_id(cx, by, *op)?;
@@ -64,28 +64,23 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         // A refused connection is no story: the client tries one server after the other.
         Note::Disconnected { why: Disconnect::Closed(CloseReason::Refused), .. } => None,
         Note::Disconnected { server, .. } if is_app(cx) => {
-            tell!(topic::DISCONNECTED, "{} loses its connection to {}", me, Word::Who(*server))
+            tell!(Topic::Disconnected, "{} loses its connection to {}", me, Word::Who(*server))
         }
         Note::Connected { server } if is_app(cx) => reconnects(cx, *server),
         Note::KvAppEvent(event) => kv_app_event(cx, event),
         Note::WorkStarted { task, .. } => {
             let what = Word::Task(task);
             match task.deliveries {
-                0 | 1 => tell!(topic::DELIVERY_RECEIVED, "{} gets {}", me, what),
+                0 | 1 => tell!(Topic::DeliveryReceived, "{} gets {}", me, what),
                 2 => {
-                    tell!(
-                        topic::RECEIVED_AGAIN,
-                        "{} gets {}. This is its second delivery",
-                        me,
-                        what
-                    )
+                    tell!(Topic::ReceivedAgain, "{} gets {}. This is its second delivery", me, what)
                 }
                 3 => {
-                    tell!(topic::RECEIVED_AGAIN, "{} gets {}. This is its third delivery", me, what)
+                    tell!(Topic::ReceivedAgain, "{} gets {}. This is its third delivery", me, what)
                 }
                 _ => {
                     tell!(
-                        topic::RECEIVED_AGAIN,
+                        Topic::ReceivedAgain,
                         "{} gets {}. This is delivery number {}",
                         me,
                         what,
@@ -101,26 +96,26 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
                 _ => false,
             });
             tell!(
-                if again { topic::KEEPS_WORKING } else { topic::STILL_WORKING },
+                if again { Topic::KeepsWorking } else { Topic::StillWorking },
                 "{} reports that it is still working on {}. The ack wait starts again",
                 me,
                 Word::Task(task)
             )
         }
         Note::WorkerCrashes { tasks } => {
-            tell!(topic::CRASHES, "{} crashes while it works on {}", me, Word::Task(tasks.first()?))
+            tell!(Topic::Crashes, "{} crashes while it works on {}", me, Word::Task(tasks.first()?))
         }
         Note::BehaviourChanged { .. } => {
             match cx.names().world().client(by)?.app().map(|program| &**program.behaviour()) {
                 Some(Behaviour::Kv(app)) if app.job == Job::Counter && app.running && !app.safe => {
                     tell!(
-                        topic::APP_CHANGES,
+                        Topic::AppChanges,
                         "{} writes without checking the revision. If another app writes at the same time, \
                          an update is lost",
                         me
                     )
                 }
-                _ => exact(topic::APP_CHANGES),
+                _ => exact(Topic::AppChanges),
             }
         }
         _ => None,
@@ -149,14 +144,14 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
     let what = Word::Task(task);
     match answer {
         Answer::Nak { delay: None | Some(Span::ZERO) } => tell!(
-            topic::NAK,
+            Topic::Nak,
             "{} cannot process {} now, and sends a NAK: deliver it again at once",
             me,
             what
         ),
         Answer::Nak { delay: Some(delay) } => {
             tell!(
-                topic::NAK,
+                Topic::Nak,
                 "{} cannot process {} now, and sends a NAK: deliver it again in {}",
                 me,
                 what,
@@ -164,20 +159,20 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
             )
         }
         Answer::Term { .. } => {
-            tell!(topic::TERM, "{} answers {} with a term: do not deliver it again", me, what)
+            tell!(Topic::Term, "{} answers {} with a term: do not deliver it again", me, what)
         }
         _ if cx.names().world().is_repeated_at(cx.event.at, &task.stream, task.seq) => {
             tell!(
-                topic::WORK_REPEATED,
+                Topic::WorkRepeated,
                 "{} finishes {}. It was already done before the failover, so the work is repeated",
                 me,
                 what
             )
         }
         _ if was_finished_before(cx, task) => {
-            tell!(topic::DONE_TWICE, "{} finishes {} as well, so it is done twice", me, what)
+            tell!(Topic::DoneTwice, "{} finishes {} as well, so it is done twice", me, what)
         }
-        _ => tell!(topic::WORK_DONE, "{} finishes {} and sends the ack", me, what),
+        _ => tell!(Topic::WorkDone, "{} finishes {} and sends the ack", me, what),
     }
 }
 
@@ -227,18 +222,18 @@ fn reconnects<'a>(cx: &Context<'a>, server: ProcId) -> Option<Template<'a>> {
     let to = Word::Who(server);
     match (world.home_of(server) == world.home_of(by), has_waited) {
         (false, _) => {
-            tell!(topic::FALLS_BACK, "{} is connected to {} now, in another region", Word::Me, to)
+            tell!(Topic::FallsBack, "{} is connected to {} now, in another region", Word::Me, to)
         }
         // This topic has the weight of the "no connection" warning, so that it replaces it.
         (true, true) => {
             tell!(
-                topic::CAN_PUBLISH_AGAIN,
+                Topic::CanPublishAgain,
                 "{} is connected to {} now, and can publish",
                 Word::Me,
                 to
             )
         }
-        (true, false) => tell!(topic::CONNECTED, "{} is connected to {} now", Word::Me, to),
+        (true, false) => tell!(Topic::Connected, "{} is connected to {} now", Word::Me, to),
     }
 }
 
@@ -259,19 +254,19 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
     if subject.starts_with("$JS.EVENT.") {
         return if subject.contains("MAX_DELIVERIES") {
             tell!(
-                topic::GIVEN_UP_ADVISORY,
+                Topic::GivenUpAdvisory,
                 "{} gets a message from the server: the consumer has given up on a task",
                 me
             )
         } else {
-            tell!(topic::ADVISORY, "{} receives an advisory, a notice from the server", me)
+            tell!(Topic::Advisory, "{} receives an advisory, a notice from the server", me)
         };
     }
     match arrived.and_then(Delivery::from_message) {
         Some(from) => {
-            tell!(topic::RECEIVED, "{} gets {}", me, Word::Item(subject, from.stream_seq))
+            tell!(Topic::Received, "{} gets {}", me, Word::Item(subject, from.stream_seq))
         }
-        None => tell!(topic::RECEIVED, "{} gets {}", me, Word::The(subject)),
+        None => tell!(Topic::Received, "{} gets {}", me, Word::The(subject)),
     }
 }
 
@@ -279,7 +274,7 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
 fn retries(call: &Call) -> Option<Template<'_>> {
     let Call::JsPublish { message, .. } = call else { return None };
     tell!(
-        topic::RETRY,
+        Topic::Retry,
         "{} got no ack, so it publishes {} again",
         Word::Me,
         Word::The(&message.subject)
@@ -291,13 +286,13 @@ fn watched(message: &Message) -> Option<Template<'_>> {
     let key = Word::Name(&message.subject);
     match kv::Operation::from_message(message) {
         kv::Operation::Put => tell!(
-            topic::WATCH_REPORTS,
+            Topic::WatchReports,
             "The watch of {} reports: {} is {}",
             Word::Me,
             key,
             Word::Value(&message.payload)
         ),
-        _ => tell!(topic::WATCH_REPORTS, "The watch of {} reports: {} is gone", Word::Me, key),
+        _ => tell!(Topic::WatchReports, "The watch of {} reports: {} is gone", Word::Me, key),
     }
 }
 
@@ -311,15 +306,15 @@ fn call_started(call: &Call) -> Option<Template<'_>> {
             Some(change) => change.begins(),
             None => {
                 let what = Word::Some(&message.subject, u64::from(*count));
-                tell!(topic::PUBLISH, "{} publishes {}", me, what)
+                tell!(Topic::Publish, "{} publishes {}", me, what)
             }
         },
         Call::Object(op) => {
             let name = Word::Code(&op.name);
             match op.act {
-                object::OpKind::Put => tell!(topic::UPLOAD, "{} uploads {}", me, name),
-                object::OpKind::Get => tell!(topic::DOWNLOAD, "{} downloads {}", me, name),
-                object::OpKind::Delete => tell!(topic::OBJECT_DELETE, "{} deletes {}", me, name),
+                object::OpKind::Put => tell!(Topic::Upload, "{} uploads {}", me, name),
+                object::OpKind::Get => tell!(Topic::Download, "{} downloads {}", me, name),
+                object::OpKind::Delete => tell!(Topic::ObjectDelete, "{} deletes {}", me, name),
                 _ => None,
             }
         }
@@ -327,9 +322,9 @@ fn call_started(call: &Call) -> Option<Template<'_>> {
             let bucket = Word::Code(&op.bucket);
             match op.keys.first().filter(|keys| *keys != ">") {
                 Some(keys) => {
-                    tell!(topic::WATCH, "{} watches {} in {}", me, Word::Code(keys), bucket)
+                    tell!(Topic::Watch, "{} watches {} in {}", me, Word::Code(keys), bucket)
                 }
-                None => tell!(topic::WATCH, "{} watches every key of {}", me, bucket),
+                None => tell!(Topic::Watch, "{} watches every key of {}", me, bucket),
             }
         }
         Call::Kv(op) => KeyChange::from_op(op).begins(),
@@ -341,24 +336,24 @@ fn call_started(call: &Call) -> Option<Template<'_>> {
 fn kv_app_event<'a>(cx: &Context<'a>, event: &'a KvAppEvent) -> Option<Template<'a>> {
     let me = Word::Me;
     match event {
-        KvAppEvent::Leads { .. } => tell!(topic::APP_LEADS, "{} is the leader now", me),
+        KvAppEvent::Leads { .. } => tell!(Topic::AppLeads, "{} is the leader now", me),
         KvAppEvent::StepsDown(StepDown::Rejected(_)) => {
-            tell!(topic::APP_STEPS_DOWN, "{} was too late, and is no longer the leader", me)
+            tell!(Topic::AppStepsDown, "{} was too late, and is no longer the leader", me)
         }
-        KvAppEvent::StepsDown(_) => exact(topic::APP_STEPS_DOWN),
+        KvAppEvent::StepsDown(_) => exact(Topic::AppStepsDown),
         KvAppEvent::Loses(_) => {
-            tell!(topic::COUNTER_TOO_LATE, "{} was too late, and reads the key again", me)
+            tell!(Topic::CounterTooLate, "{} was too late, and reads the key again", me)
         }
         _ if is_routine(cx, Prospect::Succeeds) => None,
         KvAppEvent::Loaded { values: 0 } => {
-            tell!(topic::CONFIG_EMPTY, "{} finds no key that matches", me)
+            tell!(Topic::ConfigEmpty, "{} finds no key that matches", me)
         }
         KvAppEvent::Loaded { .. } => {
-            tell!(topic::CONFIG_LOADED, "{} has loaded the current values", me)
+            tell!(Topic::ConfigLoaded, "{} has loaded the current values", me)
         }
         KvAppEvent::Changed { key, value } => {
             let value = value.as_deref().map_or(Word::Said("gone"), Word::Code);
-            tell!(topic::CONFIG_CHANGES, "{} gets the change: {} is {}", me, Word::Code(key), value)
+            tell!(Topic::ConfigChanges, "{} gets the change: {} is {}", me, Word::Code(key), value)
         }
     }
 }

@@ -5,7 +5,7 @@ use windtunnel_engine::client::app_config::{Job, KvApp, Source};
 
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 
 /// Returns the story of an application that starts; none if it does nothing by itself.
 pub(super) fn introduce<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
@@ -14,7 +14,7 @@ pub(super) fn introduce<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     match behaviour.filter(|behaviour| behaviour.is_running())? {
         Behaviour::Publisher(publisher) => {
             tell!(
-                topic::STARTS,
+                Topic::Starts,
                 "{} starts, and keeps publishing to {}",
                 me,
                 Word::Code(&publisher.subject)
@@ -22,7 +22,7 @@ pub(super) fn introduce<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         }
         Behaviour::Worker(worker) => {
             tell!(
-                topic::STARTS,
+                Topic::Starts,
                 "{} starts, and waits for work from {}, through the consumer {}",
                 me,
                 Word::Code(&worker.stream),
@@ -31,10 +31,10 @@ pub(super) fn introduce<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         }
         Behaviour::Subscriber(subscriber) => match &subscriber.source {
             Source::Core { subject, .. } => {
-                tell!(topic::STARTS, "{} starts, and subscribes to {}", me, Word::Code(subject))
+                tell!(Topic::Starts, "{} starts, and subscribes to {}", me, Word::Code(subject))
             }
             Source::Ordered { stream, .. } | Source::Ephemeral { stream, .. } => {
-                tell!(topic::STARTS, "{} starts, and reads {}", me, Word::Code(stream))
+                tell!(Topic::Starts, "{} starts, and reads {}", me, Word::Code(stream))
             }
         },
         Behaviour::Kv(app) => with_bucket(app),
@@ -45,17 +45,17 @@ fn with_bucket(app: &KvApp) -> Option<Template<'_>> {
     let bucket = Word::Code(&app.bucket);
     match app.job {
         Job::Config => {
-            tell!(topic::STARTS, "{} starts, and watches its configuration in {}", Word::Me, bucket)
+            tell!(Topic::Starts, "{} starts, and watches its configuration in {}", Word::Me, bucket)
         }
-        Job::Service => tell!(topic::STARTS, "{} starts, and registers in {}", Word::Me, bucket),
+        Job::Service => tell!(Topic::Starts, "{} starts, and registers in {}", Word::Me, bucket),
         Job::Elector => tell!(
-            topic::STARTS,
+            Topic::Starts,
             "{} starts, and tries to become the leader by creating a key in {}",
             Word::Me,
             bucket
         ),
         Job::Counter => {
-            tell!(topic::STARTS, "{} starts, and increments a counter in {}", Word::Me, bucket)
+            tell!(Topic::Starts, "{} starts, and increments a counter in {}", Word::Me, bucket)
         }
     }
 }

@@ -14,7 +14,7 @@ use super::call::{AppCall, Prospect};
 use super::key_change::KeyChange;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{Context, duplicate, lost, no_responders, topic, unanswered};
+use super::{Context, Topic, duplicate, lost, no_responders, unanswered};
 use crate::base::traffic_class::is_error;
 use crate::events::routine::is_retry;
 use crate::query::stream_content::newest;
@@ -54,14 +54,14 @@ pub(super) fn ended<'a>(
             if let Some(Reply::Stored(_)) = replies.first().map(kind_of_reply) =>
         {
             tell!(
-                topic::ACK,
+                Topic::Ack,
                 "{} gets an answer: the ack of a stream that listens to this subject",
                 me
             )
         }
         // A 404 is no error here: the missing thing is about to be created.
         (Outcome::Replies(replies), _) if is_top_level && error_code(replies)? != 404 => {
-            tell!(topic::API_ERROR, "{} gets an error: {}", me, Word::Refusal(replies.last()?))
+            tell!(Topic::ApiError, "{} gets an error: {}", me, Word::Refusal(replies.last()?))
         }
         (Outcome::TimedOut { after, .. }, Call::JsPublish { .. }) => {
             let wait = Word::Wait(*after);
@@ -74,7 +74,7 @@ pub(super) fn ended<'a>(
             };
             if cx.step.events().any(is_retry) {
                 return tell!(
-                    topic::RETRY_AFTER_TIMEOUT,
+                    Topic::RetryAfterTimeout,
                     "{} gets no ack within {}, so it publishes {} again",
                     me,
                     wait,
@@ -84,7 +84,7 @@ pub(super) fn ended<'a>(
             match unanswered::stored(cx, cx.event.place, op) {
                 Some(_) => {
                     tell!(
-                        topic::PUBLISH_TIMES_OUT,
+                        Topic::PublishTimesOut,
                         "{} gives up after {}, and cannot tell whether {} was stored. In fact, it was",
                         me,
                         wait,
@@ -93,7 +93,7 @@ pub(super) fn ended<'a>(
                 }
                 None => {
                     tell!(
-                        topic::PUBLISH_TIMES_OUT,
+                        Topic::PublishTimesOut,
                         "{} gives up after {}, and cannot tell whether {} was stored",
                         me,
                         wait,
@@ -103,23 +103,23 @@ pub(super) fn ended<'a>(
             }
         }
         (Outcome::TimedOut { after, .. }, _) => {
-            tell!(topic::CALL_TIMES_OUT, "{} gives up after {}", me, Word::Wait(*after))
+            tell!(Topic::CallTimesOut, "{} gives up after {}", me, Word::Wait(*after))
         }
         (Outcome::NoResponders, Call::JsPublish { .. }) => no_responders::publish(cx, subject),
         (Outcome::ConnectionLost, Call::JsPublish { .. }) => {
             tell!(
-                topic::PUBLISH_CUT_OFF,
+                Topic::PublishCutOff,
                 "{} loses its connection, and cannot tell whether {} was stored",
                 me,
                 Word::The(subject)
             )
         }
         (Outcome::Fetched { messages, .. }, _) if !op.own && messages.is_empty() => {
-            tell!(topic::NOTHING_FETCHED, "{} gets no message", me)
+            tell!(Topic::NothingFetched, "{} gets no message", me)
         }
         (Outcome::Fetched { messages, .. }, _) if !op.own => {
             let got = Word::Some(&messages.first()?.subject, messages.len() as u64);
-            tell!(topic::ANSWER_RECEIVED, "{} gets {}", me, got)
+            tell!(Topic::AnswerReceived, "{} gets {}", me, got)
         }
         (Outcome::Kv(result), Call::Kv(call)) => bucket_result(cx, op.started, call, result),
         (Outcome::Object(result), Call::Object(call)) => store_result(call, result),
@@ -134,9 +134,9 @@ pub(super) fn other<'a>(app_call: AppCall<'a>, outcome: &Outcome) -> Option<Temp
         (Outcome::Sent { .. }, _) => None,
         _ if op.own || op.part_of.is_some() => None,
         (_, Call::Subscribe { subject, .. }) if subject.starts_with(TRACE_INBOX_PREFIX) => {
-            exact(topic::TRACE_DONE)
+            exact(Topic::TraceDone)
         }
-        _ => exact(topic::OTHER_ANSWER),
+        _ => exact(Topic::OtherAnswer),
     }
 }
 
@@ -150,14 +150,14 @@ fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
     }
     let endpoint = subject.strip_prefix("$JS.API.")?;
     if let Some(stream) = endpoint.strip_prefix("STREAM.MSG.GET.") {
-        return tell!(topic::INFO, "{} reads a stored message of {}", Word::Me, Word::Code(stream));
+        return tell!(Topic::Info, "{} reads a stored message of {}", Word::Me, Word::Code(stream));
     }
     let (what, rest) = endpoint.split_once(".INFO.")?;
     let name = Word::Code(rest.rsplit('.').next()?);
     match what {
-        "STREAM" => tell!(topic::INFO, "{} looks up the state of {}", Word::Me, name),
+        "STREAM" => tell!(Topic::Info, "{} looks up the state of {}", Word::Me, name),
         "CONSUMER" => {
-            tell!(topic::INFO, "{} looks up the state of the consumer {}", Word::Me, name)
+            tell!(Topic::Info, "{} looks up the state of the consumer {}", Word::Me, name)
         }
         _ => None,
     }
@@ -218,7 +218,7 @@ fn acked<'a>(
     if let Some(refused) = acks.iter().find(|ack| is_error(ack)) {
         // The rejection has its own story with the reason.
         return tell!(
-            topic::REJECTION_RECEIVED,
+            Topic::RejectionReceived,
             "{} gets the error: {}",
             me,
             Word::Refusal(refused)
@@ -226,12 +226,7 @@ fn acked<'a>(
     }
     let ack = serde_json::from_slice::<PubAck>(&last.payload).ok()?;
     if ack.duplicate {
-        return tell!(
-            topic::KNOWN_ID_ACKED,
-            "{} gets the ack: the stream had {} already",
-            me,
-            what
-        );
+        return tell!(Topic::KnownIdAcked, "{} gets the ack: the stream had {} already", me, what);
     }
     if let Some(story) = duplicate::acked(cx, subject, &ack) {
         return Some(story);
@@ -240,7 +235,7 @@ fn acked<'a>(
         && let Some(origin) = origin_of_local_mirror(cx, &ack)
     {
         return tell!(
-            topic::ACK_FROM_ORIGIN,
+            Topic::AckFromOrigin,
             "A mirror accepts no writes, so the message from {} was stored by the origin, {}",
             me,
             origin
@@ -264,15 +259,15 @@ fn acked<'a>(
         return None;
     }
     if has_server_noted(cx, op.started, is_unwanted) {
-        return tell!(topic::UNWANTED_ACKED, "{} still gets an ack", me);
+        return tell!(Topic::UnwantedAcked, "{} still gets an ack", me);
     }
     match acks.len() as u64 {
         1 if app_call.follows_failure() => {
-            tell!(topic::WORKS_AGAIN, "{} gets an ack: publishing works again", me)
+            tell!(Topic::WorksAgain, "{} gets an ack: publishing works again", me)
         }
-        1 => tell!(topic::ACK, "{} gets the ack. {} is stored", me, what),
-        2 => tell!(topic::ACKS, "{} gets both acks. {}s are stored", me, what),
-        n => tell!(topic::ACKS, "{} gets all {} acks. {}s are stored", me, Word::Spelled(n), what),
+        1 => tell!(Topic::Ack, "{} gets the ack. {} is stored", me, what),
+        2 => tell!(Topic::Acks, "{} gets both acks. {}s are stored", me, what),
+        n => tell!(Topic::Acks, "{} gets all {} acks. {}s are stored", me, Word::Spelled(n), what),
     }
 }
 
@@ -296,7 +291,7 @@ fn bucket_result<'a>(
     let key = Word::Code(&op.key);
     match result {
         Ok(_) if op.act == kv::OpKind::Delete && keeps_old_values(cx, op) => tell!(
-            topic::ACK,
+            Topic::Ack,
             "{} gets the ack: {} is deleted, but its old values stay",
             Word::Me,
             Word::Code(&op.key)
@@ -309,13 +304,13 @@ fn bucket_result<'a>(
             match info.config.max_age() {
                 Some(ttl) => {
                     tell!(
-                        topic::BUCKET_READY,
+                        Topic::BucketReady,
                         "The bucket {} is ready. Each value expires after {}",
                         name,
                         Word::Wait(ttl)
                     )
                 }
-                None => tell!(topic::BUCKET_READY, "The bucket {} is ready", name),
+                None => tell!(Topic::BucketReady, "The bucket {} is ready", name),
             }
         }
         Ok(kv::KvResult::Entry(entry)) => {
@@ -329,7 +324,7 @@ fn bucket_result<'a>(
             });
             if is_old && op.revision.is_none() {
                 tell!(
-                    topic::OLD_VALUE,
+                    Topic::OldValue,
                     "{} reads {}: the value is {}, which is out of date",
                     me,
                     key,
@@ -337,7 +332,7 @@ fn bucket_result<'a>(
                 )
             } else {
                 tell!(
-                    topic::VALUE,
+                    Topic::Value,
                     "{} reads {}: the value is {}, at revision {}",
                     me,
                     key,
@@ -347,9 +342,9 @@ fn bucket_result<'a>(
             }
         }
         Ok(kv::KvResult::Entries(entries)) => match entries.len() {
-            1 => tell!(topic::HISTORY, "{} gets the history of {}: one revision", me, key),
+            1 => tell!(Topic::History, "{} gets the history of {}: one revision", me, key),
             _ => tell!(
-                topic::HISTORY,
+                Topic::History,
                 "{} gets the history of {}: {} revisions",
                 me,
                 key,
@@ -357,11 +352,11 @@ fn bucket_result<'a>(
             ),
         },
         Err(kv::KvError::KeyNotFound) => {
-            tell!(topic::NO_VALUE, "{} finds no value for {}", me, key)
+            tell!(Topic::NoValue, "{} finds no value for {}", me, key)
         }
         // The rejection has its own story with the reason.
         Ok(_) | Err(kv::KvError::WrongLast(_) | kv::KvError::Exists(_)) => None,
-        Err(why) => tell!(topic::BUCKET_ERROR, "{} gets an error: {}", me, Word::Error(why)),
+        Err(why) => tell!(Topic::BucketError, "{} gets an error: {}", me, Word::Error(why)),
     }
 }
 
@@ -374,7 +369,7 @@ fn store_result<'a>(
     match result {
         Ok(object::ObjectResult::Stored(info)) if has_metadata(info) => {
             tell!(
-                topic::ACK,
+                Topic::Ack,
                 "{} gets the ack. {} is stored, with its metadata: {}",
                 me,
                 name,
@@ -382,11 +377,11 @@ fn store_result<'a>(
             )
         }
         Ok(object::ObjectResult::Stored(_)) => {
-            tell!(topic::ACK, "{} gets the ack. {} is stored", me, name)
+            tell!(Topic::Ack, "{} gets the ack. {} is stored", me, name)
         }
         Ok(object::ObjectResult::Downloaded(_)) => {
             tell!(
-                topic::OBJECT_COMPLETE,
+                Topic::ObjectComplete,
                 "{} has received all of {}, and the digest matches",
                 me,
                 name
@@ -394,7 +389,7 @@ fn store_result<'a>(
         }
         Err(object::ObjectError::DigestMismatch { .. }) => {
             tell!(
-                topic::WRONG_DIGEST,
+                Topic::WrongDigest,
                 "{} gets an error: the digest of {} does not match, so a part is missing or \
                  wrong",
                 me,
@@ -403,7 +398,7 @@ fn store_result<'a>(
         }
         // The client checks whether the object exists before it puts one.
         Err(why) if op.act != object::OpKind::Info => {
-            tell!(topic::BUCKET_ERROR, "{} gets an error: {}", me, Word::Error(why))
+            tell!(Topic::BucketError, "{} gets an error: {}", me, Word::Error(why))
         }
         _ => None,
     }

@@ -15,7 +15,7 @@ use super::call::{AppCall, Prospect, is_routine};
 use super::nouns::is_chunk;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 use crate::query::causes::causes;
 use crate::query::stream_content::last_seq;
 
@@ -41,21 +41,21 @@ pub(super) fn consumer<'a>(
         ConsumerNote::Delivered(delivery) => {
             let what = Word::Item(&delivery.subject, delivery.seq);
             let to = Word::Who(names.listener(&delivery.to)?);
-            tell!(topic::DELIVERED, "{} sends {} to {}", of, what, to)
+            tell!(Topic::Delivered, "{} sends {} to {}", of, what, to)
         }
         ConsumerNote::Redelivered { delivery, why } => {
             let what = Word::Item(&delivery.subject, delivery.seq);
             let to = Word::Who(names.listener(&delivery.to)?);
             match why {
                 Redelivery::Nak => tell!(
-                    topic::REDELIVERED,
+                    Topic::Redelivered,
                     "{} sends {} to {} again, because of the NAK",
                     of,
                     what,
                     to
                 ),
                 _ => tell!(
-                    topic::REDELIVERED,
+                    Topic::Redelivered,
                     "The consumer {} sends {} again, to {}",
                     name,
                     what,
@@ -79,14 +79,14 @@ pub(super) fn consumer<'a>(
             });
             if is_last {
                 return tell!(
-                    topic::ACK_WAIT_OVER,
+                    Topic::AckWaitOver,
                     "{} without an ack. That was the last delivery of {}",
                     Word::Wait(wait),
                     task(*seq)
                 );
             }
             tell!(
-                topic::ACK_WAIT_OVER,
+                Topic::AckWaitOver,
                 "{} without an ack. {} will be delivered again",
                 Word::Wait(wait),
                 task(*seq)
@@ -95,14 +95,14 @@ pub(super) fn consumer<'a>(
         ConsumerNote::GaveUp { seq, deliveries } => {
             if *deliveries == 1 {
                 return tell!(
-                    topic::GIVEN_UP,
+                    Topic::GivenUp,
                     "Delivered once, and not acknowledged. The consumer gives up on {}, but the \
                  stream keeps it",
                     task(*seq)
                 );
             }
             tell!(
-                topic::GIVEN_UP,
+                Topic::GivenUp,
                 "Delivered {} times, never acknowledged. The consumer gives up on {}, but \
                  the stream keeps it",
                 Word::Spelled(*deliveries),
@@ -116,21 +116,21 @@ pub(super) fn consumer<'a>(
             // If the stream has undelivered messages, the pull may be served a moment later.
             let delivered = view?.best()?.consumer.delivered().sseq;
             if delivered < last_seq(stream.best()?.stream) {
-                tell!(topic::PULL_WAITS, "{} asks for {}", Word::Who(by), what)
+                tell!(Topic::PullWaits, "{} asks for {}", Word::Who(by), what)
             } else {
-                tell!(topic::PULL_WAITS, "{} asks for {}, and has to wait", Word::Who(by), what)
+                tell!(Topic::PullWaits, "{} asks for {}, and has to wait", Word::Who(by), what)
             }
         }
         ConsumerNote::Stalled { pending: 1 } => {
             tell!(
-                topic::MAX_ACK_PENDING,
+                Topic::MaxAckPending,
                 "One delivery waits for an ack. That is the limit, so {} sends no more",
                 of
             )
         }
         ConsumerNote::Stalled { pending } => {
             tell!(
-                topic::MAX_ACK_PENDING,
+                Topic::MaxAckPending,
                 "{} deliveries wait for an ack. That is the limit, so {} sends no more",
                 Word::Spelled(*pending),
                 of
@@ -142,10 +142,10 @@ pub(super) fn consumer<'a>(
             if view.replicas.len() > 1 || view.config()?.durable_name.is_empty() {
                 return None;
             }
-            tell!(topic::NEW_CONSUMER, "{} has a new consumer: {}", of, name)
+            tell!(Topic::NewConsumer, "{} has a new consumer: {}", of, name)
         }
         ConsumerNote::Updated if is_leader => {
-            tell!(topic::RECONFIGURED, "Consumer {} has a new configuration", name)
+            tell!(Topic::Reconfigured, "Consumer {} has a new configuration", name)
         }
         // A reader without acks, such as a watch, leaves its consumer to the server on purpose.
         ConsumerNote::Inactive { threshold }
@@ -155,7 +155,7 @@ pub(super) fn consumer<'a>(
                 .is_none_or(|it| it.ack_policy != AckPolicy::None) =>
         {
             tell!(
-                topic::CONSUMER_INACTIVE,
+                Topic::ConsumerInactive,
                 "Nothing has used the consumer {} for {}, so the server deletes it",
                 name,
                 Word::Wait(*threshold)
@@ -163,7 +163,7 @@ pub(super) fn consumer<'a>(
         }
         // Other consumers are deleted with their stream or reader.
         ConsumerNote::Deleted if view.is_none() && is_deleted_on_request(cx) => {
-            tell!(topic::DELETED, "Consumer {} of {} is deleted", name, of)
+            tell!(Topic::Deleted, "Consumer {} of {} is deleted", name, of)
         }
         _ => None,
     }
@@ -198,11 +198,11 @@ pub(super) fn sourcing<'a>(
     let from = Word::Code(origin);
     match what {
         SourcingNote::Following { after: 0, .. } => {
-            tell!(topic::COPYING_BEGINS, "{} is connected to {}", name, from)
+            tell!(Topic::CopyingBegins, "{} is connected to {}", name, from)
         }
         SourcingNote::Following { after, .. } => {
             tell!(
-                topic::COPYING_CONTINUES,
+                Topic::CopyingContinues,
                 "{} is connected to {} again, and continues after message {}",
                 name,
                 from,
@@ -220,7 +220,7 @@ pub(super) fn sourcing<'a>(
                 cx.view(origin).is_some_and(|view| view.cluster != cx.cluster());
             match (kind == Kind::Source && before != now, is_across_gateway) {
                 (true, true) => tell!(
-                    topic::COPIED,
+                    Topic::Copied,
                     "{} copies {} across the gateway from {} (message {}) as {}{}",
                     name,
                     what,
@@ -230,7 +230,7 @@ pub(super) fn sourcing<'a>(
                     delay
                 ),
                 (false, true) => tell!(
-                    topic::COPIED,
+                    Topic::Copied,
                     "{} copies {} across the gateway from {} (message {}){}",
                     name,
                     what,
@@ -239,7 +239,7 @@ pub(super) fn sourcing<'a>(
                     delay
                 ),
                 (true, false) => tell!(
-                    topic::COPIED,
+                    Topic::Copied,
                     "{} copies {} from {} (message {}) as {}{}",
                     name,
                     what,
@@ -250,7 +250,7 @@ pub(super) fn sourcing<'a>(
                 ),
                 (false, false) => {
                     tell!(
-                        topic::COPIED,
+                        Topic::Copied,
                         "{} copies {} from {} (message {}){}",
                         name,
                         what,
@@ -263,7 +263,7 @@ pub(super) fn sourcing<'a>(
         }
         SourcingNote::Duplicate { seq } => {
             tell!(
-                topic::COPIED_BEFORE,
+                Topic::CopiedBefore,
                 "{} has message {} of {} already, so it is not stored again",
                 name,
                 Word::Number(*seq),
@@ -273,15 +273,15 @@ pub(super) fn sourcing<'a>(
         SourcingNote::Refused { err_code, description } => {
             // The origin is still starting: the server asks again a moment later.
             let topic = if *err_code == ApiError::CLUSTER_NOT_AVAILABLE.err_code {
-                topic::ORIGIN_STARTING
+                Topic::OriginStarting
             } else {
-                topic::ORIGIN_REFUSES
+                Topic::OriginRefuses
             };
             tell!(topic, "{} cannot copy from {}: {}", name, from, Word::Code(description))
         }
         SourcingNote::NotAccepted { seq, error } => {
             tell!(
-                topic::NOT_COPIED,
+                Topic::NotCopied,
                 "{} cannot store message {} of {}: {}",
                 name,
                 Word::Number(*seq),
@@ -301,7 +301,7 @@ pub(super) fn sourcing<'a>(
             if before.is_some() {
                 return None;
             }
-            tell!(topic::NO_CONTACT, "{} has no contact with {}, and keeps trying", name, from)
+            tell!(Topic::NoContact, "{} has no contact with {}, and keeps trying", name, from)
         }
         SourcingNote::Asked | SourcingNote::Lost | SourcingNote::Ended => None,
     }

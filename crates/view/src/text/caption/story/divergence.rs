@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::nouns::noun;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 use crate::query::fence::subjects;
 use crate::query::promotion::Promoted;
 
@@ -21,7 +21,7 @@ pub(super) fn stored<'a>(
     let other = differing.find_map(|divergence| divergence.other(cx.cluster(), stream))?;
     let seq = Word::Number(seq);
     tell!(
-        topic::SEQUENCE_DIFFERS,
+        Topic::SequenceDiffers,
         "{} stores {} as message {}. {} has a different message {}",
         cx.stream(stream),
         Word::The(subject),
@@ -52,7 +52,7 @@ pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Templ
         let mut seqs = divergence.seqs();
         let Some(first) = seqs.next() else {
             return tell!(
-                topic::NOT_FENCED,
+                Topic::NotFenced,
                 "{} is back, and is not fenced: both it and {} accept {}s now",
                 origin,
                 promoted,
@@ -63,7 +63,7 @@ pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Templ
         let number = if more == 0 { Word::Number(first) } else { Word::Spelled(more + 1) };
         match (more, contested_noun) {
             (0, None) => tell!(
-                topic::ORIGIN_DIFFERS,
+                Topic::OriginDiffers,
                 "{} is back. Its message {} differs from the one in {}",
                 origin,
                 number,
@@ -71,7 +71,7 @@ pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Templ
             ),
             (0, Some(contested_noun)) => {
                 tell!(
-                    topic::NOT_FENCED,
+                    Topic::NotFenced,
                     "{} is back. Its message {} differs from the one in {}. Both streams accept {}s now",
                     origin,
                     number,
@@ -80,7 +80,7 @@ pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Templ
                 )
             }
             (_, None) => tell!(
-                topic::ORIGIN_DIFFERS,
+                Topic::OriginDiffers,
                 "{} is back. {} of its messages differ from those in {}",
                 origin,
                 number,
@@ -88,7 +88,7 @@ pub(super) fn origin_returns<'a>(cx: &Context<'a>, stream: &str) -> Option<Templ
             ),
             (_, Some(contested_noun)) => {
                 tell!(
-                    topic::NOT_FENCED,
+                    Topic::NotFenced,
                     "{} is back. {} of its messages differ from those in {}. Both streams accept {}s now",
                     origin,
                     number,

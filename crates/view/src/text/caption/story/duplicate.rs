@@ -6,7 +6,7 @@ use windtunnel_engine::nats::api::PubAck;
 
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 
 /// Returns the story of a stored message, if it is a duplicate.
 pub(super) fn stored<'a>(
@@ -18,7 +18,7 @@ pub(super) fn stored<'a>(
     let first = Word::Number(original(cx, stream, seq)?);
     if is_from_changed_source(cx, stream, seq) {
         return tell!(
-            topic::DUPLICATE_STORED,
+            Topic::DuplicateStored,
             "A changed source starts over, so {} stores {} again: message {} is a duplicate of message {}",
             cx.stream(stream),
             Word::The(subject),
@@ -27,7 +27,7 @@ pub(super) fn stored<'a>(
         );
     }
     tell!(
-        topic::DUPLICATE_STORED,
+        Topic::DuplicateStored,
         "{} stores {} again: message {} is a duplicate of message {}",
         cx.stream(stream),
         Word::The(subject),
@@ -40,7 +40,7 @@ pub(super) fn stored<'a>(
 pub(super) fn acked<'a>(cx: &Context<'a>, subject: &'a str, ack: &PubAck) -> Option<Template<'a>> {
     let first = Word::Number(original(cx, &ack.stream, ack.seq)?);
     tell!(
-        topic::DUPLICATE_ACKED,
+        Topic::DuplicateAcked,
         "{} gets the ack, but {} is stored twice: message {} is a duplicate of \
                  message {}",
         Word::Me,

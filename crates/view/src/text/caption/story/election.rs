@@ -6,7 +6,7 @@ use windtunnel_engine::server::{META, Note};
 
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, gateway, lost, topic, unanswered};
+use super::{Context, Topic, gateway, lost, unanswered};
 use crate::text::caption::note::has_resigned;
 
 /// Returns the story of an election, or of lost leadership.
@@ -19,19 +19,19 @@ pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Tem
     let stream = Word::Plain(cx.cluster(), name);
     match note {
         Note::Campaigned { term: 1, .. } => {
-            tell!(topic::FIRST_CAMPAIGN, "{} needs a leader, so {} asks for votes", stream, me)
+            tell!(Topic::FirstCampaign, "{} needs a leader, so {} asks for votes", stream, me)
         }
         Note::Campaigned { group, .. } if has_resigned(cx.names(), cx.event, group) => {
-            tell!(topic::CAMPAIGN, "{} needs a new leader, so {} asks for votes", stream, me)
+            tell!(Topic::Campaign, "{} needs a new leader, so {} asks for votes", stream, me)
         }
         Note::Campaigned { .. } => {
-            tell!(topic::CAMPAIGN, "{} has not heard from the leader, so it asks for votes", me)
+            tell!(Topic::Campaign, "{} has not heard from the leader, so it asks for votes", me)
         }
         Note::Voted { candidate, .. } => {
-            tell!(topic::VOTE, "{} votes for {}", me, Word::Who(*candidate))
+            tell!(Topic::Vote, "{} votes for {}", me, Word::Who(*candidate))
         }
         Note::Elected { term: 1, .. } => {
-            tell!(topic::FIRST_LEADER, "{} is ready. Its leader is {}", stream, me)
+            tell!(Topic::FirstLeader, "{} is ready. Its leader is {}", stream, me)
         }
         Note::Elected { group, .. } => {
             lost::messages(cx, group, name, stream).or_else(|| takes_over(cx, stream))
@@ -39,11 +39,11 @@ pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Tem
         // A server may notice the outage only after its repair.
         Note::QuorumLost { .. } if cx.names().world().faults().is_empty() => None,
         Note::LostLeadership { .. } => {
-            tell!(topic::LEADER_STEPS_DOWN, "{} no longer leads {}", me, stream)
+            tell!(Topic::LeaderStepsDown, "{} no longer leads {}", me, stream)
         }
         _ => {
             tell!(
-                topic::NO_MAJORITY,
+                Topic::NoMajority,
                 "{} cannot reach a majority, so {} accepts no new messages",
                 me,
                 stream
@@ -60,11 +60,11 @@ fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
     let Some(unanswered::StoredWithoutAck { message, by, has_given_up }) =
         found.filter(|found| unanswered::is_latest(cx, found.by, found.message))
     else {
-        return tell!(topic::NEW_LEADER, "{} leads {} now", Word::Me, stream);
+        return tell!(Topic::NewLeader, "{} leads {} now", Word::Me, stream);
     };
     if has_given_up {
         tell!(
-            topic::NEW_LEADER,
+            Topic::NewLeader,
             "{} leads {} now. {} is stored, although {} never got an ack",
             Word::Me,
             stream,
@@ -73,7 +73,7 @@ fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
         )
     } else {
         tell!(
-            topic::NEW_LEADER,
+            Topic::NewLeader,
             "{} leads {} now. {} is stored, although {} still waits for the ack",
             Word::Me,
             stream,

@@ -8,7 +8,7 @@ use windtunnel_engine::world::{self, ClusterId, Growth, NodeInput, NodeTimer};
 use super::call::has_restarted;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{Context, app_start, divergence, gateway, topic};
+use super::{Context, Topic, app_start, divergence, gateway};
 use crate::query::stream_content::newest;
 
 pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
@@ -27,10 +27,10 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     match &cx.event.kind {
         EventKind::Crashed { .. } => match (cx.alike().len(), cx.names().world().client(place)) {
             (_, None) if cx.names().world().sim().will_start(place) => {
-                tell!(topic::RESTARTS, "{} stops, and will restart with its new configuration", me)
+                tell!(Topic::Restarts, "{} stops, and will restart with its new configuration", me)
             }
             (_, None) if is_shut_down(cx) => {
-                tell!(topic::SHUT_DOWN, "{} has shut down gracefully", me)
+                tell!(Topic::ShutDown, "{} has shut down gracefully", me)
             }
             (2.., _) if affects_all_servers(cx) => {
                 if let Some(story) = gateway::loses_majority(cx) {
@@ -39,98 +39,98 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
                 let cluster = Word::Cluster(cx.cluster());
                 if leaves_apps_behind(cx) {
                     tell!(
-                        topic::CLUSTER_CRASHES,
+                        Topic::ClusterCrashes,
                         "All servers of {} crash. Its apps keep running",
                         cluster
                     )
                 } else {
-                    tell!(topic::CLUSTER_CRASHES, "All servers of {} crash", cluster)
+                    tell!(Topic::ClusterCrashes, "All servers of {} crash", cluster)
                 }
             }
-            (2.., _) => tell!(topic::SEVERAL_CRASH, "{} crash", Word::Alike),
+            (2.., _) => tell!(Topic::SeveralCrash, "{} crash", Word::Alike),
             (_, Some(client)) => app_crashes(cx, client),
             (_, None) => server_crashes(cx),
         },
         EventKind::Input(NodeInput::Stop) => {
-            tell!(topic::SHUTTING_DOWN, "{} is shutting down, and first hands over leadership", me)
+            tell!(Topic::ShuttingDown, "{} is shutting down, and first hands over leadership", me)
         }
         EventKind::Input(NodeInput::Servers(servers)) => moves(cx, servers),
         EventKind::Input(NodeInput::LameDuck) => {
             tell!(
-                topic::LAME_DUCK,
+                Topic::LameDuck,
                 "{} is in lame duck mode: it accepts no new clients, and hands over leadership",
                 me
             )
         }
         // These topics outweigh the starts of new servers, and the faults that their links inherit.
         EventKind::Input(NodeInput::Configure(new)) => match new.growth {
-            Growth::AddRegion { .. } => exact(topic::NEW_REGION),
-            Growth::AddServer { .. } => exact(topic::NEW_SERVER),
-            Growth::AddLink { .. } => exact(topic::NEW_LINK),
-            Growth::Deny { .. } => exact(topic::DENIED_SUBJECTS),
-            Growth::Tag { .. } => exact(topic::NEW_TAGS),
-            Growth::Retire { .. } => exact(topic::RETIRED),
+            Growth::AddRegion { .. } => exact(Topic::NewRegion),
+            Growth::AddServer { .. } => exact(Topic::NewServer),
+            Growth::AddLink { .. } => exact(Topic::NewLink),
+            Growth::Deny { .. } => exact(Topic::DeniedSubjects),
+            Growth::Tag { .. } => exact(Topic::NewTags),
+            Growth::Retire { .. } => exact(Topic::Retired),
         },
         EventKind::Started => match cx.alike().len() {
             2.. if affects_all_servers(cx) => {
                 let cluster = Word::Cluster(cx.cluster());
-                tell!(topic::CLUSTER_BACK, "All servers of {} start again", cluster)
+                tell!(Topic::ClusterBack, "All servers of {} start again", cluster)
             }
-            2.. => tell!(topic::SEVERAL_BACK, "{} start again", Word::Alike),
+            2.. => tell!(Topic::SeveralBack, "{} start again", Word::Alike),
             _ if cx.earlier(|event| event.place == place).is_some() => {
-                tell!(topic::STARTS, "{} starts again", me)
+                tell!(Topic::Starts, "{} starts again", me)
             }
-            _ => app_start::introduce(cx).or_else(|| tell!(topic::STARTS, "{} starts", me)),
+            _ => app_start::introduce(cx).or_else(|| tell!(Topic::Starts, "{} starts", me)),
         },
-        EventKind::Removed => tell!(topic::LEAVES, "{} leaves", me),
+        EventKind::Removed => tell!(Topic::Leaves, "{} leaves", me),
         EventKind::Paused => {
-            tell!(topic::FREEZES, "{} freezes: it stays connected, but does nothing", me)
+            tell!(Topic::Freezes, "{} freezes: it stays connected, but does nothing", me)
         }
         EventKind::Resumed => {
-            tell!(topic::WAKES_UP, "{} runs again, and does not know that any time has passed", me)
+            tell!(Topic::WakesUp, "{} runs again, and does not know that any time has passed", me)
         }
         EventKind::LinkCut { peer } => match links(cx, *peer) {
             Links::Gateway(a, b) => {
-                tell!(topic::GATEWAY_CUT, "The gateway between {} and {} is cut", a, b)
+                tell!(Topic::GatewayCut, "The gateway between {} and {} is cut", a, b)
             }
             Links::One(a, b) | Links::Clusters(a, b) => {
-                tell!(topic::LINK_CUT, "The link between {} and {} is cut", a, b)
+                tell!(Topic::LinkCut, "The link between {} and {} is cut", a, b)
             }
-            Links::Of(count, end) => tell!(topic::LINKS_CUT, "{} links of {} are cut", count, end),
-            Links::Several(count) => tell!(topic::LINKS_CUT, "{} links are cut", count),
+            Links::Of(count, end) => tell!(Topic::LinksCut, "{} links of {} are cut", count, end),
+            Links::Several(count) => tell!(Topic::LinksCut, "{} links are cut", count),
         },
         EventKind::LinkHealed { peer } => match links(cx, *peer) {
             Links::Gateway(a, b) => {
-                tell!(topic::GATEWAY_HEALED, "The gateway between {} and {} works again", a, b)
+                tell!(Topic::GatewayHealed, "The gateway between {} and {} works again", a, b)
             }
             Links::One(a, b) | Links::Clusters(a, b) => {
-                tell!(topic::LINK_HEALED, "The link between {} and {} works again", a, b)
+                tell!(Topic::LinkHealed, "The link between {} and {} works again", a, b)
             }
             Links::Of(count, end) => {
-                tell!(topic::LINKS_HEALED, "{} links of {} work again", count, end)
+                tell!(Topic::LinksHealed, "{} links of {} work again", count, end)
             }
-            Links::Several(count) => tell!(topic::LINKS_HEALED, "{} links work again", count),
+            Links::Several(count) => tell!(Topic::LinksHealed, "{} links work again", count),
         },
         EventKind::LinkBlocked { peer } => blocked(cx, *peer),
         EventKind::Endless => {
-            tell!(topic::ENDLESS_LOOP, "Messages go round in an endless loop at {}", me)
+            tell!(Topic::EndlessLoop, "Messages go round in an endless loop at {}", me)
         }
         EventKind::OneShotSet { one_shot: OneShotFault::Lose } => {
-            tell!(topic::ACK_LOSS_SET, "The next ack for {} will get lost", me)
+            tell!(Topic::AckLossSet, "The next ack for {} will get lost", me)
         }
-        EventKind::OneShotSet { .. } => exact(topic::FAULT_SET),
+        EventKind::OneShotSet { .. } => exact(Topic::FaultSet),
         EventKind::LinkChanged { peer, spec } => {
             let [a, b] = ends(cx, *peer);
             let properties = Word::Properties(spec);
             tell!(
-                topic::CONDITION_CHANGES,
+                Topic::ConditionChanges,
                 "The link between {} and {} now takes {}",
                 a,
                 b,
                 properties
             )
         }
-        EventKind::Input(NodeInput::Condition(_)) => exact(topic::CONDITION_CHANGES),
+        EventKind::Input(NodeInput::Condition(_)) => exact(Topic::ConditionChanges),
         _ => None,
     }
 }
@@ -178,10 +178,10 @@ fn moves<'a>(cx: &Context<'a>, servers: &[ProcId]) -> Option<Template<'a>> {
     let home = cluster(servers.first())?;
     let last = cluster(servers.last())?;
     if home == last {
-        tell!(topic::APP_MOVES, "{} moves to {}", Word::Me, Word::Cluster(home))
+        tell!(Topic::AppMoves, "{} moves to {}", Word::Me, Word::Cluster(home))
     } else {
         tell!(
-            topic::FALLBACK_SET,
+            Topic::FallbackSet,
             "{} runs in {}, and can fall back on {}",
             Word::Me,
             Word::Cluster(home),
@@ -203,7 +203,7 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
         });
         if let EventKind::Note(world::Note::Client(Note::WorkStarted { task, .. })) = &began?.kind {
             return tell!(
-                topic::CRASHES,
+                Topic::Crashes,
                 "{} crashes while it works on {}",
                 Word::Me,
                 Word::Task(task)
@@ -225,14 +225,14 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
         let total = total - u64::from(upload.then.is_some());
         return match total {
             1 => tell!(
-                topic::CRASHES,
+                Topic::Crashes,
                 "{} crashes. The store has {} of {} chunk",
                 Word::Me,
                 Word::Number(chunks),
                 Word::Number(total)
             ),
             _ => tell!(
-                topic::CRASHES,
+                Topic::Crashes,
                 "{} crashes. The store has {} of {} chunks",
                 Word::Me,
                 Word::Number(chunks),
@@ -240,7 +240,7 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
             ),
         };
     }
-    tell!(topic::CRASHES, "{} crashes", Word::Me)
+    tell!(Topic::Crashes, "{} crashes", Word::Me)
 }
 
 /// Returns the story of a server crash. If the server led a stream, that has no leader for a while at
@@ -251,22 +251,22 @@ fn server_crashes<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         let mut copies = view.replicas.iter();
         copies.any(|copy| copy.server == cx.event.place) && view.leader().is_none()
     });
-    let Some(leaderless) = leaderless else { return tell!(topic::CRASHES, "{} crashes", Word::Me) };
+    let Some(leaderless) = leaderless else { return tell!(Topic::Crashes, "{} crashes", Word::Me) };
     let stream = Word::Plain(leaderless.cluster, leaderless.name);
     let up = leaderless.replicas.iter().filter(|copy| copy.state != ProcState::Down).count();
     let has_majority = up * 2 > leaderless.replicas.len();
     if has_majority {
-        tell!(topic::CRASHES, "{} crashes. {} has no leader now", Word::Me, stream)
+        tell!(Topic::Crashes, "{} crashes. {} has no leader now", Word::Me, stream)
     } else if leaderless.replicas.len() == 1 {
         tell!(
-            topic::CRASHES,
+            Topic::Crashes,
             "{} crashes. It holds the only replica of {}, so the stream is offline",
             Word::Me,
             stream
         )
     } else {
         tell!(
-            topic::CRASHES,
+            Topic::Crashes,
             "{} crashes. {} has no leader now, and no majority to elect one",
             Word::Me,
             stream
@@ -324,13 +324,13 @@ fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
     let link = cx.names().world().sim().link(cx.event.place, peer);
     if link.is_some_and(|link| link.blocked == [true; 2]) {
         return tell!(
-            topic::LINK_BLOCKED,
+            Topic::LinkBlocked,
             "Nothing gets through between {} and {}, and neither side notices",
             from,
             to
         );
     }
-    tell!(topic::LINK_BLOCKED, "Nothing gets from {} to {}, and neither side notices", from, to)
+    tell!(Topic::LinkBlocked, "Nothing gets from {} to {}, and neither side notices", from, to)
 }
 
 /// Returns the ends of the link to a peer: their clusters, if the same happens to all links between these.

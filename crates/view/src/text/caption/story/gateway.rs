@@ -8,7 +8,7 @@ use windtunnel_engine::world::{ClusterId, MetaView};
 
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 use crate::base::entity::Entity;
 use crate::base::traffic_class::Class;
 
@@ -51,7 +51,7 @@ fn crosses_gateway<'a>(
     let there = Word::Cluster(to);
     if message.subject.starts_with(DIRECT_GET) {
         return tell!(
-            topic::SERVED_FROM_AFAR,
+            Topic::ServedFromAfar,
             "No stream in {} answers this direct get, so it goes to the nearest stream that does, in {}",
             here,
             there
@@ -59,7 +59,7 @@ fn crosses_gateway<'a>(
     }
     if let Some(queue) = queue {
         return tell!(
-            topic::SERVED_FROM_AFAR,
+            Topic::ServedFromAfar,
             "The queue group {} has no member in {}, so {} crosses the gateway to {}",
             Word::Code(queue),
             here,
@@ -71,7 +71,7 @@ fn crosses_gateway<'a>(
         Some((Entity::Stream { cluster, name }, _)) if cluster == to => {
             let stream = Word::Plain(cluster, cx.names().world().stream(cluster, &name)?.name);
             tell!(
-                topic::CROSSES_GATEWAY,
+                Topic::CrossesGateway,
                 "{} crosses the gateway to {}, where {} listens to its subject",
                 what,
                 there,
@@ -79,7 +79,7 @@ fn crosses_gateway<'a>(
             )
         }
         _ => tell!(
-            topic::CROSSES_GATEWAY,
+            Topic::CrossesGateway,
             "{} has a subscriber, so {} crosses the gateway",
             there,
             what
@@ -109,7 +109,7 @@ fn stays_in_cluster<'a>(cx: &Context<'a>, message: &'a Message) -> Option<Templa
     match wanted.first() {
         None if is_get => None,
         None => tell!(
-            topic::STAYS_IN_CLUSTER,
+            Topic::StaysInCluster,
             "{} stays in {}: no other cluster has a subscriber for it",
             what,
             here
@@ -117,13 +117,13 @@ fn stays_in_cluster<'a>(cx: &Context<'a>, message: &'a Message) -> Option<Templa
         Some(&(_, Some(queue), _)) if is_served_here(queue) => {
             if is_get {
                 tell!(
-                    topic::SERVED_NEARBY,
+                    Topic::ServedNearby,
                     "The direct get stays in {}: the nearest server with the data answers it",
                     here
                 )
             } else {
                 tell!(
-                    topic::SERVED_NEARBY,
+                    Topic::ServedNearby,
                     "{} stays in {}: the queue group {} prefers a member in its own cluster",
                     what,
                     here,
@@ -152,7 +152,7 @@ pub(super) fn meta_election<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Temp
     match note {
         Note::Elected { .. } => {
             tell!(
-                topic::NEW_META_LEADER,
+                Topic::NewMetaLeader,
                 "{} is the meta leader now. That requires the votes of {} of the {} servers",
                 Word::Me,
                 quorum,
@@ -161,7 +161,7 @@ pub(super) fn meta_election<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Temp
         }
         Note::QuorumLost { .. } if !cx.names().world().faults().is_empty() => {
             tell!(
-                topic::NO_META_MAJORITY,
+                Topic::NoMetaMajority,
                 "{} cannot gather {} of the {} votes, so it has no meta leader",
                 Word::Me,
                 quorum,
@@ -177,7 +177,7 @@ pub(super) fn loses_majority<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     let meta = meta_group(cx).filter(|meta| meta.running > 0 && !meta.has_quorum())?;
     let [running, servers, quorum] = [meta.running, meta.servers, meta.quorum()].map(Word::Spelled);
     tell!(
-        topic::CLUSTER_CRASHES,
+        Topic::ClusterCrashes,
         "All servers of {} crash. That leaves {} of {} servers, and a meta leader \
                  needs {}",
         Word::Cluster(cx.cluster()),

@@ -10,7 +10,7 @@ use super::call::{Prospect, is_routine};
 use super::nouns::is_chunk;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, gateway, topic, unanswered};
+use super::{Context, Topic, gateway, unanswered};
 use crate::base::entity::Entity;
 use crate::base::names::SentFrame;
 use crate::base::traffic_class::Class;
@@ -31,7 +31,7 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
     let is_only_event = cx.step.events().count() == 1;
     if is_only_event && message.reply.is_none() && Class::from_frame(frame) == Class::Publish {
         return tell!(
-            topic::NO_SUBSCRIBER,
+            Topic::NoSubscriber,
             "No app subscribes to {}, so {} is dropped",
             Word::Code(&message.subject),
             Word::The(&message.subject)
@@ -60,7 +60,7 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
         let what = Word::The(&message.subject);
         if cluster != cx.cluster() {
             return tell!(
-                topic::PASSED_TO_REGION,
+                Topic::PassedToRegion,
                 "{} goes to {}, where {} listens to its subject",
                 what,
                 Word::Cluster(cluster),
@@ -71,7 +71,7 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
             return None;
         }
         tell!(
-            topic::PASSED_TO_LEADER,
+            Topic::PassedToLeader,
             "{} passes {} to {}, the leader of {}",
             Word::Me,
             what,
@@ -100,7 +100,7 @@ fn comes_late<'a>(cx: &Context<'a>, message: &Message) -> Option<Template<'a>> {
     if !is_late {
         return None;
     }
-    tell!(topic::LATE_ACK, "The ack arrives too late: {} has given up already", Word::Me)
+    tell!(Topic::LateAck, "The ack arrives too late: {} has given up already", Word::Me)
 }
 
 /// Returns the story of a lost message, if a client waits for it.
@@ -111,12 +111,12 @@ pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
     let is_from_app = cx.names().world().client(from).is_some();
     match Class::from_frame(frame) {
         Class::Ack if is_from_app && message.subject.starts_with("$JS.ACK.") => tell!(
-            topic::ACK_LOST,
+            Topic::AckLost,
             "The ack from {} is lost on its way, so the server keeps waiting for it",
             Word::Who(from)
         ),
         Class::Publish => {
-            tell!(topic::PUBLISH_LOST, "{} is lost on its way", Word::The(&message.subject))
+            tell!(Topic::PublishLost, "{} is lost on its way", Word::The(&message.subject))
         }
         Class::Ack if matches!(kind_of_reply(message), Reply::Stored(_)) => {
             let mut clients = cx.names().world().clients();
@@ -124,7 +124,7 @@ pub(super) fn lost<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
             if !waits {
                 return None;
             }
-            tell!(topic::ACK_LOST, "The ack for {} is lost on its way", Word::Who(to))
+            tell!(Topic::AckLost, "The ack for {} is lost on its way", Word::Who(to))
         }
         _ => None,
     }
@@ -138,5 +138,5 @@ pub(super) fn late<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a>> 
         Class::Ack => Word::Said("the ack"),
         _ => return None,
     };
-    tell!(topic::RETRANSMITTED, "A packet is lost. TCP sends it again, so {} arrives late", what)
+    tell!(Topic::Retransmitted, "A packet is lost. TCP sends it again, so {} arrives late", what)
 }

@@ -5,8 +5,8 @@ use windtunnel_engine::client::kv::{Op, OpKind, Operation};
 use windtunnel_engine::nats::{LAST_SUBJECT_SEQUENCE, Message};
 use windtunnel_engine::world::bucket::SubjectKind;
 
+use super::Topic;
 use super::template::{Template, tell};
-use super::topic;
 use super::words::Word;
 
 /// A read or write of a key by an application.
@@ -69,11 +69,11 @@ impl<'a> KeyChange<'a> {
         let Self { key, value, expected_revision, .. } = self;
         let me = Word::Me;
         match self.act {
-            OpKind::Put => tell!(topic::KEY_PUT, "{} puts {} into {}", me, value, key),
-            OpKind::Create => tell!(topic::KEY_CREATE, "{} tries to create {}", me, key),
+            OpKind::Put => tell!(Topic::KeyPut, "{} puts {} into {}", me, value, key),
+            OpKind::Create => tell!(Topic::KeyCreate, "{} tries to create {}", me, key),
             OpKind::Update => {
                 tell!(
-                    topic::KEY_UPDATE,
+                    Topic::KeyUpdate,
                     "{} updates {} to {}, if it is still at revision {}",
                     me,
                     key,
@@ -81,10 +81,10 @@ impl<'a> KeyChange<'a> {
                     Word::Number(expected_revision)
                 )
             }
-            OpKind::Delete => tell!(topic::KEY_DELETE, "{} deletes {}", me, key),
-            OpKind::Purge => tell!(topic::KEY_PURGE, "{} purges {}", me, key),
-            OpKind::Get => tell!(topic::KEY_READ, "{} reads {}", me, key),
-            OpKind::History => tell!(topic::KEY_READ, "{} reads the history of {}", me, key),
+            OpKind::Delete => tell!(Topic::KeyDelete, "{} deletes {}", me, key),
+            OpKind::Purge => tell!(Topic::KeyPurge, "{} purges {}", me, key),
+            OpKind::Get => tell!(Topic::KeyRead, "{} reads {}", me, key),
+            OpKind::History => tell!(Topic::KeyRead, "{} reads the history of {}", me, key),
             _ => None,
         }
     }
@@ -96,9 +96,9 @@ impl<'a> KeyChange<'a> {
         let key = self.key;
         match self.act {
             OpKind::Put => {
-                tell!(topic::KEY_PUT_AGAIN, "{} puts {} into {} again", me, self.value, key)
+                tell!(Topic::KeyPutAgain, "{} puts {} into {} again", me, self.value, key)
             }
-            OpKind::Update => tell!(topic::KEY_RENEWAL, "{} renews {}", me, key),
+            OpKind::Update => tell!(Topic::KeyRenewal, "{} renews {}", me, key),
             _ => None,
         }
     }
@@ -108,9 +108,9 @@ impl<'a> KeyChange<'a> {
         let me = Word::Me;
         let key = self.key;
         match self.act {
-            OpKind::Delete => tell!(topic::ACK, "{} gets the ack: {} is deleted", me, key),
-            OpKind::Purge => tell!(topic::ACK, "{} gets the ack: {} is purged", me, key),
-            _ => tell!(topic::ACK, "{} gets the ack: {} is {} now", me, key, self.value),
+            OpKind::Delete => tell!(Topic::Ack, "{} gets the ack: {} is deleted", me, key),
+            OpKind::Purge => tell!(Topic::Ack, "{} gets the ack: {} is purged", me, key),
+            _ => tell!(Topic::Ack, "{} gets the ack: {} is {} now", me, key, self.value),
         }
     }
 }

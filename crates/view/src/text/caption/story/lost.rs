@@ -10,7 +10,7 @@ use windtunnel_engine::world::results::Count;
 use super::call::AppCall;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 
 /// The number of a client's latest calls that are searched.
 const MAX_CALLS_SEARCHED: usize = 20;
@@ -36,14 +36,14 @@ pub(super) fn messages<'a>(
     match count {
         0 => None,
         1 => tell!(
-            topic::ACKED_BUT_LOST,
+            Topic::AckedButLost,
             "{} leads {} now. {} message is lost, although it was acknowledged",
             Word::Me,
             name,
             Word::Spelled(count)
         ),
         _ => tell!(
-            topic::ACKED_BUT_LOST,
+            Topic::AckedButLost,
             "{} leads {} now. {} messages are lost, although they were acknowledged",
             Word::Me,
             name,
@@ -79,7 +79,7 @@ pub(super) fn update<'a>(cx: &Context<'a>, app_call: AppCall<'a>) -> Option<Temp
     let key = Word::Code(&put.key);
     let value = Word::Value(put.value.as_bytes());
     tell!(
-        topic::UPDATE_LOST,
+        Topic::UpdateLost,
         "{} puts {} into {}, and overwrites what {} has just written. That update is lost",
         Word::Me,
         value,

@@ -1,7 +1,7 @@
 //! Stories: the meaning of a step for a reader who follows the order, the task or the key, not the
 //! packets.
 //!
-//! Each kind of event is one match arm that names its [`topic`] and has its sentence: `app` and `call_result`
+//! Each kind of event is one match arm that names its [`Topic`] and has its sentence: `app` and `call_result`
 //! for applications, `server` for streams and their replicas, `consumer` for consumers and mirrors,
 //! `program`, `faults`, and `in_flight` for messages on their way. [`story`] picks the most important event
 //! of a step, and only that one is put into `words`. Consensus traffic alone has no story, and a repeated
@@ -46,7 +46,7 @@ use crate::events::step_index::Hop;
 use crate::model::Caption;
 use crate::query::stream_content::{StoredMessage, get};
 use template::Template;
-use topic::{Label, Topic};
+use topic::{Label, Row, Topic};
 use words::Word;
 
 /// The meaning of a hop for a reader who follows the order, not the packets.
@@ -54,12 +54,30 @@ use words::Word;
 pub struct Story {
     /// One or two short sentences.
     pub caption: Caption,
+    /// What it is about.
+    pub topic: Topic,
+    /// The process that its label names, if any.
+    pub process: Option<ProcId>,
     /// The importance of the moment, from 1 to 100.
     pub weight: u8,
     /// One to three words, for a timeline.
     pub label: String,
     /// The part that the story plays in the outcome of an action.
     pub role: topic::Role,
+}
+
+/// A value that is equal for stories that repeat each other, whatever their words.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct StoryKind {
+    topic: Topic,
+    process: Option<ProcId>,
+}
+
+impl Story {
+    /// Returns its kind.
+    pub fn kind(&self) -> StoryKind {
+        StoryKind { topic: self.topic.row().repeats.unwrap_or(self.topic), process: self.process }
+    }
 }
 
 /// Returns the story of a hop; none if the previous one still applies.
@@ -78,25 +96,34 @@ pub fn story(names: Names<'_>, hop: &Hop) -> Option<Story> {
         });
         if let Some(template) = found
             // Among equal weights the first event wins, because the later ones follow from it.
-            && best.as_ref().is_none_or(|(_, best)| template.topic.weight > best.topic.weight)
+            && best.as_ref().is_none_or(|(_, best)| template.topic.row().weight > best.topic.row().weight)
         {
             best = Some((cx, template));
         }
     }
     let (cx, template) = best?;
-    let Template { topic: Topic { weight, fault, label, role }, text, words } = template;
+    let Template { topic, text, words } = template;
+    let Row { weight, fault, label, role, .. } = topic.row();
     let caption = match text {
         Some(text) => words::write(&cx, text, &words).build(),
         None => super::event(names, cx.event),
     };
-    let label = match label {
-        Label::Fixed(label) => label.to_owned(),
+    let (label, process) = match label {
+        Label::Fixed(label) => (label.to_owned(), None),
         Label::OfProcess(does) => {
             let named = words.iter().find_map(|word| word.process(&cx));
-            format!("{} {does}", names.world().short_name(named.unwrap_or(cx.event.place)))
+            let process = named.unwrap_or(cx.event.place);
+            (format!("{} {does}", names.world().short_name(process)), Some(process))
         }
     };
-    Some(Story { caption: Caption { class: hop.class, fault, ..caption }, weight, label, role })
+    Some(Story {
+        caption: Caption { class: hop.class, fault, ..caption },
+        topic,
+        process,
+        weight,
+        label,
+        role,
+    })
 }
 
 /// An event and its step.

@@ -4,14 +4,14 @@ use windtunnel_engine::world::results::Reason;
 use windtunnel_engine::world::{Group, Obstacle, Outage, StreamName};
 
 use super::Context;
+use super::Topic::NoResponders;
 use super::template::{Template, tell};
-use super::topic::NO_RESPONDERS;
 use super::words::Word;
 
 /// Returns the story of such a publish to a subject. It names no cause that is not known.
 pub(super) fn publish<'a>(cx: &Context<'a>, subject: &'a str) -> Option<Template<'a>> {
     with_cause(cx, subject)
-        .or_else(|| tell!(NO_RESPONDERS, "{} gets an error at once: no responders", Word::Me))
+        .or_else(|| tell!(NoResponders, "{} gets an error at once: no responders", Word::Me))
 }
 
 fn with_cause<'a>(cx: &Context<'a>, subject: &'a str) -> Option<Template<'a>> {
@@ -23,7 +23,7 @@ fn with_cause<'a>(cx: &Context<'a>, subject: &'a str) -> Option<Template<'a>> {
     let stream = |it: &'a StreamName| Word::Stream(it.cluster, &it.name);
     match obstacle {
         Obstacle::NoStreamForSubject => tell!(
-            NO_RESPONDERS,
+            NoResponders,
             "No stream listens for {}, so {} gets an error at once: no responders",
             Word::The(subject),
             me
@@ -32,7 +32,7 @@ fn with_cause<'a>(cx: &Context<'a>, subject: &'a str) -> Option<Template<'a>> {
             Outage::NoQuorum { group: Group::Stream(name), .. }
             | Outage::Electing { group: Group::Stream(name) },
         ) => tell!(
-            NO_RESPONDERS,
+            NoResponders,
             "{} has no leader, so {} gets an error at once: no responders",
             stream(name),
             me
@@ -42,7 +42,7 @@ fn with_cause<'a>(cx: &Context<'a>, subject: &'a str) -> Option<Template<'a>> {
             | Outage::RegionsApart { affected: Some(name), .. }
             | Outage::RegionDown { affected: Some(name), .. },
         ) => tell!(
-            NO_RESPONDERS,
+            NoResponders,
             "{} cannot reach the leader of {}, so {} gets an error at once: no responders",
             Word::Who(world.connected_to(cx.event.place)?),
             stream(name),

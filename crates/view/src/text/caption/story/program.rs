@@ -13,7 +13,7 @@ use windtunnel_engine::world::{NodeInput, Note};
 use super::key_change::KeyChange;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 use crate::base::traffic_class::is_api;
 use crate::model::caption_builder::inbox_owner;
 use crate::query::causes::causes;
@@ -29,36 +29,36 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     match &cx.event.kind {
         EventKind::Input(NodeInput::Program(input)) => match input {
             ProgramInput::Run { language, .. } => {
-                tell!(topic::PROGRAM_RUNS, "{} runs your {}", me, Word::Said(language.label()))
+                tell!(Topic::ProgramRuns, "{} runs your {}", me, Word::Said(language.label()))
             }
             ProgramInput::Interrupt => {
-                tell!(topic::INTERRUPTED, "{} is interrupted, as if by Ctrl+C", me)
+                tell!(Topic::Interrupted, "{} is interrupted, as if by Ctrl+C", me)
             }
-            ProgramInput::End { .. } => tell!(topic::PROGRAM_ENDS, "{} ends", me),
+            ProgramInput::End { .. } => tell!(Topic::ProgramEnds, "{} ends", me),
             ProgramInput::Reply(_) => None,
         },
         EventKind::Note(Note::Client(client::Note::Program(note))) => match note {
             ProgramNote::Sends { .. } => None,
             ProgramNote::Prints(text) => {
                 let line = text.lines().map(str::trim).find(|line| !line.is_empty())?;
-                tell!(topic::PRINTS, "{} prints {}", me, Word::Value(line.as_bytes()))
+                tell!(Topic::Prints, "{} prints {}", me, Word::Value(line.as_bytes()))
             }
             ProgramNote::Done { failed: true } if !program.is_interrupted() => {
-                tell!(topic::PROGRAM_FAILS, "The code of {} ends with an error", me)
+                tell!(Topic::ProgramFails, "The code of {} ends with an error", me)
             }
             ProgramNote::Done { .. } => {
-                tell!(topic::PROGRAM_DONE, "{} has reached the end of its code", me)
+                tell!(Topic::ProgramDone, "{} has reached the end of its code", me)
             }
         },
         EventKind::Note(Note::Client(client::Note::Connected { server })) => {
-            tell!(topic::CONNECTED, "{} connects to {}", me, Word::Who(*server))
+            tell!(Topic::Connected, "{} connects to {}", me, Word::Who(*server))
         }
         EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => publishes(message),
         EventKind::Sent { frame: Frame::Client(ClientOp::Sub { subject, .. }), .. } => {
             if inbox_owner(subject).is_some() {
                 return None;
             }
-            tell!(topic::SUBSCRIBE, "{} subscribes to {}", me, Word::Code(subject))
+            tell!(Topic::Subscribe, "{} subscribes to {}", me, Word::Code(subject))
         }
         EventKind::Arrived { sent, .. } => match cx.names().sent(*sent)?.frame {
             Frame::Server(ServerOp::Msg { message, .. }) => receives(cx, *sent, message),
@@ -78,23 +78,23 @@ fn publishes(message: &Message) -> Option<Template<'_>> {
         let seq = Word::Number(delivery.stream_seq);
         return match message.payload.get(..4) {
             None | Some(b"+ACK") => {
-                tell!(topic::WORK_DONE, "{} sends the ack for message {}", me, seq)
+                tell!(Topic::WorkDone, "{} sends the ack for message {}", me, seq)
             }
-            Some(b"-NAK") => tell!(topic::NAK, "{} sends a NAK for message {}", me, seq),
-            Some(b"+TER") => tell!(topic::TERM, "{} answers message {} with a term", me, seq),
-            _ => tell!(topic::KEEPS_WORKING, "{} is still working on message {}", me, seq),
+            Some(b"-NAK") => tell!(Topic::Nak, "{} sends a NAK for message {}", me, seq),
+            Some(b"+TER") => tell!(Topic::Term, "{} answers message {} with a term", me, seq),
+            _ => tell!(Topic::KeepsWorking, "{} is still working on message {}", me, seq),
         };
     }
     match SubjectKind::parse(subject) {
         Some(SubjectKind::Meta { .. }) => {
-            tell!(topic::UPLOAD, "{} stores the description of {}", me, Word::Name(subject))
+            tell!(Topic::Upload, "{} stores the description of {}", me, Word::Name(subject))
         }
-        Some(_) => tell!(topic::CHUNK_UPLOAD, "{} uploads a chunk", me),
+        Some(_) => tell!(Topic::ChunkUpload, "{} uploads a chunk", me),
         None if is_api(subject) => asks(subject),
         // Any other JetStream subject is flow control, which has no story.
         None if subject.starts_with("$JS.") => None,
-        None if inbox_owner(subject).is_some() => tell!(topic::REPLY, "{} answers the request", me),
-        None => tell!(topic::PUBLISH, "{} publishes to {}", me, Word::Code(subject)),
+        None if inbox_owner(subject).is_some() => tell!(Topic::Reply, "{} answers the request", me),
+        None => tell!(Topic::Publish, "{} publishes to {}", me, Word::Code(subject)),
     }
 }
 
@@ -103,21 +103,21 @@ fn asks(subject: &str) -> Option<Template<'_>> {
     let me = Word::Me;
     if let Some(at) = subject.find(".$KV.") {
         return tell!(
-            topic::PROGRAM_READS_KEY,
+            Topic::ProgramReadsKey,
             "{} reads {}",
             me,
             Word::Name(subject.get(at + 1..)?)
         );
     }
     let topic = if subject.contains(".INFO") || subject.contains(".NAMES") {
-        topic::API_LOOKUP
+        Topic::ApiLookup
     } else {
-        topic::API_REQUEST
+        Topic::ApiRequest
     };
     match subject.split_once(".CONSUMER.MSG.NEXT.") {
         Some((_, names)) => {
             let consumer = Word::Code(names.rsplit('.').next()?);
-            tell!(topic::FETCH, "{} asks the consumer {} for messages", me, consumer)
+            tell!(Topic::Fetch, "{} asks the consumer {} for messages", me, consumer)
         }
         None => {
             tell!(topic, "{} asks the JetStream API: {}", me, Word::Api(subject))
@@ -134,26 +134,26 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
             return match kv::Operation::from_message(message) {
                 // A list of keys asks for headers only.
                 kv::Operation::Put if message.header("Nats-Msg-Size").is_some() => {
-                    tell!(topic::PROGRAM_SEES_KEY, "{} sees the key {}", me, key)
+                    tell!(Topic::ProgramSeesKey, "{} sees the key {}", me, key)
                 }
                 kv::Operation::Put => tell!(
-                    topic::PROGRAM_SEES_KEY,
+                    Topic::ProgramSeesKey,
                     "{} sees that {} is {}",
                     me,
                     key,
                     Word::Value(&message.payload)
                 ),
-                _ => tell!(topic::PROGRAM_SEES_KEY, "{} sees that {} is gone", me, key),
+                _ => tell!(Topic::ProgramSeesKey, "{} sees that {} is gone", me, key),
             };
         }
         (Some(_), _) => return None,
         (None, Some(from)) => {
             let what = Word::Item(subject, from.stream_seq);
             return match from.deliveries {
-                0 | 1 => tell!(topic::DELIVERY_RECEIVED, "{} gets {}", me, what),
+                0 | 1 => tell!(Topic::DeliveryReceived, "{} gets {}", me, what),
                 _ => {
                     tell!(
-                        topic::RECEIVED_AGAIN,
+                        Topic::ReceivedAgain,
                         "{} gets {}. This is delivery number {}",
                         me,
                         what,
@@ -163,24 +163,20 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
             };
         }
         (None, None) if inbox_owner(subject).is_none() => {
-            return tell!(topic::RECEIVED, "{} gets a message on {}", me, Word::Code(subject));
+            return tell!(Topic::Received, "{} gets a message on {}", me, Word::Code(subject));
         }
         (None, None) => {}
     }
     let request = request(cx, sent, subject);
     match kind_of_reply(message) {
         Reply::Stored(ack) if ack.duplicate => {
-            tell!(
-                topic::PROGRAM_KNOWN_ID,
-                "{} gets the ack: the stream had the message already",
-                me
-            )
+            tell!(Topic::ProgramKnownId, "{} gets the ack: the stream had the message already", me)
         }
         Reply::Stored(ack) => match request.and_then(KeyChange::from_message) {
             Some(change) => change.succeeded(),
             None => {
                 tell!(
-                    topic::ACK,
+                    Topic::Ack,
                     "{} gets the ack: it is stored as message {}",
                     me,
                     Word::Number(ack.seq)
@@ -188,25 +184,20 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
             }
         },
         Reply::Refused => {
-            tell!(topic::PROGRAM_REJECTED, "{} gets an error: {}", me, Word::Refusal(message))
+            tell!(Topic::ProgramRejected, "{} gets an error: {}", me, Word::Refusal(message))
         }
         // A library looks things up before it creates them, so this may be no news at all.
         Reply::ApiError => {
-            tell!(topic::PROGRAM_API_ERROR, "{} gets the answer: {}", me, Word::Refusal(message))
+            tell!(Topic::ProgramApiError, "{} gets the answer: {}", me, Word::Refusal(message))
         }
         Reply::NoResponders if message.status().is_some_and(|(code, _)| code == 503) => {
-            tell!(topic::PROGRAM_NO_RESPONDERS, "{} gets an error at once: no responders", me)
+            tell!(Topic::ProgramNoResponders, "{} gets an error at once: no responders", me)
         }
         _ if request.is_some_and(|request| !is_api(&request.subject)) => {
             if message.payload.is_empty() {
-                return tell!(topic::ANSWER_RECEIVED, "{} gets an empty answer", me);
+                return tell!(Topic::AnswerReceived, "{} gets an empty answer", me);
             }
-            tell!(
-                topic::ANSWER_RECEIVED,
-                "{} gets the answer {}",
-                me,
-                Word::Value(&message.payload)
-            )
+            tell!(Topic::AnswerReceived, "{} gets the answer {}", me, Word::Value(&message.payload))
         }
         _ => None,
     }

@@ -7,14 +7,14 @@ use windtunnel_engine::nats::api::{self, StreamConfig, StreamSource};
 
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 use crate::query::fence::are_fenced;
 
 /// Returns the story of a stream that has just been updated.
 pub(super) fn stream<'a>(cx: &Context<'a>, stream: &'a Arc<str>) -> Option<Template<'a>> {
     let name = cx.stream(stream);
     change(cx, stream, name)
-        .or_else(|| tell!(topic::RECONFIGURED, "{} has a new configuration", name))
+        .or_else(|| tell!(Topic::Reconfigured, "{} has a new configuration", name))
 }
 
 fn change<'a>(cx: &Context<'a>, stream: &str, name: Word<'a>) -> Option<Template<'a>> {
@@ -23,14 +23,14 @@ fn change<'a>(cx: &Context<'a>, stream: &str, name: Word<'a>) -> Option<Template
     let new = hosted.stream.config();
     if old.mirror.is_some() && new.mirror.is_none() {
         return tell!(
-            topic::PROMOTED,
+            Topic::Promoted,
             "{} is promoted: it is no longer a mirror, and accepts messages directly",
             name
         );
     }
     if !are_fenced(&old.subjects) && !new.subjects.is_empty() && are_fenced(&new.subjects) {
         return tell!(
-            topic::FENCED,
+            Topic::Fenced,
             "{} is fenced: it keeps its messages, but accepts no new ones",
             name
         );
@@ -40,12 +40,12 @@ fn change<'a>(cx: &Context<'a>, stream: &str, name: Word<'a>) -> Option<Template
         found.map(|source| Word::Code(&source.name))
     };
     match (only_in(&new.sources, &old.sources), only_in(&old.sources, &new.sources)) {
-        (Some(added), None) => tell!(topic::SOURCE_ADDED, "{} now copies from {}", name, added),
+        (Some(added), None) => tell!(Topic::SourceAdded, "{} now copies from {}", name, added),
         (None, Some(gone)) => {
-            tell!(topic::SOURCE_REMOVED, "{} no longer copies from {}", name, gone)
+            tell!(Topic::SourceRemoved, "{} no longer copies from {}", name, gone)
         }
         (Some(changed), Some(_)) if has_same_origins(old, new) => tell!(
-            topic::SOURCE_ADDED,
+            Topic::SourceAdded,
             "{} treats its changed source {} as a new source",
             name,
             changed
@@ -66,14 +66,14 @@ fn limit<'a>(name: Word<'a>, old: &StreamConfig, new: &StreamConfig) -> Option<T
         return match api::limit(new.max_age) {
             Some(nanos) => {
                 tell!(
-                    topic::RECONFIGURED,
+                    Topic::Reconfigured,
                     "{} now keeps {} for {}",
                     name,
                     what,
                     Word::Wait(Span(nanos))
                 )
             }
-            None => tell!(topic::RECONFIGURED, "{} now keeps {} of any age", name, what),
+            None => tell!(Topic::Reconfigured, "{} now keeps {} of any age", name, what),
         };
     }
     if old.max_msgs == new.max_msgs {
@@ -81,8 +81,8 @@ fn limit<'a>(name: Word<'a>, old: &StreamConfig, new: &StreamConfig) -> Option<T
     }
     match api::limit(new.max_msgs) {
         Some(max_msgs) => {
-            tell!(topic::RECONFIGURED, "{} now keeps at most {}", name, Word::Some("", max_msgs))
+            tell!(Topic::Reconfigured, "{} now keeps at most {}", name, Word::Some("", max_msgs))
         }
-        None => tell!(topic::RECONFIGURED, "{} now keeps any number of messages", name),
+        None => tell!(Topic::Reconfigured, "{} now keeps any number of messages", name),
     }
 }

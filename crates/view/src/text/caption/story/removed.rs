@@ -15,7 +15,7 @@ use windtunnel_engine::world::results::Placement;
 use super::call::AppCall;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 use crate::query::stream_content::is_tombstone;
 
 /// Returns the story of the removal of `count` messages, beginning with `first`.
@@ -66,39 +66,39 @@ pub(super) fn removed<'a>(
                     None
                 }
                 1 if is_marker => {
-                    tell!(topic::MARKER_REMOVED, "The marker of {} is removed after {}", key, ttl)
+                    tell!(Topic::MarkerRemoved, "The marker of {} is removed after {}", key, ttl)
                 }
                 1 if watcher_gets_no_marker => tell!(
-                    topic::KEY_EXPIRES,
+                    Topic::KeyExpires,
                     "{} has not been written for {}, so it expires. This bucket stores no marker, so \
                      watchers are not notified",
                     key,
                     ttl
                 ),
                 1 => tell!(
-                    topic::KEY_EXPIRES,
+                    Topic::KeyExpires,
                     "{} has not been written for {}, so it expires",
                     key,
                     ttl
                 ),
                 _ if watcher_gets_no_marker => tell!(
-                    topic::KEY_EXPIRES,
+                    Topic::KeyExpires,
                     "{} values of {} expire. This bucket stores no marker, so watchers are not notified",
                     Word::Spelled(count),
                     name
                 ),
                 _ => {
-                    tell!(topic::KEY_EXPIRES, "{} values of {} expire", Word::Spelled(count), name)
+                    tell!(Topic::KeyExpires, "{} values of {} expire", Word::Spelled(count), name)
                 }
             }
         }
         (Removal::Age, _) => {
-            tell!(topic::TOO_OLD, "{} deletes {} because of its age limit", name, what)
+            tell!(Topic::TooOld, "{} deletes {} because of its age limit", name, what)
         }
         (Removal::Rollup, Some(SubjectKind::Key { .. })) => match just_stored? {
             purged if purged == subject => {
                 tell!(
-                    topic::KEY_PURGED,
+                    Topic::KeyPurged,
                     "{} is purged, and its old values are deleted: {}",
                     key,
                     what
@@ -106,7 +106,7 @@ pub(super) fn removed<'a>(
             }
             purged => {
                 tell!(
-                    topic::PURGE_HITS_OTHERS,
+                    Topic::PurgeHitsOthers,
                     "The purge of {} matches other keys as well, and deletes {}",
                     Word::Name(purged),
                     what
@@ -123,14 +123,14 @@ pub(super) fn removed<'a>(
         (Removal::Limit, _) if let Some(Limit::MessagesPerSubject(max_per_subject)) = limit => {
             match max_per_subject {
                 1 => tell!(
-                    topic::REMOVED_BY_LIMIT,
+                    Topic::RemovedByLimit,
                     "{} keeps only the newest message of {}, so it deletes {}",
                     name,
                     Word::Code(subject),
                     what
                 ),
                 _ => tell!(
-                    topic::REMOVED_BY_LIMIT,
+                    Topic::RemovedByLimit,
                     "{} keeps only the newest messages of {}, so it deletes {}",
                     name,
                     Word::Code(subject),
@@ -139,10 +139,10 @@ pub(super) fn removed<'a>(
             }
         }
         (Removal::Limit, _) => {
-            tell!(topic::REMOVED_BY_LIMIT, "{} is full, so it deletes {}, the oldest", name, what)
+            tell!(Topic::RemovedByLimit, "{} is full, so it deletes {}, the oldest", name, what)
         }
         (Removal::Consumed, _) if let Some(app) = foreign_acker(cx, &view, placement) => tell!(
-            topic::FOREIGN_ACK,
+            Topic::ForeignAck,
             "{} deletes {} by mistake: the ack from {} was meant for another region",
             name,
             what,
@@ -151,24 +151,24 @@ pub(super) fn removed<'a>(
         (Removal::Consumed, _) if config.retention == Retention::Interest => {
             let it = Word::Said(if count == 1 { "it" } else { "them" });
             tell!(
-                topic::NO_INTEREST_LEFT,
+                Topic::NoInterestLeft,
                 "No consumer needs {} any longer, so {} deletes {}",
                 what,
                 name,
                 it
             )
         }
-        (Removal::Consumed, _) => tell!(topic::CONSUMED, "{} deletes {}", name, what),
+        (Removal::Consumed, _) => tell!(Topic::Consumed, "{} deletes {}", name, what),
         (Removal::Purged, Some(SubjectKind::Chunk { .. })) => {
             let Call::Object(object) = &*AppCall::from_cause(cx)?.outermost().op.call else {
                 return None;
             };
             let object = Word::Code(&object.name);
-            tell!(topic::CHUNKS_REMOVED, "{} deletes the old chunks of {}", name, object)
+            tell!(Topic::ChunksRemoved, "{} deletes the old chunks of {}", name, object)
         }
         (Removal::Deleted | Removal::Purged, _) => {
             let verb = Word::Said(if count == 1 { "is" } else { "are" });
-            tell!(topic::MESSAGE_DELETED, "{} {} deleted from {}", what, verb, name)
+            tell!(Topic::MessageDeleted, "{} {} deleted from {}", what, verb, name)
         }
     }
 }

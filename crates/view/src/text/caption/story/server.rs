@@ -16,7 +16,7 @@ use super::removed::removed;
 use super::template::{Template, exact, tell};
 use super::words::Word;
 use super::{
-    Context, consumer, divergence, duplicate, reconfigured, stored_twice, topic, unanswered,
+    Context, Topic, consumer, divergence, duplicate, reconfigured, stored_twice, unanswered,
 };
 use crate::query::bucket::Loss;
 use crate::query::stream_content::{is_tombstone, newest};
@@ -36,12 +36,12 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         | Note::LostLeadership { .. }
         | Note::QuorumLost { .. } => election_story(cx, note),
         Note::StreamCreated { stream } if is_only_copy(cx, stream) => {
-            tell!(topic::STREAM_READY, "{} is ready", cx.stream(stream))
+            tell!(Topic::StreamReady, "{} is ready", cx.stream(stream))
         }
         Note::StreamUpdated { stream } if is_at_leader(cx, stream) => {
             reconfigured::stream(cx, stream)
         }
-        Note::Orphaned { .. } => exact(topic::STREAM_LOST),
+        Note::Orphaned { .. } => exact(Topic::StreamLost),
         Note::MembersChanged { group, members } if **group == *META => {
             if !cx.names().world().server(cx.event.place)?.meta()?.is_leader() {
                 return None;
@@ -49,7 +49,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             let [total, majority] =
                 [members.len(), members.len() / 2 + 1].map(|n| Word::Spelled(n as u64));
             tell!(
-                topic::META_GROUP_CHANGES,
+                Topic::MetaGroupChanges,
                 "The meta group has {} servers now, so a majority is {}",
                 total,
                 majority
@@ -61,14 +61,14 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             let count = Word::Spelled(members.len() as u64);
             match members.len() {
                 1 => tell!(
-                    topic::REPLICAS_CHANGE,
+                    Topic::ReplicasChange,
                     "{} has only {} replica now, on {}",
                     name,
                     count,
                     Word::All(members)
                 ),
                 _ => tell!(
-                    topic::REPLICAS_CHANGE,
+                    Topic::ReplicasChange,
                     "{} has {} replicas now, on {}",
                     name,
                     count,
@@ -78,24 +78,24 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         }
         Note::SnapshotInstalled { group, .. } => {
             tell!(
-                topic::CATCHES_UP,
+                Topic::CatchesUp,
                 "{} catches up: it gets a snapshot of {}",
                 me,
                 cx.stream(stream_of(cx, group)?)
             )
         }
         Note::JetStreamStopped { clients: 0 } => tell!(
-            topic::JETSTREAM_STOPS,
+            Topic::JetstreamStops,
             "{} stops its JetStream, and has no clients to wait for",
             me
         ),
         Note::JetStreamStopped { .. } => {
-            tell!(topic::JETSTREAM_STOPS, "{} stops its JetStream, and warns its clients", me)
+            tell!(Topic::JetstreamStops, "{} stops its JetStream, and warns its clients", me)
         }
-        Note::Traced { .. } => exact(topic::TRACED),
+        Note::Traced { .. } => exact(Topic::Traced),
         // Told only for the last server that had the stream.
         Note::StreamDeleted { stream, .. } if cx.view(stream).is_none() => {
-            tell!(topic::DELETED, "{} is deleted", Word::Code(stream))
+            tell!(Topic::Deleted, "{} is deleted", Word::Code(stream))
         }
         // Repeated actions of an application.
         Note::Proposed { .. } | Note::Appended { .. } if is_routine(cx, Prospect::Unknown) => None,
@@ -106,20 +106,20 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             let what = Word::The(subject);
             if cx.names().world().topology().clusters.len() > 1 {
                 return tell!(
-                    topic::TAKEN,
+                    Topic::Taken,
                     "{} accepts {}, and replicates it to its followers",
                     cx.stream(stream_of(cx, group)?),
                     what
                 );
             }
-            tell!(topic::REPLICATES, "{} replicates {} to {}", me, what, Word::Receivers)
+            tell!(Topic::Replicates, "{} replicates {} to {}", me, what, Word::Receivers)
         }
         Note::Appended { .. } => {
             let (subject, was_committed) = appended_subject(cx)?;
             if was_committed {
-                tell!(topic::CATCHES_UP, "{} catches up with the others", me)
+                tell!(Topic::CatchesUp, "{} catches up with the others", me)
             } else {
-                tell!(topic::REPLICATED, "{} has received {}", me, Word::The(subject))
+                tell!(Topic::Replicated, "{} has received {}", me, Word::The(subject))
             }
         }
         Note::Committed { .. } => {
@@ -134,7 +134,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         }
         Note::Duplicate { stream, seq } => {
             tell!(
-                topic::KNOWN_ID,
+                Topic::KnownId,
                 "{} already contains this message as message {}, and does not store it again",
                 cx.stream(stream),
                 Word::Number(*seq)
@@ -142,7 +142,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         }
         Note::Unwanted { stream, .. } => {
             tell!(
-                topic::NOT_KEPT,
+                Topic::NotKept,
                 "No consumer wants the message, so {} does not keep it",
                 cx.stream(stream)
             )
@@ -151,7 +151,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             Some(loss) => rejected_update(cx, stream, &loss),
             None => {
                 tell!(
-                    topic::REJECTED,
+                    Topic::Rejected,
                     "{} rejects the message: {}",
                     cx.stream(stream),
                     Word::Code(&error.description)
@@ -178,18 +178,18 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
     // With several clusters, the story that the stream takes the message is enough, so this one weighs less.
     let is_single_cluster = cx.names().world().topology().clusters.len() == 1;
     let by_majority =
-        if is_single_cluster { topic::STORED_BY_MAJORITY } else { topic::STORED_AFTER_TAKEN };
+        if is_single_cluster { Topic::StoredByMajority } else { Topic::StoredAfterTaken };
     match SubjectKind::parse(&message.subject) {
         Some(SubjectKind::Key { .. }) if Revision::from_message(message).reason().is_some() => {
             tell!(
-                topic::KEY_EXPIRES,
+                Topic::KeyExpires,
                 "{} has expired, and {} stores a marker in its place",
                 Word::Name(&message.subject),
                 stream_word
             )
         }
         Some(SubjectKind::Key { .. }) if copies == 1 => {
-            tell!(topic::STORED, "{} stores the change as revision {}", stream_word, revision)
+            tell!(Topic::Stored, "{} stores the change as revision {}", stream_word, revision)
         }
         Some(SubjectKind::Key { .. }) => {
             tell!(
@@ -213,7 +213,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
             };
             let total = app_call.op.upload_progress()?.1 - u64::from(upload.then.is_some());
             let topic =
-                if stored_chunks == total { topic::LAST_CHUNK_STORED } else { topic::CHUNK_STORED };
+                if stored_chunks == total { Topic::LastChunkStored } else { Topic::ChunkStored };
             tell!(
                 topic,
                 "{}: chunk {} of {} is stored",
@@ -225,10 +225,10 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
         Some(SubjectKind::Meta { .. }) => {
             let object = Word::Name(&message.subject);
             if ObjectInfo::read(&message.payload, Dialect::Python).is_ok_and(|it| it.deleted) {
-                tell!(topic::OBJECT_DELETED, "{} is deleted", object)
+                tell!(Topic::ObjectDeleted, "{} is deleted", object)
             } else {
                 tell!(
-                    topic::OBJECT_COMPLETE,
+                    Topic::ObjectComplete,
                     "The message that describes {} is stored as well, so the object is complete",
                     object
                 )
@@ -244,7 +244,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
             let what = Word::The(&message.subject);
             if copies == 1 {
                 return tell!(
-                    topic::STORED,
+                    Topic::Stored,
                     "{} stores {} as message {}",
                     stream_word,
                     what,
@@ -283,7 +283,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
     let [actual, expected] = [Word::Number(found), Word::Number(loss.expected)];
     if loss.expected == 0 && cx.message(stream, found).is_some_and(|it| is_tombstone(it)) {
         return tell!(
-            topic::CREATE_FINDS_MARKER,
+            Topic::CreateFindsMarker,
             "{} has no value, but it has a marker at revision {}. A create must expect that revision",
             key,
             actual
@@ -291,11 +291,11 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
     }
     match (writer(cx, stream, found), loss.expected) {
         (None, 0) => {
-            tell!(topic::CREATE_TOO_LATE, "{} already exists, so {} cannot create it", key, loser)
+            tell!(Topic::CreateTooLate, "{} already exists, so {} cannot create it", key, loser)
         }
         (Some(winner), 0) => {
             tell!(
-                topic::CREATE_TOO_LATE,
+                Topic::CreateTooLate,
                 "{} created {} first, so {} is too late",
                 Word::Who(winner),
                 key,
@@ -304,7 +304,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
         }
         (Some(winner), _) if winner == loss.by => {
             tell!(
-                topic::UPDATE_TOO_LATE,
+                Topic::UpdateTooLate,
                 "{} changed {} already. The update expected revision {} but found {}, so it is rejected",
                 loser,
                 key,
@@ -314,7 +314,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
         }
         (Some(winner), _) => {
             tell!(
-                topic::UPDATE_TOO_LATE,
+                Topic::UpdateTooLate,
                 "{} changed {} first. It is at revision {} now, so {}'s update of revision \
                  {} is rejected",
                 Word::Who(winner),
@@ -326,7 +326,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
         }
         (None, _) => {
             tell!(
-                topic::UPDATE_TOO_LATE,
+                Topic::UpdateTooLate,
                 "{} has changed, so {}'s update of revision {} is rejected",
                 key,
                 loser,

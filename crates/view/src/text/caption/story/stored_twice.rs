@@ -9,7 +9,7 @@ use windtunnel_engine::world::{Event, Note};
 use super::call::AppCall;
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 use crate::query::overlap::overlaps_of;
 
 /// Returns the story of a stored message, if it came from another region and a stream elsewhere has stored
@@ -50,7 +50,7 @@ pub(super) fn stored<'a>(
     let first = stored_by_overlap(found)?;
     let other = Word::Stream(first.other.cluster, first.other.name);
     tell!(
-        topic::STORED_IN_TWO_REGIONS,
+        Topic::StoredInTwoRegions,
         "{} stores {} too: it listens to {}, as {} does, and the leaf link carries that subject. Select \
          either stream to change this",
         cx.stream(stream),

@@ -9,7 +9,7 @@ use windtunnel_engine::world::results::Placement;
 
 use super::template::{Template, tell};
 use super::words::Word;
-use super::{Context, topic};
+use super::{Context, Topic};
 use crate::query::stream_content::StoredMessage;
 
 /// Returns the message that a stream has stored for a publish of the application `by`, if one has it.
@@ -78,7 +78,7 @@ pub(super) fn stored_after_all<'a>(
     // A new leader stores what the old one left, in the step of its election.
     if cx.step.server_note(|note| matches!(note, Note::Elected { .. }).then_some(())).is_some() {
         return tell!(
-            topic::STORED_AFTER_ALL,
+            Topic::StoredAfterAll,
             "{} leads {} now. {} is stored, although {} never got an ack",
             Word::Me,
             stream,
@@ -86,10 +86,5 @@ pub(super) fn stored_after_all<'a>(
             Word::Who(by)
         );
     }
-    tell!(
-        topic::STORED_AFTER_ALL,
-        "{} is stored, although {} never got an ack",
-        what,
-        Word::Who(by)
-    )
+    tell!(Topic::StoredAfterAll, "{} is stored, although {} never got an ack", what, Word::Who(by))
 }
