@@ -340,10 +340,8 @@ pub(super) fn explain_two_answers(
     cluster: ClusterId,
     request: &Request,
 ) -> Option<PublishCause> {
-    let is_ack =
-        |payload| serde_json::from_slice::<PubAck>(payload).is_ok_and(|ack| !ack.stream.is_empty());
     let [(_, first), (_, second)] = request.answers.as_slice() else { return None };
-    if !is_ack(&first.payload) || is_ack(&second.payload) {
+    if PubAck::in_answer(first).is_none() || PubAck::in_answer(second).is_some() {
         return None;
     }
     let subject = request.message.subject.to_string();

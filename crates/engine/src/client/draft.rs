@@ -59,6 +59,7 @@ impl Draft {
             reply: reply.or_else(|| self.reply.as_deref().map(Into::into)),
             headers,
             payload: payload.into(),
+            answered_by: None,
         }
     }
 }

@@ -67,7 +67,7 @@ impl Outcome {
         match self {
             Self::Refused(answer) => ApiError::in_response(&answer.payload),
             Self::Replies(answers) | Self::Acked { acks: answers, .. } => {
-                answers.iter().find_map(|answer| ApiError::in_response(&answer.payload))
+                answers.iter().find_map(ApiError::in_answer)
             }
             Self::Kv(Err(
                 KvError::WrongLast(error) | KvError::Exists(error) | KvError::Api(error),

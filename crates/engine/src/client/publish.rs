@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use crate::nats::api::ApiError;
 use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
 use super::open_op::{Next, OpenOp, Progress};
@@ -15,7 +16,7 @@ pub(super) fn is_no_responders(reply: &Message) -> bool {
 
 /// Returns whether an acknowledgement says that the message was not stored.
 pub(super) fn is_error(ack: &Message) -> bool {
-    ack.payload.starts_with(b"{\"error\"")
+    ApiError::in_response(&ack.payload).is_some()
 }
 
 impl OpRecord {

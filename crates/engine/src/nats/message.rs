@@ -17,12 +17,37 @@ pub struct Message {
     pub headers: Option<Headers>,
     /// The body, without headers; may be empty.
     pub payload: Bytes,
+    /// The sender, if the message is an answer of a server. It is not on the wire: only the simulation knows
+    /// it, since an application can send the same bytes.
+    pub answered_by: Option<Answerer>,
+}
+
+/// The part of a server that has sent an answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Answerer {
+    /// A stream, which acknowledges or rejects a publish.
+    Stream,
+    /// The JetStream API.
+    Api,
+    /// The tracing of messages, which reports a hop.
+    Trace,
 }
 
 impl Message {
     /// Creates a message without reply subject and headers.
     pub fn new(subject: impl Into<Subject>, payload: impl Into<Bytes>) -> Self {
-        Self { subject: subject.into(), reply: None, headers: None, payload: payload.into() }
+        Self {
+            subject: subject.into(),
+            reply: None,
+            headers: None,
+            payload: payload.into(),
+            answered_by: None,
+        }
+    }
+
+    /// Creates an answer of a server, without headers.
+    pub fn answer(by: Answerer, subject: impl Into<Subject>, payload: impl Into<Bytes>) -> Self {
+        Self { answered_by: Some(by), ..Self::new(subject, payload) }
     }
 
     /// Returns the message with this reply subject.

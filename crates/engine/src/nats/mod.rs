@@ -23,5 +23,5 @@ pub use headers::{
 };
 pub(crate) use id::nuid;
 pub use id::{hash_base62, hash8};
-pub use message::Message;
+pub use message::{Answerer, Message};
 pub use subject::Subject;

@@ -3,13 +3,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use bytes::Bytes;
-
 use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
 use crate::kernel::Span;
-use crate::nats::Message;
 use crate::nats::api::response::Response;
 use crate::nats::api::{ConsumerAdvisory, ConsumerResetResponse};
+use crate::nats::{Answerer, Message};
 
 use super::hosted::{ConsumerId, Effect, LocalConsumer, ReplicaRemoval};
 use super::meta::MetaCommand;
@@ -101,8 +99,7 @@ impl Server {
                         cx.because(note);
                     }
                     let headers = Some(headers);
-                    let payload = Bytes::new();
-                    self.publish(cx, &Message { subject: to, reply, headers, payload });
+                    self.publish(cx, &Message { reply, headers, ..Message::new(to, "") });
                     cx.because(cause);
                 }
                 Output::Propose(command) => {
@@ -118,7 +115,7 @@ impl Server {
                     let info = Some(hosted.complete(cx.now(), &self.cluster, *info));
                     let reset = ConsumerResetResponse { info, reset_seq };
                     let answer = Response::new("consumer_reset", reset).to_json();
-                    self.publish(cx, &Message::new(reply, answer));
+                    self.publish(cx, &Message::answer(Answerer::Api, reply, answer));
                 }
                 Output::Released { first, last } => {
                     self.with_led_stream(cx, &id.stream, |led, cx, cluster, effects| {

@@ -14,7 +14,7 @@ use crate::nats::api::response::{Response, StreamCreateResponse};
 use crate::nats::api::{
     ApiAudit, ApiError, ApiStats, SnapshotRequest, StreamInfo, TransferAdvisory,
 };
-use crate::nats::{Message, Subject};
+use crate::nats::{Answerer, Message, Subject};
 
 use super::answer::{Answer, AuditEntry, answer, refusal};
 use super::api::{Call, Gather, Outcome, Responder, check_body, info_response};
@@ -104,7 +104,7 @@ impl Front {
         let subject = Arc::clone(subject);
         let headers = message.headers.clone();
         let payload = message.payload.clone();
-        let request = Message { subject, reply: Some(reply), headers, payload };
+        let request = Message { subject, reply: Some(reply), headers, payload, answered_by: None };
         server.cluster.router.routes.announce(server.cx, RouteOp::system(request.clone()));
         request
     }
@@ -168,14 +168,10 @@ impl Front {
         // A second answer finds no request that waits for it.
         let Some(request) = self.requests.remove(&answer.subject) else { return };
         if let Some(reply) = &request.reply {
-            let Message { headers, payload, .. } = answer.clone();
-            let subject = Arc::clone(reply);
-            server.effects.push(Effect::Publish(Message {
-                subject,
-                reply: None,
-                headers,
-                payload,
-            }));
+            let message = Message::answer(Answerer::Api, Arc::clone(reply), answer.payload.clone());
+            server
+                .effects
+                .push(Effect::Publish(Message { headers: answer.headers.clone(), ..message }));
         }
         if Endpoint::parse(&request.subject).is_some() {
             if server.cluster.interest().has_interest(ApiAudit::SUBJECT) {

@@ -8,6 +8,7 @@ use crate::kernel::{
     Context, Digest, Fold, Loss, OneShotFault, Port, ProcId, ProcState, Process, ProcessTypes,
     Span, Stimulus, Time,
 };
+use crate::nats::api::PubAck;
 use crate::nats::protocol::{ClientOp, ServerOp};
 use crate::server::{self, Condition, Frame, Server, ServerConfig, ServerStimulus};
 
@@ -161,7 +162,8 @@ impl ProcessTypes for Node {
                 message.subject.starts_with("$JS.ACK.")
             }
             (OneShotFault::Lose, Frame::Server(ServerOp::Msg { message, .. })) => {
-                to_inbox(&message.subject) && message.payload.starts_with(br#"{"stream":"#)
+                to_inbox(&message.subject)
+                    && PubAck::in_answer(message).is_some_and(|ack| ack.error.is_none())
             }
             (OneShotFault::Twice, Frame::Client(ClientOp::Pub(message))) => {
                 !message.subject.starts_with("$JS.") && !to_inbox(&message.subject)

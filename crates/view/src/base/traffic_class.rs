@@ -3,8 +3,9 @@
 
 use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::{EventId, EventKind, Trace};
+use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
-use windtunnel_engine::nats::{Message, NO_RESPONDERS};
+use windtunnel_engine::nats::{Answerer, Message, NO_RESPONDERS};
 use windtunnel_engine::server::{self, Account, Frame, GatewayOp, LeafOp, RouteOp};
 use windtunnel_engine::world::{Event, Node, Note};
 
@@ -236,16 +237,9 @@ pub(crate) fn is_api(subject: &str) -> bool {
     })
 }
 
-/// The number of bytes at the start of a reply that are searched for an error.
-const ERROR_SEARCH_BYTES: usize = 200;
-
-/// Returns whether a reply from a stream or the JetStream API is an error. In an API reply, the `error` field
-/// comes directly after `type`.
+/// Returns whether a message is an error from a stream or the JetStream API.
 pub(crate) fn is_error(message: &Message) -> bool {
-    let head = &message.payload[..message.payload.len().min(ERROR_SEARCH_BYTES)];
-    let text = String::from_utf8_lossy(head);
-    text.starts_with("{\"error\":")
-        || text.split_once("\",\"").is_some_and(|(_, rest)| rest.starts_with("error\":"))
+    ApiError::in_answer(message).is_some()
 }
 
 /// Classifies a message that a client publishes.
@@ -261,29 +255,18 @@ fn classify_published(message: &Message) -> Class {
     }
 }
 
-/// Classifies a message to a reply inbox by its contents: a publish acknowledgement begins with the stream,
-/// an answer of the API with its type.
+/// Classifies an answer of a server; none for any other message.
 fn classify_reply(message: &Message) -> Option<Class> {
-    if !message.subject.starts_with("_INBOX.") && !message.subject.starts_with("_R_.") {
-        return None;
-    }
-    let text = message.text();
-    if message.status().is_some_and(|(code, _)| code == NO_RESPONDERS)
-        || text.starts_with(r#"{"type":"io.nats.jetstream.api"#)
-        || text.starts_with(TRACE_PREFIX)
-    {
-        Some(Class::ControlReply)
-    } else if text.starts_with(r#"{"stream":"#) {
-        Some(Class::Ack)
-    } else if text.starts_with(r#"{"error":"#) && text.contains(r#""stream":"#) {
-        Some(Class::Rejection)
-    } else {
-        None
+    match message.answered_by {
+        Some(Answerer::Stream) if is_error(message) => Some(Class::Rejection),
+        Some(Answerer::Stream) => Some(Class::Ack),
+        Some(Answerer::Api | Answerer::Trace) => Some(Class::ControlReply),
+        None if message.status().is_some_and(|(code, _)| code == NO_RESPONDERS) => {
+            Some(Class::ControlReply)
+        }
+        None => None,
     }
 }
-
-/// The prefix of the JSON payload of a message trace.
-pub(crate) const TRACE_PREFIX: &str = r#"{"server":{"#;
 
 /// Classifies a message that a server delivers to a client.
 fn classify_delivered(message: &Message) -> Class {
@@ -325,9 +308,21 @@ mod tests {
         Class::from_frame(&Frame::Client(ClientOp::Pub(Message::new(subject, "x"))))
     }
 
-    fn class_of_msg(subject: &str, text: &'static str) -> Class {
-        let message = Message::new(subject, text);
+    fn class_of_msg(message: Message) -> Class {
         Class::from_frame(&Frame::Server(ServerOp::Msg { sid: "1".into(), message }))
+    }
+
+    #[test]
+    fn replies_are_classified_by_their_sender() {
+        for (by, text, class) in [
+            (Answerer::Stream, r#"{"stream":"ORDERS","seq":1}"#, Class::Ack),
+            (Answerer::Stream, r#"{"error":{"code":503},"stream":"ORDERS"}"#, Class::Rejection),
+            (Answerer::Api, r#"{"type":"io.nats.jetstream.api.v1.x"}"#, Class::ControlReply),
+            (Answerer::Trace, r#"{"server":{"name":"n1"},"events":[]}"#, Class::ControlReply),
+        ] {
+            assert_eq!(class_of_msg(Message::answer(by, "my.inbox", text)), class);
+            assert_eq!(class_of_msg(Message::new("_INBOX.a.b", text)), Class::Deliver);
+        }
     }
 
     #[test]
@@ -338,15 +333,6 @@ mod tests {
         assert_eq!(class_of_pub("$JS.ACK.ORDERS.c.1.1.1.0.0"), Class::Ack);
         let nak = Message::new("$JS.ACK.ORDERS.c.1.1.1.0.0", "-NAK {\"delay\":5}");
         assert_eq!(Class::from_frame(&Frame::Client(ClientOp::Pub(nak))), Class::Rejection);
-        assert_eq!(class_of_msg("orders.new", "x"), Class::Deliver);
-        assert_eq!(class_of_msg("_INBOX.a.b", r#"{"stream":"ORDERS","seq":1}"#), Class::Ack);
-        let error = r#"{"error":{"code":503},"stream":"ORDERS","seq":0}"#;
-        assert_eq!(class_of_msg("_INBOX.a.b", error), Class::Rejection);
-        let info = r#"{"type":"io.nats.jetstream.api.v1.stream_info_response"}"#;
-        assert_eq!(class_of_msg("_INBOX.a.b", info), Class::ControlReply);
-        let trace = r#"{"server":{"name":"n1"},"events":[]}"#;
-        assert_eq!(class_of_msg("_INBOX.a.b", trace), Class::ControlReply);
-        assert_eq!(class_of_msg("_INBOX.a.b", "pong"), Class::Deliver);
         assert_eq!(Class::from_frame(&Frame::Client(ClientOp::Ping)), Class::Protocol);
         let leaf = |subject: &str, reply: Option<&str>| {
             let message = Message { reply: reply.map(Into::into), ..Message::new(subject, "x") };

@@ -69,7 +69,7 @@ fn done() -> String {
 }
 
 fn ack(message: &Message) -> Option<String> {
-    let ack: PubAck = go_json::from_slice(&message.payload).ok()?;
+    let ack = PubAck::in_answer(message)?;
     let duplicate = if ack.duplicate { ", a duplicate" } else { "" };
     let domain = ack.domain.map(|domain| format!(" of {domain}")).unwrap_or_default();
     Some(format!("sequence {} in {}{domain}{duplicate}", ack.seq, ack.stream))

@@ -106,6 +106,6 @@ fn named_by_message(message: &Message) -> Option<(Arc<str>, u64)> {
     if let Some(delivery) = Delivery::from_message(message) {
         return Some((delivery.stream, delivery.stream_seq));
     }
-    let ack = PubAck::parse(&message.payload).filter(|ack| ack.seq > 0)?;
+    let ack = PubAck::in_answer(message).filter(|ack| ack.seq > 0)?;
     Some((ack.stream.into(), ack.seq))
 }

@@ -138,6 +138,12 @@ impl Sourcing {
         let subject =
             matching.and_then(|(_, transform)| transform.as_ref()?.apply(&message.subject, rng));
         let subject = subject.map_or_else(|| message.subject.clone(), Subject::from);
-        Message { subject, reply: None, headers, payload: message.payload.clone() }
+        Message {
+            subject,
+            reply: None,
+            headers,
+            payload: message.payload.clone(),
+            answered_by: None,
+        }
     }
 }

@@ -79,7 +79,7 @@ impl Sourcing {
             let headers = (self.kind == Kind::Source).then(|| self.headers());
             let subject = subject.into();
             let reply = Some(reply);
-            return Message { subject, reply, headers, payload: Bytes::new() };
+            return Message { subject, reply, headers, payload: Bytes::new(), answered_by: None };
         }
         let prefix = external.map_or("", |external| &*external.deliver);
         let prefix = if prefix.is_empty() { "$JS" } else { prefix };
@@ -102,6 +102,7 @@ impl Sourcing {
             reply: Some(reply),
             headers: Some(headers),
             payload: to_json(&body),
+            answered_by: None,
         }
     }
 

@@ -6,6 +6,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::nats::Message;
+
 use super::Refusal;
 
 /// An error as `$JS.API` responses and publish acknowledgements carry it.
@@ -47,6 +49,12 @@ impl ApiError {
     /// Returns the error in an answer of the API or a publish acknowledgement, if it is one.
     pub fn in_response(payload: &[u8]) -> Option<Self> {
         serde_json::from_slice::<ErrorResponse>(payload).ok()?.error
+    }
+
+    /// Returns the error in a message, if a server has sent it. An application's reply is never one.
+    pub fn in_answer(message: &Message) -> Option<Self> {
+        message.answered_by?;
+        Self::in_response(&message.payload)
     }
 }
 

@@ -3,6 +3,8 @@
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
+use crate::nats::{Answerer, Message};
+
 use super::{ApiError, to_json, to_json_text};
 use crate::nats::go_json::is_default;
 
@@ -35,6 +37,14 @@ pub struct PubAck {
 }
 
 impl PubAck {
+    /// Returns the acknowledgement in a message, if a stream has sent it.
+    pub fn in_answer(message: &Message) -> Option<Self> {
+        if message.answered_by != Some(Answerer::Stream) {
+            return None;
+        }
+        Self::parse(&message.payload)
+    }
+
     /// Creates the acknowledgement of a stored message.
     pub fn stored(stream: &str, domain: Option<&str>, seq: u64) -> Self {
         Self { stream: stream.into(), domain: domain.map(Into::into), seq, ..Self::default() }

@@ -142,7 +142,13 @@ impl PendingMessage {
             .header_len
             .filter(|len| *len > 0)
             .map(|len| Headers::from_block(body.split_to(len)));
-        Message { subject: self.subject, reply: self.reply, headers, payload: body }
+        Message {
+            subject: self.subject,
+            reply: self.reply,
+            headers,
+            payload: body,
+            answered_by: None,
+        }
     }
 }
 

@@ -26,6 +26,7 @@ fn message() -> impl Strategy<Value = Message> {
             reply: reply.map(Into::into),
             headers: pairs.map(Headers::new),
             payload: Bytes::from(payload),
+            answered_by: None,
         },
     )
 }

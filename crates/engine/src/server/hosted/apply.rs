@@ -14,7 +14,7 @@ use crate::jetstream::stream::{
 use crate::kernel::{Rng, Time};
 use crate::nats::api::response::{StreamPurgeResponse, SuccessResponse};
 use crate::nats::api::{ApiError, Limit, PubAck, StreamAdvisory};
-use crate::nats::{Message, Subject};
+use crate::nats::{Answerer, Message, Subject};
 use crate::server::answer::{answer, refusal};
 use crate::server::cluster::Cluster;
 use crate::server::meta::Requester;
@@ -103,7 +103,7 @@ impl LedStream<'_> {
 /// Publishes messages to the publisher of a fast batch.
 fn reply_to_publisher(replies: FastReplies, effects: &mut Effects) {
     for (reply, text) in replies {
-        effects.push(Effect::Publish(Message::new(reply, text)));
+        effects.push(Effect::Publish(Message::answer(Answerer::Stream, reply, text)));
     }
 }
 
@@ -125,7 +125,11 @@ impl HostedStream {
         if let Some(reply) = reply
             && !self.stream.config().no_ack
         {
-            effects.push(Effect::Publish(Message::new(Arc::clone(reply), answer)));
+            effects.push(Effect::Publish(Message::answer(
+                Answerer::Stream,
+                Arc::clone(reply),
+                answer,
+            )));
         }
     }
 

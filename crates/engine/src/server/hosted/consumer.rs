@@ -12,7 +12,7 @@ use crate::nats::api::{
     ConsumerAdvisory, ConsumerConfig, ConsumerInfo, ConsumerInfoResponse, ConsumerResetResponse,
     ResetRequest, Storage,
 };
-use crate::nats::{Message, Subject};
+use crate::nats::{Answerer, Message, Subject};
 use crate::server::answer::{Answer, answer, refusal};
 use crate::server::cluster::{Cluster, without_status};
 use crate::server::meta::Requester;
@@ -378,7 +378,11 @@ impl LocalConsumer<'_> {
         if let (Err(error), Some(reply)) = (result, reply) {
             let answer =
                 Response::<ConsumerResetResponse>::error("consumer_reset", error).to_json();
-            effects.push(Effect::Publish(Message::new(Arc::clone(reply), answer)));
+            effects.push(Effect::Publish(Message::answer(
+                Answerer::Api,
+                Arc::clone(reply),
+                answer,
+            )));
         }
     }
 }

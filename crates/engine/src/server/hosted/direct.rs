@@ -36,7 +36,13 @@ impl HostedStream {
         let replies = self.replies(&subject_without_domain(&request.subject, domain), request);
         for DirectReply { headers, payload } in replies {
             let subject = Arc::clone(reply);
-            effects.push(Effect::Publish(Message { subject, reply: None, headers, payload }));
+            effects.push(Effect::Publish(Message {
+                subject,
+                reply: None,
+                headers,
+                payload,
+                answered_by: None,
+            }));
         }
     }
 

@@ -13,7 +13,9 @@ use crate::nats::api::{
     FeatureFlags, SERVER_VERSION, TraceEvent, TraceStep, TracedMessage, TracingServer, to_json,
 };
 use crate::nats::subject::{has_no_empty_token, is_literal};
-use crate::nats::{Headers, Message, Subject, TRACE_DEST, TRACE_DISABLED, TRACE_HOP, TRACE_ONLY};
+use crate::nats::{
+    Answerer, Headers, Message, Subject, TRACE_DEST, TRACE_DISABLED, TRACE_HOP, TRACE_ONLY,
+};
 
 use super::{Origin, Router, Target};
 
@@ -297,7 +299,8 @@ impl Router {
         };
         let event =
             TraceEvent { server, request: &trace.request, hops: trace.hops, events: &trace.steps };
-        let mut message = Message::new(Arc::clone(&trace.dest), to_json(&event));
+        let mut message =
+            Message::answer(Answerer::Trace, Arc::clone(&trace.dest), to_json(&event));
         if let Some(accept_encoding) = trace.accept_encoding.as_deref().map(str::to_ascii_lowercase)
         {
             let is_snappy = accept_encoding.contains("snappy") || accept_encoding.contains("s2");

@@ -278,7 +278,7 @@ impl Publishes {
         if self.attempts_with(&Correlation::Reply(Arc::clone(&message.subject))).next().is_none() {
             return;
         }
-        let answer = match (message.status(), PubAck::parse(&message.payload)) {
+        let answer = match (message.status(), PubAck::in_answer(message)) {
             (Some((NO_RESPONDERS, _)), _) => Answer::NoResponders,
             (_, Some(ack)) => Answer::Stream(Box::new(ack)),
             _ => return,

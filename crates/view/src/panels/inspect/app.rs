@@ -7,8 +7,8 @@ use windtunnel_engine::client::{
     Activity, Behaviour, Call, Client, Counters, OpId, OpRecord, Outcome,
 };
 use windtunnel_engine::kernel::{ProcId, ProcState};
-use windtunnel_engine::nats::Message;
-use windtunnel_engine::nats::api::PubAck;
+use windtunnel_engine::nats::api::{ApiError, PubAck};
+use windtunnel_engine::nats::{Answerer, Message};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, Input, Role, World};
 
@@ -371,16 +371,12 @@ fn outcome_text(outcome: &Outcome) -> String {
 
 /// Summarises a JetStream reply in a few words. Any other reply is only shortened.
 fn summarize_reply(reply: &Message) -> String {
-    let parsed = serde_json::from_slice::<serde_json::Value>(&reply.payload).ok();
-    let field = |name: &str| parsed.as_ref()?.get(name);
-    let error = field("error").and_then(|error| error.get("description")?.as_str());
-    let kind = field("type").and_then(|kind| kind.as_str()).unwrap_or_default();
-    if let Some(error) = error {
-        return format!("error: {error}");
+    if let Some(error) = ApiError::in_answer(reply) {
+        return format!("error: {}", error.description);
     }
-    match serde_json::from_slice::<PubAck>(&reply.payload) {
-        Ok(ack) if ack.seq > 0 => format!("stored in {} as message {}", ack.stream, ack.seq),
-        _ if kind.starts_with("io.nats.jetstream.api.") => "done".to_owned(),
+    match PubAck::in_answer(reply) {
+        Some(ack) if ack.seq > 0 => format!("stored in {} as message {}", ack.stream, ack.seq),
+        _ if reply.answered_by == Some(Answerer::Api) => "done".to_owned(),
         _ => short(&reply.text(), MAX_DATA_CHARS),
     }
 }

@@ -280,9 +280,7 @@ pub(crate) fn tag(frame: &Frame, class: Class) -> Option<String> {
             short(&api_name(&message.subject), MAX_TAG_CHARS)
         }
         Class::Ack => {
-            let ack = serde_json::from_slice::<PubAck>(&message.payload)
-                .ok()
-                .filter(|ack| ack.seq > 0)?;
+            let ack = PubAck::in_answer(message).filter(|ack| ack.seq > 0)?;
             format!("seq {}", ack.seq)
         }
         Class::Rejection => "rejected".to_owned(),

@@ -180,7 +180,7 @@ fn concerned_stream<'a>(
         return named(&delivery.stream);
     }
     if !is_from_app {
-        let acked = || named(&serde_json::from_slice::<PubAck>(&message.payload).ok()?.stream);
+        let acked = || named(&PubAck::in_answer(message)?.stream);
         return message.header("Nats-Stream").map_or_else(acked, named);
     }
     if let Some(rest) = message.subject.strip_prefix("$JS.API.DIRECT.GET.") {

@@ -225,8 +225,8 @@ pub(super) fn ended(out: CaptionBuilder, outcome: &Outcome) -> CaptionBuilder {
                 let out = out.fault().text(" gets an error: the stream rejected its message");
                 return error_text(out, refused);
             }
-            match acks.last().map(|ack| serde_json::from_slice::<PubAck>(&ack.payload)) {
-                Some(Ok(ack)) => out
+            match acks.last().and_then(PubAck::in_answer) {
+                Some(ack) => out
                     .text(" gets the ack: ")
                     .code(&ack.stream)
                     .text(&format!(" {} the message as sequence {}", has_or_already_has(&ack), ack.seq)),

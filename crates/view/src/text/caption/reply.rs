@@ -1,13 +1,9 @@
 //! Messages to reply inboxes: acknowledgements, errors, answers of the API.
 
-use std::sync::Arc;
-
-use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::{ApiError, PubAck};
-use windtunnel_engine::nats::protocol::ServerOp;
-use windtunnel_engine::server::Frame;
+use windtunnel_engine::nats::{Answerer, Message, NO_RESPONDERS};
 
-use crate::base::traffic_class::{Class, TRACE_PREFIX, is_error};
+use crate::base::traffic_class::is_error;
 use crate::model::caption_builder::CaptionBuilder;
 
 /// The kind of a message to a reply inbox.
@@ -31,21 +27,19 @@ pub(super) enum Reply {
 }
 
 pub(super) fn kind_of_reply(message: &Message) -> Reply {
-    let frame = Frame::Server(ServerOp::Msg { sid: Arc::from(""), message: message.clone() });
-    match Class::from_frame(&frame) {
-        Class::Rejection => Reply::Refused,
-        Class::Ack => match serde_json::from_slice::<PubAck>(&message.payload) {
-            Ok(ack) if ack.seq > 0 => Reply::Stored(ack),
-            _ => Reply::Refused,
+    match (message.answered_by, message.status()) {
+        (Some(Answerer::Stream), _) if is_error(message) => Reply::Refused,
+        (Some(Answerer::Stream), _) => match PubAck::in_answer(message) {
+            Some(ack) if ack.seq > 0 => Reply::Stored(ack),
+            // A message of a batch is confirmed before it has a sequence.
+            _ => Reply::Ordinary,
         },
-        Class::ControlReply if message.status().is_some() => Reply::NoResponders,
-        Class::ControlReply if message.payload.starts_with(TRACE_PREFIX.as_bytes()) => Reply::Trace,
-        Class::ControlReply if is_error(message) => Reply::ApiError,
-        Class::ControlReply => Reply::Api,
-        _ => match message.status() {
-            Some((code, text)) => Reply::Status(format!("{code} {text}")),
-            None => Reply::Ordinary,
-        },
+        (Some(Answerer::Api), _) if is_error(message) => Reply::ApiError,
+        (Some(Answerer::Api), _) => Reply::Api,
+        (Some(Answerer::Trace), _) => Reply::Trace,
+        (None, Some((NO_RESPONDERS, _))) => Reply::NoResponders,
+        (None, Some((code, text))) => Reply::Status(format!("{code} {text}")),
+        (None, None) => Reply::Ordinary,
     }
 }
 

@@ -4,7 +4,7 @@ use windtunnel_engine::client::Outcome;
 use windtunnel_engine::jetstream::raft::Message as Raft;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::protocol::ServerOp;
-use windtunnel_engine::nats::{Headers, Message};
+use windtunnel_engine::nats::{Answerer, Headers, Message};
 use windtunnel_engine::server::{Frame, META, RaftFrame, RouteOp};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::scenes::two_regions;
@@ -24,11 +24,12 @@ const INFO: &str = r#"{"type":"io.nats.jetstream.api.v1.stream_info_response","c
 const NOT_FOUND: &str = r#"{"type":"io.nats.jetstream.api.v1.stream_info_response","error":{"code":404,"err_code":10059,"description":"stream not found"}}"#;
 
 fn answer(text: &'static str) -> Message {
-    Message::new("_INBOX.a.b", text)
+    let by = if [INFO, NOT_FOUND].contains(&text) { Answerer::Api } else { Answerer::Stream };
+    Message::answer(by, "_INBOX.a.b", text)
 }
 
 fn status(code: u16, text: &str) -> Message {
-    answer("").with_headers(Headers::status_block(code, text, [("", ""); 0]))
+    Message::new("_INBOX.a.b", "").with_headers(Headers::status_block(code, text, [("", ""); 0]))
 }
 
 /// Returns what is said of a Raft message when it is sent, and when it arrives.

@@ -275,6 +275,7 @@ fn as_sent(stored: &StoredMessage, ack: Subject, headers_only: bool) -> Message 
         reply: Some(ack),
         headers: stored.headers.clone(),
         payload: stored.payload.clone(),
+        answered_by: None,
     };
     if headers_only {
         message.payload = Bytes::new();

@@ -165,7 +165,7 @@ fn looked_up<'a>(call: &'a Call, outcome: &Outcome) -> Option<Template<'a>> {
 
 /// Returns the error code of the last answer.
 fn error_code(answers: &[Message]) -> Option<u16> {
-    Some(ApiError::in_response(&answers.last()?.payload)?.code)
+    Some(ApiError::in_answer(answers.last()?)?.code)
 }
 
 /// Returns whether a server has had such a note since a time.
@@ -224,7 +224,7 @@ fn acked<'a>(
             Word::Refusal(refused)
         );
     }
-    let ack = serde_json::from_slice::<PubAck>(&last.payload).ok()?;
+    let ack = PubAck::in_answer(last)?;
     if ack.duplicate {
         return tell!(Topic::KnownIdAcked, "{} gets the ack: the stream had {} already", me, what);
     }

@@ -190,7 +190,7 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
         Reply::ApiError => {
             tell!(Topic::ProgramApiError, "{} gets the answer: {}", me, Word::Refusal(message))
         }
-        Reply::NoResponders if message.status().is_some_and(|(code, _)| code == 503) => {
+        Reply::NoResponders => {
             tell!(Topic::ProgramNoResponders, "{} gets an error at once: no responders", me)
         }
         _ if request.is_some_and(|request| !is_api(&request.subject)) => {
