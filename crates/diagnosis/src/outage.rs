@@ -32,8 +32,10 @@ const PAST: Tense = Tense { is: "was", are: "were", has: "had", needs: "needed",
 
 /// Explains an ongoing outage.
 pub(super) fn explain_current(world: &World, fault: world::Outage) -> Found<OutageCause> {
-    let explanation = explain(world, &fault, PRESENT);
-    let explanation = Explanation { text: capitalized_sentence(&explanation.text), ..explanation };
+    let mut explanation = explain(world, &fault, PRESENT);
+    if !begins_with_name(&fault) {
+        explanation.text = capitalized(&explanation.text);
+    }
     Found {
         moment: first_event(world, &fault),
         cause: OutageCause { fault: Some(fault), explanation },
@@ -98,10 +100,9 @@ pub(super) fn describe_denial(pattern: &str, from: &str, to: &str) -> Explanatio
     Explanation::new(format!("The leaf link from {from} to {to} denies `{pattern}`."))
 }
 
-/// Begins a sentence with a capital letter, unless it begins with a name.
-fn capitalized_sentence(text: &str) -> String {
-    let has_article = text.starts_with("the ") || text.starts_with("no ");
-    if has_article { capitalized(text) } else { text.to_owned() }
+/// Returns whether the explanation of an outage begins with a name, which keeps its case.
+const fn begins_with_name(fault: &world::Outage) -> bool {
+    matches!(fault, world::Outage::NoServer { .. } | world::Outage::NotConnected { .. })
 }
 
 /// Returns the event with which an outage has begun, if there is a single one.

@@ -1,6 +1,7 @@
 //! A read-only view of a consumer: its replicas and their state.
 
 use std::collections::BTreeMap;
+use std::fmt;
 use std::sync::Arc;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
@@ -43,6 +44,24 @@ pub struct ConsumerReplica<'a> {
     pub is_leader: bool,
 }
 
+/// A stream for which a consumer reads its origin. It is displayed as "mirror COPY in eu".
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ServedStream<'a> {
+    /// Its name.
+    pub name: &'a str,
+    /// Its JetStream domain, if it has one.
+    pub domain: Option<&'a str>,
+    /// True for a mirror, false for a stream with sources.
+    pub is_mirror: bool,
+}
+
+impl fmt::Display for ServedStream<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", if self.is_mirror { "mirror " } else { "" }, self.name)?;
+        self.domain.map_or(Ok(()), |domain| write!(f, " in {domain}"))
+    }
+}
+
 impl<'a> ConsumerView<'a> {
     /// Returns the server that leads it: among the running ones that consider themselves its leader, the
     /// one with the highest term.
@@ -72,18 +91,20 @@ impl<'a> ConsumerView<'a> {
         self.config().is_some_and(|config| config.direct)
     }
 
-    /// Returns the mirror or the stream with sources that it serves, in words: "mirror COPY in eu".
-    pub fn serves(&self) -> Option<String> {
+    /// Returns the mirror or the stream with sources that it serves.
+    pub fn serves(&self) -> Option<ServedStream<'a>> {
         let metadata = &self.config().filter(|config| config.sourcing)?.metadata;
-        let entry = |kind: &str, field: &str| metadata.get(&format!("_nats.{kind}.{field}"));
-        // The metadata has `_nats.mirror.*` for a mirror, and `_nats.src.*` for a stream with sources.
-        let (kind, prefix) = match entry("mirror", "stream") {
-            Some(_) => ("mirror", "mirror "),
-            None => ("src", ""),
+        let entry = |kind: &str, field: &str| {
+            Some(metadata.get(&format!("_nats.{kind}.{field}"))?.as_str())
         };
-        let stream = entry(kind, "stream")?;
-        let domain = entry(kind, "domain").map(|domain| format!(" in {domain}"));
-        Some(format!("{prefix}{stream}{}", domain.unwrap_or_default()))
+        // The metadata has `_nats.mirror.*` for a mirror, and `_nats.src.*` for a stream with sources.
+        let is_mirror = entry("mirror", "stream").is_some();
+        let kind = if is_mirror { "mirror" } else { "src" };
+        Some(ServedStream {
+            name: entry(kind, "stream")?,
+            domain: entry(kind, "domain"),
+            is_mirror,
+        })
     }
 
     /// Returns its configuration, as the best replica has it.

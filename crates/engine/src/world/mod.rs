@@ -37,7 +37,7 @@ use crate::kernel::{EventId, Machine, Meter, ProcId, ProcState, Sim, Span, Time}
 use crate::server::Server;
 
 pub use burst::Burst;
-pub use consumer_view::{ConsumerReplica, ConsumerView};
+pub use consumer_view::{ConsumerReplica, ConsumerView, ServedStream};
 pub use input::{Consequence, FAULTS, Fault, FaultKind, Input, InputError, faults};
 pub use message_status::{Holder, MessageRef, MessageStatus, Statuses, StreamReader};
 pub use meta_view::MetaView;

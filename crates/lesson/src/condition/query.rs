@@ -32,12 +32,6 @@ pub enum Query {
     Result(Count),
 }
 
-/// Returns the word for a count of *Results*: its label with dashes, without a remark in brackets.
-fn result_name(count: Count) -> String {
-    let label = count.label();
-    label.split_once(" (").map_or(label, |(label, _)| label).to_lowercase().replace(' ', "-")
-}
-
 impl Query {
     /// Parses a query from its words.
     pub(crate) fn parse(words: &[&str]) -> Result<Self, String> {
@@ -51,10 +45,10 @@ impl Query {
             ("elapsed", _) => Err("elapsed stands alone: elapsed >= 5s".to_owned()),
             ("results", words) => {
                 let wanted = words.join(" ");
-                let names = Count::ALL.map(result_name);
-                let found = Count::ALL.into_iter().find(|count| result_name(*count) == wanted);
-                let known = names.iter().map(String::as_str);
-                found.map(Self::Result).ok_or_else(|| unknown("result", &wanted, known))
+                let found = Count::ALL.into_iter().find(|count| count.name() == wanted);
+                found
+                    .map(Self::Result)
+                    .ok_or_else(|| unknown("result", &wanted, Count::ALL.map(Count::name)))
             }
             ("event", [kind, words @ ..]) => {
                 let known = EVENTS.iter().find(|event| event.name == *kind);
@@ -191,7 +185,7 @@ impl fmt::Display for Query {
                 words.iter().try_for_each(|word| write!(f, " {word}"))
             }
             Self::Elapsed => f.write_str("elapsed"),
-            Self::Result(count) => write!(f, "results {}", result_name(*count)),
+            Self::Result(count) => write!(f, "results {}", count.name()),
             Self::Looked(thing) => write!(f, "looked {thing}"),
         }
     }

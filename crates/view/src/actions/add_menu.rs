@@ -1,7 +1,7 @@
 //! The entries of the menu *Add*: each with a few words on what it is for.
 
 use super::add_app::stream_of;
-use super::table::{ACTIONS, AppliesTo, MenuAction};
+use super::table::{self, MenuAction};
 use crate::base::entity::Entity;
 use crate::model::Stage;
 use crate::shapes::Icon;
@@ -24,22 +24,19 @@ pub struct AddMenuItem {
 /// The thing that an entry adds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AddTarget {
-    /// Whatever the cluster action with this label creates.
-    Action(&'static str),
-    /// A copy of the selected or the busiest stream, made by its action with this label.
-    Copy(&'static str),
+    /// Whatever this action of a cluster creates.
+    Action(MenuAction),
+    /// A copy of the selected or the busiest stream, made by this action of it.
+    Copy(MenuAction),
     /// An application of this kind (see [`windtunnel_engine::client::Behaviour::KINDS`]).
     App(&'static str),
 }
-
-/// The label of the action that links two regions.
-const ADD_LINK: &str = "Add link{regions}";
 
 impl AddTarget {
     /// Returns whether the entry can be used in the world that the stage shows.
     pub fn fits(self, stage: &Stage) -> bool {
         match self {
-            Self::Action(ADD_LINK) => stage.clusters.len() > 1,
+            Self::Action(table::ADD_LINK) => stage.clusters.len() > 1,
             Self::Copy(_) => self.action(stage).is_some(),
             Self::Action(_) | Self::App(_) => true,
         }
@@ -49,30 +46,28 @@ impl AddTarget {
     pub fn action(self, stage: &Stage) -> Option<(MenuAction, Entity)> {
         let is_plain_stream =
             |entity: &Entity| stream_of(entity).and_then(BucketKind::from_stream_name).is_none();
-        let (on, label, entity) = match self {
-            Self::Action(label) => (AppliesTo::Cluster, label, Entity::Cluster(ClusterId::FIRST)),
-            Self::Copy(label) => (
-                AppliesTo::Stream,
-                label,
-                stage.main_stream(|stream_row| is_plain_stream(&stream_row.entity))?.entity.clone(),
-            ),
-            Self::App(_) => return None,
-        };
-        Some((*ACTIONS.iter().find(|action| action.on == on && action.label == label)?, entity))
+        match self {
+            Self::Action(action) => Some((action, Entity::Cluster(ClusterId::FIRST))),
+            Self::Copy(action) => {
+                let origin = stage.main_stream(|stream_row| is_plain_stream(&stream_row.entity))?;
+                Some((action, origin.entity.clone()))
+            }
+            Self::App(_) => None,
+        }
     }
 }
 
-const fn copy(name: &'static str, label: &'static str, about: &'static str) -> AddMenuItem {
-    AddMenuItem { name, about, icon: Icon::Copy, adds: AddTarget::Copy(label) }
+const fn copy(name: &'static str, action: MenuAction, about: &'static str) -> AddMenuItem {
+    AddMenuItem { name, about, icon: Icon::Copy, adds: AddTarget::Copy(action) }
 }
 
 const fn form(
     name: &'static str,
-    label: &'static str,
+    action: MenuAction,
     icon: Icon,
     about: &'static str,
 ) -> AddMenuItem {
-    AddMenuItem { name, about, icon, adds: AddTarget::Action(label) }
+    AddMenuItem { name, about, icon, adds: AddTarget::Action(action) }
 }
 
 const fn app(
@@ -88,16 +83,26 @@ const fn app(
 pub const GROUPS: [(&str, &[AddMenuItem]); 2] = [("On the servers", ON_SERVERS), ("Apps", APPS)];
 
 const ON_SERVERS: &[AddMenuItem] = &[
-    form("Stream", "Create stream", Icon::Stream, "Stores messages in order"),
-    form("Work queue", "Create work queue", Icon::Queue, "Keeps each task until a worker acks it"),
-    form("Key-value bucket", "Create bucket", Icon::Key, "Keys with values, history and a TTL"),
-    form("Object store", "Create object store", Icon::Copy, "Files with metadata"),
-    copy("Mirror", "Mirror", "An exact copy of a stream"),
-    copy("Aggregate", "Use as source", "Collects, filters and renames from streams"),
-    form("Message", "Publish", Icon::Send, "Publish one by hand"),
-    form("Region", "Add region", Icon::Globe, "A distant cluster, linked to an existing one"),
-    form("Server", "Add server", Icon::Server, "Adds a server to a cluster"),
-    form("Link", ADD_LINK, Icon::Plug, "Connects two regions"),
+    form("Stream", table::CREATE_STREAM, Icon::Stream, "Stores messages in order"),
+    form(
+        "Work queue",
+        table::CREATE_WORK_QUEUE,
+        Icon::Queue,
+        "Keeps each task until a worker acks it",
+    ),
+    form(
+        "Key-value bucket",
+        table::CREATE_BUCKET,
+        Icon::Key,
+        "Keys with values, history and a TTL",
+    ),
+    form("Object store", table::CREATE_OBJECT_STORE, Icon::Copy, "Files with metadata"),
+    copy("Mirror", table::MIRROR_STREAM, "An exact copy of a stream"),
+    copy("Aggregate", table::USE_AS_SOURCE, "Collects, filters and renames from streams"),
+    form("Message", table::PUBLISH_IN_CLUSTER, Icon::Send, "Publish one by hand"),
+    form("Region", table::ADD_REGION, Icon::Globe, "A distant cluster, linked to an existing one"),
+    form("Server", table::ADD_SERVER, Icon::Server, "Adds a server to a cluster"),
+    form("Link", table::ADD_LINK, Icon::Plug, "Connects two regions"),
 ];
 
 const APPS: &[AddMenuItem] = &[
@@ -112,6 +117,7 @@ const APPS: &[AddMenuItem] = &[
 
 #[cfg(test)]
 mod tests {
+    use super::table::{ACTIONS, AppliesTo};
     use super::*;
     use windtunnel_engine::client::Behaviour;
 
@@ -121,9 +127,9 @@ mod tests {
             GROUPS.iter().flat_map(|(_, entries)| *entries).map(|entry| entry.adds).collect();
         let actions = ACTIONS.iter().filter(|action| action.on == AppliesTo::Cluster);
         let mut expected: Vec<AddTarget> =
-            actions.map(|action| AddTarget::Action(action.label)).collect();
+            actions.map(|action| AddTarget::Action(*action)).collect();
         expected.extend(Behaviour::KINDS.map(AddTarget::App));
-        expected.extend(["Mirror", "Use as source"].map(AddTarget::Copy));
+        expected.extend([table::MIRROR_STREAM, table::USE_AS_SOURCE].map(AddTarget::Copy));
         assert_eq!(listed.len(), expected.len());
         assert!(expected.iter().all(|adds| listed.contains(adds)), "{listed:?}");
     }

@@ -73,42 +73,62 @@ const SOURCE: &str = "stream add ?{aggregate} --source.stream={stream} --source.
 const SOURCE_NOTE: &str = "Enter the name of a new or existing stream. An existing stream gains a source \
     and keeps its other settings.";
 
+// The actions that the menu *Add* and dragging use too.
+pub(super) const CREATE_STREAM: MenuAction = action(
+    AppliesTo::Cluster,
+    "Create stream",
+    "stream add ?{new:EVENTS} --subjects=?{new:events}.> --retention=? --max-msgs=? --max-age=? \
+     --storage=? --cluster={placement} --replicas=?{replicas} --defaults",
+);
+pub(super) const CREATE_WORK_QUEUE: MenuAction = action(
+    AppliesTo::Cluster,
+    "Create work queue",
+    "stream add ?{new:TASKS} --subjects=?{new:tasks}.> --retention=work --storage=? \
+     --cluster={placement} --replicas=?{replicas} --defaults",
+);
+pub(super) const CREATE_BUCKET: MenuAction = action(
+    AppliesTo::Cluster,
+    "Create bucket",
+    "kv add ?{new:settings} --history=?5 --ttl=? --cluster={placement} --replicas=?{replicas} --storage=?",
+);
+pub(super) const CREATE_OBJECT_STORE: MenuAction = action(
+    AppliesTo::Cluster,
+    "Create object store",
+    "object add ?{new:files} --ttl=? --max-bucket-size=? --cluster={placement} --replicas=?{replicas}",
+);
+pub(super) const PUBLISH_IN_CLUSTER: MenuAction = action(AppliesTo::Cluster, "Publish", PUBLISH);
+pub(super) const ADD_REGION: MenuAction = action(
+    AppliesTo::Cluster,
+    "Add region",
+    "region add ?{new-region} --servers=?3 --link=?{link} --to=?{cluster} --latency=?40ms --force",
+);
+pub(super) const ADD_SERVER: MenuAction =
+    action(AppliesTo::Cluster, "Add server", "region add-server ?{cluster} --force");
+pub(super) const ADD_LINK: MenuAction = action(
+    AppliesTo::Cluster,
+    "Add link{regions}",
+    "region link ?{unlinked} ?{cluster} --link=?leaf --latency=?40ms",
+);
+pub(super) const MIRROR_STREAM: MenuAction = action(AppliesTo::Stream, "Mirror", MIRROR);
+pub(super) const MIRROR_OF_BUCKET: MenuAction = action(AppliesTo::Bucket, "Mirror", MIRROR_BUCKET);
+pub(super) const USE_AS_SOURCE: MenuAction = action(AppliesTo::Stream, "Use as source", SOURCE);
+pub(super) const ADD_SOURCE: MenuAction = action(
+    AppliesTo::Stream,
+    "Add source{others}",
+    "stream edit {stream} --source={=sources} --source.stream=?{other} --source.filter=? \
+     --source.transform=? --force",
+);
+
 /// All actions, the most usual ones of a kind first.
 pub const ACTIONS: &[MenuAction] = &[
-    action(
-        AppliesTo::Cluster,
-        "Create stream",
-        "stream add ?{new:EVENTS} --subjects=?{new:events}.> --retention=? --max-msgs=? --max-age=? \
-         --storage=? --cluster={placement} --replicas=?{replicas} --defaults",
-    ),
-    action(
-        AppliesTo::Cluster,
-        "Create work queue",
-        "stream add ?{new:TASKS} --subjects=?{new:tasks}.> --retention=work --storage=? \
-         --cluster={placement} --replicas=?{replicas} --defaults",
-    ),
-    action(
-        AppliesTo::Cluster,
-        "Create bucket",
-        "kv add ?{new:settings} --history=?5 --ttl=? --cluster={placement} --replicas=?{replicas} --storage=?",
-    ),
-    action(
-        AppliesTo::Cluster,
-        "Create object store",
-        "object add ?{new:files} --ttl=? --max-bucket-size=? --cluster={placement} --replicas=?{replicas}",
-    ),
-    action(AppliesTo::Cluster, "Publish", PUBLISH),
-    action(
-        AppliesTo::Cluster,
-        "Add region",
-        "region add ?{new-region} --servers=?3 --link=?{link} --to=?{cluster} --latency=?40ms --force",
-    ),
-    action(AppliesTo::Cluster, "Add server", "region add-server ?{cluster} --force"),
-    action(
-        AppliesTo::Cluster,
-        "Add link{regions}",
-        "region link ?{unlinked} ?{cluster} --link=?leaf --latency=?40ms",
-    ),
+    CREATE_STREAM,
+    CREATE_WORK_QUEUE,
+    CREATE_BUCKET,
+    CREATE_OBJECT_STORE,
+    PUBLISH_IN_CLUSTER,
+    ADD_REGION,
+    ADD_SERVER,
+    ADD_LINK,
     action(AppliesTo::LeafLink, "Deny subjects", "region deny {leaf} {hub} ?{denied}"),
     action(AppliesTo::Server, "Retire{dead}", "server cluster peer-remove {server} --force"),
     action(AppliesTo::Server, "Show details", "server info {server}"),
@@ -141,14 +161,9 @@ pub const ACTIONS: &[MenuAction] = &[
         "consumer add {stream} ?{new:workers} --filter=? --wait=?30s --max-deliver=? --max-pending=? --ack=? \
          --deliver=? --defaults",
     ),
-    action(AppliesTo::Stream, "Mirror", MIRROR),
-    action(AppliesTo::Stream, "Use as source", SOURCE),
-    action(
-        AppliesTo::Stream,
-        "Add source{others}",
-        "stream edit {stream} --source={=sources} --source.stream=?{other} --source.filter=? \
-         --source.transform=? --force",
-    ),
+    MIRROR_STREAM,
+    USE_AS_SOURCE,
+    ADD_SOURCE,
     action(
         AppliesTo::Stream,
         "Edit",
@@ -195,7 +210,7 @@ pub const ACTIONS: &[MenuAction] = &[
         "Edit",
         "kv edit {bucket} --history=?{=max_msgs_per_subject} --ttl=?{=max_age} --replicas=?{=num_replicas}",
     ),
-    action(AppliesTo::Bucket, "Mirror", MIRROR_BUCKET),
+    MIRROR_OF_BUCKET,
     action(AppliesTo::Bucket, "Move to region…{peers}", MOVE),
     action(AppliesTo::Bucket, "Compact", "kv compact {bucket} --force"),
     action(AppliesTo::Bucket, "Delete bucket", "kv del {bucket} --force"),
@@ -433,18 +448,13 @@ pub fn copy(world: &World, from: &Entity, to: &Entity, console_client: &str) -> 
     if from == to {
         return None;
     }
-    let (on, label, other) = match to {
-        Entity::Stream { .. } => (to, "Add source{others}", from),
-        Entity::Cluster(_) | Entity::Server(_) => (from, "Mirror", to),
+    let (on, actions, other) = match to {
+        Entity::Stream { .. } => (to, &[ADD_SOURCE][..], from),
+        Entity::Cluster(_) | Entity::Server(_) => {
+            (from, &[MIRROR_STREAM, MIRROR_OF_BUCKET][..], to)
+        }
         _ => return None,
     };
-    let kinds = kinds(world, on);
-    let mut menu_actions = ACTIONS.iter().filter(|action| kinds.contains(&action.on));
-    form(
-        world,
-        *menu_actions.find(|action| action.label == label)?,
-        on,
-        Some(other),
-        console_client,
-    )
+    let action = actions.iter().find(|action| kinds(world, on).contains(&action.on))?;
+    form(world, *action, on, Some(other), console_client)
 }

@@ -46,9 +46,14 @@ pub fn brief(span: Span) -> String {
     if span < Span::secs(1) {
         return span.to_string();
     }
-    let full = age(span);
-    let trimmed = full.trim_end_matches(" 0 min").trim_end_matches(" 0 s");
-    trimmed.replace(".0 s", " s")
+    let seconds = span.as_millis() / 1_000;
+    let has_tenths = span.as_millis() % 1_000 >= 100;
+    match seconds {
+        0..10 if !has_tenths => format!("{seconds} s"),
+        60..3_600 if seconds.is_multiple_of(60) => format!("{} min", seconds / 60),
+        3_600.. if (seconds / 60).is_multiple_of(60) => format!("{} h", seconds / 3_600),
+        _ => age(span),
+    }
 }
 
 /// Formats a remaining time, rounded up to whole seconds.

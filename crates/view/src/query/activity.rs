@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use windtunnel_engine::client::app_config::{Publisher, Source};
+use windtunnel_engine::client::app_config::{KvAppData, Publisher, Source};
 use windtunnel_engine::client::{Activity, App, Behaviour, Call, Client, Task};
 use windtunnel_engine::kernel::Time;
 
@@ -22,15 +22,16 @@ pub(crate) fn short_description(client: &Client, room: usize) -> Option<String> 
         Activity::Crashed { tasks } => tasks
             .first()
             .map_or_else(|| "crashed".to_owned(), |task| format!("crashed on {}", task.seq)),
-        Activity::Says { what } => match client.app()?.kv_data().map(|known| known.values) {
-            Some(values)
+        Activity::Says { what } => match client.app()?.kv_data() {
+            // The important part first: the rest may be cut off.
+            Some(KvAppData { leads: Some((revision, _)), .. }) => format!("leads, rev. {revision}"),
+            Some(KvAppData { values, .. })
                 if values.len() > 1
                     || (what.len() > MAX_FULL_SETTING_BYTES && !values.is_empty()) =>
             {
                 settings_summary(values, room)
             }
-            // The important part first: the rest may be cut off.
-            _ => what.replace("leader, revision ", "leads, rev. "),
+            _ => what.to_string(),
         },
         _ => return words(client),
     })

@@ -79,12 +79,15 @@ pub enum InputError {
     NotRunning(String),
 }
 
+/// The noun for a name that may also be that of a cluster.
+const PROCESS_OR_CLUSTER: &str = "process or cluster";
+
 impl World {
     /// Returns the process of this name. `what` is the noun for it in the error.
     pub(super) fn find(&self, what: &'static str, name: &str) -> Result<ProcId, InputError> {
         self.process(name).ok_or_else(|| {
             let mut known: Vec<&str> = self.names.keys().map(|name| &**name).collect();
-            if what.ends_with("cluster") {
+            if what == PROCESS_OR_CLUSTER {
                 known.extend(self.topology.clusters.iter().map(|cluster| &*cluster.name));
             }
             InputError::Unknown { what, name: name.to_owned(), known: known.join(", ") }
@@ -107,7 +110,7 @@ impl World {
         {
             return Ok(self.processes_of(cluster).collect());
         }
-        let what = if self.topology.links.is_empty() { "process" } else { "process or cluster" };
+        let what = if self.topology.links.is_empty() { "process" } else { PROCESS_OR_CLUSTER };
         Ok(vec![self.find(what, name)?])
     }
 

@@ -42,8 +42,9 @@ pub enum Count {
     Skipped,
 }
 
-/// A row of the table: the label and meaning of a count, and the rule for its messages.
+/// A row of the table: the name, label and meaning of a count, and the rule for its messages.
 struct Row {
+    name: &'static str,
     label: &'static str,
     meaning: &'static str,
     /// Returns the moment at which a message became part of the count, if it is. Always `None` for counts
@@ -79,6 +80,7 @@ impl Count {
     const fn row(self) -> Row {
         match self {
             Self::Published => Row {
+                name: "published",
                 label: "Published",
                 meaning: "Messages for a stream, bucket or object store. Retries are not counted. A \
                     message that appears in no other row is still waiting for a connection or an answer, \
@@ -86,11 +88,13 @@ impl Count {
                 moment: |message| message.client.is_some().then_some(message.published),
             },
             Self::Acknowledged => Row {
+                name: "acknowledged",
                 label: "Acknowledged",
                 meaning: "The publisher got an ack, at once or after a retry.",
                 moment: |message| message.is_acknowledged().then_some(message.answered),
             },
             Self::Rejected => Row {
+                name: "rejected",
                 label: "Rejected",
                 meaning: "The publisher got an error, and no retry got an ack. The message is not stored.",
                 moment: |message| {
@@ -98,6 +102,7 @@ impl Count {
                 },
             },
             Self::Unanswered => Row {
+                name: "unanswered",
                 label: "Unanswered",
                 meaning: "No answer came in time. The publisher cannot tell whether the message was stored.",
                 moment: |message| {
@@ -105,6 +110,7 @@ impl Count {
                 },
             },
             Self::StoredAnyway => Row {
+                name: "unanswered-but-stored",
                 label: "Unanswered but stored",
                 meaning: "The publisher got no answer, but the stream stored the message anyway.",
                 moment: |message| {
@@ -113,50 +119,59 @@ impl Count {
                 },
             },
             Self::Lost => Row {
+                name: "acknowledged-but-lost",
                 label: "Acknowledged but lost",
                 meaning: "No server has the message, not even in a mirror. Messages that retention \
                     removed do not count as lost.",
                 moment: |_| None,
             },
             Self::Unreachable => Row {
+                name: "only-on-unreachable-servers",
                 label: "Only on unreachable servers",
                 meaning: "Every server that has the message is down, paused or cut off from its cluster.",
                 moment: |_| None,
             },
             Self::Undone => Row {
+                name: "removed-but-not-done",
                 label: "Removed but not done",
                 meaning: "A work queue removed the task, but no worker that received it has acknowledged \
                     or terminated it.",
                 moment: TrackedMessage::removed_undone,
             },
             Self::Missed => Row {
+                name: "missed-by-a-copy",
                 label: "Missed by a copy",
                 meaning: "A mirror or source should have copied the message, but has continued without it \
                     and will never copy it.",
                 moment: |message| Some(message.missed.first()?.moment),
             },
             Self::StoredTwice => Row {
+                name: "stored-twice",
                 label: "Stored twice",
                 meaning: "A stream stored the same message under two or more sequence numbers.",
                 moment: |message| Some(message.second_placement()?.moment),
             },
             Self::DeliveredAgain => Row {
+                name: "delivered-again",
                 label: "Delivered again",
                 meaning: "A consumer received no ack for the message, and delivered the message again.",
                 moment: |message| message.redelivered,
             },
             Self::ProcessedTwice => Row {
+                name: "processed-twice",
                 label: "Processed twice (one consumer)",
                 meaning: "The workers of one consumer finished the message twice: they sent two acks.",
                 moment: TrackedMessage::second_ack,
             },
             Self::LostUpdates => Row {
+                name: "updates-lost",
                 label: "Updates lost",
                 meaning: "Another app read the key before this put, and then overwrote the value of this \
                     put.",
                 moment: |message| message.overwritten,
             },
             Self::LeftBehind => Row {
+                name: "left-behind",
                 label: "Left behind",
                 meaning: "The origin acknowledged the message, but the promoted mirror does not have it.",
                 moment: |message| {
@@ -165,22 +180,30 @@ impl Count {
                 },
             },
             Self::Diverged => Row {
+                name: "sequences-that-differ",
                 label: "Sequences that differ",
                 meaning: "The origin and the promoted mirror have different messages with this sequence \
                     number.",
                 moment: |_| None,
             },
             Self::Repeated => Row {
+                name: "repeated-by-workers",
                 label: "Repeated by workers",
                 meaning: "Workers finished the message in one stream, and again with their new consumer.",
                 moment: TrackedMessage::repeated_ack,
             },
             Self::Skipped => Row {
+                name: "skipped-by-workers",
                 label: "Skipped by workers",
                 meaning: "No worker has finished the message, and their new consumer starts after it.",
                 moment: |message| Some(message.skipped?.1),
             },
         }
+    }
+
+    /// Returns its name in the conditions of lessons, which stays when its label changes.
+    pub const fn name(self) -> &'static str {
+        self.row().name
     }
 
     /// Returns its name: "Stored twice".

@@ -9,10 +9,12 @@ use crate::world::{Fault, Input, World};
 const MAX_SPANS: usize = 200;
 
 /// A fault, from its injection until nothing of it is left.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct FaultSpan {
     /// What happened: "us-east/n1 is killed".
     pub text: Arc<str>,
+    /// The input that has injected it; none if it has followed from another fault.
+    pub input: Option<Arc<Input>>,
     /// Its beginning.
     pub from: Time,
     /// Its end; `None` while it lasts. A fault that is over at once ends at its beginning.
@@ -38,10 +40,7 @@ impl FaultSpans {
     /// Records an input that was just applied, if it injects or heals a fault.
     pub(super) fn read_input(&mut self, world: &World, input: &Input) {
         match input {
-            Input::Fault(fault) => self.update(world, Some(fault.sentence())),
-            Input::Link { a, b, .. } => {
-                self.update(world, Some(format!("the link {a} – {b} changes")))
-            }
+            Input::Fault(_) | Input::Link { .. } => self.update(world, Some(input)),
             Input::Grow(_)
             | Input::Restart { .. }
             | Input::Resume { .. }
@@ -53,9 +52,9 @@ impl FaultSpans {
         }
     }
 
-    /// Ends the spans whose faults are over, and begins one for those that are new. `injected` describes the
+    /// Ends the spans whose faults are over, and begins one for those that are new. `injected` is the
     /// input that has caused them.
-    pub(super) fn update(&mut self, world: &World, injected: Option<String>) {
+    pub(super) fn update(&mut self, world: &World, injected: Option<&Input>) {
         let mut unrecorded = world.faults();
         let now = world.now();
         if unrecorded.is_empty() && injected.is_none() && !self.is_any_active() {
@@ -67,9 +66,15 @@ impl FaultSpans {
             unrecorded.retain(|fault| !span.active.contains(fault));
             span.to = span.active.is_empty().then_some(now);
         }
-        if let Some(text) = injected.or_else(|| unrecorded.first().map(Fault::state)) {
+        let text = match injected {
+            Some(Input::Fault(fault)) => Some(fault.sentence()),
+            Some(Input::Link { a, b, .. }) => Some(format!("the link {a} – {b} changes")),
+            _ => unrecorded.first().map(Fault::state),
+        };
+        if let Some(text) = text {
+            let input = injected.cloned().map(Arc::new);
             let to = unrecorded.is_empty().then_some(now);
-            spans.push(FaultSpan { text: text.into(), from: now, to, active: unrecorded });
+            spans.push(FaultSpan { text: text.into(), input, from: now, to, active: unrecorded });
         }
         if spans.len() > MAX_SPANS
             && let Some(oldest) = spans.iter().position(|span| span.to.is_some())

@@ -80,4 +80,9 @@ impl Growth {
             Self::Retire { server } => format!("{server} is retired"),
         }
     }
+
+    /// Returns whether [`Self::sentence`] begins with a name, which keeps its case.
+    pub const fn begins_with_name(&self) -> bool {
+        !matches!(self, Self::AddRegion { .. } | Self::Deny { .. })
+    }
 }

@@ -150,7 +150,7 @@ impl Chart {
         let (_, original) = runs.all.first()?;
         let faults = shown.faults.iter().filter(|fault| {
             fault.to != Some(start)
-                || original.faults.iter().any(|earlier| earlier.text == fault.text)
+                || original.faults.iter().any(|earlier| earlier.input == fault.input)
         });
         let faults = faults.map(|fault| FaultBand {
             from: fault.from,

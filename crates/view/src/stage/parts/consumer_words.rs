@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::nats::api::{AckPolicy, ConsumerInfo};
-use windtunnel_engine::world::{ConsumerView, StreamView};
+use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
 
 use super::context::StageContext;
 use crate::base::entity::Entity;
@@ -66,21 +66,31 @@ pub(super) fn name(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> String 
     let watcher =
         Watcher::from_consumer(cx.names, consumer).filter(|watcher| watcher.app.is_some());
     let watcher = watcher.map(|watcher| watcher.text(cx.names));
-    watcher.or_else(|| sourcing_name(cx, consumer)).unwrap_or_else(|| consumer.name.to_string())
+    let sourcing = || Some(sourcing_name(cx, consumer, consumer.serves()?));
+    watcher.or_else(sourcing).unwrap_or_else(|| consumer.name.to_string())
+}
+
+/// Returns the name of the consumer of a mirror or source in another domain, without that domain.
+pub(super) fn short_name(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
+    let served = consumer.serves().filter(|served| served.domain.is_some())?;
+    Some(sourcing_name(cx, consumer, ServedStream { domain: None, ..served }))
 }
 
 /// Describes the consumer of a mirror or source: "feeds GLOBAL in analytics". It outlives a mirror that is
 /// promoted or a source that is removed, until it expires.
-fn sourcing_name(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
-    let served = consumer.serves()?;
+fn sourcing_name(
+    cx: StageContext<'_>,
+    consumer: &ConsumerView<'_>,
+    served: ServedStream<'_>,
+) -> String {
     let topology = cx.names.world().topology();
     let is_used = cx.flows.iter().any(|flow| {
         flow.origin_cluster.map(|at| topology.jetstream_of(at))
             == Some(topology.jetstream_of(consumer.cluster))
             && *flow.source.name == **consumer.stream
-            && served.split(' ').any(|word| *word == **flow.stream)
+            && *served.name == **flow.stream
     });
-    Some(format!("{} {served}", if is_used { "feeds" } else { "once fed" }))
+    format!("{} {served}", if is_used { "feeds" } else { "once fed" })
 }
 
 /// Returns what is wrong with a consumer, what it has done and what it has yet to do, the most important

@@ -4,7 +4,7 @@
 use windtunnel_engine::nats::api::ConsumerInfo;
 use windtunnel_engine::world::{ConsumerView, StreamView};
 
-use super::consumer_words::{consumers_in_use, entity, name, progress, shortened};
+use super::consumer_words::{consumers_in_use, entity, name, progress, short_name, shortened};
 use super::context::StageContext;
 use crate::base::palette::Token;
 use crate::model::{
@@ -127,10 +127,8 @@ fn carets(
         if n == selected.unwrap_or(0) {
             mark.floor = underline(rect, cells, best.consumer.ack_floor().sseq);
         }
-        let name = name(cx, consumer);
-        let words = [vec![name.clone()], progress(consumer, info.as_ref())].concat();
-        let short = name.split_once(" in ").map(|(short, _)| short.to_owned());
-        let texts: Vec<String> = shortened(&words).chain(short).collect();
+        let words = [vec![name(cx, consumer)], progress(consumer, info.as_ref())].concat();
+        let texts: Vec<String> = shortened(&words).chain(short_name(cx, consumer)).collect();
         placer.take(Rect::new(x - 5.0, y, 10.0, 10.0));
         mark.labels.extend(placer.label(label(rect, &mark, &texts)));
         marks.push(mark);

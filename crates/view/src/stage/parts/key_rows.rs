@@ -104,7 +104,7 @@ impl KeyColumns {
                 in_row(shown, row, self.value, style, tone),
             ],
             meta: key.last().map(|last| message_entity(owner, last.number())),
-            a11y: format!("{}: {}", key.name, value.trim_start_matches("= ")),
+            a11y: format!("{}: {}", key.name, value_or_state(key)),
             ..CardRow::default()
         };
         let h = (row.h - 3.0).min(22.0);
@@ -160,9 +160,18 @@ impl KeyColumns {
 fn value(key: &Key) -> (String, Token) {
     match key.last() {
         Some(last) if last.operation == Operation::Put => {
-            (format!("= {}", escaped(&last.message.payload, MAX_VALUE_CHARS)), Token::Text)
+            (format!("= {}", value_or_state(key)), Token::Text)
         }
-        last => (last.map_or("", bucket::state).to_owned(), Token::Muted),
+        _ => (value_or_state(key), Token::Muted),
+    }
+}
+
+fn value_or_state(key: &Key) -> String {
+    match key.last() {
+        Some(last) if last.operation == Operation::Put => {
+            escaped(&last.message.payload, MAX_VALUE_CHARS)
+        }
+        last => last.map_or("", bucket::state).to_owned(),
     }
 }
 

@@ -104,9 +104,8 @@ pub(super) fn fault_or_input(names: Names<'_>, event: &Event) -> Caption {
         EventKind::Input(NodeInput::Servers(_)) => out.process(names, me).text(" gets a new list of servers"),
         EventKind::Input(NodeInput::LameDuck) => out.process(names, me).text(" gets SIGUSR2: lame duck mode"),
         EventKind::Input(NodeInput::Configure(new)) => {
-            // Only an article is capitalised: the name of a cluster keeps its case.
             let sentence = new.growth.sentence();
-            out.text(&if sentence.starts_with("the ") { capitalized(&sentence) } else { sentence })
+            out.text(&if new.growth.begins_with_name() { sentence } else { capitalized(&sentence) })
         }
         EventKind::Input(NodeInput::Program(input)) => {
             out.process(names, me).text(describe_program_input(input))

@@ -2,20 +2,43 @@
 
 use windtunnel_engine::world::bucket::SubjectKind;
 
-/// The names of messages, by a token of their subject.
-const NOUNS: [(&str, &str); 4] =
-    [("orders", "order"), ("order", "order"), ("tasks", "task"), ("task", "task")];
+/// The everyday name of a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Noun {
+    Order,
+    Task,
+    Change,
+    Description,
+    Chunk,
+    Message,
+}
 
-/// Returns the everyday name of a message with this subject: "order", "change", "chunk".
-pub(super) fn noun(subject: &str) -> &'static str {
-    match SubjectKind::parse(subject) {
-        Some(SubjectKind::Key { .. }) => "change",
-        Some(SubjectKind::Meta { .. }) => "description",
-        Some(SubjectKind::Chunk { .. }) => "chunk",
-        None => {
-            let known = |token| NOUNS.iter().find(|(word, _)| *word == token);
-            subject.split('.').find_map(known).map_or("message", |(_, noun)| noun)
+impl Noun {
+    /// Returns the name of a message with this subject.
+    pub(super) fn from_subject(subject: &str) -> Self {
+        let known = |token| match token {
+            "orders" | "order" => Some(Self::Order),
+            "tasks" | "task" => Some(Self::Task),
+            _ => None,
+        };
+        match SubjectKind::parse(subject) {
+            Some(SubjectKind::Key { .. }) => Self::Change,
+            Some(SubjectKind::Meta { .. }) => Self::Description,
+            Some(SubjectKind::Chunk { .. }) => Self::Chunk,
+            None => subject.split('.').find_map(known).unwrap_or(Self::Message),
         }
+    }
+}
+
+/// Returns the word for a message with this subject: "order", "change", "chunk".
+pub(super) fn noun(subject: &str) -> &'static str {
+    match Noun::from_subject(subject) {
+        Noun::Order => "order",
+        Noun::Task => "task",
+        Noun::Change => "change",
+        Noun::Description => "description",
+        Noun::Chunk => "chunk",
+        Noun::Message => "message",
     }
 }
 
@@ -26,10 +49,9 @@ pub(super) fn is_chunk(subject: &str) -> bool {
 
 /// Returns the name of a message with its number: "task 3", "revision 3", "message 3".
 pub(super) fn numbered(subject: &str, seq: u64) -> String {
-    let noun = match noun(subject) {
-        "task" => "task",
-        "change" => "revision",
-        _ => "message",
-    };
-    format!("{noun} {seq}")
+    match Noun::from_subject(subject) {
+        Noun::Task => format!("task {seq}"),
+        Noun::Change => format!("revision {seq}"),
+        _ => format!("message {seq}"),
+    }
 }

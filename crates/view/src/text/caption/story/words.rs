@@ -13,7 +13,7 @@ use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 
 use super::Context;
-use super::nouns::{noun, numbered};
+use super::nouns::{Noun, noun, numbered};
 use crate::base::entity::Entity;
 use crate::base::format::{brief, escaped, link_properties, list, short, spelled};
 use crate::model::caption_builder::CaptionBuilder;
@@ -161,13 +161,15 @@ impl Word<'_> {
             Self::AfterStored(Some(span)) => format!(", {} later", brief(*span)),
             Self::Properties(spec) => link_properties(spec),
             Self::The(subject) => format!("the {}", noun(subject)),
-            Self::Some(subject, 0 | 1) if noun(subject) == "order" => "an order".to_owned(),
+            Self::Some(subject, 0 | 1) if Noun::from_subject(subject) == Noun::Order => {
+                "an order".to_owned()
+            }
             Self::Some(subject, 0 | 1) => format!("a {}", noun(subject)),
             Self::Some(subject, count) => format!("{} {}s", spelled(*count), noun(subject)),
             Self::Item(subject, seq) => numbered(subject, *seq),
             Self::Task(task) => {
                 let number = numbered(&task.subject, task.seq);
-                if number.starts_with("task") {
+                if Noun::from_subject(&task.subject) == Noun::Task {
                     number
                 } else {
                     format!("{number} of {}", task.stream)
