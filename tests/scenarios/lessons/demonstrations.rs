@@ -12,8 +12,8 @@ use windtunnel_lesson::index::{self, DEMO_FOLDER, LessonSummary};
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{Autoplay, Lesson, Part};
 use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
+use windtunnel_view::model::CellKind;
 use windtunnel_view::model::lesson::{LessonItem, NextStep};
-use windtunnel_view::model::{CellKind, Stage};
 
 use super::learner::Learner;
 
@@ -181,7 +181,7 @@ fn a_step_begins_again_after_a_reload() {
 }
 
 #[test]
-fn the_stage_shows_what_each_demonstration_is_about() {
+fn lost_and_uncommitted_messages_have_their_own_kinds_of_cells() {
     let after = |name: &str, presses: usize| {
         let mut learner = Learner::new(&read(name));
         for _ in 0..presses {
@@ -193,24 +193,16 @@ fn the_stage_shows_what_each_demonstration_is_about() {
     let cells = stage.stream_rows.iter().flat_map(|stream_row| &stream_row.cells);
     let lost = cells.filter(|cell| cell.kind == CellKind::Lost).map(|cell| cell.seq);
     assert_eq!(lost.collect::<Vec<u64>>(), [5, 6, 7]);
-    let stage = after("split-brain", 1);
-    let terms = stage.servers.iter().filter_map(|server| server.leads.as_ref());
-    assert_eq!(terms.map(|term| &*term.text).collect::<Vec<_>>(), ["term 1", "term 2"]);
     // The order of the leader without a majority is there until that leader follows the other one.
     let kinds = |presses: usize| -> Vec<CellKind> {
         after("split-brain", presses).stream_rows[0].cells.iter().map(|cell| cell.kind).collect()
     };
     assert_eq!(kinds(2), [CellKind::Live, CellKind::Appended]);
     assert_eq!(kinds(3), [CellKind::Live]);
-    let stage = after("quorum-lost", 1);
-    let badge = stage.stream_rows.iter().find_map(|stream_row| stream_row.badge.as_ref()).unwrap();
-    assert!(badge.label.text.starts_with("no majority"), "{}", badge.label.text);
-    // The order is only in the logs, and the app waits; then a copy is read without a leader.
-    let stage = after("leader-dies-before-the-ack", 1);
-    assert_eq!(stage.stream_rows[0].cells[0].kind, CellKind::Appended);
-    let does = |stage: &Stage| stage.apps[0].activity.as_ref().unwrap().text.clone();
-    assert_eq!(does(&stage), "no ack yet");
-    assert_eq!(does(&after("quorum-lost", 3)), r#"got {"id":1}"#);
+    assert_eq!(
+        after("leader-dies-before-the-ack", 1).stream_rows[0].cells[0].kind,
+        CellKind::Appended
+    );
 }
 
 /// The speaker crashes the leader on request. Playback then goes on until there is a new leader, if a

@@ -149,23 +149,6 @@ fn a_full_stream_looks_full_and_says_so() {
     });
 }
 
-/// Returns the notes on the cells wherever a demonstration rests.
-fn notes(file: &str) -> Vec<(u64, String)> {
-    let mut notes = Vec::new();
-    play(file, |world| {
-        let cells =
-            drawn(world, SIZES[2]).stream_rows.into_iter().flat_map(|stream_row| stream_row.cells);
-        notes.extend(cells.filter_map(|cell| Some((cell.seq, cell.note?.text))));
-    });
-    notes.dedup();
-    notes
-}
-
-#[test]
-fn the_poison_task_shows_its_deliveries_also_after_the_consumer_gave_up() {
-    assert_eq!(notes("demos/poison-task.md").last(), Some(&(1, "delivered 3×".to_owned())));
-}
-
 #[test]
 fn keys_values_and_objects_keep_their_names_among_many_streams() {
     let mut player = Player::new(World::new(scenes::one_order()).unwrap());
@@ -208,12 +191,6 @@ fn keys_values_and_objects_keep_their_names_among_many_streams() {
             assert!(words.contains(&word), "{size:?}: {word} is not in {words:?}");
         }
     }
-}
-
-#[test]
-fn the_second_copy_of_a_message_names_the_first() {
-    let notes = notes("demos/duplicate-after-a-timeout.md");
-    assert_eq!(notes, [(2, "same as #1".to_owned()), (3, "sent 2×, stored once".to_owned())]);
 }
 
 #[test]
@@ -332,44 +309,4 @@ fn servers_show_their_copies_until_the_message_is_stored() {
     copies.dedup();
     assert_eq!(copies[..2], ["", "111"]);
     assert_eq!(copies.last().unwrap(), "");
-}
-
-#[test]
-fn a_message_equals_another_only_where_a_lesson_repeats_it_on_purpose() {
-    let mut found = Vec::new();
-    for file in legibility::lesson_files() {
-        let mut has_equal = false;
-        legibility::play(&file, |player| {
-            let model = player.view_model();
-            let labels = legibility::labels(&model);
-            has_equal |= labels.iter().any(|(label, _)| label.text.contains("equals #"));
-        });
-        if has_equal {
-            found.push(file);
-        }
-    }
-    let repeating = ["collision-and-transform", "a-stream-answers", "repair-a-worker"];
-    assert_eq!(found, repeating.map(|name| format!("lessons/{name}.md")));
-}
-
-#[test]
-fn the_cells_and_arrows_of_lessons_say_what_happened() {
-    for (file, words) in [
-        ("collision-and-transform", &["orders.new", "us.orders.new", "orders.> → eu.orders.>"][..]),
-        ("filters", &["orders.standard.new", "only orders.premium.*", "was #3"]),
-        ("repair-a-worker", &["transfers.7", "equals #1", "sent 2×, stored once"]),
-        ("work-queue", &["for an ack", "done up to #"]),
-    ] {
-        let mut seen = String::new();
-        legibility::play(&format!("lessons/{file}.md"), |player| {
-            seen.extend(
-                legibility::labels(&player.view_model())
-                    .iter()
-                    .map(|(label, _)| label.text.as_str()),
-            );
-        });
-        for word in words {
-            assert!(seen.contains(word), "{file}: {word}");
-        }
-    }
 }

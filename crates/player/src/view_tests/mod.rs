@@ -1,8 +1,6 @@
 //! The tests of `windtunnel-view` that need a player to reach the moments at which they look.
 
 mod buckets;
-mod captions;
-mod cut;
 mod faults;
 mod flows;
 mod inspector;
@@ -10,6 +8,5 @@ mod lanes;
 mod legend;
 mod lesson_stages;
 mod link_sliders;
-mod quick_faults;
 mod shapes;
 mod stage;

@@ -61,3 +61,27 @@ pub fn quick_faults(stage: &Stage) -> Vec<Action> {
 fn short_name(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
 }
+
+#[cfg(test)]
+mod tests {
+    use windtunnel_engine::world::{World, scenes};
+
+    use super::*;
+    use crate::LayoutHints;
+    use crate::stage::layout::Slots;
+    use crate::stage::parts::{Attention, build};
+
+    #[test]
+    fn every_scene_has_quick_faults_that_are_possible() {
+        for scene in scenes::ALL {
+            let world = World::new((scene.topology)()).unwrap();
+            let stage =
+                build(&world, &mut Slots::default(), LayoutHints::default(), Attention::default());
+            let quick = quick_faults(&stage);
+            assert!(!quick.is_empty(), "{}", scene.name);
+            for action in quick {
+                assert_eq!(world.check(&action.input), Ok(()), "{}", action.label);
+            }
+        }
+    }
+}

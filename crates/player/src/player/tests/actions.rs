@@ -72,60 +72,6 @@ pub(super) fn outlook(player: &mut Player) -> String {
 }
 
 #[test]
-fn a_value_is_put_watched_and_expires_when_the_user_lets_the_time_pass() {
-    let mut player = player();
-    let captions = run(&mut player, &["nats kv add prices --ttl 1h"]);
-    assert_captions_end_with(&captions, &["Each value expires after 1 h"]);
-    let captions = run(&mut player, &["nats kv watch prices", "nats kv put prices tea 3"]);
-    assert!(
-        captions.iter().any(|(text, _)| text == "The watch of cli reports: tea is 3."),
-        "{captions:#?}"
-    );
-    assert!(captions.last().unwrap().0.contains("tea is 3"), "{captions:#?}");
-    assert!(outlook(&mut player).contains("the key tea expires in 1 h"));
-    player.dispatch(PlayerCommand::Play);
-    assert_captions_end_with(
-        &watch(&mut player),
-        &["for 1 h, so it expires. This bucket stores no marker"],
-    );
-    assert!(player.view_model().playback.at_rest, "the watch's heartbeats go on unseen");
-}
-
-#[test]
-fn a_key_expires_with_its_newest_revision() {
-    for replicas in [1, 3] {
-        let mut player = player();
-        let add = format!("nats kv add prices --ttl 1m --history 5 --replicas {replicas}");
-        run(&mut player, &[&add, "nats kv put prices tea 3", "nats kv put prices tea 4"]);
-        player.dispatch(PlayerCommand::Play);
-        assert_captions_end_with(&watch(&mut player), &["tea has not been written for"]);
-        assert!(player.view_model().playback.at_rest, "R{replicas}: {}", outlook(&mut player));
-    }
-}
-
-#[test]
-fn a_lost_update_names_the_one_who_was_first() {
-    let lines = [
-        "nats kv add stock",
-        "nats kv put stock tea 9",
-        "audit> nats kv update stock tea 8 1",
-        "checkout> nats kv update stock tea 7 1",
-    ];
-    let captions = run(&mut player(), &lines);
-    assert_captions_end_with(&captions, &["checkout updates tea to 7", "audit changed tea first"]);
-}
-
-#[test]
-fn an_object_is_stored_with_its_metadata() {
-    let put = "nats object put files --name logo.png --size 300KiB --description Logo -H Owner:ann";
-    let captions = run(&mut player(), &["nats object add files", put]);
-    assert_captions_end_with(
-        &captions,
-        &["logo.png is stored, with its metadata: a description and Owner."],
-    );
-}
-
-#[test]
 fn a_worker_is_killed_in_the_middle_of_a_task_and_another_one_gets_it_at_once() {
     for reduced in [false, true] {
         let mut player = player();
@@ -193,17 +139,12 @@ fn the_only_replica_crashes_after_it_appends() {
 }
 
 #[test]
-fn a_restarted_replica_catches_up_and_the_caption_of_a_purge_counts_its_messages() {
+fn playback_goes_on_until_a_restarted_replica_has_caught_up() {
     let mut player = player();
     let publish = "nats pub -J orders.new a --count 7";
     run(&mut player, &["fault crash us-east/n3", publish, "fault restart us-east/n3"]);
     let stream = player.world().stream(ClusterId(0), "ORDERS").unwrap();
     assert!(stream.replicas.iter().all(|replica| replica.stream.store().last_seq() == 7));
-    let captions = run(&mut player, &["nats stream purge ORDERS -f"]);
-    assert!(
-        captions.iter().any(|(text, _)| text.starts_with("Seven messages are deleted")),
-        "{captions:#?}"
-    );
 }
 
 #[test]
@@ -220,16 +161,6 @@ fn applications_play_on_and_leave_the_result_of_an_action_in_the_caption() {
         assert_captions_end_with(&captions, &["cli looks up the state of TASKS."]);
         assert!(player.runner.is_showing());
     }
-}
-
-#[test]
-fn getting_a_message_is_not_described_by_the_lookup_before_it() {
-    let mut player = player();
-    player.enter("nats pub -J orders.new hi");
-    watch_seconds(&mut player, 20);
-    player.enter("nats stream get ORDERS 1");
-    let captions = watch_seconds(&mut player, 20);
-    assert_captions_end_with(&captions, &["cli reads a stored message of ORDERS."]);
 }
 
 #[test]

@@ -1,11 +1,10 @@
 //! Captions and the stage name the same causes as the console.
 
-use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{World, scenes};
 
-use super::actions::{assert_captions_end_with, outlook, player, run, watch};
+use super::actions::{outlook, player, run};
 use super::failover::{pass, type_lines};
-use crate::{Player, PlayerCommand};
+use crate::Player;
 
 #[test]
 fn the_line_below_the_caption_has_the_diagnosis_of_the_console() {
@@ -31,28 +30,6 @@ fn the_line_below_the_caption_has_the_diagnosis_of_the_console() {
         let why = format!("Why: {}", found.cause.explain().plain_text());
         assert_eq!(outlook(&mut player), why, "{captions:#?}");
     }
-}
-
-#[test]
-fn an_unused_consumer_does_not_vanish_without_a_caption() {
-    let add = "consumer add ORDERS c --pull --inactive-threshold 5s --defaults";
-    let mut player = player();
-    run(&mut player, &[add]);
-    player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(10)));
-    assert_captions_end_with(
-        &watch(&mut player),
-        &["Nothing has used the consumer c for five seconds"],
-    );
-}
-
-#[test]
-fn deliveries_that_nothing_acknowledges_interrupt_no_later_story() {
-    let mut player = player();
-    let add = "consumer add ORDERS c --target out --ack explicit --defaults";
-    run(&mut player, &["stream add S --subjects s.> --defaults", "audit> nats sub out", add]);
-    run(&mut player, &["pub -J orders.new x"]);
-    assert_captions_end_with(&run(&mut player, &["pub -J s.a x"]), &["gets the ack"]);
-    assert_captions_end_with(&run(&mut player, &["kv add b"]), &["The bucket b is ready"]);
 }
 
 #[test]

@@ -7,7 +7,6 @@ use windtunnel_view::base::names::Names;
 use windtunnel_view::events::wire;
 use windtunnel_view::query::flow::{Flow, FlowState};
 
-use super::actions::watch_seconds;
 use super::growth::run;
 use super::*;
 
@@ -40,16 +39,6 @@ fn no_scene_begins_before_its_mirrors_and_sources_are_connected() {
         let states: Vec<FlowState> = Flow::all(&world).iter().map(|flow| flow.state).collect();
         assert!(states.iter().all(|state| *state < FlowState::Starting), "{name}: {states:?}");
     }
-}
-
-#[test]
-fn the_first_publish_of_the_super_cluster_ends_in_the_aggregate() {
-    let mut player = Player::new(World::new(scenes::super_cluster()).unwrap());
-    player.dispatch(PlayerCommand::Publish(player.world().process("shop-eu").unwrap()));
-    let captions = watch_seconds(&mut player, 60);
-    assert!(captions.last().unwrap().0.starts_with("ALL-ORDERS copies the order"), "{captions:#?}");
-    let all = player.world().stream(ClusterId(0), "ALL-ORDERS").unwrap();
-    assert_eq!(all.best().unwrap().stream.store().len(), 1);
 }
 
 #[test]

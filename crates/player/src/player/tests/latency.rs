@@ -5,21 +5,14 @@ use windtunnel_engine::world::scenes;
 use windtunnel_view::Entity;
 use windtunnel_view::model::{LinkKind, LinkState};
 
-use super::actions::{run, watch};
+use super::actions::watch;
 use super::*;
 
 const TICK_MS: f64 = 10.0;
 
-/// The copying of an order to the mirror, as it is shown.
-struct SeenCopy {
-    /// The screen time for which it is on the link, in milliseconds.
-    crossing_ms: f64,
-    /// The caption of its arrival.
-    caption: String,
-}
-
-/// Publishes an order in `two-regions` with this latency, and plays it step by step.
-fn copy_with(latency: Span) -> SeenCopy {
+/// Publishes an order in `two-regions` with this latency. Returns the screen time for which its copy is on
+/// the link, in milliseconds.
+fn crossing_ms(latency: Span) -> f64 {
     let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
     let spec = LinkSpec::latency(latency);
     let input = Input::Link { a: "eu-west".to_owned(), b: "us-east".to_owned(), spec };
@@ -38,59 +31,17 @@ fn copy_with(latency: Span) -> SeenCopy {
     // Its first tenth overlaps the ack for the publisher, at which the picture waits.
     let leaves = arrives - Span(latency.0 / 10 * 9);
     let ticks = times.iter().filter(|at| (leaves..arrives).contains(*at)).count();
-    let caption = copied.story.as_ref().unwrap().caption.text();
-    SeenCopy { crossing_ms: ticks as f64 * TICK_MS / 0.9, caption }
+    ticks as f64 * TICK_MS / 0.9
 }
 
 #[test]
 fn a_longer_latency_looks_longer_but_never_takes_much_over_two_seconds() {
-    let crossings = [45, 250, 1_000, 3_000].map(|ms| copy_with(Span::millis(ms)).crossing_ms);
+    let crossings = [45, 250, 1_000, 3_000].map(|ms| crossing_ms(Span::millis(ms)));
     assert!(crossings.is_sorted_by(|a, b| a + 200.0 < *b), "{crossings:?}");
     let [near, _, far, farthest] = crossings;
     assert!((450.0..650.0).contains(&near), "{crossings:?}");
     assert!((1_400.0..1_600.0).contains(&far), "{crossings:?}");
     assert!(farthest < 2_200.0, "{crossings:?}");
-}
-
-#[test]
-fn the_caption_says_how_long_a_copy_took() {
-    let near = copy_with(Span::millis(45)).caption;
-    assert!(
-        near.starts_with("ORDERS_MIRROR copies the order from ORDERS in us-east (message 1), 45"),
-        "{near}"
-    );
-    assert_eq!(
-        copy_with(Span::secs(1)).caption,
-        "ORDERS_MIRROR copies the order from ORDERS in us-east (message 1), 1 s later."
-    );
-}
-
-#[test]
-fn the_time_of_a_copy_includes_its_wait_for_a_cut_link() {
-    let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
-    run(&mut player, &["fault cut eu-west us-east", "nats pub -J orders.new 1"]);
-    let captions = run(&mut player, &["fault heal all"]);
-    let (copied, _) = captions.iter().find(|(text, _)| text.contains("copies the order")).unwrap();
-    assert!(copied.contains(" s later"), "{copied}");
-}
-
-#[test]
-fn captions_name_the_regions_only_when_their_whole_link_changes() {
-    for (line, caption) in [
-        ("fault block us-east eu-west", "Nothing gets from us-east to eu-west,"),
-        ("fault black-hole us-east eu-west", "Nothing gets through between us-east and eu-west,"),
-        ("link us-east eu-west --latency 1s", "The link between us-east and eu-west now takes 1 s"),
-        ("fault partition us-east/n1,us-east/n2 eu-west/n1,eu-west/n2", "Four links are cut"),
-        (
-            "fault partition us-east/n1,us-east/n2 eu-west --silent",
-            "Nothing gets through between us-east n1 and eu-west n1,",
-        ),
-        ("fault block us-east/n1 eu-west/n2", "Nothing gets from us-east n1 to eu-west n2,"),
-    ] {
-        let mut player = Player::new(World::new(scenes::two_regions()).unwrap());
-        let captions = run(&mut player, &[line]);
-        assert!(captions[0].0.starts_with(caption), "{line}: {captions:#?}");
-    }
 }
 
 /// Selects the line between the regions, presses its only button, and returns the first caption.

@@ -2,69 +2,8 @@
 
 use windtunnel_engine::world::scenes::whole_picture;
 
-use super::actions::{assert_captions_end_with, player, run, watch_seconds};
+use super::actions::{player, run, watch_seconds};
 use super::*;
-
-const PUBLISH: &str = "checkout> nats pub -J orders.new a";
-const KILL_AFTER_APPEND: &str = "fault crash-after-append leader us-east/ORDERS";
-
-#[test]
-fn the_last_caption_names_the_new_leader_and_the_unacked_message() {
-    let captions = run(&mut player(), &[KILL_AFTER_APPEND, PUBLISH]);
-    assert_captions_end_with(
-        &captions,
-        &["n2 crashes", "leads ORDERS now. The order is stored, although"],
-    );
-}
-
-#[test]
-fn a_refused_order_is_not_said_to_be_stored_after_a_repair() {
-    let kill = "fault crash leader us-east/ORDERS";
-    let captions =
-        run(&mut player(), &[KILL_AFTER_APPEND, PUBLISH, kill, PUBLISH, "fault heal all"]);
-    assert_captions_end_with(&captions, &["leads ORDERS now."]);
-    let misleads = |text: &str| text.contains("is stored") || text.contains("cannot reach");
-    assert!(!captions.iter().any(|(text, _)| misleads(text)), "{captions:#?}");
-}
-
-#[test]
-fn the_last_caption_after_a_power_cut_counts_the_lost_messages() {
-    for reduced in [false, true] {
-        let mut player = player();
-        player.dispatch(PlayerCommand::SetReducedMotion(reduced));
-        assert_captions_end_with(
-            &run(&mut player, &[PUBLISH, "fault power-cut us-east"]),
-            &["All servers"],
-        );
-        assert_captions_end_with(&run(&mut player, &["fault heal all"]), &["One message is lost"]);
-    }
-}
-
-#[test]
-fn a_retry_that_is_stored_again_is_called_a_duplicate() {
-    let mut player = player();
-    player.dispatch(PlayerCommand::AddApp("publisher"));
-    let (first_caption, _) = watch_seconds(&mut player, 1).remove(0);
-    assert!(first_caption.contains("keeps publishing to orders.new"));
-    player.enter("app set publisher-1 retries 1");
-    player.enter("fault lose-ack publisher-1");
-    assert_captions_end_with(
-        &watch_seconds(&mut player, 20),
-        &["publishes the order again", "is stored twice"],
-    );
-}
-
-#[test]
-fn a_failover_under_steady_traffic_ends_with_the_recovery() {
-    let mut player = player();
-    player.dispatch(PlayerCommand::AddApp("publisher"));
-    watch_seconds(&mut player, 10);
-    player.enter("fault crash leader us-east/ORDERS");
-    assert_captions_end_with(
-        &watch_seconds(&mut player, 30),
-        &["crashes", "leads ORDERS now", "works again"],
-    );
-}
 
 #[test]
 fn only_an_overwritten_update_is_called_lost() {

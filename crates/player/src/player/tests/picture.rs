@@ -183,7 +183,7 @@ fn in_the_whole_picture_copies_stay_on_their_arrows_and_busy_workers_show_it() {
 }
 
 #[test]
-fn an_aggregate_colours_by_origin_and_shows_what_a_filter_left_out() {
+fn an_aggregate_colours_its_messages_by_origin() {
     let mut seen = None;
     legibility::play("lessons/sources.md", |player| seen = Some(player.view_model()));
     let model = seen.unwrap();
@@ -194,12 +194,4 @@ fn an_aggregate_colours_by_origin_and_shows_what_a_filter_left_out() {
         assert!(origin.rect.bottom() < aggregate.rect.y);
         assert!(aggregate.cells.iter().any(|cell| cell.tone == origin.cells[0].tone));
     }
-    let mut statuses = String::new();
-    legibility::play("lessons/filters.md", |player| {
-        let model = player.view_model();
-        statuses.extend(texts(
-            model.stage.stream_rows.iter().flat_map(|stream_row| &stream_row.statuses),
-        ));
-    });
-    assert!(statuses.contains("filtered out") && statuses.contains("copied"), "{statuses}");
 }

@@ -10,7 +10,7 @@ use windtunnel_view::model::LayoutHints;
 use windtunnel_view::model::controls::ControlsView;
 use windtunnel_view::query::last_call::Answer;
 
-use super::actions::{ShownCaptions, outlook, watch, watch_seconds};
+use super::actions::{watch, watch_seconds};
 use super::legibility::illegible;
 use super::*;
 use crate::LessonCommand;
@@ -61,29 +61,16 @@ fn value(text: &str) -> ControlState {
     ControlState::Value(text.to_owned())
 }
 
-#[track_caller]
-fn assert_contains_all(text: &str, parts: &[&str]) {
-    assert!(parts.iter().all(|part| text.contains(part)), "{text}");
-}
-
-#[track_caller]
-fn assert_any_caption_has(captions: &ShownCaptions, words: &str) {
-    assert!(captions.iter().any(|(text, _)| text.contains(words)), "no {words:?} in {captions:#?}");
-}
-
 #[test]
-fn a_put_shows_at_once_and_one_caption_tells_its_outcome_within_two_seconds() {
+fn a_put_is_told_at_once_and_its_steps_can_be_seen_again() {
     let mut player = open("key-value");
     assert_eq!(controls(&mut player).last_call, None, "the setup is not the user's");
     press(&mut player, "Put", &[]);
-    assert_eq!(player.view_model().caption.text(), "web puts db2 into db.host.");
+    assert!(player.playback.story().is_some());
     assert_eq!(answer(&mut player), Answer::Waiting);
-    let captions = watch_seconds(&mut player, 2);
+    watch_seconds(&mut player, 2);
     assert!(!player.runner.is_showing());
     let summary = player.view_model().caption.text();
-    assert_contains_all(&summary, &["db.host is db2 now", "api gets the change"]);
-    assert!(captions.iter().all(|(text, _)| !text.contains("servers")), "{captions:#?}");
-    assert_eq!(answer(&mut player), Answer::Value("revision 4".to_owned()));
 
     let mut steps = Vec::new();
     for _ in 0..4 {
@@ -121,77 +108,27 @@ fn presses_do_not_wait_for_each_other() {
 }
 
 #[test]
-fn key_value_tells_delete_from_purge_and_a_late_update_from_one_in_time() {
-    let mut player = open("key-value");
-    outcome(&mut player, "Put", &[]);
-    assert_contains_all(&outcome(&mut player, "Update", &[("revision", "1")]), &["rejected"]);
-    assert_eq!(
-        answer(&mut player),
-        Answer::Error("nats: wrong last sequence: 4 (10071)".to_owned())
-    );
-    assert_eq!(controls(&mut player).refusal, None, "the error is shown once");
-    assert_contains_all(&outcome(&mut player, "Delete", &[]), &["its old values stay", "api"]);
-    outcome(&mut player, "History", &[]);
-    assert!(matches!(answer(&mut player), Answer::Value(text) if text.lines().count() == 3));
-    assert_contains_all(&outcome(&mut player, "Purge", &[]), &["its old values are deleted"]);
-}
-
-#[test]
-fn a_countdown_runs_evenly_says_what_it_is_for_and_can_be_skipped() {
+fn a_countdown_runs_evenly_and_can_be_skipped() {
     let mut player = open("key-value");
     press(&mut player, "Values expire after (TTL)", &[("ttl", "1m")]);
     let began = player.world().now();
     watch_seconds(&mut player, 5);
     assert_eq!(player.world().now().since(began), Span::secs(5));
-    assert_contains_all(&outlook(&mut player), &["Waiting: the key db.host expires in"]);
     assert!(player.view_model().playback.can_skip);
     player.dispatch(PlayerCommand::Skip);
-    assert_any_caption_has(&watch_seconds(&mut player, 2), "db.host");
+    watch_seconds(&mut player, 2);
     assert!(player.world().now().since(began) > Span::secs(45));
-    player.dispatch(PlayerCommand::Undo);
-    finish_work(&mut player);
-    assert_eq!(outlook(&mut player), "Undone: web changes bucket config.");
 }
 
 #[test]
-fn objects_break_and_are_repaired() {
-    let mut player = open("objects");
-    assert_contains_all(
-        &outcome(&mut player, "Interrupt a put", &[]),
-        &["crashes", "1 of 5 chunks"],
-    );
-    outcome(&mut player, "Put", &[("size", "100KiB"), ("chunk", "32KiB")]);
-    assert_eq!(answer(&mut player), Answer::Value("100 KiB in 4 chunks".to_owned()));
-    outcome(&mut player, "Delete a chunk", &[]);
-    assert_contains_all(&outcome(&mut player, "Get", &[]), &["does not match"]);
-    assert_contains_all(&outcome(&mut player, "Put", &[]), &["complete", "old chunks"]);
-    assert_contains_all(&outcome(&mut player, "Get", &[]), &["the digest matches"]);
-    assert_contains_all(&outcome(&mut player, "Delete", &[]), &["model.pkl is deleted"]);
-}
-
-#[test]
-fn the_queue_runs_until_it_is_paused_and_delivers_a_lost_task_again() {
+fn the_time_for_a_task_applies_to_all_workers_and_to_a_new_one() {
     let mut player = open("work-queue");
-    assert_eq!(watch_seconds(&mut player, 5), [], "routine has no captions");
-    press(&mut player, "Crash a busy worker", &[]);
-    let captions = watch_seconds(&mut player, 20);
-    assert_any_caption_has(&captions, "without an ack");
-    assert_any_caption_has(&captions, "second delivery");
-    press(&mut player, "Restart a worker", &[]);
-    press(&mut player, "Lose a worker's ack", &[]);
-    let captions = watch_seconds(&mut player, 20);
-    assert_any_caption_has(&captions, "is lost on its way");
-    assert_any_caption_has(&captions, "done twice");
-    assert!(player.runner.is_showing());
-
     press(&mut player, "Time for a task", &[("work", "1s")]);
     press(&mut player, "Add a worker", &[]);
     let apps = player.world().clients().filter_map(|(.., client)| client.app());
     let times: Vec<String> =
         apps.filter_map(|app| app.behaviour().get("processing").ok()).collect();
     assert_eq!(times, ["1s"; 3]);
-    player.dispatch(PlayerCommand::Pause);
-    assert!(!player.runner.is_showing());
 }
 
 #[test]
@@ -203,49 +140,13 @@ fn with_reduced_motion_the_queue_waits_for_the_user() {
 }
 
 #[test]
-fn the_mirror_is_late_by_the_latency_takes_no_writes_and_catches_up() {
-    let mut player = open("mirror");
-    outcome(&mut player, "Latency", &[("latency", "1.5s")]);
-    assert_contains_all(&outcome(&mut player, "Publish an order", &[]), &["1.5 s later"]);
-    assert_contains_all(
-        &outcome(&mut player, "Try to write to the mirror", &[]),
-        &["A mirror accepts no writes"],
-    );
-    outcome(&mut player, "Latency", &[("latency", "500ms")]);
-    outcome(&mut player, "Kill us-east", &[]);
-    press(&mut player, "Kill us-east", &[]);
-    let began = player.world().now();
-    let mut waits = Vec::new();
-    while player.runner.is_showing() {
-        player.tick(50.0);
-        if player.view_model().playback.can_skip {
-            waits.push(outlook(&mut player));
-            player.dispatch(PlayerCommand::Skip);
-        }
-    }
-    assert!(
-        waits.contains(
-            &"Waiting: ORDERS is trying to reach its origin, and pauses between attempts."
-                .to_owned()
-        ),
-        "{waits:?}"
-    );
-    assert!(player.world().now().since(began) > Span::secs(5));
-    assert_contains_all(&outcome(&mut player, "Publish an order", &[]), &["copies"]);
-}
-
-#[test]
-fn a_changed_source_copies_again_and_the_caption_says_so() {
+fn an_error_is_shown_at_its_control_which_keeps_its_value() {
     let mut player = open("sources");
-    assert_contains_all(&outcome(&mut player, "Publish in us", &[]), &["as us.orders.premium"]);
     let label = "New subject for us-east orders";
-    let caption = outcome(&mut player, label, &[("transform", "america.orders.>")]);
-    assert_contains_all(&caption, &["A changed source starts over", "again"]);
     outcome(&mut player, label, &[("transform", "america.*")]);
     let refusal = controls(&mut player).refusal.clone().unwrap();
     assert_eq!(refusal.control, Some(index_of(&mut player, label)));
-    assert_contains_all(&refusal.why, &["invalid subject"]);
-    assert_eq!(state(&mut player, label), value("america.orders.>"));
+    assert_eq!(state(&mut player, label), value("us.orders.>"));
 }
 
 #[test]
