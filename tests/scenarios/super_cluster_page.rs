@@ -100,33 +100,6 @@ fn an_order_of_the_scene_gets_into_the_aggregate_and_then_the_page_rests() {
 }
 
 #[test]
-fn the_captions_say_why_a_message_crosses_or_stays() {
-    let mut player = player(&["us", "eu"]);
-    let mut assert_caption = |line: &str, wanted: &str| {
-        let captions = enter(&mut player, line);
-        assert!(captions.contains(wanted), "{line}: {captions}");
-        // Interest takes its time to cross.
-        player.dispatch(PlayerCommand::SeekTime(player.world().now() + Span::secs(1)));
-        watch(&mut player);
-    };
-    assert_caption("nats stream add ORDERS --subjects 'orders.>' --cluster eu --defaults", "");
-    assert_caption(
-        "nats pub -J orders.new x",
-        "crosses the gateway to eu, where ORDERS listens to its subject",
-    );
-    assert_caption(
-        "app add subscriber far --cluster eu --set subject=jobs --set queue=workers",
-        "",
-    );
-    assert_caption("nats pub jobs x", "workers has no member in us");
-    assert_caption(
-        "app add subscriber near --cluster us --set subject=jobs --set queue=workers",
-        "",
-    );
-    assert_caption("nats pub jobs x", "prefers a member in its own cluster");
-}
-
-#[test]
 fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
     let mut player = player(&["us", "eu"]);
     enter(&mut player, "nats server report jetstream");

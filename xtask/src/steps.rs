@@ -23,6 +23,7 @@ const MAINTAINER_DOCS: &[&str] = &[
     "tests/compatibility/README.md",
     "tests/conformance/FORMAT.md",
     "tests/conformance/README.md",
+    "tests/transcripts/README.md",
 ];
 
 /// The name of the step whose result the rest of its lane needs.

@@ -191,70 +191,6 @@ fn subjects_are_read_as_what_they_mean() {
     assert_eq!(BucketKind::from_stream_name("ORDERS"), None);
 }
 
-/// Hops to the end, and returns all captions on the way.
-fn hop_captions(player: &mut Player) -> String {
-    let mut captions = Vec::new();
-    for _ in 0..60 {
-        let before = player.world().position();
-        player.dispatch(PlayerCommand::HopForward);
-        while player.is_active() {
-            player.tick(16.0);
-        }
-        if player.world().position() == before {
-            break;
-        }
-        captions.push(player.view_model().details.unwrap().text());
-    }
-    captions.join("\n")
-}
-
-fn start_publish(player: &mut Player, subject: &str, headers: &[(&str, &str)], text: &str) {
-    let message = Draft {
-        subject: subject.to_owned(),
-        headers: headers.iter().map(|(n, v)| ((*n).to_owned(), (*v).to_owned())).collect(),
-        text: text.to_owned(),
-        ..Draft::default()
-    };
-    let call = Call::JsPublish { message, count: 1, retries: 0 };
-    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "admin".to_owned(), call }));
-}
-
-#[test]
-fn captions_say_what_messages_mean_beside_what_they_are() {
-    let mut player = player(config_bucket());
-    // After a step by one hop, an action waits for more steps.
-    player.dispatch(PlayerCommand::HopForward);
-    start_publish(&mut player, "$KV.config.db.host", &[], "db-2");
-    let captions = hop_captions(&mut player);
-    for sentence in [
-        "$KV.config.db.host is stored as sequence 5: config/db.host is at revision 5.",
-        "n3 delivers $KV.config.db.host to api: config/db.host, revision 5.",
-    ] {
-        assert!(captions.contains(sentence), "{captions}");
-    }
-    let stale = [("Nats-Expected-Last-Subject-Sequence", "3")];
-    start_publish(&mut player, "$KV.config.db.host", &stale, "late");
-    let started = player.view_model().details.unwrap().text();
-    assert_eq!(
-        started,
-        "admin updates config/db.host, if it is still at revision 3, and waits for the ack."
-    );
-    let captions = hop_captions(&mut player);
-    for sentence in [
-        "admin is too late. It wants to update revision 3 of config/db.host, but the key is at revision 5. \
-         KV_config rejects the message: wrong last sequence: 5 (error 10071).",
-        "admin gets an error: the stream rejected its message: wrong last sequence: 5.",
-    ] {
-        assert!(captions.contains(sentence), "{captions}");
-    }
-    start_publish(&mut player, "$KV.config.db.port", &[("KV-Operation", "DEL")], "");
-    let captions = hop_captions(&mut player);
-    assert!(
-        captions.contains("config/db.port is deleted. Revision 6 is a delete marker."),
-        "{captions}"
-    );
-}
-
 #[test]
 fn the_inspector_lists_keys_with_their_cells_and_objects_with_their_copies() {
     use windtunnel_view::model::{Section, StoredEntry};
@@ -282,56 +218,6 @@ fn the_inspector_lists_keys_with_their_cells_and_objects_with_their_copies() {
         rows[0].copies.iter().map(|copy| (&copy.server[..], copy.has.len())).collect();
     assert_eq!(servers, [("n1", 4), ("n2", 4), ("n3", 4)]);
     assert!(rows[0].copies.iter().all(|copy| copy.has.iter().all(|has| *has)));
-}
-
-#[test]
-fn hopping_forward_reaches_the_expiry_of_a_key() {
-    let mut player = player(config_bucket());
-    publish(&mut player, "$KV.config.lease", &[("Nats-TTL", "8s")], "mine");
-    let captions = hop_captions(&mut player);
-    assert!(captions.contains("config/lease has expired. Revision 6 is a marker."), "{captions}");
-}
-
-#[test]
-fn an_application_tells_what_it_knows_of_its_bucket() {
-    use windtunnel_view::model::{AppIcon, Section};
-    let mut player = player(config_bucket());
-    let api = player.world().process("api").unwrap();
-    player.dispatch(PlayerCommand::Select(Some(Entity::App(api))));
-    publish(&mut player, "$KV.config.db.host", &[], "db-7.internal");
-    let model = player.view_model();
-    let pill = model.stage.apps.iter().find(|app| app.process == api).unwrap();
-    assert_eq!((pill.icon, pill.leads), (AppIcon::Config, false));
-    let inspection = model.inspection.unwrap();
-    let tables = inspection.tabs[0].sections.iter().filter_map(|section| match section {
-        Section::Table { rows, .. } => Some(rows),
-        _ => None,
-    });
-    let read: Vec<_> = tables.flatten().map(|row| row.cells.join(" = ")).collect();
-    assert_eq!(read, ["db.host = db-7.internal", "db.port = 5432"]);
-}
-
-#[test]
-fn an_upload_is_told_chunk_by_chunk_and_at_its_end_becomes_an_object() {
-    use windtunnel_engine::client::object::{Content, Op};
-    let mut player = player(object_store());
-    let put = Op::put("assets", "notes.txt", Content::Text("Hello".into()));
-    let call = Call::Object(Box::new(put));
-    player.dispatch(PlayerCommand::ApplyInput(Input::Call { client: "cli".to_owned(), call }));
-    let steps = hop_captions(&mut player);
-    let names = Names::new(player.world());
-    let events = names
-        .trace()
-        .iter()
-        .map(|event| windtunnel_view::text::caption::event(names, event).text());
-    let captions = events.chain([steps]).collect::<Vec<_>>().join("\n");
-    for sentence in [
-        "cli uploads a chunk of 5 B to store assets: it publishes $O.assets.C.",
-        "cli completes assets/notes.txt with its meta message: 1 chunk and a digest: it publishes $O.assets.M.",
-        "the new meta message of assets/notes.txt.",
-    ] {
-        assert!(captions.contains(sentence), "{sentence}\n{captions}");
-    }
 }
 
 #[test]

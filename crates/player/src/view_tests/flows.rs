@@ -7,8 +7,8 @@ use windtunnel_engine::world::scenes::{two_regions, whole_picture};
 use windtunnel_engine::world::{ClusterId, Input, World};
 use windtunnel_view::LayoutHints;
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::model::{CellKind, Section, ViewModel};
-use windtunnel_view::query::flow::{Flow, FlowState};
+use windtunnel_view::model::{CellKind, ViewModel};
+use windtunnel_view::query::flow::FlowState;
 
 use crate::{Player, PlayerCommand};
 
@@ -67,30 +67,6 @@ fn badge(model: &ViewModel) -> String {
     stream_row.badge.as_ref().unwrap().label.text.clone()
 }
 
-/// Returns the texts of facts and tables on the first tab of the inspector.
-fn inspector_text(model: &ViewModel) -> String {
-    let inspection = model.inspection.as_ref().unwrap();
-    let mut text = String::new();
-    for section in &inspection.tabs[0].sections {
-        match section {
-            Section::Facts { facts, .. } => {
-                for fact in facts {
-                    text.push_str(&format!("{}: {}\n", fact.name, fact.value));
-                }
-            }
-            Section::Table { title, rows, .. } => {
-                text.push_str(&format!("{}\n", title.clone().unwrap_or_default()));
-                for row in rows {
-                    text.push_str(&format!("| {}\n", row.cells.join(" | ")));
-                }
-            }
-            Section::Note(note) => text.push_str(&format!("{note}\n")),
-            _ => {}
-        }
-    }
-    text
-}
-
 #[test]
 fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
     let mut player = player();
@@ -121,33 +97,13 @@ fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
 }
 
 #[test]
-fn a_selected_flow_tells_of_the_consumer_that_nobody_sees() {
+fn a_flow_stands_out_when_it_or_its_origin_is_selected() {
     let mut player = player();
-    publish(&mut player);
     player.dispatch(PlayerCommand::Select(Some(mirror())));
-    let model = player.view_model();
-    let line = &model.stage.flows[0];
-    assert!(line.selected);
-    let inspection = model.inspection.as_ref().unwrap();
-    assert_eq!(inspection.title, "ORDERS → ORDERS_MIRROR");
-    assert_eq!(inspection.place, "from us-east to eu-west");
-    let flow_text = inspector_text(&model);
-    for words in ["consumer: JS_MIRROR_", "internal push consumer", "copies: everything"] {
-        assert!(flow_text.contains(words), "{words}: {flow_text}");
-    }
-    assert!(flow_text.contains("Deletions are not copied"), "{flow_text}");
-    // The origin lists it as well.
+    assert!(player.view_model().stage.flows[0].selected);
     let origin = Entity::Stream { cluster: ClusterId(0), name: "ORDERS".into() };
     player.dispatch(PlayerCommand::Select(Some(origin)));
-    let model = player.view_model();
-    let said = inspector_text(&model);
-    assert!(
-        said.contains(
-            "Mirrors and sources\n| eu-west ORDERS_MIRROR | mirror, up to date | JS_MIRROR_"
-        ),
-        "{said}"
-    );
-    assert!(model.stage.flows[0].highlighted, "its flows stand out");
+    assert!(player.view_model().stage.flows[0].highlighted);
 }
 
 #[test]
@@ -168,9 +124,6 @@ fn a_mirror_that_is_cut_off_has_no_contact_until_it_catches_up() {
     wait(&mut player, 50);
     let model = player.view_model();
     assert_eq!(model.stage.flows[0].state, FlowState::Unreachable, "{}", badge(&model));
-    player.dispatch(PlayerCommand::Select(Some(mirror())));
-    let said = inspector_text(&player.view_model());
-    assert!(said.contains("failed attempts"), "{said}");
     apply_input(&mut player, Input::Heal { a, b });
     wait(&mut player, 5);
     assert_eq!(badge(&player.view_model()), "up to date");
@@ -197,37 +150,6 @@ fn what_is_deleted_at_the_origin_is_seen_to_stay_in_the_mirror() {
     assert_eq!(kept(&mut player), [(1, 2)]);
     api(&mut player, "STREAM.PURGE.ORDERS", "");
     assert_eq!(kept(&mut player), [(1, 1), (1, 2), (1, 3)]);
-    player.dispatch(PlayerCommand::Select(Some(mirror())));
-    let said = inspector_text(&player.view_model());
-    assert!(said.contains("Removed in ORDERS in us-east, still kept here"), "{said}");
-    assert!(said.contains("| 2 | orders.new | "), "{said}");
-}
-
-#[test]
-fn sources_name_what_they_take_and_what_becomes_of_it() {
-    let mut player = player();
-    api(
-        &mut player,
-        "STREAM.CREATE.ALL",
-        r#"{"name":"ALL","subjects":["all.direct"],"sources":[{"name":"ORDERS","subject_transforms":[
-            {"src":"orders.new","dest":"all.new"}]}]}"#,
-    );
-    publish(&mut player);
-    wait(&mut player, 3);
-    let all = Entity::Flow { cluster: ClusterId(0), stream: "ALL".into(), source: 0 };
-    player.dispatch(PlayerCommand::Select(Some(all.clone())));
-    let model = player.view_model();
-    let line = model.stage.flows.iter().find(|line| line.entity == all).unwrap();
-    assert_eq!(
-        line.a11y,
-        "ALL in us-east copies from ORDERS in us-east, orders.new → all.new: up to date"
-    );
-    let said = inspector_text(&model);
-    assert!(said.contains("| orders.new | all.new"), "{said}");
-    // A message from there is told apart from one that was published here.
-    api(&mut player, "STREAM.PURGE.ORDERS", "");
-    let flow = Flow::find(player.world(), &all).unwrap();
-    assert_eq!(flow.removed_at_origin(&player.world().streams()).len(), 1);
 }
 
 #[test]
