@@ -255,6 +255,7 @@ impl Playback {
     pub(super) fn start_press(&mut self, press: Press) {
         self.presses.start(press, &self.timeline);
         self.poll_presses();
+        // An input of the press may have ended a typed command, by crashing its app.
         self.poll_console();
     }
 

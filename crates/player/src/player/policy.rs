@@ -1,4 +1,4 @@
-//! The policy of playback: how time passes, what is told, and when playback rests.
+//! The policy of playback: how time passes, what is told, and by which rule playback rests.
 //!
 //! Only this file knows what a lesson, a talk, a playground and the user's preferences mean for these three.
 //! The modes, the recorder and the view read the result.

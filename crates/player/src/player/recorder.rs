@@ -16,7 +16,7 @@ use super::lesson_runner::LessonRunner;
 use super::moments::{Moment, Reason, departure_time};
 use super::pick_moments;
 use super::policy::{Policy, Telling};
-use super::summary::Action;
+use super::summary::Cause;
 use super::timeline::{Cursor, Timeline};
 
 /// The most routine moments in a recording. Writing a caption for each would cost more than the simulation
@@ -53,7 +53,7 @@ struct Recording {
     /// True once a burst has begun. What its messages do is then not told.
     has_burst: bool,
     /// The action with which it begins, if that is to be summed up.
-    action: Option<Action>,
+    action: Option<Cause>,
     /// The outcome of that action so far.
     summary: Option<Moment>,
 }
@@ -195,7 +195,7 @@ impl Recorder {
         {
             let is_call = matches!(input, Input::Call { .. });
             let has_traffic = is_busy(world);
-            recording.action = Some(Action { first_event: step.first, is_call, has_traffic });
+            recording.action = Some(Cause { first_event: step.first, is_call, has_traffic });
         }
         recording.has_burst = recording.has_burst || world.burst().is_some();
         if step.input || step.fault {

@@ -12,9 +12,9 @@ use super::moments::{Moment, Reason};
 /// The most characters of two captions that become one: they fill two lines.
 const MAX_JOINED_LENGTH: usize = 132;
 
-/// An action of the user.
+/// The action of the user whose effects are summarised.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Action {
+pub(super) struct Cause {
     /// The first event that can follow from it.
     pub(super) first_event: EventId,
     /// True if it is a call of a client, rather than a fault or a change of a setting.
@@ -23,7 +23,7 @@ pub(super) struct Action {
     pub(super) has_traffic: bool,
 }
 
-impl Action {
+impl Cause {
     /// Returns whether a moment follows from it.
     pub(super) fn causes(self, moment: &Moment) -> bool {
         if moment.reason == Reason::Routine {

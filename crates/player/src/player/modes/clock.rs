@@ -66,14 +66,13 @@ impl Clock {
                 playback.timeline.idle_until(self.time);
                 break;
             }
-            match playback.advance() {
-                Some(Some(hop)) => playback.feedback.pulse(&playback.timeline, hop),
-                Some(None) => {}
-                None => break,
+            let Some(hop) = playback.advance() else { break };
+            if let Some(hop) = hop {
+                playback.feedback.pulse(&playback.timeline, hop);
             }
         }
         if playback.policy().rest == Rest::WhenIdle {
-            return self.check_pending_work(playback);
+            return self.rest_if_idle(playback);
         }
         self.flush_moments_if_due(playback);
         false
@@ -89,8 +88,9 @@ impl Clock {
         }
     }
 
-    /// Periodically checks for pending work. Returns true if there is none and the clock should stop.
-    fn check_pending_work(&mut self, playback: &mut Playback) -> bool {
+    /// Periodically looks for pending work, and notes the first wait. If there is no work, ends the part and
+    /// returns true: the clock stops.
+    fn rest_if_idle(&mut self, playback: &mut Playback) -> bool {
         if self.unchecked_ms < CHECK_INTERVAL_MS || !playback.timeline.at_head() {
             return false;
         }

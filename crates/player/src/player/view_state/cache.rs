@@ -1,5 +1,8 @@
 //! A cache for the parts of the last picture. Each part has a type of key, and is computed from that key by a
-//! function that captures nothing. So the compiler rejects a part that reads the view's state past its key.
+//! function that captures nothing. So a part reads only its key and the source that is passed beside it.
+//!
+//! The key must name the state of that source. The stage's source also has the remembered places, which only
+//! the stage itself and folding change; folding empties the cache.
 
 use windtunnel_engine::kernel::BranchId;
 use windtunnel_view::base::entity::Entity;
