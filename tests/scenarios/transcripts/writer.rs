@@ -82,17 +82,17 @@ impl Writer {
         model
     }
 
-    /// Writes the words on the stage, a line for each of its parts.
+    /// Writes the words on the stage, a line for each of its parts. Parts with a single label share a line.
     pub(super) fn write_stage(&mut self, model: &ViewModel) {
         let mut parts = shapes::topology(&model.stage, "", "");
         parts.extend(shapes::motion(&model.motion));
+        let words: Vec<Vec<&str>> =
+            parts.iter().map(words_in).filter(|words| !words.is_empty()).collect();
         let mut place = "stage";
-        for part in &parts {
-            let words = words_in(part);
-            if !words.is_empty() {
-                self.write(place, words.join(" | "));
-                place = "";
-            }
+        for line in words.chunk_by(|a, b| a.len() == 1 && b.len() == 1) {
+            let parts: Vec<String> = line.iter().map(|words| words.join(" | ")).collect();
+            self.write(place, parts.join("; "));
+            place = "";
         }
     }
 
