@@ -118,7 +118,11 @@ pub fn event(names: Names<'_>, event: &Event) -> Caption {
 pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
     let streams = names.world().streams();
     let Some(stream) = streams.first() else {
-        let text = "Nothing is happening. Create a stream to begin.";
+        let text = if invites {
+            "Nothing is happening. Create a stream to begin."
+        } else {
+            "There is no stream yet."
+        };
         return Caption { event: None, ..CaptionBuilder::about(EventId(0)).text(text).build() };
     };
     let is_working = |client: &Client| {
@@ -126,7 +130,10 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
         matches!(client.activity(), Some(Preparing { .. } | Publishing { .. } | Working { .. }))
     };
     let has_working_apps = names.world().clients().any(|(_, _, client)| is_working(client));
-    let (opening, closing) = if !has_working_apps {
+    let (opening, closing) = if !has_working_apps && !invites {
+        // The user's first command may be on its way.
+        ("", "")
+    } else if !has_working_apps {
         let invitation = match BucketKind::from_stream_name(stream.name) {
             Some(BucketKind::Bucket(_)) => ". Put a value and follow it.",
             Some(BucketKind::Store(_)) => ". Put an object and follow it.",

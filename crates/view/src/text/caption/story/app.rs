@@ -16,6 +16,7 @@ use super::template::{Template, exact, tell};
 use super::words::Word;
 use super::{Context, Topic, call_result};
 use crate::events::routine::is_retry;
+use crate::text::caption::before;
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
     let me = Word::Me;
@@ -169,16 +170,17 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
                 what
             )
         }
-        _ if was_finished_before(cx, task) => {
-            tell!(Topic::DoneTwice, "{} finishes {} as well, so it is done twice", me, what)
-        }
-        _ => tell!(Topic::WorkDone, "{} finishes {} and sends the ack", me, what),
+        _ => match times_finished_before(cx, task) {
+            0 => tell!(Topic::WorkDone, "{} finishes {} and sends the ack", me, what),
+            1 => tell!(Topic::DoneTwice, "{} finishes {} as well, so it is done twice", me, what),
+            _ => tell!(Topic::DoneAgain, "{} finishes {}, so it is done yet again", me, what),
+        },
     }
 }
 
-/// Returns whether a worker has finished this task before. Another JetStream may have the same names and
+/// Returns how often workers have recently finished this task. Another JetStream may have the same names and
 /// numbers for other messages.
-fn was_finished_before(cx: &Context<'_>, task: &Task) -> bool {
+fn times_finished_before(cx: &Context<'_>, task: &Task) -> usize {
     // The worker may have moved since, so the receiver of its ack tells where it was.
     let jetstream = |ended: &world::Event| {
         let next = cx.names().trace().since(ended.id).nth(1);
@@ -187,7 +189,7 @@ fn was_finished_before(cx: &Context<'_>, task: &Task) -> bool {
             _ => ended.place,
         })
     };
-    let found = cx.earlier(|event| match &event.kind {
+    let finishes = before(cx.names(), cx.step.first).filter(|event| match &event.kind {
         EventKind::Note(world::Note::Client(Note::WorkEnded {
             task: other,
             answer: Answer::Ack,
@@ -197,7 +199,7 @@ fn was_finished_before(cx: &Context<'_>, task: &Task) -> bool {
         }
         _ => false,
     });
-    found.is_some()
+    finishes.count()
 }
 
 /// Returns the story of an application that has a connection again.

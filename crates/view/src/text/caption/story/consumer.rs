@@ -187,6 +187,23 @@ fn is_deleted_on_request(cx: &Context<'_>) -> bool {
     })
 }
 
+/// Returns whether a stream has recently been connected to this origin.
+fn has_followed(cx: &Context<'_>, name: &str, origin_name: &str) -> bool {
+    let found = cx.earlier(|event| match &event.kind {
+        EventKind::Note(world::Note::Server(Note::Sourcing {
+            stream,
+            origin,
+            what: SourcingNote::Following { .. },
+            ..
+        })) => {
+            (&**stream, &**origin) == (name, origin_name)
+                && cx.names().world().jetstream_of(event.place) == cx.jetstream()
+        }
+        _ => false,
+    });
+    found.is_some()
+}
+
 pub(super) fn sourcing<'a>(
     cx: &Context<'a>,
     stream: &'a Arc<str>,
@@ -199,6 +216,16 @@ pub(super) fn sourcing<'a>(
     match what {
         SourcingNote::Following { after: 0, .. } => {
             tell!(Topic::CopyingBegins, "{} is connected to {}", name, from)
+        }
+        SourcingNote::Following { after, .. } if !has_followed(cx, stream, origin) => {
+            let first = Word::Number(after.saturating_add(1));
+            tell!(
+                Topic::CopyingBegins,
+                "{} is connected to {}, from message {} on",
+                name,
+                from,
+                first
+            )
         }
         SourcingNote::Following { after, .. } => {
             tell!(

@@ -116,7 +116,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             tell!(Topic::EndlessLoop, "Messages go round in an endless loop at {}", me)
         }
         EventKind::OneShotSet { one_shot: OneShotFault::Lose } => {
-            tell!(Topic::AckLossSet, "The next ack for {} will get lost", me)
+            tell!(Topic::AckLossSet, "The next ack to or from {} will get lost", me)
         }
         EventKind::OneShotSet { .. } => exact(Topic::FaultSet),
         EventKind::LinkChanged { peer, spec } => {

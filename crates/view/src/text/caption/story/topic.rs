@@ -127,6 +127,7 @@ topics! {
     DuplicateAcked => fault(92, Fixed("stored twice")),
     WorkRepeated => fault(92, Fixed("repeated")),
     DoneTwice => fault(92, Fixed("done twice")),
+    DoneAgain => fault(92, Fixed("done again")),
     AppLeads => normal(92, OfProcess("leads")),
     AppStepsDown => fault(91, OfProcess("steps down")),
     RetryAfterTimeout => fault(91, OfProcess("retries")).repeats(Topic::Retry),
