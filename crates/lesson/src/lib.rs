@@ -6,6 +6,7 @@
 //!   asks it for inputs after every step, so that page and tests play alike.
 //! * [`ExerciseRun`]: the test of a program that a learner has repaired.
 //! * [`controls`]: fields, sliders and buttons as data; [`playground`]: files with these and no steps.
+//! * [`Press`]: one use of a control.
 //! * [`Autoplay`]: a lesson that plays itself.
 //! * [`check`]: plays a lesson without a page and reports what differs from the author's text;
 //!   [`advice`]: warnings for authors, with [`guessing`] for their questions.
@@ -44,6 +45,7 @@ pub mod page;
 mod parse;
 mod play;
 pub mod playground;
+mod press;
 pub mod prose;
 #[cfg(test)]
 pub(crate) mod sample;
@@ -60,4 +62,5 @@ pub use play::{
     EngineAnswer, ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason,
     Playthrough, PollResult, PredictionState, WaitReason,
 };
+pub use press::{Press, PressError};
 pub use start::is_allowed_in_setup;

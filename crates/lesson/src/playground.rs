@@ -7,9 +7,10 @@ use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::world::World;
 
 use crate::condition::Query;
-use crate::controls::{ControlAction, ControlKind, Controls, Press, PressError, Values};
+use crate::controls::{ControlAction, ControlKind, Controls, Values};
 use crate::error::Diagnostic;
 use crate::model::{Lesson, Part, Step};
+use crate::press::{Press, PressError};
 
 /// The folder of the published playgrounds. The names of their files begin with it.
 pub const FOLDER: &str = "playgrounds/";

@@ -6,12 +6,12 @@
 use std::collections::VecDeque;
 
 use windtunnel_console::{self as console, CommandState, Output, Session};
+use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::kernel::{ProcState, Span, Time};
 use windtunnel_engine::world::{Input, Role, World};
 
 use crate::condition::{Condition, Context};
 use crate::model::{ActionKind, LessonAction};
-use crate::parse::app::change_settings;
 
 /// The longest waits of a script. Each counts from the moment at which its wait begins.
 #[derive(Debug, Clone, Copy)]
@@ -211,4 +211,17 @@ fn is_ready(world: &World) -> bool {
         client.is_some_and(|it| it.connection().connected_to().is_none())
     };
     world.is_ready() && !consoles.any(|spec| is_connecting(&spec.name))
+}
+
+/// Returns a behaviour with some of its settings changed.
+///
+/// # Errors
+/// What is wrong with a setting, and what would be right.
+pub(crate) fn change_settings(
+    behaviour: &Behaviour,
+    settings: &[(String, String)],
+) -> Result<Behaviour, String> {
+    let mut behaviour = behaviour.clone();
+    settings.iter().try_for_each(|(name, value)| behaviour.set(name, value))?;
+    Ok(behaviour)
 }

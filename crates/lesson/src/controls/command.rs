@@ -89,7 +89,7 @@ impl Argument {
     }
 
     /// Returns its texts in this world, given the value for each name; none if the world has no such thing.
-    pub(super) fn texts(&self, world: &World, value: impl Fn(&str) -> String) -> Vec<String> {
+    pub(crate) fn texts(&self, world: &World, value: impl Fn(&str) -> String) -> Vec<String> {
         let context = Context::now(world);
         match self {
             Self::Value(name) => vec![value(name)],

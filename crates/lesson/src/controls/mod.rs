@@ -4,7 +4,6 @@
 //! for values. [`Controls::states`] answers the queries, and [`Controls::press`] fills in the commands.
 
 mod command;
-mod press;
 mod slider;
 #[cfg(test)]
 mod tests;
@@ -16,7 +15,6 @@ use windtunnel_engine::world::World;
 use crate::condition::{Condition, Context, Query, Value};
 
 pub use command::{Argument, ControlAction};
-pub use press::{Press, PressError};
 pub use slider::{SliderStep, Steps};
 
 /// The values that the user has entered, by the names of their controls.
@@ -106,7 +104,7 @@ impl Controls {
 }
 
 impl Control {
-    fn state(&self, world: &World, context: &Context) -> ControlState {
+    pub(crate) fn state(&self, world: &World, context: &Context) -> ControlState {
         if let ControlKind::Switch(switch) = &self.kind {
             return ControlState::Switch(switch.is_on.holds(world, context));
         }

@@ -6,9 +6,9 @@ use windtunnel_console::Session;
 use windtunnel_engine::kernel::Span;
 
 use super::*;
-use crate::Lesson;
 use crate::playground::{self, TEMPLATE};
 use crate::third_party::{Audience, Review};
+use crate::{Lesson, PressError};
 
 /// The text of a playground up to and including the fence that opens its block of controls.
 const FRONT: &str = "---\ntitle: T\nsummary: S\ntopology:\n  east: n1\napps:\n  \

@@ -3,6 +3,7 @@
 //! The settings are those of the console and the page: [`Behaviour::set`] reads them all.
 
 use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::script::change_settings;
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::{ClientSpec, Role};
 
@@ -85,19 +86,6 @@ pub(super) fn setting_changes(
             format!("settings are changed by APP SETTING=VALUE…, not {line:?}"),
         )),
     }
-}
-
-/// Returns a behaviour with some of its settings changed.
-///
-/// # Errors
-/// What is wrong with a setting, and what would be right.
-pub(crate) fn change_settings(
-    behaviour: &Behaviour,
-    settings: &[(String, String)],
-) -> Result<Behaviour, String> {
-    let mut behaviour = behaviour.clone();
-    settings.iter().try_for_each(|(name, value)| behaviour.set(name, value))?;
-    Ok(behaviour)
 }
 
 fn parse_settings(words: &[String]) -> Result<Vec<(String, String)>, String> {

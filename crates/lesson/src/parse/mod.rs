@@ -1,7 +1,7 @@
 //! Parses a lesson's text into a [`Lesson`]: front matter, steps, prose and fenced blocks.
 
 pub(super) mod action;
-pub(super) mod app;
+mod app;
 mod block;
 mod controls;
 mod exercise;

@@ -6,7 +6,7 @@ use windtunnel_engine::client::Call;
 use windtunnel_engine::client::Client;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{Input, World};
-use windtunnel_lesson::controls::Press;
+use windtunnel_lesson::Press;
 use windtunnel_view::actions::add_app::new_app;
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::events::routine::busy_apps;

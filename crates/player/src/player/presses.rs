@@ -3,7 +3,7 @@
 
 use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::Input;
-use windtunnel_lesson::controls::{Press, PressError};
+use windtunnel_lesson::{Press, PressError};
 
 use super::timeline::Timeline;
 

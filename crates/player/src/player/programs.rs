@@ -13,7 +13,7 @@ use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{
     Awaited, ClientSpec, Input, Role, WorkerCommand, WorkerId, Workers,
 };
-use windtunnel_lesson::controls::Press;
+use windtunnel_lesson::Press;
 use windtunnel_view::model::{Busy, ProgramState, ViewModel};
 use windtunnel_view::panels::inspect::program::programs;
 

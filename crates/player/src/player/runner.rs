@@ -86,8 +86,8 @@ impl Runner {
         self.requests.len()
     }
 
-    /// Queues the next step of the running step, like a call in a function: it comes before the steps that were
-    /// waiting already. It runs when the work that was begun before is done.
+    /// Queues the next step of the running step, like a call in a function: it comes before the steps that
+    /// were waiting already. It runs when the work that was begun before is done.
     pub(super) fn then(&mut self, name: &'static str, run: impl FnOnce(&mut Player) + 'static) {
         self.steps.insert(self.newly_queued, Step { name, run: Box::new(run) });
         self.newly_queued += 1;

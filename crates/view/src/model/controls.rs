@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, PressError};
+use windtunnel_lesson::PressError;
+use windtunnel_lesson::controls::{ControlKind, ControlState, Controls};
 use windtunnel_lesson::prose::Block;
 
 use super::lesson::WordsView;

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
-use windtunnel_lesson::controls::{ControlKind, Controls, PressError};
+use windtunnel_lesson::PressError;
+use windtunnel_lesson::controls::{ControlKind, Controls};
 use windtunnel_view::model::controls::{ControlsView, PlaygroundView};
 use windtunnel_view::panels::lesson_panel;
 use windtunnel_view::query::last_call::{Answer, last_call};

@@ -6,8 +6,10 @@ use windtunnel_console::{LineKind, Session, capitalized};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Growth, Input, World};
 
-use super::{Argument, Control, ControlAction, ControlKind, ControlState, Controls, Values};
 use crate::condition::Context;
+use crate::controls::{
+    Argument, Control, ControlAction, ControlKind, ControlState, Controls, Values,
+};
 use crate::model::{ActionKind, LessonAction};
 use crate::script::{Script, ScriptError, Timeouts};
 
