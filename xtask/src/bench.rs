@@ -106,8 +106,7 @@ fn compare_with_real_server(sh: &Shell) -> Result<()> {
     require(sh, &[Requirement::Python])?;
     let server = tools::nats_server(sh)?;
     let bridge = build_binary(sh, "bridge", BENCH_PROFILE)?;
-    let is_release = true;
-    let client = build_rust_client(sh, "bench", is_release)?;
+    let client = build_rust_client(sh, "bench", "release")?;
     let traffic = || cargo(sh, "bench").arg("--bench=traffic");
     traffic().arg("--no-run").run()?;
     let [mut real, mut bridged, mut in_process] = [const { Vec::new() }; 3];

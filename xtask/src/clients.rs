@@ -31,8 +31,7 @@ pub(crate) fn python(sh: &Shell) -> Result<()> {
 
 /// Runs async-nats on both servers.
 pub(crate) fn rust(sh: &Shell) -> Result<()> {
-    let is_release = false;
-    let client = build_rust_client(sh, "api-tour", is_release)?;
+    let client = build_rust_client(sh, "api-tour", "dev")?;
     compare_servers("async-nats", &servers(sh)?, |program| {
         run_client(cmd!(sh, "{client}"), program)
     })
@@ -52,17 +51,16 @@ pub(crate) fn python_script<'a>(sh: &'a Shell, name: &str) -> Result<Cmd<'a>> {
     Ok(cmd!(sh, "{python} tests/clients/python/{name}").env("PYTHONPATH", libraries))
 }
 
-/// Builds a program of `tests/clients/rust` and returns its path.
-pub(crate) fn build_rust_client(sh: &Shell, name: &str, is_release: bool) -> Result<PathBuf> {
+/// Builds a program of `tests/clients/rust` with a profile of Cargo, and returns its path.
+pub(crate) fn build_rust_client(sh: &Shell, name: &str, profile: &str) -> Result<PathBuf> {
     let target = root().join("target").join("clients");
     cmd!(
         sh,
         "cargo build --locked --manifest-path tests/clients/rust/Cargo.toml --target-dir {target}"
     )
-    .args(["--bin", name])
-    .args(is_release.then_some("--release"))
+    .args(["--bin", name, "--profile", profile])
     .run()?;
-    Ok(executable(&target.join(if is_release { "release" } else { "debug" }), name))
+    Ok(executable(&target.join(if profile == "dev" { "debug" } else { profile }), name))
 }
 
 /// Starts a server, runs a client with the server's URL as its argument, and returns the client's output.

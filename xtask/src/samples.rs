@@ -36,8 +36,7 @@ fn run_as_fragments(sh: &Shell, folder: &Path) -> Result<()> {
 
 fn run_on_real_server(sh: &Shell, folder: &Path) -> Result<()> {
     let _snippets = sh.push_env("SNIPPETS", folder.join("rust.rs"));
-    let is_release = false;
-    let rust = clients::build_rust_client(sh, "snippets", is_release)?;
+    let rust = clients::build_rust_client(sh, "snippets", "dev")?;
     let server = tools::nats_server(sh)?;
     clients::python_script(sh, "snippets.py")?.arg(server).arg(folder).arg(rust).run()?;
     Ok(())

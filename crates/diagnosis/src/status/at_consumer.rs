@@ -1,6 +1,6 @@
 //! Describes the status of a message for a consumer.
 
-use windtunnel_engine::jetstream::consumer::{Hold, PendingView};
+use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold, PendingView};
 use windtunnel_engine::kernel::{ProcId, ProcState, Span};
 use windtunnel_engine::nats::api::{AckPolicy, ConsumerConfig, DeliverPolicy};
 use windtunnel_engine::server::Redelivery;
@@ -25,12 +25,11 @@ fn has_inbox(config: &ConsumerConfig) -> bool {
 
 /// Returns whether a client library has made a consumer for one subscription, which has ended.
 pub fn is_left_behind(world: &World, view: &ConsumerView<'_>) -> bool {
-    let is_new_message = true;
     view.best().is_some_and(|best| {
         let config = best.consumer.config();
         has_inbox(config)
             && !config.is_durable()
-            && best.consumer.hold(world.now(), is_new_message) == Some(Hold::NoSubscriber)
+            && best.consumer.hold(world.now(), DeliveryKind::First) == Some(Hold::NoSubscriber)
     })
 }
 
@@ -213,9 +212,10 @@ impl AtConsumer<'_> {
             if has_nak { "It was answered with a NAK." } else { "No ack has come so far." };
         let next = match wait.deadline.map(|end| rounded_span(end.since(now))) {
             _ if wait.queued => {
-                let is_new_message = false;
-                let hold =
-                    self.view.best().and_then(|best| best.consumer.hold(now, is_new_message));
+                let hold = self
+                    .view
+                    .best()
+                    .and_then(|best| best.consumer.hold(now, DeliveryKind::Redelivery));
                 format!(
                     "It is due for redelivery, {} {}",
                     if hold.is_some() { "but" } else { "and" },

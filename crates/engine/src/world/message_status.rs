@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 use crate::client::Activity;
-use crate::jetstream::consumer::{Hold, PendingView};
+use crate::jetstream::consumer::{DeliveryKind, Hold, PendingView};
 use crate::jetstream::sourcing::source_id;
 use crate::jetstream::store::{StoredId, StoredMessage};
 use crate::kernel::{EventKind, ProcId};
@@ -190,8 +190,7 @@ impl Statuses<'_> {
             return MessageStatus::BeforeStart;
         }
         if !has_passed {
-            let is_new_message = true;
-            return MessageStatus::Waiting(consumer.hold(self.world.now(), is_new_message));
+            return MessageStatus::Waiting(consumer.hold(self.world.now(), DeliveryKind::First));
         }
         let Some(log) = log.filter(|log| seq >= log.detailed_from) else {
             return MessageStatus::Done;

@@ -38,7 +38,8 @@ pub(in crate::client) fn run(op: &Op, script: &mut Script<'_>) -> StepResult<Out
         OpKind::Put => transfer::put(op, script)?,
         OpKind::Get => transfer::get(op, script)?,
         OpKind::Info => {
-            let (info, at) = meta(op, script, &op.name, op.show_deleted)??;
+            let read_meta = if op.show_deleted { any_meta } else { meta };
+            let (info, at) = read_meta(op, script, &op.name)??;
             ObjectResult::Info(info.into(), at)
         }
         OpKind::List => list(op, script)?,
@@ -104,18 +105,21 @@ fn seal(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     Ok(ObjectResult::Bucket(answer(script.api(&endpoint, to_json_text(&config))?)?))
 }
 
-/// Returns the meta of an object, and the time at which it was stored.
-pub(super) fn meta(
-    op: &Op,
-    script: &mut Script<'_>,
-    object: &str,
-    show_deleted: bool,
-) -> Part<(ObjectInfo, Time)> {
+/// Returns the meta of an object, even of a deleted one, and the time at which it was stored.
+pub(super) fn any_meta(op: &Op, script: &mut Script<'_>, object: &str) -> Part<(ObjectInfo, Time)> {
     let found = last_message(op, script, &op.bucket, &name::meta(&op.bucket, object))?;
     Ok(found.and_then(|(payload, at)| {
         let info = ObjectInfo::read(&payload, op.dialect).map_err(|_| ObjectError::BadMeta)?;
-        if info.deleted && !show_deleted { Err(ObjectError::NotFound) } else { Ok((info, at)) }
+        Ok((info, at))
     }))
+}
+
+/// Returns the meta of an object that is not deleted, and the time at which it was stored.
+pub(super) fn meta(op: &Op, script: &mut Script<'_>, object: &str) -> Part<(ObjectInfo, Time)> {
+    Ok(match any_meta(op, script, object)? {
+        Ok((info, _)) if info.deleted => Err(ObjectError::NotFound),
+        found => found,
+    })
 }
 
 /// Returns the last message on a subject, with `STREAM.MSG.GET` (nats-py) or `DIRECT.GET` (nats.go).
@@ -209,8 +213,8 @@ pub(super) fn purge_quietly(op: &Op, script: &mut Script<'_>, subject: &str) -> 
 
 fn delete(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let is_go = op.dialect == Dialect::Go;
-    let show_deleted = is_go;
-    let (mut info, _) = meta(op, script, &op.name, show_deleted)??;
+    let read_meta = if is_go { any_meta } else { meta };
+    let (mut info, _) = read_meta(op, script, &op.name)??;
     info.deleted = true;
     info.size = 0;
     info.chunks = 0;
@@ -231,16 +235,15 @@ fn delete(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
 /// Changes the meta of an object. nats-py checks the old name instead of the new one, and so never renames.
 fn update(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let is_go = op.dialect == Dialect::Go;
-    let show_deleted = false;
-    let (mut info, _) = match meta(op, script, &op.name, show_deleted)? {
+    let (mut info, _) = match meta(op, script, &op.name)? {
         Ok(found) => found,
         Err(ObjectError::NotFound) => return Err(ObjectError::UpdateDeleted.into()),
         Err(why) => return Err(why.into()),
     };
     let new_name = op.new_name();
     if new_name != op.name {
-        let show_deleted = is_go;
-        match meta(op, script, if is_go { new_name } else { &op.name }, show_deleted)? {
+        let read_meta = if is_go { any_meta } else { meta };
+        match read_meta(op, script, if is_go { new_name } else { &op.name })? {
             Ok((other, _)) if !other.deleted => return Err(ObjectError::AlreadyExists.into()),
             Ok(_) | Err(ObjectError::NotFound) => {}
             Err(why) => return Err(why.into()),
@@ -260,21 +263,20 @@ fn update(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
 }
 
 fn link(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
-    let show_deleted = true;
     let to = op.link.clone().unwrap_or_default();
     if to.bucket != op.bucket {
         info_of(script, &to.bucket)?;
     }
     if !to.name.is_empty() {
         let target_op = Op { bucket: to.bucket.clone(), ..op.clone() };
-        match meta(&target_op, script, &to.name, show_deleted)? {
+        match any_meta(&target_op, script, &to.name)? {
             Ok((info, _)) if info.deleted => return Err(ObjectError::LinkToDeleted.into()),
             Ok((info, _)) if info.link().is_some() => return Err(ObjectError::LinkToLink.into()),
             Ok(_) => {}
             Err(why) => return Err(why.into()),
         }
     }
-    match meta(op, script, &op.name, show_deleted)? {
+    match any_meta(op, script, &op.name)? {
         // nats.go refuses even if the object is deleted.
         Ok((info, _)) if info.link().is_none() => return Err(ObjectError::AlreadyExists.into()),
         Ok(_) | Err(ObjectError::NotFound) => {}

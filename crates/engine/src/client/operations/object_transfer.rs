@@ -10,7 +10,9 @@ use crate::client::{Call, Deliver, Dialect, Outcome};
 use crate::kernel::Time;
 use crate::nats::api::PubAck;
 
-use super::object::{info_of, meta, meta_message, ordered, purge, purge_quietly, stream_of};
+use super::object::{
+    any_meta, info_of, meta, meta_message, ordered, purge, purge_quietly, stream_of,
+};
 use super::{Script, StepResult, Stop};
 
 /// The most links that are followed, as links can form a circle.
@@ -22,8 +24,7 @@ const MAX_LINKS: usize = 16;
 /// nats.go sends the meta right after the chunks. If a chunk is rejected but the meta is not, the meta stays,
 /// and the chunks of both the old and the new object are lost.
 pub(super) fn put(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
-    let show_deleted = false;
-    let old = match meta(op, script, &op.name, show_deleted)? {
+    let old = match meta(op, script, &op.name)? {
         Ok((info, _)) => Some(info),
         Err(ObjectError::NotFound) => None,
         Err(why) => return Err(why.into()),
@@ -109,7 +110,8 @@ fn check_published(
 /// nats-py and nats.go wait forever if no chunk is left; so does this.
 pub(super) fn get(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     let mut target_op = op.clone();
-    let mut found = meta(&target_op, script, &op.name, op.show_deleted)?;
+    let read_meta = if op.show_deleted { any_meta } else { meta };
+    let mut found = read_meta(&target_op, script, &op.name)?;
     for _ in 0..MAX_LINKS {
         let Ok((info, _)) = &found else { break };
         let Some(link) = info.link().cloned() else { break };
@@ -121,8 +123,7 @@ pub(super) fn get(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
             info_of(script, &link.bucket)?;
         }
         target_op.bucket = link.bucket;
-        let show_deleted = false;
-        found = meta(&target_op, script, &link.name, show_deleted)?;
+        found = meta(&target_op, script, &link.name)?;
     }
     let (info, at) = found?;
     if info.link().is_some() {

@@ -92,7 +92,7 @@ pub use admit::{Admission, AdmissionContext, admit};
 pub(crate) use admit::{check_create_request, with_pause, with_server_metadata};
 pub use command::ConsumerCommand;
 pub use context::ConsumerContext;
-pub use leader::Hold;
+pub use leader::{DeliveryKind, Hold};
 pub use output::{ConsumerEvent, Output, PullRefusal};
 pub use saved::{SavedConsumer, SavedPending, SavedState};
 pub use sequence::SequencePair;

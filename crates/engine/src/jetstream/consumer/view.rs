@@ -8,7 +8,7 @@ use crate::nats::{Subject, hash8};
 use super::pull_request::PullRequest;
 use super::sequence::{Pending, SequencePair};
 use super::settings::Settings;
-use super::{Consumer, Hold};
+use super::{Consumer, DeliveryKind, Hold};
 
 /// A waiting pull request.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -76,10 +76,9 @@ impl Consumer {
         subjects.into_iter().map(Subject::from).collect()
     }
 
-    /// Returns why the consumer cannot deliver now: a new message if `is_new`, or else a redelivery. `None`
-    /// on a follower.
-    pub fn hold(&self, now: Time, is_new: bool) -> Option<Hold> {
-        self.lead.as_ref()?.hold(&self.settings, now, is_new)
+    /// Returns why the consumer cannot make a delivery of this kind now. `None` on a follower.
+    pub fn hold(&self, now: Time, kind: DeliveryKind) -> Option<Hold> {
+        self.lead.as_ref()?.hold(&self.settings, now, kind)
     }
 
     /// Returns the first sequence that it has considered, since its creation or its last reset.

@@ -21,7 +21,7 @@ use crate::kernel::Time;
 use crate::nats::api::{AckPolicy, PriorityPolicy};
 use crate::nats::{Headers, Message, Subject};
 
-use super::{Hold, Leader, ReadState};
+use super::{DeliveryKind, Hold, Leader, ReadState};
 
 /// The maximum number of messages that are delivered or given up in one step.
 const STEP_MESSAGES: usize = 100;
@@ -113,8 +113,10 @@ impl Leader<'_, '_> {
     /// Returns whether a message may be offered to a receiver. Pull requests on standby are asked again.
     fn may_deliver(&self) -> bool {
         // `max_ack_pending` holds back only new messages, and `next_message` checks it.
-        let is_new = false;
-        matches!(self.state.hold(self.settings, self.cx.now, is_new), None | Some(Hold::Standby))
+        matches!(
+            self.state.hold(self.settings, self.cx.now, DeliveryKind::Redelivery),
+            None | Some(Hold::Standby)
+        )
     }
 
     /// Returns the next message: first those to be redelivered, then new ones.

@@ -85,9 +85,18 @@ pub enum Hold {
     Standby,
 }
 
+/// The kind of delivery that may be held back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DeliveryKind {
+    /// The first delivery of a message, which counts against `max_ack_pending`.
+    First,
+    /// A later delivery.
+    Redelivery,
+}
+
 impl LeaderState {
-    /// Returns what holds messages back: new ones if `is_new`, or else redeliveries.
-    pub(super) fn hold(&self, settings: &Settings, now: Time, is_new: bool) -> Option<Hold> {
+    /// Returns what holds deliveries of this kind back.
+    pub(super) fn hold(&self, settings: &Settings, now: Time, kind: DeliveryKind) -> Option<Hold> {
         let config = &settings.config;
         if let Some(due) = self.pacer.deadline() {
             return Some(Hold::Pacing(due));
@@ -98,7 +107,7 @@ impl LeaderState {
         if self.flow.as_ref().is_some_and(FlowControl::is_closed) {
             return Some(Hold::FlowControl);
         }
-        if is_new && self.acks.is_full(config.max_ack_pending) {
+        if kind == DeliveryKind::First && self.acks.is_full(config.max_ack_pending) {
             return Some(Hold::MaxAckPending(config.max_ack_pending.unsigned_abs()));
         }
         if !self.has_receiver() {
