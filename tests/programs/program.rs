@@ -18,6 +18,7 @@ use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::user_program::{Language, Stream};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, Topology, WorkerId, World, scenes};
+use windtunnel_lesson::link::Link;
 use windtunnel_lesson::{Lesson, Step};
 use windtunnel_player::{LessonStart, Player, PlayerCommand, ProgramCommand, Source};
 use windtunnel_view::model::ProgramView;
@@ -33,6 +34,8 @@ enum Command {
     New { language: Language, region: Option<String>, code: String },
     /// Runs the next fragment of a program.
     Run { program: String, code: String },
+    /// Presses Run for a program that has come with a link.
+    Continue { program: String },
     /// Runs code in the test of the lesson's exercise.
     Test { language: Language, code: String },
     /// Presses Stop.
@@ -98,8 +101,12 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Opens a scene by its name, a topology in JSON, or the file of a lesson at its first exercise.
+/// Opens a scene by its name, a topology in JSON, a share link from `#s=` on, or the file of a lesson at its
+/// first exercise.
 fn open(name: &str) -> Result<Player, Box<dyn Error>> {
+    if let Some(link) = name.strip_prefix("#s=") {
+        return Ok(Player::open(Source::Link(Link::decode(link)?))?);
+    }
     if Path::new(name).extension().is_none_or(|ending| ending != "md") {
         let topology = scenes::named(name).map_or_else(|| Topology::from_json(name), Ok)?;
         return Ok(Player::new(World::new(topology)?));
@@ -119,6 +126,9 @@ fn execute(player: &mut Player, command: Command) {
         }
         Command::Run { program, code } => {
             PlayerCommand::Program(ProgramCommand::Run { program, code })
+        }
+        Command::Continue { program } => {
+            PlayerCommand::Program(ProgramCommand::Continue { program })
         }
         Command::Test { language, code } => {
             PlayerCommand::Program(ProgramCommand::Test { language, code })

@@ -10,15 +10,17 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::client::user_program::{Language, ProgramInput, Reply, Turn, UserProgram};
+use crate::client::user_program::{
+    Language, LibraryChange, ProgramInput, Reply, Turn, UserProgram,
+};
 use crate::kernel::{ProcId, ProcState};
 
 use super::{Input, NodeInput, World};
 
 /// The message with which a program ends if a new worker replies differently than the previous one did.
 const NOT_REPEATABLE: &str = "It was run again up to this moment, and behaved differently than before. \
-     Perhaps it uses a clock or random numbers that the simulation does not control, or a file that is now \
-     missing.";
+     Perhaps it was recorded with another version of this page. Or it uses a clock or random numbers that \
+     the simulation does not control, or a file that is now missing.";
 /// The maximum number of characters of a worker's error that are shown.
 const MAX_ERROR_CHARS: usize = 500;
 
@@ -97,9 +99,22 @@ struct Worker {
     current_turn: Option<Turn>,
     /// The reason why it takes no more turns.
     failure: Option<String>,
+    /// Both libraries, once it has connected with another one than the recorded program did.
+    library_change: Option<LibraryChange>,
 }
 
 impl Worker {
+    /// Returns the message with which its program ends if it replies differently than was recorded.
+    fn why_not_repeatable(&self) -> String {
+        match &self.library_change {
+            Some(LibraryChange { recorded, current }) => format!(
+                "It was recorded with {recorded}. It was run again up to this moment with {current}, and \
+                 behaved differently than before."
+            ),
+            None => NOT_REPEATABLE.to_owned(),
+        }
+    }
+
     /// Returns whether its turns and those of a program are the same, as far as both go.
     fn follows(&self, program: &UserProgram) -> bool {
         // A lineage covers all earlier turns, so it is enough to compare the last turn that both have.
@@ -223,15 +238,29 @@ impl Workers {
         }
     }
 
-    /// Records the reply of a worker. A reply that was not asked for is ignored.
-    pub fn replied(&mut self, id: WorkerId, json: &str) {
-        let Some(worker) = self.workers.values_mut().find(|worker| worker.id == id) else { return };
-        let Some(turn) = worker.current_turn.take() else { return };
-        match Reply::parse(json) {
-            Ok(reply) if turn.allows(&reply) => worker.replies.push(Arc::new(reply)),
-            Ok(_) => self.failed(id, NOT_REPEATABLE),
-            Err(why) => self.failed(id, &why),
+    /// Records the reply of a worker. A reply that was not asked for is ignored. Returns both libraries if the
+    /// reply connects with another one than the recorded program did.
+    pub fn replied(&mut self, id: WorkerId, json: &str) -> Option<LibraryChange> {
+        let worker = self.workers.values_mut().find(|worker| worker.id == id)?;
+        let turn = worker.current_turn.take()?;
+        let reply = match Reply::parse(json) {
+            Ok(reply) => reply,
+            Err(why) => {
+                self.failed(id, &why);
+                return None;
+            }
+        };
+        let change = turn.library_change(&reply);
+        if change.is_some() {
+            worker.library_change.clone_from(&change);
         }
+        if turn.allows(&reply) {
+            worker.replies.push(Arc::new(reply));
+        } else {
+            let why = worker.why_not_repeatable();
+            self.failed(id, &why);
+        }
+        change
     }
 
     /// Terminates a worker that has failed. Its program ends at its next turn, with this reason.
@@ -272,6 +301,7 @@ impl Workers {
             replies,
             current_turn: None,
             failure: None,
+            library_change: None,
         };
         self.workers.insert(key, worker);
         self.commands.push(WorkerCommand::Spawn { worker: id, language });

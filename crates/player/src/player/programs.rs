@@ -84,7 +84,9 @@ impl Player {
 
     /// Takes the reply of a worker, and at once goes on with what has waited for it.
     pub fn worker_replied(&mut self, worker: WorkerId, json: &str) {
-        self.workers_mut().replied(worker, json);
+        if let Some(change) = self.workers_mut().replied(worker, json) {
+            self.notice = Some(change.to_string());
+        }
         self.continue_after_reply();
     }
 

@@ -235,6 +235,7 @@ pub(super) fn remarks(original: &Run, remarks: &[Remark]) -> Vec<String> {
             RemarkKind::Skipped(why) => format!("{action} no longer applies: {why}."),
             RemarkKind::Failed(why) => format!("{action} fails: {why}."),
             RemarkKind::Overridden => format!("{action} no longer changes this setting."),
+            RemarkKind::OtherLibrary(change) => change.to_string(),
             RemarkKind::Moved(input) => {
                 format!(
                     "{action} becomes “{}”: the servers have other roles.",

@@ -6,6 +6,7 @@
 
 mod effects;
 mod input;
+mod library;
 mod output;
 pub mod protocol;
 mod sockets;
@@ -24,6 +25,7 @@ use sockets::Sockets;
 
 pub use super::note::ProgramNote;
 pub use input::ProgramInput;
+pub use library::{Library, LibraryChange};
 pub use output::{Output, Piece};
 pub use protocol::{Failure, Hint, Language, Reply, Source, Stream};
 pub use turns::{Turn, Turns};

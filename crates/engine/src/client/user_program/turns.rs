@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use crate::kernel::{Digest, Fold};
 
+use super::library::{Library, LibraryChange};
 use super::protocol::{Reply, Request};
 
 /// The number of turns in a block that clones share.
@@ -20,12 +21,20 @@ pub struct Turn {
     pub lineage: u64,
     /// The digest of the reply; none while that is due.
     reply: Option<u64>,
+    /// The library with which the program has connected in this turn, if it has.
+    library: Option<Arc<Library>>,
 }
 
 impl Turn {
-    /// Returns whether a reply matches the recorded one; true if none is recorded yet.
+    /// Returns whether a reply matches the recorded one, apart from the version of the client library; true
+    /// if none is recorded yet.
     pub(crate) fn allows(&self, reply: &Reply) -> bool {
         self.reply.is_none_or(|recorded| recorded == digest_of(reply))
+    }
+
+    /// Returns both libraries if a reply connects with another one than the recorded reply did.
+    pub(crate) fn library_change(&self, reply: &Reply) -> Option<LibraryChange> {
+        LibraryChange::between(self.library.as_ref()?, &reply.library()?)
     }
 }
 
@@ -71,18 +80,22 @@ impl Turns {
         if self.latest.len() == TURNS_PER_BLOCK {
             Arc::make_mut(&mut self.full).push(std::mem::take(&mut self.latest).into());
         }
-        self.latest.push(Turn { request: Arc::new(request), lineage: digest.value(), reply: None });
+        let request = Arc::new(request);
+        self.latest.push(Turn { request, lineage: digest.value(), reply: None, library: None });
     }
 
     /// Ends the turn that is due. Returns false if none is.
     pub(super) fn answer(&mut self, reply: &Reply) -> bool {
         let due = self.latest.last_mut().filter(|turn| turn.reply.is_none());
-        due.map(|turn| turn.reply = Some(digest_of(reply))).is_some()
+        let Some(turn) = due else { return false };
+        turn.reply = Some(digest_of(reply));
+        turn.library = reply.library().map(Arc::new);
+        true
     }
 }
 
 fn digest_of(reply: &Reply) -> u64 {
     let mut digest = Digest::new(0);
-    reply.fold(&mut digest);
+    reply.without_library_version().fold(&mut digest);
     digest.value()
 }

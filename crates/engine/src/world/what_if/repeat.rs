@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use crate::client::Call;
+use crate::client::user_program::LibraryChange;
 use crate::kernel::{LoggedInput, Machine, Meter, ProcId, Span, Time, block_on};
 use crate::world::results::StreamKey;
 use crate::world::{Gate, Input, Workers, World};
@@ -26,7 +27,7 @@ const MAX_EXTRA_STEPS: u32 = 20_000;
 /// An action that went differently than in the original run.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Remark {
-    /// The index of the input in the original run; `None` for the setup.
+    /// The index of the input in the original run; `None` for the setup and for a program's library.
     pub action: Option<usize>,
     /// The difference.
     pub kind: RemarkKind,
@@ -43,6 +44,8 @@ pub enum RemarkKind {
     Failed(String),
     /// It set another value for the thing that is changed, which now keeps its value.
     Overridden,
+    /// A program ran with another version of its client library, which may explain a difference too.
+    OtherLibrary(LibraryChange),
 }
 
 /// A run that was repeated.
@@ -216,11 +219,18 @@ impl Repeat {
                 remarks.push(Remark { action: Some(*action), kind });
             }
         }
-        remarks.sort_by_key(|remark| remark.action);
         let mut inputs = [self.inputs.as_slice(), &self.runner.answers].concat();
         inputs.sort_by_key(|logged| logged.position);
         let world = self.runner.world.clone();
         let run = Run { topology: self.plan.topology.clone(), inputs, end: world.position() };
+        for (program, current) in run.libraries() {
+            if let Some(recorded) = self.script.libraries.get(&program)
+                && let Some(change) = LibraryChange::between(recorded, &current)
+            {
+                remarks.push(Remark { action: None, kind: RemarkKind::OtherLibrary(change) });
+            }
+        }
+        remarks.sort_by_key(|remark| remark.action);
         let other_leader = |(stream, leader): (StreamKey, ProcId)| {
             let original =
                 self.script.world.short_name(*self.script.first_leaders.get(&stream)?).to_owned();

@@ -1,7 +1,8 @@
 //! A run as data.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use crate::client::user_program::{Library, ProgramInput};
 use crate::kernel::LoggedInput;
 use crate::world::topology::MAX_SERVERS;
 use crate::world::{Cluster, ClusterLink, Growth, Input, LinkKind, Topology};
@@ -24,6 +25,19 @@ impl Run {
         let inputs =
             self.inputs.iter().filter(|logged| !logged.input.is_reply()).cloned().collect();
         Self { topology: self.topology.clone(), inputs, end: self.end }
+    }
+
+    /// Returns the client library with which each program first connects, by the program's name.
+    pub(super) fn libraries(&self) -> BTreeMap<String, Library> {
+        let mut libraries = BTreeMap::new();
+        for logged in &self.inputs {
+            if let Input::Program { client, does: ProgramInput::Reply(reply) } = &logged.input
+                && let Some(library) = reply.library()
+            {
+                libraries.entry(client.clone()).or_insert(library);
+            }
+        }
+        libraries
     }
 
     /// Returns all clusters that it ever has: see [`clusters`].

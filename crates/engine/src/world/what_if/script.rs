@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use crate::client::user_program::Library;
 use crate::kernel::{Link, LoggedInput, Machine, Meter, ProcState, Span, block_on};
 use crate::world::faults::CRASH;
 use crate::world::results::HistoryPoint;
@@ -39,6 +40,8 @@ pub struct Script {
     pub(super) calls: BTreeMap<usize, MadeCall>,
     pub(super) setup_failures: Vec<CallFailure>,
     pub(super) first_leaders: Leaders,
+    /// The client library with which each program was recorded.
+    pub(super) libraries: BTreeMap<String, Library>,
 }
 
 impl Script {
@@ -80,6 +83,7 @@ struct Analysis {
     finder: TriggerFinder,
     actions: Vec<Action>,
     setup_failures: Vec<CallFailure>,
+    libraries: BTreeMap<String, Library>,
 }
 
 impl Analysis {
@@ -91,6 +95,7 @@ impl Analysis {
             finder: TriggerFinder::new(&runner),
             actions: Vec::new(),
             setup_failures: setup_failures(&runner.world),
+            libraries: run.libraries(),
             run: run.without_replies(),
             replies: run.inputs.into_iter().filter(|logged| logged.input.is_reply()).collect(),
             runner,
@@ -134,6 +139,7 @@ impl Analysis {
             actions: self.actions,
             calls: self.runner.calls,
             setup_failures: self.setup_failures,
+            libraries: self.libraries,
         }
     }
 

@@ -1,11 +1,12 @@
 //! A page with workers that stand in for the real runtimes. Their language has a statement on each line:
 //! `connect`, `order` (publishes, and prints whether an ack came), `listen` (subscribes, and waits for ever),
 //! `send LINE|LINE`, `sleep MS`, `block MS` (like Python's `time.sleep`), `print TEXT`, `again` (goes back to
-//! line 2), `spin` (never replies) and `luck` (prints as often as workers were started, which is not
-//! repeatable).
+//! line 2), `spin` (never replies), `luck` (prints as often as workers were started, which is not
+//! repeatable) and `version` (publishes the version of its client library).
 
 use std::collections::BTreeMap;
 
+use serde_json::json;
 use windtunnel_engine::client::user_program::protocol::{Effect, EffectKind, Event, Request};
 use windtunnel_engine::client::user_program::{Language, Reply, Source, Stream};
 use windtunnel_engine::kernel::{Span, Time};
@@ -14,6 +15,8 @@ use windtunnel_view::model::ProgramView;
 
 use crate::{Player, PlayerCommand, ProgramCommand};
 
+/// The version of the client library, unless a page has another.
+const VERSION: &str = "2.17.0";
 const PING_EVERY: Span = Span::secs(120);
 const RECONNECT_DELAY: Span = Span::secs(2);
 const ACK_TIMEOUT: Span = Span::secs(2);
@@ -29,6 +32,7 @@ enum Wait {
 #[derive(Debug, Default)]
 pub(crate) struct Worker {
     number: u32,
+    version: &'static str,
     lines: Vec<String>,
     /// The fragment that runs, and the number of its lines that have begun.
     at: Option<Source>,
@@ -44,7 +48,7 @@ pub(crate) struct Worker {
 
 impl Worker {
     pub(crate) fn new(id: WorkerId) -> Self {
-        Self { number: id.0, ..Self::default() }
+        Self { number: id.0, version: VERSION, ..Self::default() }
     }
 
     /// Returns the reply to a request; none if it computes for ever.
@@ -93,7 +97,9 @@ impl Worker {
             Event::Closed { .. } if std::mem::take(&mut self.is_connected) => self.connect(),
             Event::Closed { .. } => self.reconnect_at = Some(self.now + RECONNECT_DELAY),
             Event::Bytes { bytes, .. } if bytes.starts_with(b"INFO") => {
-                self.send("CONNECT {\"verbose\":false}\r\nSUB _INBOX.a.* 1\r\n");
+                let options =
+                    json!({ "verbose": false, "lang": "python3", "version": self.version });
+                self.send(&format!("CONNECT {options}\r\nSUB _INBOX.a.* 1\r\n"));
                 self.ping = Some(self.now + PING_EVERY);
                 self.is_connected = true;
                 self.wait.take_if(|wait| *wait == Wait::Info);
@@ -134,6 +140,7 @@ impl Worker {
             "sleep" => self.wait = Some(Wait::Until(self.now + span)),
             "block" => self.now += span,
             "print" => self.print(rest),
+            "version" => self.send(&format!("PUB version.{} 0\r\n\r\n", self.version)),
             "luck" => {
                 for _ in 0..=self.number {
                     self.print("luck");
@@ -177,6 +184,8 @@ pub(crate) struct Page {
     pub(crate) workers: BTreeMap<WorkerId, Worker>,
     /// The number of workers that were started.
     pub(crate) spawned: usize,
+    /// The version of the client library in new workers.
+    pub(crate) version: &'static str,
 }
 
 impl Page {
@@ -185,7 +194,7 @@ impl Page {
     }
 
     pub(crate) const fn with_player(player: Player) -> Self {
-        Self { player, workers: BTreeMap::new(), spawned: 0 }
+        Self { player, workers: BTreeMap::new(), spawned: 0, version: VERSION }
     }
 
     /// Runs code in a new program.
@@ -208,7 +217,8 @@ impl Page {
             match command {
                 WorkerCommand::Spawn { worker, .. } => {
                     self.spawned += 1;
-                    self.workers.insert(*worker, Worker::new(*worker));
+                    let started = Worker { version: self.version, ..Worker::new(*worker) };
+                    self.workers.insert(*worker, started);
                 }
                 WorkerCommand::Send { worker, json } => {
                     if let Some(reply) = self.workers.get_mut(worker).unwrap().turn(json) {

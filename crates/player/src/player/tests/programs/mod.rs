@@ -4,6 +4,7 @@ mod as_apps;
 mod exercise;
 pub(crate) mod fake;
 mod offers;
+mod other_library;
 mod results;
 
 use windtunnel_engine::client::object::Content;
@@ -367,8 +368,8 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     assert!(other.printed().starts_with(&format!("ack\n{noise}\n")));
 }
 
-/// Repeats the run of a page with a change, and puts the changed run on the stage.
-fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) {
+/// Repeats the run of a page with a change, and puts the changed run on the stage. Returns the comparison.
+fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) -> WhatIf {
     let mut what_if = WhatIf::default();
     let scene = &mut scene();
     change(&mut what_if, &mut OnStage { scene, player: &mut page.player, reduced_motion: false });
@@ -377,6 +378,7 @@ fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) 
     }
     page.player.dispatch(PlayerCommand::Last);
     page.settle();
+    what_if
 }
 
 #[test]
