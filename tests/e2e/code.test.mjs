@@ -20,7 +20,7 @@ test("what is typed or selected is shown as code", async ({ page }) => {
     await rest(page);
     await expect(calls(page).locator("pre", { hasText: "create_key_value(" })).toBeVisible();
     await calls(page).getByText("A common mistake with this call").click();
-    await expect(calls(page).getByText("With nats-py 2.16, don't write")).toBeVisible();
+    await expect(calls(page).getByText("With nats-py 2.17, don't write")).toBeVisible();
   });
 
   await test.step("Python typed at the console can be opened in Program, with the keyboard", async () => {

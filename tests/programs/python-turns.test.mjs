@@ -128,6 +128,18 @@ test("addresses, TLS and credentials of a tutorial are accepted", async () => {
   assert.match(refused.done.error.text, /ConnectionRefusedError/);
 });
 
+test("a TLS address in a new server pool does not keep the client from reconnecting", async () => {
+  const { opened, output } = await runToEnd(`
+    client = await nats.connect()
+    client.set_server_pool(["tls://example.com:4443"])
+    await client.force_reconnect()
+    await asyncio.sleep(5)
+    print(client.is_connected)
+    await client.close()`);
+  assert.deepEqual(opened, ["localhost:4222", "example.com:4443"]);
+  assert.match(output, /True\n$/);
+});
+
 test("a script runs its event loop from anywhere, and nothing outlives it", async () => {
   const { output, closed } = await runToEnd(`
     class Client:

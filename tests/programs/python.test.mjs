@@ -87,6 +87,35 @@ test("the corrected watcher sees the put, and waits in its loop", async () => {
   assert.match(correction.split("\n")[waits.line - 1], /async for entry in watcher/);
 });
 
+test("a program writes to a bucket of another domain, and reads the mirror of an object store", async () => {
+  const stdout = await outputOf(`far = nc.jetstream(domain="us-east")
+kv = await far.create_key_value(bucket="far")
+store = await far.create_object_store("far")
+await asyncio.sleep(1)
+print(await kv.put("k", b"v"))
+await store.put("file", b"content")
+origin = StreamSource(name="OBJ_far", external=ExternalStream(api="$JS.us-east.API"))
+await js.add_stream(name="OBJ_far", mirror=origin)
+await asyncio.sleep(3)
+print((await (await js.object_store("far")).get("file")).data)`);
+  assert.equal(stdout, "1\nb'content'\n");
+});
+
+test("a fetch fails as soon as its connection is lost, with an error from the cluster", async () => {
+  const server = await outputOf(`await js.add_stream(name="S", subjects=["s"], num_replicas=3)
+pull = await js.pull_subscribe("s", "d")
+print(nc._server_info["server_name"], end="")`);
+  const own = `eu-west/${server.match(/n\d/)[0]}`;
+  await scene.run(program, "await pull.fetch(1, timeout=60)", 1000);
+  await scene.command({ do: "enter", line: `fault crash ${own}` });
+  await scene.command({ do: "wait", ms: 1000 });
+  const { error, hint } = (await scene.look(program)).fragments.at(-1);
+  await scene.command({ do: "enter", line: `fault restart ${own}` });
+  await scene.command({ do: "wait", ms: 30_000 });
+  assert.match(error?.text ?? "no error", /^Traceback.*\n.*<fragment.*\n.*\n.*FetchDisconnectedError: .*\n$/);
+  assert.deepEqual([error.fromClient, hint], [true, null]);
+});
+
 // Last, because it leaves no cluster.
 test("an error from the cluster has only the user's line, is marked as such, and gets no hint", async () => {
   async function fails(code, name) {

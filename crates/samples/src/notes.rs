@@ -4,7 +4,7 @@
 use super::calls::{Call, bucket, consumer, object, stream};
 
 /// The client and its version for which the notes hold.
-const CLIENT: &str = "nats-py 2.16";
+const CLIENT: &str = "nats-py 2.17";
 
 /// A wrong form of a call that tutorials often show, with its correction.
 #[derive(Debug, PartialEq, Eq)]
@@ -64,9 +64,10 @@ pub static NOTES: [Note; 22] = [
     ),
     note(
         &bucket::PUT,
-        "await kv.put(\"db.host\", b\"db-2\")  # from another region",
-        "await js.publish(\"$JS.us-east.API.$KV.config.db.host\", b\"db-2\")",
-        "nats-py writes only to buckets of the domain that it is connected to",
+        "await kv.put(\"db.host\", b\"db-2\")  # to a mirror in another region",
+        "origin = await nc.jetstream(domain=\"us-east\").key_value(\"config\")\n\
+         await origin.put(\"db.host\", b\"db-2\")",
+        "nats-py does not send a write to the origin of a mirrored bucket",
     ),
     note(
         &bucket::GET,

@@ -19,7 +19,7 @@ from fixtures import delete_streams
 FAILS = {
     'await js.create_key_value("config")': AttributeError,
     'await kv.put("db.host", "localhost")': TypeError,
-    'await kv.put("db.host", b"db-2")  # from another region': errors.NoStreamResponseError,
+    'await kv.put("db.host", b"db-2")  # to a mirror in another region': errors.NoStreamResponseError,
     'if await kv.get("db.user") is None: pass': errors.KeyNotFoundError,
     '(await kv.get("db.host")).created': None,
     '(await kv.update("db.host", b"db-2", last=1)).revision': AttributeError,
@@ -95,10 +95,12 @@ async def make_scope(home, leaf, text):
         "ObjectMeta": ObjectMeta,
         "file": open("logo.png", "rb"),  # noqa: SIM115 (the note reads it later)
     }
-    if "us-east" in text:
-        # From another region.
-        scope["js"] = leaf.jetstream(timeout=10)
-        scope["kv"] = await leaf.jetstream(domain="us-east", timeout=10).key_value("config")
+    if "another region" in text:
+        there = leaf.jetstream(timeout=10)
+        origin = StreamSource(name="KV_config", external=ExternalStream(api="$JS.us-east.API"))
+        await there.add_stream(name="KV_config", mirror=origin, max_msgs_per_subject=5)
+        scope["nc"] = leaf
+        scope["kv"] = await there.key_value("config")
     return scope
 
 

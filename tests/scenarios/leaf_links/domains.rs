@@ -83,7 +83,7 @@ fn hub_and_edge() -> Cluster {
 }
 
 #[test]
-fn only_the_go_client_can_write_to_a_bucket_of_another_domain() {
+fn both_clients_write_to_a_bucket_of_another_domain_but_only_go_through_a_mirror() {
     let mut cluster = hub_and_edge();
     let mut session = Session::new("cli");
     let mut enter_line = |line: &str| {
@@ -96,16 +96,36 @@ fn only_the_go_client_can_write_to_a_bucket_of_another_domain() {
     assert_eq!(enter_line("nats kv put B k v1 --js-domain edge"), "v1\n");
     assert_eq!(enter_line("nats kv get B k --raw --js-domain edge"), "v1\n");
     assert_eq!(enter_line("app> nats kv get B k --raw --js-domain edge"), "v1\n");
-    // nats-py publishes to the key as in its own domain, where there is no stream for it.
-    let text = enter_line("app> nats kv put B k v2 --js-domain edge");
-    assert!(text.contains("nats: no response from stream"), "{text}");
+    assert_eq!(enter_line("app> nats kv put B k v2 --js-domain edge"), "v2\n");
     // A mirror in the own domain is read there; a put goes to its origin and comes back.
     let text = enter_line("nats kv add COPY --mirror B --mirror-domain edge");
     assert!(text.contains("External API: $JS.edge.API"), "{text}");
-    assert_eq!(enter_line("nats kv get COPY k --raw"), "v1\n");
+    assert_eq!(enter_line("nats kv get COPY k --raw"), "v2\n");
     assert_eq!(enter_line("nats kv put COPY k v3"), "v3\n");
     assert_eq!(enter_line("nats kv get COPY k --raw"), "v3\n");
     assert_eq!(enter_line("nats kv get B k --raw --js-domain edge"), "v3\n");
+    // nats-py publishes to the mirror's own name, for which there is no stream.
+    let text = enter_line("app> nats kv put COPY k v4");
+    assert!(text.contains("nats: no response from stream"), "{text}");
+}
+
+#[test]
+fn an_app_reads_the_mirror_of_an_object_store() {
+    let mut cluster = hub_and_edge();
+    let mut session = Session::new("cli");
+    let mut enter_line = |line: &str| {
+        let text = enter_line(&mut cluster, &mut session, line);
+        cluster.run_for(Span::secs(3));
+        text
+    };
+    enter_line("nats object add B --js-domain edge");
+    enter_line("nats object put B logo.png --size 500 --js-domain edge");
+    let origin = r#"{"name":"OBJ_B","external":{"api":"$JS.edge.API"}}"#;
+    enter_line(&format!("nats stream add OBJ_B --mirror '{origin}' --defaults"));
+    let text = enter_line("app> nats object get B logo.png");
+    assert!(text.starts_with("Wrote: 500 B"), "{text}");
+    let text = enter_line("app> nats object ls B");
+    assert!(text.contains("logo.png"), "{text}");
 }
 
 #[test]

@@ -1,5 +1,5 @@
 //! The messages that a client sends for each operation on an object store: the sequences recorded from
-//! nats-py 2.16, and from nats.go where the `nats` CLI follows that.
+//! nats-py 2.16 and 2.17, and from nats.go where the `nats` CLI follows that.
 
 use serde_json::{Value, json};
 use windtunnel_engine::client::object::{
@@ -173,14 +173,15 @@ fn an_object_is_got_through_an_ordered_consumer() {
     let got = app.get_object("logo.png");
     assert_eq!(got.chunks.concat(), content.piece(0, u64::MAX));
     let sent = app.take_sent();
-    assert_eq!(sent[..2], [msg_get(LOGO), format!(r#"{NAMES}"$O.b.C.<nuid>"}}"#)]);
-    assert_eq!(body(&sent[2], CREATE), consumer_request("all", "$O.b.C.<nuid>"));
-    assert_eq!(sent[3..], ["SUB _INBOX.<nuid>", "UNSUB"]);
+    assert_eq!(sent[0], msg_get(LOGO));
+    assert_eq!(body(&sent[1], CREATE), consumer_request("all", "$O.b.C.<nuid>"));
+    assert_eq!(sent[2..], ["SUB _INBOX.<nuid>", "UNSUB"]);
 
     let go = Op { dialect: Dialect::Go, ..Op::object(OpKind::Get, "b", "logo.png") };
     app.expect_success(go);
     let sent = app.take_sent();
     assert_eq!(sent[1], format!("PUB $JS.API.DIRECT.GET.OBJ_b.{LOGO}"));
+    assert_eq!(sent[2], format!(r#"{NAMES}"$O.b.C.<nuid>"}}"#));
     assert_eq!(sent[3], "SUB _INBOX.<nuid>");
     assert!(sent[4].starts_with(&format!("PUB {CREATE}.<name>.$O.b.C.<nuid> ")), "{}", sent[4]);
     assert_eq!(sent[5], "UNSUB");
@@ -212,9 +213,9 @@ fn lists_and_watches_read_the_metas() {
     let both = [("a".to_owned(), false), ("b".to_owned(), true)];
     assert_eq!(names(&mut app, Op::new(OpKind::List, "b")), both);
     let sent = app.take_sent();
-    assert_eq!(sent[..2], [msg_get("$O.b.M.>"), format!(r#"{NAMES}"$O.b.M.>"}}"#)]);
-    assert_eq!(body(&sent[2], CREATE), consumer_request("last_per_subject", "$O.b.M.>"));
-    assert_eq!(sent[3..], ["SUB _INBOX.<nuid>", "UNSUB"]);
+    assert_eq!(sent[0], msg_get("$O.b.M.>"));
+    assert_eq!(body(&sent[1], CREATE), consumer_request("last_per_subject", "$O.b.M.>"));
+    assert_eq!(sent[2..], ["SUB _INBOX.<nuid>", "UNSUB"]);
     let live = Op { ignore_deletes: true, ..Op::new(OpKind::List, "b") };
     assert_eq!(names(&mut app, live.clone()), both[..1]);
     // nats.go cannot read the message with which nats-py deletes, and then waits for ever.
@@ -224,9 +225,9 @@ fn lists_and_watches_read_the_metas() {
     let watch = app.begin(Op::new(OpKind::Watch, "b"));
     app.wait(Span::secs(1));
     let sent = app.take_sent();
-    assert_eq!(sent[..2], [msg_get("$O.b.M.>"), format!(r#"{NAMES}"$O.b.M.>"}}"#)]);
-    assert_eq!(body(&sent[2], CREATE), consumer_request("last_per_subject", "$O.b.M.>"));
-    assert_eq!(sent[3..], ["SUB _INBOX.<nuid>"]);
+    assert_eq!(sent[0], msg_get("$O.b.M.>"));
+    assert_eq!(body(&sent[1], CREATE), consumer_request("last_per_subject", "$O.b.M.>"));
+    assert_eq!(sent[2..], ["SUB _INBOX.<nuid>"]);
     app.put_object("c", "4");
     app.wait(Span::secs(1));
     assert_eq!(app.record(watch).received_total, 3);

@@ -264,10 +264,13 @@ fn an_app_has_only_the_options_of_nats_py_and_its_edits_keep_the_others() {
         refused,
         "nats: error: nats: unexpected keyword argument 'mirror'; Go's client knows it, and so does the console"
     );
-    for option in ["--source A", "--compress", "--metadata a=b"] {
+    for option in ["--source A", "--compress"] {
         let (refused, _) = console.types(&format!("checkout> nats kv add B {option}"));
         assert!(refused.contains("unexpected keyword argument"), "{option}: {refused}");
     }
+    console.types("checkout> nats kv add TAGGED --metadata team=shop");
+    let (info, _) = console.types("nats stream info KV_TAGGED");
+    assert!(info.contains("team: shop"), "{info}");
     let (edited, _) = console.types("checkout> nats kv edit A --history 3");
     assert!(
         edited.contains("History Kept: 3\n") && edited.contains("Compressed: true\n"),

@@ -10,7 +10,7 @@ use crate::nats::go_json::{self, is_default};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Dialect {
-    /// nats-py 2.16, which the simulated applications use.
+    /// nats-py 2.17, which the simulated applications use.
     #[default]
     Python,
     /// nats.go 1.53, which the `nats` CLI uses.

@@ -17,7 +17,7 @@ use super::Language;
 /// One piece of code, with a version for each language.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Cells {
-    /// For nats-py 2.16.
+    /// For nats-py 2.17.
     pub(super) python: &'static str,
     /// For the package `jetstream` of nats.go 1.53.
     pub(super) go: &'static str,

@@ -1,4 +1,4 @@
-"""Wraps two methods of nats-py's client. Neither changes what it does on a plain connection."""
+"""Wraps three methods of nats-py's client. None changes what it does on a plain connection."""
 
 import functools
 import re
@@ -45,6 +45,14 @@ def _without_security(connect):
     return wrapper
 
 
+def _with_plain_urls(set_server_pool):
+    @functools.wraps(set_server_pool)
+    def wrapper(self, servers):
+        return set_server_pool(self, [_plain(url) for url in servers])
+
+    return wrapper
+
+
 def _with_source(send_command):
     # The client queues a command here, and another task writes it later.
     def wrapper(self, command, *args, **options):
@@ -58,6 +66,7 @@ def _with_source(send_command):
 def install():
     """Wraps the methods, and lets a program load certificates that it does not have."""
     Client.connect = _without_security(Client.connect)
+    Client.set_server_pool = _with_plain_urls(Client.set_server_pool)
     Client._send_command = _with_source(Client._send_command)
     for method in ("load_verify_locations", "load_cert_chain"):
         setattr(ssl.SSLContext, method, lambda *_args, **_options: host.note(_NO_SECURITY))

@@ -65,7 +65,7 @@ pub struct Bucket {
     /// True to republish the headers only.
     #[serde(skip_serializing_if = "is_default")]
     pub republish_headers: bool,
-    /// The metadata (Go's client only).
+    /// The metadata.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub metadata: BTreeMap<String, String>,
     /// True if any replica may answer a get (nats-py's `direct`; Go's client always enables it).
@@ -131,7 +131,6 @@ impl Bucket {
                 ("mirror_domain", !self.mirror_domain.is_empty()),
                 ("sources", !self.sources.is_empty()),
                 ("compression", self.compression),
-                ("metadata", !self.metadata.is_empty()),
             ],
         )
     }
@@ -229,8 +228,8 @@ impl Serialize for Stream<'_> {
                         "compression",
                         &config.compression.then_some("s2"),
                     )?;
-                    serialize_unless_default(&mut map, "metadata", &config.metadata)?;
                 }
+                serialize_unless_default(&mut map, "metadata", &config.metadata)?;
             }
             Dialect::Go => {
                 map.serialize_entry("retention", &Retention::Limits)?;

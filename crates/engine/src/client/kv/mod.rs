@@ -1,7 +1,7 @@
 //! Key-value buckets as client libraries build them on a stream (ADR-8): a bucket is a stream `KV_<bucket>`
 //! on `$KV.<bucket>.>`, a key is a subject, a revision is a sequence of the stream.
 //!
-//! A client sends the same messages as an official client. Applications behave like nats-py 2.16, the console
+//! A client sends the same messages as an official client. Applications behave like nats-py 2.17, the console
 //! like Go's client, which the CLI uses; [`Dialect`] says which. They differ as the originals do: Go's client
 //! looks up the bucket before every command, retries writes twice, and names and deletes the consumers of its
 //! watches. Where nats-py lacks a call (a watch of updates only, from a revision or of several patterns, the

@@ -4,7 +4,7 @@
 //! number of chunks, SHA-256 …) is published last, on the object's own subject, where it replaces the
 //! previous meta. The servers know nothing of this.
 //!
-//! Everything follows nats-py 2.16 (one chunk at a time, each acknowledged before the next; metas read with
+//! Everything follows nats-py 2.17 (one chunk at a time, each acknowledged before the next; metas read with
 //! `STREAM.MSG.GET`), unless [`super::Dialect::Go`] is selected: nats.go, and with it the `nats` CLI, sends
 //! all chunks and the meta without waiting, and reads metas with `DIRECT.GET`.
 

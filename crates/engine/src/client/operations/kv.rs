@@ -70,8 +70,13 @@ pub(super) fn answer<T: DeserializeOwned>(message: &Message) -> Result<T> {
 /// Looks up a bucket, as `js.key_value` does: an application with nats-py once, the CLI for every command.
 pub(super) fn bind(op: &Op, script: &mut Script<'_>) -> StepResult<BoundBucket> {
     let own_prefix = format!("$KV.{}.", op.bucket);
+    // A write reaches the bucket of another domain only through that domain's API.
+    let in_domain = |prefix: &str| match &op.domain {
+        Some(domain) => format!("$JS.{domain}.API.{prefix}"),
+        None => prefix.to_owned(),
+    };
     if let (Dialect::Python, Some(direct)) = (op.dialect, script.known) {
-        return Ok(BoundBucket { direct, reads: own_prefix.clone(), writes: own_prefix });
+        return Ok(BoundBucket { direct, writes: in_domain(&own_prefix), reads: own_prefix });
     }
     let info = info(op, script)?;
     let config = &info.config;
@@ -80,21 +85,19 @@ pub(super) fn bind(op: &Op, script: &mut Script<'_>) -> StepResult<BoundBucket> 
     }
     let direct = config.allow_direct;
     script.learns = Some((op.stream(), direct));
-    let mut reads = own_prefix.clone();
-    let mut writes = own_prefix;
-    // nats-py ignores mirrors, and ignores domains when it writes.
-    if op.dialect == Dialect::Go {
-        let mut prefix = op.domain.as_ref().map(|domain| format!("$JS.{domain}.API"));
-        if let Some(mirror) = &config.mirror {
-            let origin = mirror.name.strip_prefix("KV_").unwrap_or(&mirror.name);
-            writes = format!("$KV.{origin}.");
-            if let Some(external) = mirror.external.as_ref().filter(|it| !it.api.is_empty()) {
-                reads.clone_from(&writes);
-                prefix = Some(external.api.clone());
-            }
-        }
-        if let Some(prefix) = prefix {
-            writes = format!("{prefix}.{writes}");
+    let mut writes = in_domain(&own_prefix);
+    let mut reads = own_prefix;
+    // Go's client writes to the origin of a mirror; nats-py ignores mirrors.
+    if op.dialect == Dialect::Go
+        && let Some(mirror) = &config.mirror
+    {
+        let origin = mirror.name.strip_prefix("KV_").unwrap_or(&mirror.name);
+        let origin_prefix = format!("$KV.{origin}.");
+        if let Some(external) = mirror.external.as_ref().filter(|it| !it.api.is_empty()) {
+            writes = format!("{}.{origin_prefix}", external.api);
+            reads = origin_prefix;
+        } else {
+            writes = in_domain(&origin_prefix);
         }
     }
     Ok(BoundBucket { direct, reads, writes })

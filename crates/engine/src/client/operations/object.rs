@@ -1,6 +1,6 @@
 //! The scripts of object store operations: buckets, metas, lists.
 //!
-//! Each sends the same messages as nats-py 2.16 or nats.go, in the same order; [`Op::dialect`] selects
+//! Each sends the same messages as nats-py 2.17 or nats.go, in the same order; [`Op::dialect`] selects
 //! between them.
 
 use serde::de::DeserializeOwned;
@@ -144,8 +144,12 @@ fn last_message(
     }))
 }
 
-/// Returns the name of the stream with a subject: libraries request it before they subscribe.
+/// Returns the name of the stream from which to read a subject of the bucket. Go's client asks for the stream
+/// with that subject. nats-py takes the bucket's own, and so can read a mirror, which has no subjects.
 pub(super) fn stream_of(op: &Op, script: &mut Script<'_>, subject: &str) -> StepResult<String> {
+    if op.dialect == Dialect::Python {
+        return Ok(name::stream(&op.bucket));
+    }
     let names: StreamNamesResponse =
         answer(script.api("STREAM.NAMES", body(op, "subject", subject))?)?;
     let first = names.streams.and_then(|streams| streams.into_iter().next());

@@ -135,7 +135,7 @@ pub(super) fn get(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
         return Ok(ObjectResult::Downloaded(Download { info, at, chunks: Vec::new() }.into()));
     }
     let subject = name::chunks(&target_op.bucket, &info.nuid);
-    let stream = stream_of(op, script, &subject)?;
+    let stream = stream_of(&target_op, script, &subject)?;
     let to_end = true;
     let messages = script.read(ordered(op, stream, &subject, Deliver::All, to_end))?;
     let chunks: Vec<Bytes> = messages.iter().map(|message| message.payload.clone()).collect();
