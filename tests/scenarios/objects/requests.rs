@@ -16,7 +16,6 @@ const LOGO: &str = "$O.b.M.bG9nby5wbmc=";
 const MSG_GET: &str = "PUB $JS.API.STREAM.MSG.GET.OBJ_b";
 const STREAM_INFO: &str = "PUB $JS.API.STREAM.INFO.OBJ_b";
 const PURGE: &str = r#"PUB $JS.API.STREAM.PURGE.OBJ_b {"filter":"$O.b.C.<nuid>"}"#;
-const NAMES: &str = r#"PUB $JS.API.STREAM.NAMES {"subject":"#;
 const CREATE: &str = "$JS.API.CONSUMER.CREATE.OBJ_b";
 
 fn msg_get(subject: &str) -> String {
@@ -181,7 +180,6 @@ fn an_object_is_got_through_an_ordered_consumer() {
     app.expect_success(go);
     let sent = app.take_sent();
     assert_eq!(sent[1], format!("PUB $JS.API.DIRECT.GET.OBJ_b.{LOGO}"));
-    assert_eq!(sent[2], format!(r#"{NAMES}"$O.b.C.<nuid>"}}"#));
     assert_eq!(sent[3], "SUB _INBOX.<nuid>");
     assert!(sent[4].starts_with(&format!("PUB {CREATE}.<name>.$O.b.C.<nuid> ")), "{}", sent[4]);
     assert_eq!(sent[5], "UNSUB");

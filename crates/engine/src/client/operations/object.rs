@@ -144,8 +144,9 @@ fn last_message(
     }))
 }
 
-/// Returns the name of the stream from which to read a subject of the bucket. Go's client asks for the stream
-/// with that subject. nats-py takes the bucket's own, and so can read a mirror, which has no subjects.
+/// Returns the name of the stream from which to read a subject of the bucket. nats-py takes the bucket's own,
+/// and so can read a mirror, which has no subjects. The console asks for the stream with that subject, as
+/// nats.go did until 2024.
 pub(super) fn stream_of(op: &Op, script: &mut Script<'_>, subject: &str) -> StepResult<String> {
     if op.dialect == Dialect::Python {
         return Ok(name::stream(&op.bucket));
