@@ -1,5 +1,5 @@
-// Links with Python programs that version 1.1 has made, with nats-py 2.16. Their replay needs no worker. To go
-// on, the program takes its recorded turns again, with the library that the page has now.
+// Links with Python programs that version 1.1 has made, with nats-py 2.16. Their replay needs no worker. To
+// go on, the program takes its recorded turns again, with the library that the page has now.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -36,7 +36,7 @@ test("a program that the new library repeats goes on, and a notice names both ve
   assert.match(await noticeOf(scene), BOTH_VERSIONS);
 });
 
-test("a program that the new library does not repeat ends and says why, unless it goes on from before", async (t) => {
+test("a program that the new library does not repeat says so, and can go on from earlier", async (t) => {
   const scene = await open(t, LINKS.writesToAnotherDomain, "created\nno stream\n");
   const { now } = await scene.command({ do: "look" });
   await scene.command({ do: "run", program: PROGRAM, code: 'print("next")' });

@@ -238,8 +238,8 @@ impl Workers {
         }
     }
 
-    /// Records the reply of a worker. A reply that was not asked for is ignored. Returns both libraries if the
-    /// reply connects with another one than the recorded program did.
+    /// Records the reply of a worker. A reply that was not asked for is ignored. Returns both libraries if
+    /// the reply connects with another one than the recorded program did.
     pub fn replied(&mut self, id: WorkerId, json: &str) -> Option<LibraryChange> {
         let worker = self.workers.values_mut().find(|worker| worker.id == id)?;
         let turn = worker.current_turn.take()?;

@@ -85,7 +85,7 @@ impl<'a> Connect<'a> {
     }
 }
 
-/// Returns a text if it is one short word. It comes from a link or a worker, but the page shows it as its own.
+/// Returns a text if it is one short word. It comes from a link or a worker, and is shown in a notice.
 fn word(value: &Value) -> Option<String> {
     let text = value.as_str()?;
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-+".contains(&byte);

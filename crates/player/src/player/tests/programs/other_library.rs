@@ -9,8 +9,8 @@ use super::fake::Page;
 use super::{NAME, run, scene};
 use crate::{Player, ProgramCommand, Source};
 
-const OTHER_LIBRARY: &str = "The program was recorded with nats-py 2.16.0. It runs again with nats-py 2.17.0, \
-     which may behave differently.";
+const OTHER_LIBRARY: &str = "The program was recorded with nats-py 2.16.0. It runs again with nats-py \
+     2.17.0, which may behave differently.";
 
 /// Returns a page that has opened the saved work of a page on which this version has run the code.
 fn restored(version: &'static str, code: &str) -> Page {
