@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { Scene } from "./support/scene.mjs";
 
 const LINKS = JSON.parse(readFileSync(new URL("../compatibility/programs.json", import.meta.url), "utf8"));
+const HALF_SECOND = 0.5e9;
 const PROGRAM = "python-1";
 const BOTH_VERSIONS = /recorded with nats-py 2\.16\.0\. It runs again with nats-py \d/;
 
@@ -45,7 +46,11 @@ test("a program that the new library does not repeat says so, and can go on from
   assert.match(ended.notes, /recorded with nats-py 2\.16\.0\..* with nats-py \d.*behaved differently/);
 
   // The program sleeps for a second before its put, which is where the libraries differ.
-  await scene.command({ do: "seek_time", at: now - 0.5e9 });
+  let at = now;
+  while ((await scene.look()).stdout.includes("no stream")) {
+    at -= HALF_SECOND;
+    await scene.command({ do: "seek_time", at });
+  }
   assert.equal((await scene.look()).stdout, "created\n");
   await scene.command({ do: "enter", line: "nats pub news hello" });
   assert.equal((await afterAWhile(scene)).stdout, "created\nrevision 1\n");
