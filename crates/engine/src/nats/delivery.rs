@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::kernel::Time;
 
-use super::Message;
+use super::{Message, subject};
 
 /// The details of a message that a consumer delivered, read from its reply subject.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,7 +36,7 @@ impl Delivery {
     /// Parses a subject `$JS.ACK.…`: 9 tokens, or 11 and more with domain and account before the stream.
     pub fn parse(subject: &str) -> Option<Self> {
         let rest = subject.strip_prefix("$JS.ACK.")?;
-        let tokens: Vec<&str> = rest.split('.').collect();
+        let tokens: Vec<&str> = subject::tokens(rest).collect();
         let (domain, tokens) = match tokens.len() {
             7 => (None, &tokens[..]),
             9.. => (Some(tokens[0]).filter(|domain| *domain != "_"), &tokens[2..]),

@@ -4,15 +4,16 @@
 //! one token and a last token `>` for one or more; `e*` or `b>` are ordinary tokens. Everything here
 //! works on `&str` without allocating: these are the innermost loops of a server.
 
-use std::str::Split;
+use std::iter::successors;
 use std::sync::Arc;
 
 /// A subject or pattern.
 pub type Subject = Arc<str>;
 
 /// Returns the tokens of `subject`, in order. A subject without a dot is one token.
-pub fn tokens(subject: &str) -> Split<'_, char> {
-    subject.split('.')
+pub fn tokens(subject: &str) -> impl Iterator<Item = &str> {
+    // `str::split` is made for long texts, and needs more time for each short token.
+    successors(Some(next_token(subject)), |(_, rest)| rest.map(next_token)).map(|(token, _)| token)
 }
 
 /// Returns whether `subject` may be published to in pedantic mode: well-formed tokens and no wildcards.
@@ -203,6 +204,11 @@ mod tests {
         fn matching_is_what_a_naive_matcher_says(p in pattern(), s in subject()) {
             let (parts, tokens): (Vec<_>, Vec<_>) = (tokens(&p).collect(), tokens(&s).collect());
             prop_assert_eq!(matches(&p, &s), naive(&parts, &tokens));
+        }
+
+        #[test]
+        fn tokens_are_the_parts_between_dots(s in "[ab.é]{0,8}") {
+            prop_assert_eq!(tokens(&s).collect::<Vec<_>>(), s.split('.').collect::<Vec<_>>());
         }
 
         #[test]

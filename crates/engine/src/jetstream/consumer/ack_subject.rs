@@ -1,7 +1,7 @@
 //! The subjects on which clients acknowledge.
 
 use crate::kernel::Time;
-use crate::nats::Subject;
+use crate::nats::{Subject, subject};
 
 /// The numbers in an ack subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,7 +35,7 @@ fn push_number(text: &mut String, mut number: u64) {
             break;
         }
     }
-    text.push_str(str::from_utf8(&digits[start..]).unwrap_or_default());
+    text.extend(digits[start..].iter().copied().map(char::from));
 }
 
 impl AckSubject {
@@ -44,7 +44,7 @@ impl AckSubject {
     pub(super) fn parse(subject: &str) -> Option<Self> {
         let mut tokens = [""; V2_TOKENS];
         let mut count = 0;
-        for token in subject.split('.') {
+        for token in subject::tokens(subject) {
             if let Some(slot) = tokens.get_mut(count) {
                 *slot = token;
             }

@@ -320,8 +320,8 @@ impl Clients {
             let text = format!("Permissions Violation for Publish with Reply of \"{reply}\"");
             return Err(Violation { traced: Some(text.clone()), error: Some(text), closes: false });
         }
-        let valid = is_literal(&message.subject) && has_no_empty_token(&message.subject);
-        if options.pedantic && !valid {
+        let is_valid = || is_literal(&message.subject) && has_no_empty_token(&message.subject);
+        if options.pedantic && !is_valid() {
             send_error(cx, conn, "Invalid Publish Subject");
         }
         Ok(Accepted { no_responders: options.no_responders, echo: options.echo })
