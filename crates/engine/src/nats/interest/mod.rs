@@ -31,6 +31,14 @@ impl<T> Subscribers<T> {
     pub(crate) const fn is_empty(&self) -> bool {
         self.plain.is_empty() && self.queues.is_empty()
     }
+
+    /// Returns whether a value is a plain subscriber or a member of a queue group.
+    pub(crate) fn contains(&self, value: &T) -> bool
+    where
+        T: PartialEq,
+    {
+        self.plain.contains(value) || self.queues.iter().any(|(_, members)| members.contains(value))
+    }
 }
 
 /// The interest index. Its values identify subscribers; a value may be in it several times.

@@ -74,7 +74,7 @@ pub(crate) struct Routing<'a> {
     next_plain: usize,
     /// The index of the next queue group.
     next_queue: usize,
-    /// The leaf connections that do not carry the subject.
+    /// The leaf connections that have interest in the subject, but do not carry it.
     refusing_leafs: Vec<ConnId>,
     forwards: Forwards,
 }
@@ -272,8 +272,8 @@ impl Router {
         }
     }
 
-    /// Returns the leaf connections that do not carry a subject. If there is interest at the other end and
-    /// the link is configured so, that is recorded in the trace.
+    /// Returns the leaf connections that have interest in a subject, but do not carry it. If the link is
+    /// configured so, that is recorded in the trace.
     fn find_refusing_leafs(
         &self,
         cx: &mut Context<'_>,
@@ -285,9 +285,12 @@ impl Router {
     ) -> Vec<ConnId> {
         let mut refusing_leafs = Vec::new();
         for (conn, leaf) in &self.leafs {
+            let target = Target::Leaf(*conn);
+            if !interested.contains(&target) {
+                continue;
+            }
             let Some(refusal) = leaf.refuses(subject) else { continue };
             refusing_leafs.push(*conn);
-            let target = Target::Leaf(*conn);
             // A queue group's member there would only get it if no member is at this end.
             let wanted = interested.plain.contains(&target)
                 || interested.queues.iter().any(|(_, members)| {
