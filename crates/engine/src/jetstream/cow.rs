@@ -188,6 +188,11 @@ impl<K: Ord + Clone, V: Clone> CowMap<K, V> {
         self.chunks.iter().flat_map(|chunk| chunk.entries.iter().map(pair))
     }
 
+    /// Returns all keys, in order.
+    pub(crate) fn keys(&self) -> impl Iterator<Item = &K> {
+        self.iter().map(|(key, _)| key)
+    }
+
     /// Returns the entries from this key on, in order.
     pub(crate) fn iter_from<'a, Q: Ord + ?Sized>(
         &'a self,

@@ -28,15 +28,13 @@ pub(super) struct Queue<T> {
 impl<T: Clone> Clone for Queue<T> {
     /// Copies the queued items without the free slots, of which there may be many after a burst.
     fn clone(&self) -> Self {
-        let mut clone = Self::new();
-        clone.pushes = self.pushes;
+        let mut items = Vec::with_capacity(self.heap.len());
         let mut entries = Vec::with_capacity(self.heap.len());
         for Reverse(entry) in &self.heap {
-            entries.push(Reverse(HeapKey { index: clone.items.len(), ..*entry }));
-            clone.items.push(self.items.get(entry.index).cloned().flatten());
+            entries.push(Reverse(HeapKey { index: items.len(), ..*entry }));
+            items.push(self.items.get(entry.index).cloned().flatten());
         }
-        clone.heap = entries.into();
-        clone
+        Self { heap: entries.into(), items, free: Vec::new(), pushes: self.pushes }
     }
 }
 

@@ -23,7 +23,7 @@ impl Router {
     fn cluster_wants(&self, key: &InterestKey) -> bool {
         self.local.contains_key(key)
             || self.routes.all.values().any(|route| route.wants(key, "") > 0)
-            || self.leafs.values().any(|leaf| leaf.interest.contains_key(key))
+            || self.leafs.values().any(|leaf| leaf.interest.get(key).is_some())
     }
 
     /// Sends a changed interest to all servers of other clusters for which it has changed.

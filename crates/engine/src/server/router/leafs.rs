@@ -3,9 +3,9 @@
 //! A server of the leaf dials one of its hub, and another one when that dies. A message crosses only if
 //! there is interest on the other side, and never returns to the cluster it came from.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::jetstream::cow::CowMap;
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::{Message, Subject};
 use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, LeafRemote, Note};
@@ -39,9 +39,9 @@ pub(super) struct Leaf {
     pub(super) deny_in: Vec<Subject>,
     pub(super) pings_out: u32,
     /// The interest of the other side, as with routes.
-    pub(super) interest: BTreeMap<InterestKey, u32>,
+    pub(super) interest: CowMap<InterestKey, u32>,
     /// The interest sent to the other side.
-    pub(super) sent: BTreeMap<InterestKey, u32>,
+    pub(super) sent: CowMap<InterestKey, u32>,
 }
 
 impl Leaf {
@@ -142,8 +142,8 @@ impl Router {
             deny_out: Vec::new(),
             deny_in: Vec::new(),
             pings_out: 0,
-            interest: BTreeMap::new(),
-            sent: BTreeMap::new(),
+            interest: CowMap::default(),
+            sent: CowMap::default(),
         };
         self.leafs.insert(conn, leaf);
         cx.set_timer(self.config.settings.ping_interval, Timer::Ping(conn));
