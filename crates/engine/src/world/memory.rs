@@ -60,13 +60,12 @@ impl World {
 
     /// Adds the work and the memory of the last step or input. `before` is the simulation's work before it.
     pub(super) fn count_since(&mut self, before: Work) {
-        let events = || self.sim.trace().since(EventId(before.events));
-        let received =
-            Work { events: 0, bytes: events().map(|event| self.received_bytes(event)).sum() };
-        self.meter.add(self.sim.work() - before + received);
-        for event in events() {
+        let mut received = Work::default();
+        for event in self.sim.trace().since(EventId(before.events)) {
+            received.bytes += self.received_bytes(event);
             self.memory.count(event);
         }
+        self.meter.add(self.sim.work() - before + received);
     }
 
     /// Returns the bytes that arrive at a built-in client in an event. They count as work a second time,

@@ -119,8 +119,17 @@ impl Streams {
 
     /// Returns the member in a group.
     pub(crate) fn member(&mut self, group: &str) -> Option<&mut Member> {
-        let mut members = self.members();
-        members.find(|member| is_named(Some(member), group)).map(|(_, member)| member)
+        for stream in self.all.values_mut() {
+            if is_named(stream.group.as_ref(), group) {
+                return stream.group.as_mut().map(|(_, member)| member);
+            }
+            for hosted in stream.consumers.values_mut() {
+                if is_named(hosted.group.as_ref(), group) {
+                    return hosted.group.as_mut().map(|(_, member)| member);
+                }
+            }
+        }
+        None
     }
 
     /// Returns the stream or consumer that a group replicates.
