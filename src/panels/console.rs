@@ -220,7 +220,7 @@ pub(crate) fn Console() -> impl IntoView {
                                     </div>
                                     {lines
                                         .into_iter()
-                                        .map(|Line { kind, text }| {
+                                        .map(|Line { kind, text, .. }| {
                                             let class = match kind {
                                                 LineKind::Plain => "console__line",
                                                 LineKind::Error => "console__line error",
