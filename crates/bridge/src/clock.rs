@@ -17,9 +17,16 @@ pub(crate) struct Clock {
 }
 
 impl Clock {
-    /// Creates a clock whose virtual time is `now` at this instant.
-    pub(crate) fn starting_at(now: Time) -> Self {
-        Self { started_at: Instant::now(), virtual_start: now }
+    /// Creates a clock that shows the current date and time.
+    pub(crate) fn start() -> Self {
+        // In this order, the time between the two readings cannot put the clock behind the wall's.
+        let started_at = Instant::now();
+        Self { started_at, virtual_start: today() }
+    }
+
+    /// Returns the clock, put forward if it shows a time before `earliest`.
+    pub(crate) fn not_before(self, earliest: Time) -> Self {
+        Self { virtual_start: self.virtual_start + earliest.since(self.now()), ..self }
     }
 
     /// Returns the current virtual time.
@@ -36,7 +43,7 @@ impl Clock {
 
 /// Returns the virtual time that corresponds to the current date and time; `Time::ZERO` if the machine's
 /// clock is set to before that.
-pub(crate) fn today() -> Time {
+fn today() -> Time {
     Time(unix_ns().saturating_sub(Time::UNIX_NS))
 }
 
@@ -44,4 +51,25 @@ pub(crate) fn today() -> Time {
 pub(crate) fn unix_ns() -> u64 {
     let unix = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_nanos();
     u64::try_from(unix).unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_time_that_the_start_takes_is_not_lost() {
+        let clock = Clock::start();
+        let booted_at = clock.now();
+        std::thread::sleep(Duration::from_millis(1));
+        let clock = clock.not_before(booted_at);
+        let sent_at = today();
+        assert!(clock.now() >= sent_at);
+    }
+
+    #[test]
+    fn a_world_that_is_ahead_of_the_date_puts_the_clock_forward() {
+        let tomorrow = today() + Span::secs(24 * 3600);
+        assert!(Clock::start().not_before(tomorrow).now() >= tomorrow);
+    }
 }

@@ -18,7 +18,7 @@ use windtunnel_engine::world::{ClientSpec, Input, InputError, Role, Topology, Wo
 
 use super::address::local_address;
 use super::boot::boot;
-use super::clock::{Clock, today};
+use super::clock::Clock;
 use super::input_log::{InputLog, StoredLog};
 
 /// The maximum number of steps of the world before the sockets are served again.
@@ -169,7 +169,9 @@ impl Engine {
                 addresses.insert(name, (settings.host.clone(), settings.port));
             }
         }
-        let (world, log) = boot(topology, stored, today())?;
+        // The clock runs while the world boots. Otherwise it would be behind the clients' clocks for good.
+        let clock = Clock::start();
+        let (world, log) = boot(topology, stored, clock.now())?;
         // The connections of earlier runs are over.
         let mut idle_processes: BTreeMap<ServerName, Vec<String>> = BTreeMap::new();
         for spec in world.topology().clients.iter().filter(|spec| spec.role == Role::Wire) {
@@ -178,7 +180,7 @@ impl Engine {
             idle_processes.entry(server_name).or_default().push(spec.name.clone());
         }
         Ok(Self {
-            clock: Clock::starting_at(world.now()),
+            clock: clock.not_before(world.now()),
             world,
             log,
             addresses,
