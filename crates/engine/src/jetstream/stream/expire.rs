@@ -1,6 +1,7 @@
 //! Expiry of messages, by the stream's `max_age` or by their own time to live, and the delete markers for
 //! subjects that lose their last message.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::jetstream::store::{StoredMessage, Ttl};
@@ -101,23 +102,28 @@ impl Stream {
         due
     }
 
-    /// Returns a delete marker for every subject that loses its last message, and the removal of the other
-    /// messages.
+    /// Returns a delete marker for every subject that loses all its messages, and the removal of the other
+    /// expired messages, in the order of sequences. A subject's newest message can expire before older ones,
+    /// which then stay.
     fn expiry_commands(&self, now: Time, wanted: &dyn Fn(&str) -> bool) -> Vec<StreamCommand> {
-        let mut seqs = Vec::new();
-        let mut markers = Vec::new();
+        let mut commands = Vec::new();
+        let mut left_by_subject = BTreeMap::new();
         for message in self.expired_messages(now).into_iter().take(STEP_MESSAGES) {
-            let last_seq = self.store.last_of(&message.subject).map(|last| last.seq);
-            if last_seq == Some(message.seq) && !is_marker(message) {
+            let subject = &message.subject;
+            let left =
+                left_by_subject.entry(subject).or_insert_with(|| self.store.count_of(subject));
+            *left = left.saturating_sub(1);
+            if *left == 0 && !is_marker(message) {
                 let marker = self.marker(message);
                 let publication = self.internal(marker, now, wanted);
-                markers.push(StreamCommand::Publish(publication));
-            } else {
+                commands.push(StreamCommand::Publish(publication));
+            } else if let Some(StreamCommand::Expire { seqs }) = commands.last_mut() {
                 seqs.push(message.seq);
+            } else {
+                commands.push(StreamCommand::Expire { seqs: vec![message.seq] });
             }
         }
-        let removal = (!seqs.is_empty()).then_some(StreamCommand::Expire { seqs });
-        removal.into_iter().chain(markers).collect()
+        commands
     }
 
     fn marker(&self, expired: &StoredMessage) -> Message {

@@ -54,20 +54,19 @@ pub(super) fn removed<'a>(
             let ttl = Word::Wait(ttl);
             let is_marker =
                 first.is_marker || cx.message(stream, seq).is_some_and(|it| is_tombstone(it));
+            let newest = view.best()?.stream.store().last_of(subject).map(|it| it.seq);
             match count {
                 // The key lives on in its newest revision.
-                1 if view
-                    .best()?
-                    .stream
-                    .store()
-                    .last_of(subject)
-                    .is_some_and(|it| it.seq > seq) =>
-                {
-                    None
-                }
+                1 if newest.is_some_and(|newest| newest > seq) => None,
                 1 if is_marker => {
                     tell!(topic::MARKER_REMOVED, "The marker of {} is removed after {}", key, ttl)
                 }
+                1 if newest.is_some() => tell!(
+                    topic::KEY_EXPIRES,
+                    "The newest value of {} expires after {}, so an older revision is current again",
+                    key,
+                    ttl
+                ),
                 1 if watcher_gets_no_marker => tell!(
                     topic::KEY_EXPIRES,
                     "{} has not been written for {}, so it expires. This bucket stores no marker, so \

@@ -197,6 +197,42 @@ fn a_marker_is_removed_but_a_value_expires() {
     );
 }
 
+/// A key whose newest value has a TTL, and whose older one has none.
+const OLDER_VALUE: &str = r#"---
+title: An older value
+summary: It is current again.
+order: 1
+minutes: 2
+topology:
+  us-east: n1
+setup:
+  nats kv add config --history 5 --marker-ttl 1s
+---
+
+## One
+
+```run
+nats kv put config mode old
+nats pub -J '$KV.config.mode' new -H Nats-TTL:2s
+```
+
+```until
+elapsed >= 5s
+```
+
+The old value is back.
+"#;
+
+#[test]
+fn a_key_does_not_expire_while_it_has_an_older_value() {
+    assert_in_order(
+        &stories_of_text("older.md", OLDER_VALUE),
+        &[
+            "The newest value of mode expires after two seconds, so an older revision is current again.",
+        ],
+    );
+}
+
 /// A stream that is not full, and a leader that gives up its place.
 const NOT_FULL: &str = r#"---
 title: One message of each subject
