@@ -191,15 +191,17 @@ impl PendingAcks {
         self.redelivered.remove(&sseq).is_some()
     }
 
-    /// Returns the number of a message's deliveries if they have reached `max_deliver`, and records that
-    /// number as its count of redeliveries. Returns `None` if the message may be delivered again.
-    pub(super) fn exhaust(&mut self, sseq: u64, max_deliver: u64) -> Option<u64> {
-        let count = self.redeliveries(sseq).max(1);
-        if max_deliver == 0 || count < max_deliver {
+    /// Returns the number of a message's deliveries if it is given up as soon as its ack wait is over, and
+    /// records that number as its count of redeliveries. The real server compares the redeliveries with the
+    /// limit here, so this happens only if `max_deliver` is 1 or was lowered.
+    pub(super) fn exhaust(&mut self, sseq: u64, settings: &Settings) -> Option<u64> {
+        let redeliveries = self.redeliveries(sseq);
+        if !settings.is_last_delivery(redeliveries.max(1)) {
             return None;
         }
-        self.redelivered.insert(sseq, count);
-        Some(count)
+        let deliveries = redeliveries.saturating_add(1);
+        self.redelivered.insert(sseq, deliveries);
+        Some(deliveries)
     }
 
     /// Returns the messages whose ack wait is over and that are not yet queued for redelivery, in order; and

@@ -9,7 +9,7 @@ use crate::jetstream::cow::CowMap;
 use crate::kernel::{Rng, Span, Time};
 use crate::nats::Subject;
 use crate::nats::api::{
-    ConsumerAdvisory, ConsumerConfig, ConsumerInfo, PriorityGroupState, StreamConfig,
+    ConsumerAdvisory, ConsumerConfig, ConsumerInfo, PriorityGroupState, StreamConfig, limit,
 };
 use crate::nats::subject::matches;
 
@@ -123,7 +123,7 @@ impl Settings {
 
     /// Returns whether a message that was delivered this often has reached `max_deliver`.
     pub(super) fn is_last_delivery(&self, deliveries: u64) -> bool {
-        self.max_deliver() > 0 && deliveries >= self.max_deliver()
+        limit(self.config.max_deliver).is_some_and(|max| deliveries >= max)
     }
 
     pub(super) fn pause_advisory(&self, now: Time) -> ConsumerAdvisory {
@@ -150,11 +150,6 @@ impl Settings {
         let percent: u64 = self.config.sample_freq.trim_end_matches('%').parse().unwrap_or(0);
         // Like the real server, this compares a number from 0 to 99 with `<=`, which samples 1% too many.
         percent > 0 && (percent >= 100 || rng.below(100) <= percent)
-    }
-
-    /// Returns the maximum number of deliveries of a message; 0 for no limit.
-    pub(super) fn max_deliver(&self) -> u64 {
-        u64::try_from(self.config.max_deliver).unwrap_or(0)
     }
 
     /// Returns the ack wait of a message that was redelivered `redeliveries` times, in nanoseconds.

@@ -167,10 +167,8 @@ impl Leader<'_, '_> {
 
     /// Gives up a message that was delivered `max_deliver` times or, after the limit was lowered, more often.
     pub(super) fn give_up(&mut self, sseq: u64, deliveries: u64) {
-        if deliveries == self.settings.max_deliver() {
-            self.cx.advise(ConsumerAdvisory::MaxDeliver { sseq, deliveries });
-        }
         if self.state.acks.give_up(sseq, self.state.cursor.delivered()).is_some() {
+            self.cx.advise(ConsumerAdvisory::MaxDeliver { sseq, deliveries });
             self.cx.report(ConsumerEvent::GaveUp { sseq, deliveries });
             self.commit(ConsumerCommand::Exceeded { sseq, deliveries, at: self.cx.now });
         }

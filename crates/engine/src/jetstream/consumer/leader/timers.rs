@@ -70,19 +70,16 @@ impl Leader<'_, '_> {
         if self.settings.config.ack_wait <= 0 {
             return self.state.acks.move_timer(None);
         }
-        if self.state.acks.remove_gone(self.cx.store.first_seq()) {
-            self.record_purge();
-        }
+        let is_any_gone = self.state.acks.remove_gone(self.cx.store.first_seq());
         let now = self.cx.now;
         let (mut overdue, mut until_next_check) = self.state.acks.overdue(self.settings, now);
         if overdue.len() > MAX_OVERDUE_PER_STEP {
             overdue.truncate(MAX_OVERDUE_PER_STEP);
             until_next_check = 0;
         }
-        // Messages are given up here only if `max_deliver` is 1 or was lowered. Otherwise that happens when
-        // their next delivery is due.
+        // Most messages that have reached `max_deliver` are given up later, when their next delivery is due.
         overdue.retain(|&sseq| {
-            let exhausted = self.state.acks.exhaust(sseq, self.settings.max_deliver());
+            let exhausted = self.state.acks.exhaust(sseq, self.settings);
             if let Some(deliveries) = exhausted {
                 let was_full = self.is_full();
                 self.state.wakeup.signal_if(was_full);
@@ -96,6 +93,9 @@ impl Leader<'_, '_> {
             state.wakeup.signal();
         }
         state.acks.end_check(after(now, until_next_check.max(1)), state.cursor.delivered());
+        if is_any_gone {
+            self.record_purge();
+        }
     }
 
     /// Reports an unused consumer as inactive.
