@@ -131,7 +131,10 @@ impl Server {
                     self.execute(cx, vec![Effect::AdviseConsumer(id.clone(), advisory)]);
                 }
                 Output::Inactive if hosted.is_hidden() => {
-                    self.remove_consumer(cx, id, ReplicaRemoval::Deleted)
+                    self.remove_consumer(cx, id, ReplicaRemoval::Deleted);
+                    self.with_led_stream(cx, &id.stream, |led, cx, cluster, effects| {
+                        led.sweep_unwanted(cx, cluster, 0, effects);
+                    });
                 }
                 Output::Inactive => {
                     let threshold =

@@ -25,6 +25,12 @@ fn is_wanted_by(consumers: &BTreeMap<Arc<str>, HostedConsumer>, subject: &str) -
     consumers.values().any(|hosted| hosted.consumer.matches(subject))
 }
 
+/// Returns whether a consumer makes the stream remove the messages that it is done with. That of a mirror or
+/// source does not if it was made under limits retention: nothing tells it that they were stored.
+fn releases_messages(hosted: &HostedConsumer) -> bool {
+    !(hosted.is_hidden() && hosted.consumer.config().sourcing)
+}
+
 /// Returns the check whether one of a stream's consumers may want messages on a subject. As long as a
 /// consumer may be unknown here, every message may be wanted.
 pub(super) fn may_be_wanted(
@@ -67,6 +73,9 @@ impl LedStream<'_> {
         let is_unreplicated_queue =
             self.group.is_none() && self.stream.config().retention == Retention::WorkQueue;
         let Some(released) = self.consumers.get(consumer) else { return };
+        if !releases_messages(released) {
+            return;
+        }
         if !is_unreplicated_queue && !self.may_remove(cx, cluster) {
             return;
         }
@@ -131,8 +140,10 @@ impl LedStream<'_> {
         }
         let consumers = &self.consumers;
         let unneeded = self.stream.store().iter_from(0).filter(|message| {
-            let wanted = consumers.is_empty() || is_wanted_by(consumers, &message.subject);
-            wanted && !self.needs(message)
+            let is_released = consumers.values().any(|hosted| {
+                releases_messages(hosted) && hosted.consumer.matches(&message.subject)
+            });
+            (consumers.is_empty() || is_released) && !self.needs(message)
         });
         self.remove(unneeded.map(|message| message.seq).collect(), effects);
     }
