@@ -149,8 +149,10 @@ impl HostedStream {
             StreamCommand::Batch(batch) => batch.reply.as_ref(),
             _ => None,
         };
-        // Only the leader answers.
-        let reply = if leading { reply } else { None };
+        // Only the leader answers. A new one also does for the messages that it commits from earlier terms,
+        // before it takes up its other duties.
+        let is_elected = self.group.as_ref().is_some_and(|(_, member)| member.raft.is_leader());
+        let reply = if leading || is_elected { reply } else { None };
         match applied {
             Applied::Stored(stored) => {
                 if let [publication] = command.publications() {
