@@ -130,6 +130,9 @@ class Histories(unittest.TestCase):
             "operations", "'allow_direct': True", "STREAM.CREATE.M.*'mirror':", "'change'.*'mirror': None"
         )
 
+    def test_max_deliver_is_lowered_after_a_redelivery(self):
+        self.happens("in-flight", "'-NAK'", "'pull', .'in.C'", "'change', .'S.C'.*'max_deliver': 1")
+
     def test_a_missing_stream_is_updated_to_two_replicas(self):
         self.happens("settings", "'change', .'X'.*'num_replicas': 2")
 

@@ -15,6 +15,7 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 from goldenlib.history import History  # noqa: E402
+from goldenlib.in_flight import InFlight  # noqa: E402
 from goldenlib.operations import Domains, Gateways, Operations  # noqa: E402
 from goldenlib.play import Clusters, Unplayable, play, source  # noqa: E402
 from goldenlib.recorder import dumps  # noqa: E402
@@ -26,6 +27,7 @@ KINDS = {
     "operations": Operations,
     "domains": Domains,
     "gateways": Gateways,
+    "in-flight": InFlight,
 }
 
 # How long a difference may be looked into, in seconds.

@@ -48,7 +48,7 @@ pub(crate) struct VersusArgs {
     /// The seed of the first history
     #[arg(long, default_value_t = 0)]
     first: u64,
-    /// Play one kind of history: everyday, settings, operations, domains or gateways
+    /// Play one kind of history: everyday, settings, operations, domains, gateways or in-flight
     #[arg(long, value_name = "KIND")]
     only: Option<String>,
     /// Begin no history after this many minutes

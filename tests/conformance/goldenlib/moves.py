@@ -20,10 +20,10 @@ def call(method, *args, **named):
 class HistoryBuilder(Builder):
     """The language of cases, and three words more."""
 
-    def take(self, sub, name, quiet=150):
+    def take(self, sub, name, quiet=150, order=None):
         """Take what came on a subscription until it has been quiet so long. The reply subject of message n is
-        known as NAME_n then."""
-        return self.add(op="take", sub=sub, name=name, quiet=quiet)
+        known as NAME_n then. `order` is as in `expect`."""
+        return self.add(op="take", sub=sub, name=name, quiet=quiet, order=order)
 
     def lead(self, asset, server):
         """Let a server lead a stream (`S`) or a consumer (`S.C`), if that is there."""

@@ -114,6 +114,8 @@ class Player(Recorder):
         }
         expected = self.decorate({"capture": capture}, [self.message(m)[0] for m in got], None)
         out = {"op": "expect", "sub": step["sub"], "messages": expected}
+        if "order" in step:
+            out["order"] = step["order"]
         diffs, caps = verify(out, {"msgs": got}, self.ex.env)
         if diffs:
             raise RecordError(f"what was recorded does not match itself: {diffs}")
@@ -273,7 +275,7 @@ def taken(args, named, used, player):
     if not replies:
         return "none", (sub, named["quiet"]), {}
     capture = {f"{n}.reply": f"{name}_{n}" for n in range(len(replies)) if f"{name}_{n}" in used}
-    return "expect", (sub, len(replies)), {"capture": capture or None}
+    return "expect", (sub, len(replies)), {"capture": capture or None, "order": named.get("order")}
 
 
 def literal(value):
