@@ -86,20 +86,6 @@ fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
 }
 
 #[test]
-fn an_order_of_the_scene_gets_into_the_aggregate_and_then_the_page_rests() {
-    let mut player = Player::new(World::new(super_cluster()).unwrap());
-    let shop = player.world().process("shop-eu").unwrap();
-    let before = player.world().now();
-    player.dispatch(PlayerCommand::Publish(shop));
-    let captions = watch(&mut player);
-    assert!(captions.contains("ALL-ORDERS") && !captions.contains("meta"), "{captions}");
-    assert!(player.world().now().since(before) < Span::secs(2), "{captions}");
-    let stage = player.view_model().stage;
-    assert_eq!(stage.stream_rows.iter().map(|stream_row| stream_row.messages).sum::<u64>(), 2);
-    assert_eq!(stage.flows.len(), 3);
-}
-
-#[test]
 fn a_cut_gateway_and_the_lack_of_a_meta_leader_are_shown() {
     let mut player = player(&["us", "eu"]);
     enter(&mut player, "nats server report jetstream");

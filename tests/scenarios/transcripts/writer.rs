@@ -4,7 +4,7 @@ use std::fmt::{Display, Write};
 
 use windtunnel_engine::world::results::Count;
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_view::model::{LayoutHints, Section, ViewModel};
+use windtunnel_view::model::{Caption, LayoutHints, Section, ViewModel};
 use windtunnel_view::query::last_call::Answer;
 use windtunnel_view::shapes::{self, Shape};
 
@@ -28,6 +28,7 @@ const HINTS: LayoutHints = LayoutHints {
 pub(super) struct Writer {
     pub(super) player: Player,
     pub(super) text: String,
+    is_playground: bool,
     /// The caption that was written last.
     caption: String,
     /// The line below it, if that was written.
@@ -40,7 +41,15 @@ impl Writer {
     pub(super) fn new(mut player: Player) -> Self {
         player.dispatch(PlayerCommand::SetHints(HINTS));
         player.view_mut().show_wire(false);
-        Self { player, text: String::new(), caption: String::new(), outlook: None, last_mark: None }
+        let is_playground = player.view_model().playground.is_some();
+        Self {
+            player,
+            text: String::new(),
+            is_playground,
+            caption: String::new(),
+            outlook: None,
+            last_mark: None,
+        }
     }
 
     /// Writes words of the page, after the name of the place where they stand.
@@ -58,11 +67,17 @@ impl Writer {
             if !self.player.runner().is_showing() {
                 break;
             }
-            // A picture takes long to build, so most ticks only look for a new story.
-            if self.player.playback().story() != story.as_ref() || tick % TICKS_PER_SECOND == 0 {
-                story = self.player.playback().story().cloned();
+            let current = self.player.playback().story().cloned();
+            let is_new = current != story;
+            story = current;
+            // A picture takes long to build. Only a playground has a line below the caption while it plays.
+            if let Some(story) = &story
+                && !self.is_playground
+            {
+                self.write_caption(&story.caption);
+            } else if is_new || tick % TICKS_PER_SECOND == 0 {
                 let model = self.player.view_model();
-                self.write_caption(&model);
+                self.write_caption(&model.caption);
                 // A line that counts down is written only once.
                 if self.outlook.is_none() {
                     self.write_outlook(&model);
@@ -72,7 +87,7 @@ impl Writer {
         }
         self.finish_work();
         let model = self.player.view_model();
-        self.write_caption(&model);
+        self.write_caption(&model.caption);
         self.write_outlook(&model);
         self.write_answer(&model);
         self.write_timeline(&model);
@@ -158,15 +173,15 @@ impl Writer {
         }
     }
 
-    fn write_caption(&mut self, model: &ViewModel) {
-        let caption = model.caption.text();
-        if caption == self.caption {
+    fn write_caption(&mut self, caption: &Caption) {
+        let text = caption.text();
+        if text == self.caption {
             return;
         }
-        if !caption.is_empty() {
-            self.write(if model.caption.fault { "caption!" } else { "caption" }, &caption);
+        if !text.is_empty() {
+            self.write(if caption.fault { "caption!" } else { "caption" }, &text);
         }
-        self.caption = caption;
+        self.caption = text;
         self.outlook = None;
     }
 

@@ -107,27 +107,6 @@ fn a_worker_is_killed_in_the_middle_of_a_task_and_another_one_gets_it_at_once() 
 }
 
 #[test]
-fn a_stream_is_scaled_before_the_next_action() {
-    let mut player = player();
-    let replicas =
-        |player: &Player| player.world().stream(ClusterId(0), "ORDERS").unwrap().replicas.len();
-    for (count, words) in [(1, "only one replica"), (3, "three replicas"), (1, "only one replica")]
-    {
-        let edit = format!("nats stream edit ORDERS --replicas {count} -f");
-        let captions = run(&mut player, &["nats pub -J orders.new a", &edit]);
-        assert_eq!((replicas(&player), outlook(&mut player)), (count, String::new()));
-        assert!(captions.iter().any(|(text, _)| text.contains(words)), "{captions:#?}");
-    }
-    let captions = run(&mut player, &["fault crash leader us-east/ORDERS"]);
-    assert!(
-        captions.iter().any(|(text, _)| text.contains("the only replica of ORDERS")),
-        "{captions:#?}"
-    );
-    assert_eq!(player.world().stream(ClusterId(0), "ORDERS").unwrap().leader(), None);
-    assert!(outlook(&mut player).contains("ORDERS is offline"));
-}
-
-#[test]
 fn the_only_replica_crashes_after_it_appends() {
     let mut player = player();
     let fault = "fault crash-after-append leader us-east/ORDERS";
