@@ -65,8 +65,10 @@ impl Controls {
         console: &Session,
         world: &World,
     ) -> Result<Press, PressError> {
-        let control =
-            self.all.get(index).ok_or_else(|| PressError::new(None, "there is no such control"))?;
+        let control = self
+            .all
+            .get(index)
+            .ok_or_else(|| PressError::new(Some(index), "there is no such control"))?;
         let context = Context::now(world);
         let actions = match &control.kind {
             ControlKind::Switch(switch) if switch.is_on.holds(world, &context) => &switch.off,

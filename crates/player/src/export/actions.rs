@@ -200,6 +200,7 @@ fn title_of_outcome(story: &Story) -> Option<String> {
     let Entity::Stream { name, .. } = story.caption.entities().next()? else { return None };
     match story.topic {
         Topic::Promoted => Some(format!("{name} is promoted")),
+        Topic::NewConsumer => Some(format!("{name} has a new consumer")),
         Topic::Fenced => Some(format!("{name} is fenced")),
         _ => None,
     }

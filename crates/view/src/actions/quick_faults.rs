@@ -30,9 +30,9 @@ pub fn quick_faults(stage: &Stage) -> Vec<Action> {
         actions.push(fault(format!("Pause leader {name}"), &PAUSE, PAUSE.at(process)));
     }
     let mut cut = |a: &str, b: &str| {
-        let label = format!("Cut {}–{}", short_name(a), short_name(b));
-        if actions.iter().all(|known| known.label != label) {
-            actions.push(fault(label, &CUT, CUT.between(a, b)));
+        let input = CUT.between(a, b);
+        if actions.iter().all(|known| known.input != input) {
+            actions.push(fault(format!("Cut {}–{}", short_name(a), short_name(b)), &CUT, input));
         }
     };
     // With several clusters, the links between them are enough.

@@ -1,7 +1,8 @@
 //! Blocks and questions at the console, while the player plays.
 
+use windtunnel_engine::client::object::Content;
 use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::scenes::one_order;
+use windtunnel_engine::world::scenes::{one_order, work_queue};
 use windtunnel_view::Pace;
 
 use super::*;
@@ -127,4 +128,13 @@ fn a_step_down_of_the_meta_leader_is_played_until_there_is_a_new_one() {
     watch(&mut player);
     let output = printed(&player);
     assert!(output.contains("New leader elected") && output.ends_with("next\n"), "{output}");
+}
+
+#[test]
+fn a_dropped_file_does_not_interrupt_a_run() {
+    let mut player = Player::new(World::new(work_queue()).unwrap());
+    player.enter("until stream TASKS messages == 100000");
+    let Content::File(file) = Content::file("a.txt", "a") else { unreachable!() };
+    player.give_file(&file);
+    assert!(matches!(player.runner.mode, Mode::Run(_)), "{:?}", player.runner.mode);
 }
