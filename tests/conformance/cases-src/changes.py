@@ -205,3 +205,47 @@ def _(c):
     c.api("STREAM.UPDATE.S", config, mask={"json.state": {"$any": True}})
     await_state(c, "S", first_seq=3, last_seq=4)
     c.cinfo("S", "C")
+
+
+@case("rollup-above-ack-floor", "consumers", "consumer")
+def _(c):
+    """A rollup that replaces one pending message terminates it, also if the ack floor has reached the first
+    message of the stream."""
+    c.connect()
+    c.sub("in", "in")
+    c.stream("S", ["s.*"], allow_rollup_hdrs=True)
+    for token in "abcd":
+        put(c, "s." + token)
+    for name, policy in (("C", "explicit"), ("ALL", "all")):
+        c.consumer("S", name, ack_policy=policy)
+        c.pull("in", "S", name, batch=4)
+        c.expect("in", 4, capture={"0.reply": name})
+        c.ack(name)
+    c.req("s.c", "x", headers={"Nats-Rollup": "sub"})
+    c.sleep(300)
+    c.cinfo("S", "C")
+    c.cinfo("S", "ALL")
+
+
+@case("purge-given-up", "consumers", "consumer")
+def _(c):
+    """A message that was given up no longer counts as redelivered if a rollup replaces only this one, or if
+    a purge moves the beginning of the stream past it."""
+    c.connect()
+    c.sub("in", "in")
+    c.stream("S", ["s.*"], allow_rollup_hdrs=True)
+    c.consumer("S", "C", ack_policy="explicit", max_deliver=2)
+    for token in "abcde":
+        put(c, "s." + token)
+    for batch in (5, 4):
+        c.pull("in", "S", "C", batch=batch)
+        c.expect("in", batch, capture={f"{n}.reply": f"m{batch}_{n}" for n in range(4)})
+        for n in range(4):
+            c.ack(f"m{batch}_{n}", "-NAK")
+    c.pull("in", "S", "C", batch=1, no_wait=True)
+    c.expect("in")
+    c.cinfo("S", "C")
+    c.req("s.d", "x", headers={"Nats-Rollup": "sub"})
+    c.cinfo("S", "C")
+    c.api("STREAM.PURGE.S", {"seq": 3})
+    c.cinfo("S", "C")

@@ -29,6 +29,7 @@ class InFlight(Moves):
         self.consumers = [name for name in FILTERS if name == "C" or self.chance(0.5)]
         self.hurried = set()  # the consumers that may have a short ack wait
         self.has_ack_all = False
+        self.starts_without_history = False  # whether S is created with one message per subject
         self.advisories = ADVISORIES  # those that are compared
         self.mask = None  # for the info of a consumer
         self.moves = [self.connect(), self.stream(), *map(self.consumer, self.consumers)]
@@ -83,6 +84,7 @@ class InFlight(Moves):
         config.update(self.some({"allow_msg_ttl": True}, 0.7))
         # not discard new: a full stream refuses markers, and its messages stay (known.json)
         config.update(self.some({"max_msgs": [4, 8]}, 0.15))
+        self.starts_without_history = config.get("max_msgs_per_subject") == 1
         replicas = 3 if self.three else 1
         return [
             call("stream", "S", ["s.*"], retention=self.retention, num_replicas=replicas, **config),
@@ -112,7 +114,10 @@ class InFlight(Moves):
 
     def change_size(self):
         limit = self.r.choice(("max_msgs", "max_msgs_per_subject"))
-        change = self.update(**{limit: self.r.choice((1, 2, 5, -1))})
+        size = self.r.choice((1, 2, 5, -1))
+        if self.has_ack_all and (limit, size) == ("max_msgs_per_subject", 1):
+            size = 2  # see `consumer`
+        change = self.update(**{limit: size})
         return [*self.before_removal(), change, self.let_waits_end(), *self.look()]
 
     def message(self, ttl=None):
@@ -155,7 +160,8 @@ class InFlight(Moves):
         if self.retention == "workqueue" or self.chance(0.25):
             config["filter_subject"] = FILTERS[name]
         # not without acks: such a consumer goes by the old retention (known.json)
-        if self.retention != "workqueue" and self.chance(0.2):
+        # not all with one message per subject: what a marker acknowledges is a race (docs/simplified.md)
+        if self.retention != "workqueue" and self.chance(0.2) and not self.starts_without_history:
             config["ack_policy"] = "all"
             self.has_ack_all = True
         if name == "P":

@@ -102,6 +102,15 @@ impl Consumer {
         self.with_leader(cx, |leader| leader.on_single_message_purged(message));
     }
 
+    /// Finishes a purge that removed exactly one message; call it after [`Self::purged`].
+    pub(crate) fn after_single_message_purged(
+        &mut self,
+        cx: &mut ConsumerContext<'_>,
+        message: &StoredMessage,
+    ) {
+        self.with_leader(cx, |leader| leader.after_single_message_purged(message));
+    }
+
     /// Returns the advisory about its pause, if it is paused.
     pub(crate) fn pause_advisory(&self, now: Time) -> Option<ConsumerAdvisory> {
         self.settings.is_paused(now).then(|| self.settings.pause_advisory(now))

@@ -191,6 +191,14 @@ impl PendingAcks {
         self.redelivered.remove(&sseq).is_some()
     }
 
+    /// Forgets the redeliveries of the messages before the stream's first one.
+    pub(super) fn forget_redeliveries_below(&mut self, first_seq: u64) {
+        while let Some((&sseq, _)) = self.redelivered.first().filter(|(sseq, _)| **sseq < first_seq)
+        {
+            self.forget(sseq);
+        }
+    }
+
     /// Returns the number of a message's deliveries if it is given up as soon as its ack wait is over, and
     /// records that number as its count of redeliveries. The real server compares the redeliveries with the
     /// limit here, so this happens only if `max_deliver` is 1 or was lowered.

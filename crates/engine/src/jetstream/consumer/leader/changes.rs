@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
+use crate::jetstream::consumer::ack_subject::AckSubject;
 use crate::jetstream::consumer::command::ConsumerCommand;
+use crate::jetstream::consumer::output::ConsumerEvent;
 use crate::jetstream::consumer::sequence::SequencePair;
 use crate::jetstream::consumer::settings::same_filters;
 use crate::jetstream::store::StoredMessage;
@@ -12,6 +14,7 @@ use crate::nats::api::{AckPolicy, ApiError, ConsumerConfig, ConsumerInfo, Delive
 use crate::nats::subject::is_subset;
 
 use super::Leader;
+use super::ack::AckKind;
 
 /// The time until the next check of the ack waits after their configuration changed.
 const CHECK_DELAY_AFTER_UPDATE: Span = Span::millis(100);
@@ -38,27 +41,53 @@ impl Leader<'_, '_> {
             let sseq = message.seq;
             self.state.cursor.uncount(sseq);
             let deliveries = self.state.acks.redeliveries(sseq).max(1);
-            if !self.terminate_deleted(sseq, deliveries)
-                && self.state.acks.forget_redeliveries(sseq)
-            {
-                let at = self.cx.now;
-                self.commit(ConsumerCommand::Acked { dseq: 0, sseq, reply: None, at });
+            if !self.terminate_deleted(sseq, deliveries) {
+                self.forget_given_up(sseq);
             }
         }
         self.deliver();
     }
 
-    /// Publishes the termination advisory for a pending message, if a purge removed only that message.
-    /// Changes no state: the real server terminates the message only after the purge.
+    /// Forgets the redeliveries of a removed message that is not pending.
+    fn forget_given_up(&mut self, sseq: u64) {
+        if self.state.acks.forget_redeliveries(sseq) {
+            let at = self.cx.now;
+            self.commit(ConsumerCommand::Acked { dseq: 0, sseq, reply: None, at });
+        }
+    }
+
+    /// Handles a purge that removed only this message. A pending message gets its termination advisory but
+    /// stays pending: the real server terminates it only after the purge.
     pub(crate) fn on_single_message_purged(&mut self, message: &StoredMessage) {
-        if self.settings.matches(&message.subject) {
+        if !self.settings.matches(&message.subject) {
+            return;
+        }
+        if self.state.acks.pending().get(&message.seq).is_some() {
             let deliveries = self.state.acks.redeliveries(message.seq).max(1);
             self.advise_deleted(message.seq, deliveries);
+        } else {
+            self.forget_given_up(message.seq);
+        }
+    }
+
+    /// Terminates the only message of a purge if it is still pending. A purge drops no pending messages once
+    /// the ack floor has reached the first message of the stream.
+    pub(crate) fn after_single_message_purged(&mut self, message: &StoredMessage) {
+        let sseq = message.seq;
+        if self.settings.matches(&message.subject)
+            && let Some(pending) = self.state.acks.pending().get(&sseq)
+        {
+            let deliveries = self.state.acks.redeliveries(sseq).max(1);
+            let ack = AckSubject { deliveries, sseq, dseq: pending.dseq };
+            self.acknowledge(ack, None, AckKind::Implied);
+            self.cx.report(ConsumerEvent::Terminated { sseq });
+            self.deliver();
         }
     }
 
     pub(crate) fn purged(&mut self, filter: &str) {
         let store = self.cx.store;
+        self.state.acks.forget_redeliveries_below(store.first_seq());
         let filters = &self.settings.filters;
         let is_unfiltered = filter.is_empty();
         let is_within_purge = |own_filter: &Subject| is_subset(own_filter, filter);
