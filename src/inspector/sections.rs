@@ -121,7 +121,7 @@ fn draw_strip(player: PlayerHandle, cells: Vec<StripCell>, note: String) -> impl
                         let (class, state) = match cell.state {
                             StripState::Done => ("strip__cell done", "done"),
                             StripState::Out => ("strip__cell out", "ack pending"),
-                            StripState::Again => ("strip__cell again", "will be delivered again"),
+                            StripState::Again => ("strip__cell again", "due for redelivery"),
                             StripState::Next => ("strip__cell", "not delivered yet"),
                             StripState::Other => ("strip__cell other", "not for this consumer"),
                             StripState::Never => ("strip__cell again other", "given up or missed"),

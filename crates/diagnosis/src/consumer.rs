@@ -101,7 +101,7 @@ impl ConsumerCause {
                     .optional_remedy(next.clone());
                 };
                 let mut text =
-                    format!("For the consumer {name}, {stream} has {}", tally.describe());
+                    tally.explain(&format!("For the consumer {name}, {stream} has"));
                 if *is_trouble
                     && *has_start_policy
                     && !notable.is_trouble
@@ -200,6 +200,8 @@ pub(super) fn explain_no_delivery(
         ) => None,
         // After a failed fetch, another message would also hide the problem.
         Some(_) if has_failed => None,
+        // Nor does it undo a redelivery.
+        Some(_) if notable.is_some_and(|it| it.redelivery.is_some()) => None,
         _ => {
             first_sample_step(world, view, &config.filters().map(str::to_owned).collect::<Vec<_>>())
         }

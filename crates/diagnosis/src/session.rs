@@ -1,6 +1,6 @@
 //! Diagnoses the latest commands of a console session.
 
-use windtunnel_console::{CommandState, ConsoleEntry, LineKind, Session};
+use windtunnel_console::{CommandState, ConsoleEntry, LineKind, Output, Session};
 use windtunnel_engine::world::World;
 
 use crate::{Cause, Diagnosis, Ending, consumer, diagnose_call, stream};
@@ -18,22 +18,30 @@ pub fn diagnose_session<'a>(
         session.entries().iter().rev().filter(|entry| entry.is_visible_at(world.position()));
     let mut end_position = u64::MAX;
     let mut later_lines: Vec<&str> = Vec::new();
-    visible.take(MAX_DIAGNOSED_LINES).find_map(|entry| {
+    for entry in visible.take(MAX_DIAGNOSED_LINES) {
         // An entry covers the positions up to the next entry.
         let positions = entry.position + 1..end_position;
         end_position = entry.position + 1;
         // If a line was entered twice, only the later entry counts.
         if later_lines.contains(&&*entry.line) {
-            return None;
+            continue;
         }
         later_lines.push(&entry.line);
-        Some((entry, diagnose(session, entry, positions, world)?))
-    })
+        let output = session.render(entry, world);
+        if let Some(found) = diagnose(entry, &output, positions, world) {
+            return Some((entry, found));
+        }
+        // Below an error, the diagnosis of an earlier line would seem to explain that error.
+        if output.state == CommandState::Failed {
+            return None;
+        }
+    }
+    None
 }
 
 fn diagnose(
-    session: &Session,
     entry: &ConsoleEntry,
+    output: &Output,
     positions: std::ops::Range<u64>,
     world: &World,
 ) -> Option<Diagnosis> {
@@ -41,7 +49,6 @@ fn diagnose(
         return None;
     }
     let app = world.process(&entry.client)?;
-    let output = session.render(entry, world);
     let ending = match output.state {
         CommandState::Failed if output.questions.is_empty() => Ending::Failed,
         CommandState::Running | CommandState::Listening => Ending::Listening,

@@ -19,6 +19,8 @@ pub enum SourcingCause {
     MirrorsItself { stream: StreamRef },
     /// A mirror of itself was requested, and was not created. `next` leads to one in another JetStream.
     WouldMirrorItself { stream: StreamRef, has_origin: bool, next: Option<Remedy> },
+    /// A mirror names no domain, but its origin of the same name is in another. `next` creates it with that.
+    DomainMissing { origin: StreamRef, domain: String, next: Remedy },
     /// The origin lacks the consumer that the mirror or source is to use.
     NoConsumer { origin: StreamRef, name: String },
     /// The origin has refused to create the consumer for the mirror or source.
@@ -57,6 +59,11 @@ impl SourcingCause {
                 if *has_origin { "" } else { ", which does not exist yet" }
             ))
             .optional_remedy(next.clone()),
+            Self::DomainMissing { origin, domain, next } => says(format!(
+                "The mirror names no domain, so it would be its own origin. To mirror {origin}, name the \
+                 JetStream domain `{domain}`."
+            ))
+            .optional_remedy(Some(next.clone())),
             Self::NoConsumer { origin, name } => says(format!(
                 "{} has no consumer {name}, but this mirror or source is configured to use that consumer.",
                 capitalized_name(origin)
@@ -67,7 +74,7 @@ impl SourcingCause {
             ))
             .clue(stream.info(), "Error"),
             Self::Counted { stream, origin, tally, next, .. } => {
-                says(format!("For {stream}, {origin} has {}", tally.describe()))
+                says(tally.explain(&format!("For {stream}, {origin} has")))
                     .optional_remedy(next.clone())
             }
             Self::OriginEmpty { stream, origin, next, other } => says(format!(
@@ -139,13 +146,40 @@ pub(super) fn explain_self_mirror(
         Some(view) if view.config().is_some_and(|it| is_own_origin(world, cluster, it)) => {
             return Some(SourcingCause::MirrorsItself { stream });
         }
+        None if let Some(cause) = explain_missing_domain(world, &stream) => return Some(cause),
         None => Some(stream.create(&[])),
+        // The intended mirror exists by now.
+        Some(view) if view.config().is_some_and(|it| it.mirror.is_some()) => return None,
         Some(_) if namesake_mirror(world, cluster, &config.name).is_some() => {
             return None;
         }
         Some(_) => mirror_elsewhere(world, cluster, &config.name),
     };
     Some(SourcingCause::WouldMirrorItself { stream, has_origin: origin.is_some(), next })
+}
+
+/// Explains a mirror that was not created, if a stream of its name exists in another domain.
+fn explain_missing_domain(world: &World, mirror: &StreamRef) -> Option<SourcingCause> {
+    let streams = world.streams();
+    let origin = streams.iter().find(|view| **view.name == *mirror.name)?;
+    let domain = world.topology().cluster(origin.cluster)?.domain.clone()?;
+    let next =
+        Remedy { label: format!("Mirror it from {domain}"), line: add_mirror(mirror, &domain) };
+    Some(SourcingCause::DomainMissing { origin: StreamRef::from_view(world, origin), domain, next })
+}
+
+/// Returns the line that creates a mirror of the stream of the same name in a domain.
+fn add_mirror(mirror: &StreamRef, domain: &str) -> String {
+    let name = &mirror.name;
+    match BucketKind::from_stream_name(name) {
+        Some(BucketKind::Bucket(bucket)) => {
+            mirror.line(&["kv", "add", bucket, "--mirror", bucket, "--mirror-domain", domain])
+        }
+        _ => {
+            let origin = serde_json::json!({ "name": name, "domain": domain }).to_string();
+            mirror.line(&["stream", "add", name, "--mirror", &origin, "--defaults"])
+        }
+    }
 }
 
 /// Returns a cluster of another JetStream that can mirror a stream under the same name.
@@ -169,15 +203,7 @@ fn mirror_elsewhere(world: &World, cluster: ClusterId, name: &str) -> Option<Rem
     };
     let domain = world.topology().cluster(cluster)?.domain.as_ref()?;
     let mirror = StreamRef::new(world, other_cluster, name);
-    let line = match BucketKind::from_stream_name(name) {
-        Some(BucketKind::Bucket(bucket)) => {
-            mirror.line(&["kv", "add", bucket, "--mirror", bucket, "--mirror-domain", domain])
-        }
-        _ => {
-            let origin = serde_json::json!({ "name": name, "domain": domain }).to_string();
-            mirror.line(&["stream", "add", name, "--mirror", &origin, "--defaults"])
-        }
-    };
+    let line = add_mirror(&mirror, domain);
     Some(Remedy { label: format!("Mirror it in {}", mirror.region.as_ref()?), line })
 }
 

@@ -74,9 +74,10 @@ impl PlayerHandle {
             state.last_ms = Some(now);
             updates_console = now % CONSOLE_INTERVAL_MS < gap;
             state.player.tick(gap.clamp(0.0, MAX_FRAME_GAP_MS));
+            // The view may begin a forecast that needs further frames.
+            self.publish(state);
             is_active = state.player.is_active();
             state.looping = is_active;
-            self.publish(state);
         });
         self.command_workers();
         if updates_console || !is_active {

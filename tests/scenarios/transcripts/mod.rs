@@ -5,6 +5,7 @@
 
 mod lesson;
 mod script;
+mod what_if;
 mod writer;
 
 use std::collections::BTreeSet;
@@ -58,6 +59,16 @@ fn check_script(name: &str) -> BTreeSet<String> {
     played.used_controls
 }
 
+/// Compares the transcript of the what-ifs of a folder, which must open each of its files.
+fn check_what_ifs(folder: &str) {
+    let transcript = format!("what-ifs/{folder}");
+    let text = fs::read_to_string(transcript_path(&transcript)).unwrap();
+    for name in names_in(folder, "md") {
+        assert!(text.contains(&format!("> open {folder}/{name}.md")), "{name} has no what-ifs");
+    }
+    check_script(&transcript);
+}
+
 #[test]
 fn each_lesson_matches_its_transcript() {
     check_lessons("lessons");
@@ -78,6 +89,16 @@ fn each_playground_matches_a_transcript_that_uses_all_its_controls() {
             assert!(is_covered, "the transcript of {file} does not use {:?}", control.label);
         }
     }
+}
+
+#[test]
+fn the_what_ifs_of_each_demonstration_match_their_transcript() {
+    check_what_ifs("demos");
+}
+
+#[test]
+fn the_what_ifs_of_each_playground_match_their_transcript() {
+    check_what_ifs("playgrounds");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! what the page says then.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::sync::Arc;
 
 use windtunnel_console::LineKind;
@@ -48,20 +49,23 @@ pub(super) fn play(transcript: &str) -> Played {
             "look" | "results" => {}
             "hop" => writer.hop_to_end(),
             "type" => writer.player.enter(rest),
+            "what" => super::what_if::write_verdicts(writer),
+            "remedy" => apply_remedy(&mut writer.player),
             "use" => _ = played.used_controls.insert(use_control(&mut writer.player, rest)),
             _ => {
                 let command = command(writer.player.world(), verb, rest);
                 writer.player.dispatch(command);
             }
         }
-        let model = writer.watch(if ["look", "results", "select", "inspect"].contains(&verb) {
-            0
-        } else {
-            seconds
-        });
+        let model =
+            writer.watch(if ["look", "results", "select", "inspect", "what"].contains(&verb) {
+                0
+            } else {
+                seconds
+            });
         match verb {
             "look" | "use" => writer.write_stage(&model),
-            "type" => write_console_errors(writer),
+            "type" | "remedy" => write_console_errors(writer),
             "select" => writer.write_status(&model),
             "inspect" => writer.write_inspector(&model),
             "results" => writer.write_results(),
@@ -80,8 +84,12 @@ fn split_seconds(line: &str) -> (&str, u32) {
     }
 }
 
-/// Opens a playground by its file, or a scene by its name.
+/// Opens a playground or a demonstration by its file, or a scene by its name.
 fn open(name: &str) -> Player {
+    if name.starts_with("demos/") {
+        let text = fs::read_to_string(super::in_repository(name)).unwrap();
+        return Player::for_lesson(Arc::new(Lesson::parse(name, &text).unwrap())).unwrap();
+    }
     match Published::find(name) {
         Some(Published { file, text }) => {
             Player::for_lesson(Arc::new(Lesson::parse(file, text).unwrap())).unwrap()
@@ -144,9 +152,19 @@ fn entity(world: &World, name: &str) -> Entity {
     }
 }
 
+/// Presses the first remedy below the console's output.
+fn apply_remedy(player: &mut Player) {
+    let (_, diagnosis) = player.playback().console_diagnosis().expect("a diagnosis");
+    player.enter(&diagnosis.cause.explain().remedies[0].line);
+}
+
+/// Writes the errors of the last line, and the diagnosis below it.
 fn write_console_errors(writer: &mut Writer) {
     let (_, output) = writer.player.playback().console_output().pop().unwrap();
     for line in output.lines.iter().filter(|line| line.kind == LineKind::Error) {
         writer.write("console!", &line.text);
+    }
+    if let Some((_, diagnosis)) = writer.player.playback().console_diagnosis() {
+        writer.write_diagnosis(&diagnosis);
     }
 }

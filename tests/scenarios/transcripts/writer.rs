@@ -2,6 +2,8 @@
 
 use std::fmt::{Display, Write};
 
+use windtunnel_diagnosis::Diagnosis;
+use windtunnel_engine::world::Topology;
 use windtunnel_engine::world::results::Count;
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_view::model::{Caption, LayoutHints, Section, ViewModel};
@@ -28,6 +30,8 @@ const HINTS: LayoutHints = LayoutHints {
 pub(super) struct Writer {
     pub(super) player: Player,
     pub(super) text: String,
+    /// The topology with which the player began.
+    pub(super) topology: Topology,
     is_playground: bool,
     /// The caption that was written last.
     caption: String,
@@ -43,6 +47,7 @@ impl Writer {
         player.view_mut().show_wire(false);
         let is_playground = player.view_model().playground.is_some();
         Self {
+            topology: player.world().topology().clone(),
             player,
             text: String::new(),
             is_playground,
@@ -86,7 +91,11 @@ impl Writer {
             self.player.tick(1_000.0 / f64::from(TICKS_PER_SECOND));
         }
         self.finish_work();
-        let model = self.player.view_model();
+        let mut model = self.player.view_model();
+        while self.player.playback().is_forecasting() {
+            self.player.tick(0.0);
+            model = self.player.view_model();
+        }
         self.write_caption(&model.caption);
         self.write_outlook(&model);
         self.write_answer(&model);
@@ -129,10 +138,19 @@ impl Writer {
     /// Writes the *Why* and the *Status* of the selected thing.
     pub(super) fn write_status(&mut self, model: &ViewModel) {
         if let Some(diagnosis) = &model.diagnosis {
-            self.write("why", diagnosis.cause.explain().plain_text());
+            self.write_diagnosis(diagnosis);
         }
         for line in model.status_lines.iter() {
             self.write("status", format!("{}: {}", line.title, line.text));
+        }
+    }
+
+    /// Writes a *Why*, and the labels of its remedies.
+    pub(super) fn write_diagnosis(&mut self, diagnosis: &Diagnosis) {
+        let explanation = diagnosis.cause.explain();
+        self.write("why", explanation.plain_text());
+        for remedy in explanation.remedies {
+            self.write("remedy", remedy.label);
         }
     }
 

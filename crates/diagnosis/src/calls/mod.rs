@@ -83,7 +83,11 @@ pub fn diagnose_call(
         return Some(Found { cause: Cause::Subscription(cause), moment: Some(published.event) });
     }
     let max_requests = if ending == Ending::Failed { MAX_REQUESTS_OF_FAILED_CALL } else { 1 };
-    let diagnoses = requests.take(max_requests).filter_map(|request| {
+    // If the last request was refused, the call has failed for that, and not for one that has succeeded.
+    let is_refused = |it: &Request| matches!(it.reason, Some(Reason::Refused(_)));
+    let ends_refused = requests.clone().next().is_some_and(is_refused);
+    let suspects = requests.take(max_requests).filter(|it| !ends_refused || it.reason.is_some());
+    let diagnoses = suspects.filter_map(|request| {
         let found = RequestContext { world, app, server, request, ending }.diagnose()?;
         if found.cause.is_idle() {
             return Some(found);
@@ -111,6 +115,13 @@ impl RequestContext<'_> {
         self.ending == Ending::Done && self.world.program(self.app).is_some()
     }
 
+    /// Returns whether the answer that came too late was only a status. For a pull request, the consumer's
+    /// reason for having no message is then the cause.
+    fn has_got_late_status(&self) -> bool {
+        matches!(self.request.reason, Some(Reason::Late { .. }))
+            && self.request.answers.first().is_some_and(|(_, answer)| answer.status().is_some())
+    }
+
     fn diagnose(&self) -> Option<Diagnosis> {
         let Self { world, app, request, .. } = *self;
         let subject = &*request.message.subject;
@@ -125,6 +136,7 @@ impl RequestContext<'_> {
         let has_failed = !request.is_open() && request.deliveries == 0;
         if has_failed
             && !self.is_handled()
+            && !(is_pull && self.has_got_late_status())
             && let Some(found) = self.explain_loss(cluster)
         {
             return Some(found);

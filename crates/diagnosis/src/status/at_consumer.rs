@@ -53,7 +53,8 @@ pub(super) struct AtConsumer<'a> {
 }
 
 impl AtConsumer<'_> {
-    pub(super) fn describe(&self, status: MessageStatus) -> String {
+    /// Describes a status. `redelivery` is the result of [`Self::describe_redelivery`], if that is to be told.
+    pub(super) fn describe(&self, status: MessageStatus, redelivery: Option<&str>) -> String {
         let Self { world, message, config, deliveries, .. } = *self;
         let receiver = self.prefixed_name(" to ", deliveries.and_then(|it| it.receiver));
         let text = match status {
@@ -105,13 +106,13 @@ impl AtConsumer<'_> {
                     "Delivered{receiver}. It does not have to be confirmed (`ack_policy: none`)."
                 )
             }
-            MessageStatus::Done | MessageStatus::Copied(_) => {
+            MessageStatus::Done | MessageStatus::Copied(_) | MessageStatus::Duplicate => {
                 "Done: the consumer has finished with it. The details are not kept.".to_owned()
             }
         };
         let sentences = [
             Some(text),
-            self.describe_redelivery(),
+            redelivery.map(|why| format!("It was redelivered {why}")),
             self.describe_other_receivers(),
             self.describe_other_consumer(),
         ];
@@ -277,14 +278,11 @@ impl AtConsumer<'_> {
         }
     }
 
-    /// Returns the sentence about why the message was last redelivered, if it was.
-    fn describe_redelivery(&self) -> Option<String> {
+    /// Returns why the message was last redelivered, if it was. The text begins with "because".
+    pub(super) fn describe_redelivery(&self) -> Option<String> {
         let deliveries = self.deliveries?;
         if deliveries.is_after_restart {
-            return Some(
-                "It was redelivered because the consumer was reset, or has lost its state."
-                    .to_owned(),
-            );
+            return Some("because the consumer was reset, or has lost its state.".to_owned());
         }
         let backoff = &self.config.backoff;
         // The second delivery has followed the first wait of the `backoff`.
@@ -310,7 +308,7 @@ impl AtConsumer<'_> {
             ),
             (Redelivery::Unknown, _) => "the consumer had no record of an ack for it".to_owned(),
         };
-        let mut text = format!("It was redelivered because {why}.");
+        let mut text = format!("because {why}.");
         if deliveries.was_prefetched && deliveries.again == Some(Redelivery::AckWait) {
             text.push_str(
                 " It was first sent to an app that had not answered an earlier message. The ack wait also \

@@ -52,6 +52,11 @@ impl AtCopy<'_> {
             MessageStatus::Copied(Some(seq)) => {
                 format!("Copied as message {seq}.{}", self.describe_removal_of_copy(seq).unwrap_or_default())
             }
+            MessageStatus::Duplicate => {
+                "Dropped as a duplicate: the source has copied an earlier message with the same \
+                 `Nats-Msg-Id`."
+                    .to_owned()
+            }
             // Except for `Copied`, only a consumer has these statuses.
             MessageStatus::Copied(None)
             | MessageStatus::AckPending { .. }

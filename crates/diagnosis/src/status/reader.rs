@@ -24,6 +24,16 @@ pub struct Status {
     pub is_gone: bool,
     /// The event that has led to the status, if there is a single one.
     pub moment: Option<EventId>,
+    pub(crate) redelivery: Option<Redelivered>,
+}
+
+/// The parts of the text of a message that was redelivered.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Redelivered {
+    /// The reason, which begins with "because".
+    why: String,
+    /// The text without that reason.
+    rest: String,
 }
 
 /// Returns a short label for a status, to follow a number: "filtered out".
@@ -40,6 +50,7 @@ pub(super) const fn label(status: MessageStatus, was_redelivered: bool) -> &'sta
         MessageStatus::Delivered => "delivered",
         MessageStatus::Done => "done",
         MessageStatus::Copied(_) => "copied",
+        MessageStatus::Duplicate => "dropped as a duplicate",
         MessageStatus::Missed(_) => "missed permanently",
     }
 }
@@ -53,6 +64,7 @@ impl Status {
         reader: StreamReader<'_>,
     ) -> Self {
         let status = world.statuses().status(message, reader);
+        let mut redelivery = None;
         let (text, deliveries) = match reader {
             StreamReader::Copy { stream: copy, source } => {
                 (AtCopy { world, message, copy, source }.describe(status), None)
@@ -61,7 +73,12 @@ impl Status {
                 let log = world.consumer_log(stream.key(), view.name);
                 let deliveries = log.and_then(|log| log.deliveries(message.id));
                 let text = view.config().map(|config| {
-                    AtConsumer { world, stream, message, view, config, deliveries }.describe(status)
+                    let at = AtConsumer { world, stream, message, view, config, deliveries };
+                    let why = at.describe_redelivery();
+                    let text = at.describe(status, why.as_deref());
+                    redelivery =
+                        why.map(|why| Redelivered { why, rest: at.describe(status, None) });
+                    text
                 });
                 (text.unwrap_or_default(), deliveries)
             }
@@ -86,12 +103,34 @@ impl Status {
             is_trouble,
             is_gone: message.removal.is_some(),
             moment,
+            redelivery,
         }
     }
 
     /// Returns its text, for a place that does not name the message: "Message 3 was filtered out: …".
     pub fn text_with_sequence(&self) -> String {
-        let (first, rest) = self.text.split_at_checked(1).unwrap_or_default();
+        self.with_subject(&format!("Message {}", self.seq), &self.text)
+    }
+
+    /// Returns its text for a diagnosis, which begins with the cause. For a redelivered message, that is the
+    /// reason for the redelivery.
+    pub(crate) fn as_cause(&self) -> String {
+        match (&self.redelivery, self.status) {
+            (
+                Some(Redelivered { why, rest }),
+                MessageStatus::Acknowledged(_) | MessageStatus::AckPending { .. },
+            ) => format!(
+                "Message {} was redelivered {why} {}",
+                self.seq,
+                self.with_subject("The message", rest)
+            ),
+            _ => self.text_with_sequence(),
+        }
+    }
+
+    /// Makes a whole sentence of the beginning of a text.
+    fn with_subject(&self, subject: &str, text: &str) -> String {
+        let (first, rest) = text.split_at_checked(1).unwrap_or_default();
         let verb = match self.status {
             MessageStatus::Waiting(_) | MessageStatus::BeforeStart | MessageStatus::Done => "is",
             _ => "was",
@@ -102,6 +141,6 @@ impl Status {
             MessageStatus::Waiting(_) | MessageStatus::BeforeStart | MessageStatus::Missed(_)
         );
         let gone = if self.is_gone && !mentions_removal { ", which is gone now," } else { "" };
-        format!("Message {}{gone} {verb} {}{rest}", self.seq, first.to_lowercase())
+        format!("{subject}{gone} {verb} {}{rest}", first.to_lowercase())
     }
 }

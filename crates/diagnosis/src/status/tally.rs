@@ -47,6 +47,7 @@ fn rank(status: MessageStatus, message: MessageRef<'_>, was_redelivered: bool) -
         MessageStatus::Acknowledged(ack) if ack.for_later.is_some() || was_redelivered => {
             MAX_SETTLED_RANK
         }
+        MessageStatus::Duplicate => MAX_SETTLED_RANK,
         MessageStatus::BeforeStart if message.removal.is_none() => 3,
         MessageStatus::Acknowledged(_)
         | MessageStatus::Delivered
@@ -165,6 +166,15 @@ impl Tally {
         match &self.notable {
             Some(status) => format!("{} {}", self.summary(), status.text_with_sequence()),
             None => self.summary(),
+        }
+    }
+
+    /// Returns the text of a diagnosis: the notable status, and then the summary after these words.
+    pub(crate) fn explain(&self, introduction: &str) -> String {
+        let summary = format!("{introduction} {}", self.summary());
+        match &self.notable {
+            Some(status) => format!("{} {summary}", status.as_cause()),
+            None => summary,
         }
     }
 }

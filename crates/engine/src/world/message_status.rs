@@ -70,6 +70,8 @@ pub enum MessageStatus {
     Done,
     /// The mirror or source has stored a copy, under this sequence if that is known.
     Copied(Option<u64>),
+    /// The source has dropped it, because it had copied an earlier try with the same `Nats-Msg-Id`.
+    Duplicate,
     /// The reader wants it, and will never get it or its ack.
     Missed(Miss),
 }
@@ -228,6 +230,12 @@ impl Statuses<'_> {
         }
         let origin = StreamKey { jetstream, name: source.name.as_str().into() };
         let tracked = world.tracked_as(&origin, message.id);
+        let log = world.stream_log(&view.key()).and_then(|log| log.copy(source));
+        if log.is_some_and(|log| log.has_dropped(message.id))
+            && tracked.is_some_and(|it| it.missed_by(&view.key()).is_none())
+        {
+            return MessageStatus::Duplicate;
+        }
         // A copy that was lost in a crash, or was in an earlier stream of this name, will be made again.
         let is_valid_copy = |copy: &&Placement| {
             store.get(copy.id.seq).is_some_and(|it| it.id() == copy.id)
@@ -244,7 +252,6 @@ impl Statuses<'_> {
         if let Some(why) = tracked.and_then(|it| it.missed_by(&view.key())) {
             return MessageStatus::Missed(why);
         }
-        let log = world.stream_log(&view.key()).and_then(|log| log.copy(source));
         let is_before_start = log.is_some_and(|log| match message.removal {
             Some(removal) => removal.moment <= log.since,
             None => log.start.is_some_and(|start| seq < start),

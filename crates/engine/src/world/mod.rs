@@ -8,6 +8,7 @@ pub mod bucket;
 mod build;
 mod burst;
 mod consumer_view;
+pub mod forecast;
 mod input;
 mod limits;
 mod memory;

@@ -7,7 +7,7 @@ use crate::jetstream::sourcing::{Kind, Phase, Sourcing};
 use crate::kernel::{ProcId, Span};
 use crate::nats::api::StreamSource;
 
-use super::{ClusterId, JetStreamId, World};
+use super::{ClusterId, JetStreamId, StreamView, World};
 
 /// A mirror or source of a stream, as the stream's leader knows it.
 #[derive(Debug, Clone, Copy)]
@@ -27,7 +27,7 @@ pub struct SourcingView<'a> {
     /// The origin's sequence of the last message that was copied; 0 if there is none.
     pub seq: u64,
     /// The number of the origin's messages that it wants and does not have yet. Unlike the lag in the API,
-    /// this is exact even if the origin cannot be reached.
+    /// this is exact even if the origin cannot be reached. A dropped duplicate does not count.
     pub behind: u64,
 }
 
@@ -43,6 +43,18 @@ impl SourcingView<'_> {
             Phase::Following { consumer, .. } => Some(consumer),
             _ => None,
         }
+    }
+
+    /// Returns the origin, if it exists.
+    pub fn origin<'w>(&self, world: &'w World) -> Option<StreamView<'w>> {
+        world.stream(self.origin_cluster?, &self.sourcing.source().name)
+    }
+
+    /// Returns whether the origin has a leader, and working links lead to its cluster.
+    pub fn can_reach_origin(&self, world: &World) -> bool {
+        self.origin(world).is_some_and(|origin| {
+            origin.leader().is_some() && world.are_joined(self.cluster, origin.cluster)
+        })
     }
 
     /// Returns the time since the origin was last heard from.
@@ -126,8 +138,8 @@ impl World {
             let store = hosted.stream.store();
             if store.last_seq() > last_seq {
                 last_seq = store.last_seq();
-                view.behind =
-                    store.pending_of_any(&view.sourcing.filters(), view.seq.saturating_add(1));
+                let next = view.seq.max(view.sourcing.duplicate_seq()).saturating_add(1);
+                view.behind = store.pending_of_any(&view.sourcing.filters(), next);
             }
         }
     }

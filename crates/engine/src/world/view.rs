@@ -56,6 +56,18 @@ impl<'a> StreamView<'a> {
         running.all(|replica| replica.raft.is_none_or(|raft| raft.applied() >= commit))
     }
 
+    /// Returns whether it or one of its consumers has yet to complete a move to other servers.
+    pub fn is_moving(&self, world: &World) -> bool {
+        let server = self.best().and_then(|best| world.server(best.server));
+        let Some(assigned) = server.and_then(|it| it.assignments().get(self.name)) else {
+            return false;
+        };
+        let running = self.replicas.iter().filter(|replica| replica.state == ProcState::Up);
+        assigned.desired.is_some()
+            || assigned.consumers.values().any(|consumer| consumer.desired.is_some())
+            || running.count() > assigned.peers.len()
+    }
+
     fn leading(&self) -> Option<&Replica<'a>> {
         self.replicas
             .iter()

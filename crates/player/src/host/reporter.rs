@@ -8,7 +8,7 @@ use windtunnel_lesson::{ItemId, Lesson, Playthrough, WaitReason, page};
 
 use super::state::{self, Answers};
 use super::{Report, Score};
-use crate::player::{Player, Revision, Source};
+use crate::player::{ActionState, Player, Revision, Source};
 
 /// The learner's progress in the lesson that is shown, as far as the host has heard of it.
 #[derive(Debug, Default)]
@@ -110,7 +110,7 @@ impl Reporter {
             let title = playground.title.clone();
             reports.push(Report::Step { lesson: lesson.clone(), step: 1, of: 1, title });
         }
-        let is_pending = player.playback().is_action_pending();
+        let is_pending = player.playback().action_state() == ActionState::Spreading;
         let has_ended = std::mem::replace(&mut self.was_pending, is_pending) && !is_pending;
         if has_ended || before.is_none_or(|before| revision.has_action_since(before)) {
             reports.push(Report::State { state: state::encode_playground(player, playground) });

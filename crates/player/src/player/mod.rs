@@ -9,12 +9,14 @@
 //! - `LessonRunner`: the lesson that is played on one of these branches.
 //! - `Policy`: how time passes, what is told and when playback rests, in the current situation.
 //! - `Playback`: takes one step, and lets the lesson, the console and the `Recorder` of moments follow.
+//!   `ActionState` says whether an action is over.
 //! - `Mode`: a way to take many steps: by the clock, as highlights, to a goal, ahead, or to a known moment.
 //! - `Runner`: works on the mode in slices, and keeps the steps and requests that wait for it.
 //! - `ViewState`: selection, folds and size; builds the view model.
 //!
 //! An [`Opening`] makes a player of a scene, a link, saved work or a lesson, in slices too.
 
+mod action_state;
 pub(crate) mod command;
 mod feedback;
 mod follow;
@@ -61,6 +63,7 @@ use policy::Rest;
 use timeline::{Destination, END_OF_BRANCH, Timeline};
 use timeline_scale::Scale;
 
+pub(crate) use action_state::ActionState;
 pub(crate) use opening::open;
 pub use opening::{LessonStart, OpenError, Opened, Opening, Source};
 pub use playback::Playback;
@@ -280,6 +283,9 @@ impl Player {
             self.runner.then("start due work", Self::start_due_work);
         }
         self.run_slice();
+        if self.playback.is_forecasting() {
+            _ = self.playback.pending();
+        }
         self.playback.feedback.fade();
         self.is_active()
     }
@@ -289,7 +295,11 @@ impl Player {
     pub fn is_active(&self) -> bool {
         let is_preparing_lesson =
             self.runner.is_resting() && self.playback.lesson.needs_playing_ahead();
-        self.runner.is_showing() || self.is_fading() || self.is_command_due() || is_preparing_lesson
+        self.runner.is_showing()
+            || self.is_fading()
+            || self.is_command_due()
+            || self.playback.is_forecasting()
+            || is_preparing_lesson
     }
 
     /// Returns the view model of the current moment.

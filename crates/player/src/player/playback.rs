@@ -3,17 +3,17 @@
 //!
 //! It has no loop and knows nothing of modes: these decide how many steps are taken, and when.
 
+use std::cell::RefCell;
 use std::sync::Arc;
 
 use windtunnel_console::TRACE_INBOX_PREFIX;
 use windtunnel_engine::client::Note as ClientNote;
-use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Input, Note, World};
 use windtunnel_lesson::{Lesson, Playthrough, Press};
-use windtunnel_view::base::traffic_class::Class;
 use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::text::pending::{goes_on, is_spreading};
 
+use super::action_state::{ActionState, ForecastCache};
 use super::feedback::Feedback;
 use super::lesson_runner::LessonRunner;
 use super::moments::Moment;
@@ -25,10 +25,6 @@ use super::undo::{UndoEntry, UndoStack};
 
 /// The most operations of a console command that can begin at the same moment.
 const MAX_SIMULTANEOUS_OPS: u32 = 8;
-
-/// The longest time for which messages count as effects of an action. It is needed because some chains of
-/// effects never end.
-const MAX_EFFECT_DURATION: Span = Span::secs(5);
 
 /// A timeline, with everything that reacts when its cursor moves.
 #[derive(Debug)]
@@ -42,6 +38,8 @@ pub struct Playback {
     pub(super) preferences: Preferences,
     /// The playground, if one is played.
     pub(super) playground: Option<Arc<Lesson>>,
+    /// It is only a cache, so it is filled while playback is read.
+    pub(super) forecast: RefCell<ForecastCache>,
     /// The next time at which the console must be polled, even if nothing happens until then.
     wake_at: Option<Time>,
 }
@@ -58,6 +56,7 @@ impl Playback {
             presses: Presses::default(),
             preferences: Preferences::default(),
             playground: None,
+            forecast: RefCell::default(),
             wake_at: None,
         }
     }
@@ -111,47 +110,20 @@ impl Playback {
         self.recorder.summary().or_else(|| self.lesson.current_moment(&self.timeline))
     }
 
-    /// Returns whether a command of the user is running, or messages that follow from one are on their way.
-    pub(crate) fn is_action_pending(&self) -> bool {
-        let world = self.timeline.world();
-        let Some(last) = self.timeline.inputs().iter().rfind(|it| !it.input.is_reply()) else {
-            return false;
-        };
-        self.is_command_running()
-            || (world.now() < last.at + MAX_EFFECT_DURATION && is_spreading(world, last.at))
-    }
-
     /// Returns whether a typed command or the press of a control has yet to end.
     pub(super) fn is_command_running(&self) -> bool {
         self.presses.is_running(&self.timeline)
             || self.timeline.console().is_running(self.timeline.world())
     }
 
-    /// Returns whether nothing more happens by itself after this moment, or a lesson keeps time still.
-    pub(super) fn is_at_rest(&self) -> bool {
-        if self.timeline.is_following() {
-            return self
-                .timeline
-                .shown_moments()
-                .after(self.timeline.world().position())
-                .is_empty();
-        }
-        self.timeline.at_head()
-            && (self.lesson.waits_for_learner(&self.timeline) || !self.goes_on())
-    }
-
     /// Returns whether no hop follows this moment, unless the user acts.
     pub(super) fn has_no_more_hops(&self) -> bool {
-        self.timeline.later_hops().is_empty() && !self.timeline.has_flights() && !self.goes_on()
+        self.timeline.later_hops().is_empty() && self.action_state() == ActionState::AtRest
     }
 
-    /// Returns whether something that is shown happens if time passes.
-    fn goes_on(&self) -> bool {
-        let world = self.timeline.world();
-        self.wake_at.is_some_and(|at| at > world.now())
-            || self.lesson.waits_for_engine(&self.timeline)
-            || self.timeline.filter().shows(Class::Heartbeat)
-            || goes_on(world)
+    /// Returns whether a command of the console waits for a later time.
+    pub(super) fn is_console_asleep(&self) -> bool {
+        self.wake_at.is_some_and(|at| at > self.world().now())
     }
 }
 

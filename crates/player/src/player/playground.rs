@@ -62,8 +62,8 @@ impl Player {
     /// Runs to the end of the long wait that the clock has named. Returns false if there is no such wait.
     pub(super) fn skip_wait(&mut self) -> bool {
         let Mode::Clock(clock) = &self.runner.mode else { return false };
-        let Some(wait) = clock.wait().cloned() else { return false };
-        let run = Run::new(Goal::EndOfWait(Box::new(wait)), &self.playback.timeline);
+        let Some(at) = clock.skips_to() else { return false };
+        let run = Run::new(Goal::EndOfWait(at), &self.playback.timeline);
         self.set_mode(Mode::Run(Box::new(run)));
         self.runner.then("play by the clock", Self::play_by_clock);
         true

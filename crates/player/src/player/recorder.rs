@@ -72,7 +72,8 @@ impl Recording {
             steps.truncate(same + 1);
             return steps;
         }
-        steps.pop_if(|last| last.cursor.position == to.position);
+        // The summary takes the place of the last step, if it tells that step too.
+        steps.pop_if(|last| last.cursor.position == to.position || last.cursor == summary.cursor);
         steps.push(Moment { cursor: to, leaves: to.at, ..summary });
         steps
     }

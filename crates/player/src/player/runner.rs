@@ -20,7 +20,7 @@ const PROGRESS_DELAY_MS: f64 = 200.0;
 
 /// A part of a request that waits for the end of the mode.
 struct Step {
-    /// What it does, for `Debug`.
+    /// Its purpose, for `Debug`.
     name: &'static str,
     run: Box<dyn FnOnce(&mut Player)>,
 }

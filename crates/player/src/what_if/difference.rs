@@ -2,12 +2,13 @@
 
 use windtunnel_console::capitalized;
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::{Count, Downtime, Measure, Results};
+use windtunnel_engine::world::results::{Count, Downtime, Measure};
 use windtunnel_engine::world::what_if::{Change, OtherLeader, Remark, RemarkKind, Run};
 use windtunnel_view::base::format::{self, grouped};
 use windtunnel_view::panels::results::period_length;
 use windtunnel_view::text::caption::describe_input;
+
+use super::judged::Judged;
 
 /// The number of differences that fit into a sentence.
 const MAX_CLAUSES: usize = 2;
@@ -73,27 +74,32 @@ pub(super) static TOPICS: [Topic; 15] = [
     topic(Count::Acknowledged, "message", "acknowledged", ""),
 ];
 
-/// One of the two runs, at its end.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Side<'a> {
-    pub(super) world: &'a World,
-    pub(super) results: &'a Results,
-    /// The time until its last action had its effects.
-    pub(super) duration: Span,
+/// The original and the changed run.
+type Sides<'a> = [&'a Judged; 2];
+
+/// Returns the verdict on a changed run: what matters most about it, and what is still open.
+pub(super) fn verdict(change: &Change, sides: Sides<'_>, remarks: &[Remark]) -> String {
+    let [original, changed] = sides;
+    let open = match [original, changed].map(Judged::describe_open_work) {
+        [None, None] => String::new(),
+        [_, Some(after)] if original.open == changed.open => {
+            format!(" At the end of both runs, {after}.")
+        }
+        [None, Some(after)] => format!(" At the end, {after}."),
+        [Some(before), None] => format!(" At the end of the original only, {before}."),
+        [Some(before), Some(after)] => format!(" At the end, {after} (originally, {before})."),
+    };
+    main_difference(change, sides, remarks) + &open
 }
 
 /// Returns the sentence that says what matters most about a changed run: "With R1, …".
-pub(super) fn sentence(change: &Change, sides: [Side<'_>; 2], remarks: &[Remark]) -> String {
+fn main_difference(change: &Change, sides: Sides<'_>, remarks: &[Remark]) -> String {
     let counts = TOPICS.iter().filter_map(|topic| {
         let [before, after] = sides.map(|side| side.results.count(topic.count));
         (before != after).then(|| count_clause(topic, before, after))
     });
     let mut clauses: Vec<String> = counts.collect();
     let has_same_counts = clauses.is_empty();
-    if let Some(clause) = leader_clause(sides) {
-        // A missing leader comes right after the worst count.
-        clauses.insert(clauses.len().min(1), clause);
-    }
     clauses.extend(failure_clause(remarks));
     clauses.extend(other_clauses(sides));
     if clauses.is_empty() {
@@ -119,16 +125,6 @@ pub(super) fn sentence(change: &Change, sides: [Side<'_>; 2], remarks: &[Remark]
     }
 }
 
-/// Names a stream that has a leader at the end of the original run only.
-fn leader_clause([original, changed]: [Side<'_>; 2]) -> Option<String> {
-    let streams = changed.world.streams();
-    let stream = streams.iter().find(|view| {
-        let before = original.world.stream(view.cluster, view.name);
-        view.leader().is_none() && before.is_some_and(|before| before.leader().is_some())
-    })?;
-    Some(format!("{} ends without a leader", stream.name))
-}
-
 fn failure_clause(remarks: &[Remark]) -> Option<String> {
     match remarks.iter().filter(|remark| matches!(remark.kind, RemarkKind::Failed(_))).count() {
         0 => None,
@@ -137,9 +133,11 @@ fn failure_clause(remarks: &[Remark]) -> Option<String> {
     }
 }
 
-fn duration_clause(sides: [Side<'_>; 2]) -> Option<String> {
+fn duration_clause(sides: Sides<'_>) -> Option<String> {
     let [before, after] = sides.map(|side| side.duration);
-    differs([before, after], MIN_DURATION_DIFFERENCE)
+    // A run with open work has no length to compare.
+    let have_ended = sides.iter().all(|side| side.open.is_empty());
+    (have_ended && differs([before, after], MIN_DURATION_DIFFERENCE))
         .then(|| format!("the run takes {after} (originally {before})"))
 }
 
@@ -154,7 +152,7 @@ fn count_clause(Topic { noun, state, .. }: &Topic, before: u64, after: u64) -> S
 }
 
 /// Returns the differences in times and in queues that are large enough to notice.
-fn other_clauses(sides: [Side<'_>; 2]) -> impl Iterator<Item = String> {
+fn other_clauses(sides: Sides<'_>) -> impl Iterator<Item = String> {
     let [original, changed] = sides;
     let downtime = |measure| downtime_clause(sides, measure);
     let latency = original.results.latency.zip(changed.results.latency);
@@ -178,7 +176,7 @@ fn other_clauses(sides: [Side<'_>; 2]) -> impl Iterator<Item = String> {
 }
 
 /// Compares the longest periods of a measure.
-fn downtime_clause(sides: [Side<'_>; 2], measure: Downtime) -> Option<String> {
+fn downtime_clause(sides: Sides<'_>, measure: Downtime) -> Option<String> {
     let periods = sides.map(|side| side.results.periods(measure).first());
     // A time without a leader that still lasts has no length to compare.
     let is_ongoing =
@@ -213,6 +211,22 @@ pub(super) fn other_leaders(others: &[OtherLeader]) -> Option<String> {
     };
     let clauses: Vec<String> = others.iter().map(clause).collect();
     (!clauses.is_empty()).then(|| format!("Also, {}.", format::list(&clauses)))
+}
+
+/// Returns the sentence about the apps that were stopped so that the runs could settle, if any were.
+pub(super) fn stopped_apps(sides: Sides<'_>) -> Option<String> {
+    let mut apps: Vec<String> = sides.iter().flat_map(|side| side.stopped_apps.clone()).collect();
+    apps.sort();
+    apps.dedup();
+    let verb = match apps.len() {
+        0 => return None,
+        1 => "begins",
+        _ => "begin",
+    };
+    let apps = format::list(&apps);
+    Some(format!(
+        "After the last action, {apps} {verb} no new write, and both runs go on until they settle."
+    ))
 }
 
 /// Returns whether two times differ by at least a tenth of the longer one, and by at least `least`.

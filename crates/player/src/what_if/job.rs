@@ -1,4 +1,4 @@
-//! The work of a what-if, in slices: the run is studied once, then repeated, and then opened for the stage.
+//! The work of a what-if, in slices: the run is studied once, then repeated, settled, and opened for the stage.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -9,6 +9,7 @@ use windtunnel_engine::world::Workers;
 use windtunnel_engine::world::what_if::{Change, Repeat, Repeated, Run, Script};
 use windtunnel_lesson::link::{Link, LinkedWhatIf};
 
+use super::judged::{Judged, Trial};
 use super::model::Progress;
 use super::pair::{Pair, Parked};
 use super::seeds::SEEDS;
@@ -29,6 +30,8 @@ enum Phase {
     /// The run is studied, if that was not done before, and the world for its repeat is built.
     Start(kernel::Job<Result<(Arc<Script>, Repeat), String>>),
     Repeat(Arc<Script>, Box<Repeat>),
+    /// The repeat is settled, and for a comparison the original too.
+    Settle(kernel::Job<Box<Trial>>),
     /// The players for the stage are made.
     Open(kernel::Job<Result<Compared, String>>),
 }
@@ -55,8 +58,8 @@ pub(super) struct Compared {
 /// The state of a job after a slice.
 pub(super) enum Outcome {
     Working,
-    /// The repeat has ended. The job goes on with [`Job::repeat`] or [`Job::open`].
-    Repeated(Arc<Script>, Box<Repeated>),
+    /// The repeat has settled. The job goes on with [`Job::repeat`] or [`Job::open`].
+    Judged(Box<Trial>),
     Compared(Box<Compared>),
 }
 
@@ -84,19 +87,19 @@ impl Job {
     pub(super) fn open(
         &mut self,
         wanted: LinkedWhatIf,
-        script: Arc<Script>,
         repeated: Repeated,
+        judged: [Judged; 2],
         needs_original: bool,
     ) {
         let source = self.source.clone();
         self.phase = Phase::Open(kernel::Job::new(self.meter.clone(), async move |meter| {
             let original = if needs_original {
-                Some(Parked::open(&source, u64::MAX, meter).await?)
+                Some(Parked::open(&source.continued(judged[0].run.clone()), u64::MAX, meter).await?)
             } else {
                 None
             };
             let position = if wanted.shows_changed { wanted.position } else { u64::MAX };
-            let pair = Pair::new(source, wanted.change, &script, repeated, position, meter).await?;
+            let pair = Pair::new(source, wanted.change, repeated, judged, position, meter).await?;
             Ok(Compared { pair, original })
         }));
     }
@@ -113,11 +116,17 @@ impl Job {
             }
             Phase::Repeat(script, repeat) => {
                 if repeat.run(workers) {
-                    Outcome::Repeated(Arc::clone(script), Box::new(repeat.finish()))
-                } else {
-                    Outcome::Working
+                    let original =
+                        (self.goal != Goal::Seeds).then(|| Arc::clone(&self.source.whole));
+                    let script = Arc::clone(script);
+                    let repeated = repeat.finish();
+                    let work =
+                        async move |meter: &Meter| settle(script, repeated, original, meter).await;
+                    self.phase = Phase::Settle(kernel::Job::new(self.meter.clone(), work));
                 }
+                Outcome::Working
             }
+            Phase::Settle(settle) => settle.run_slice().map_or(Outcome::Working, Outcome::Judged),
             Phase::Open(open) => match open.run_slice().transpose()? {
                 Some(compared) => Outcome::Compared(Box::new(compared)),
                 None => Outcome::Working,
@@ -136,8 +145,9 @@ impl Job {
         let repeated = match &self.phase {
             Phase::Start(_) => 0,
             Phase::Repeat(_, repeat) => repeat.percent(),
-            // A comparison has three phases of 100 each. Opening reports no progress, so it counts as half
-            // done.
+            // A comparison has three phases of 100 each. Settling and opening share the last, and report no
+            // progress.
+            Phase::Settle(_) => 100,
             Phase::Open(_) => 150,
         };
         match &self.goal {
@@ -159,6 +169,21 @@ impl Job {
         link.what_if = Some(wanted.clone());
         Some(link)
     }
+}
+
+/// Settles a repeat, and the original run if that is given.
+async fn settle(
+    script: Arc<Script>,
+    repeated: Repeated,
+    original: Option<Arc<Run>>,
+    meter: &Meter,
+) -> Box<Trial> {
+    let changed = Judged::new(&repeated.run, &repeated.world, repeated.duration, meter).await;
+    let original = match original {
+        Some(run) => Some(Judged::new(&run, &script.world, script.duration, meter).await),
+        None => None,
+    };
+    Box::new(Trial { script, repeated, changed, original })
 }
 
 async fn start(

@@ -1,11 +1,14 @@
 //! What if…: a run beside the same run with one change, and the same run with 100 other seeds.
 //!
+//! Each run is judged when it has settled, so that nothing that is only postponed counts as prevented.
+//!
 //! The page has one player, the one on the stage. [`WhatIf`] holds the others: the second run of the pair,
 //! and the user's own session while that is neither of the two, as in a lesson. It exchanges them with the
 //! one on the stage, and knows nothing of how they play.
 
 mod difference;
 mod job;
+mod judged;
 mod menu;
 mod model;
 mod pair;
@@ -19,6 +22,7 @@ use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
 use super::player::Player;
 use super::player::command::PlayerCommand;
 use job::{Compared, Goal, Job, Outcome};
+use judged::Trial;
 use pair::{Pair, Parked};
 use seeds::SeedRuns;
 use source::Source;
@@ -185,7 +189,7 @@ impl WhatIf {
         }
     }
 
-    /// Returns the names and the results of both runs, each at its end: the original, then the changed one.
+    /// Returns the names and the results of both runs, each when it had settled: the original, then the changed one.
     pub fn results(&self) -> Option<[(&str, &Results); 2]> {
         self.pair.as_ref().map(Pair::results)
     }
@@ -197,15 +201,15 @@ impl WhatIf {
     }
 
     /// Returns the session to save for a reload, if that is not the one on the stage: a lesson that waits,
-    /// or the original run.
+    /// or the user's own run while it is compared.
     pub fn parked_session(&self) -> Option<(&SceneRef, &Player)> {
-        let lesson = self
+        let own = self
             .own_session
             .as_ref()
-            .filter(|own_session| own_session.player.playback().playthrough().is_some());
+            .filter(|own| self.pair.is_some() || own.player.playback().playthrough().is_some());
         let original =
             self.pair.as_ref().filter(|pair| pair.shows_changed).map(|pair| &pair.hidden);
-        lesson.or(original).map(|parked| (&parked.scene, &parked.player))
+        own.or(original).map(|parked| (&parked.scene, &parked.player))
     }
 
     fn original(&self, scene: &SceneRef, player: &Player) -> Result<Source, String> {
@@ -239,15 +243,19 @@ impl WhatIf {
 
     fn continue_job(&mut self, stage: &mut OnStage<'_>, mut job: Job) -> Result<(), String> {
         match (job.run_slice(stage.player.workers_mut())?, job.goal.clone()) {
-            (Outcome::Repeated(script, repeated), Goal::Seeds) => {
+            (Outcome::Judged(trial), Goal::Seeds) => {
                 let Some(seed_runs) = &mut self.seed_runs else { return Ok(()) };
-                seed_runs.add(&script, &repeated);
+                seed_runs.add(&trial);
                 let Some(change) = seed_runs.next_change() else { return Ok(()) };
-                job.repeat(script, change);
+                job.repeat(trial.script, change);
             }
-            (Outcome::Repeated(script, repeated), Goal::Compare(wanted)) => {
-                let needs_original = !self.has_session_of(&job.source, stage);
-                job.open(wanted, script, *repeated, needs_original);
+            (Outcome::Judged(trial), Goal::Compare(wanted)) => {
+                let Trial { repeated, changed, original: Some(original), .. } = *trial else {
+                    return Ok(());
+                };
+                let settled = job.source.continued(original.run.clone());
+                let needs_original = !self.has_session_of(&settled, stage);
+                job.open(wanted, repeated, [original, changed], needs_original);
             }
             (Outcome::Compared(compared), Goal::Compare(wanted)) => {
                 self.show_pair(stage, *compared, &wanted);
@@ -259,7 +267,7 @@ impl WhatIf {
         Ok(())
     }
 
-    /// Returns whether a run is on the stage, or will be when the comparison ends.
+    /// Returns whether all of a run is on the stage, or will be when the comparison ends.
     fn has_session_of(&self, source: &Source, stage: &OnStage<'_>) -> bool {
         let (scene, player) = match self.pair.as_ref().filter(|pair| pair.shows_changed) {
             Some(pair) => (&pair.hidden.scene, &pair.hidden.player),
@@ -268,6 +276,7 @@ impl WhatIf {
         source.is_in(scene)
             && player.playback().playthrough().is_none()
             && source.is_played_by(player)
+            && player.playback().positions().1 >= source.run.end
     }
 
     fn show_pair(&mut self, stage: &mut OnStage<'_>, compared: Compared, wanted: &LinkedWhatIf) {

@@ -43,10 +43,10 @@ pub struct PairModel {
     pub subject: String,
     /// True if the changed run is on the stage.
     pub shows_changed: bool,
-    /// The position at which the run on the stage ends.
+    /// The position at which the run on the stage was judged.
     pub end: u64,
-    /// A sentence on the main difference, and possibly a second one on streams that begin with another
-    /// leader.
+    /// The verdict: a sentence on the main difference. Further ones may name what is still open at the end,
+    /// and streams that begin with another leader.
     pub sentence: String,
     /// What the simulation leaves out of the change, then a sentence for each action that went another way.
     pub remarks: Vec<String>,

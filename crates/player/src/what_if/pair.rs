@@ -4,10 +4,11 @@ use std::mem::swap;
 
 use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::world::results::Results;
-use windtunnel_engine::world::what_if::{Change, Repeated, Script};
+use windtunnel_engine::world::what_if::{Change, Repeated};
 use windtunnel_lesson::link::{Link, LinkedWhatIf, SceneRef};
 
-use super::difference::{self, Side};
+use super::difference;
+use super::judged::Judged;
 use super::model::PairModel;
 use super::source::Source;
 use crate::player::command::PlayerCommand;
@@ -58,13 +59,17 @@ impl Parked {
 /// A run, and the same run with a change.
 #[derive(Debug)]
 pub(super) struct Pair {
+    /// The original run, which other changes are applied to.
     pub(super) original: Source,
+    /// The changed run, which other seeds are tried for.
     pub(super) changed: Source,
+    /// Both of these up to the moments that were judged, as the stage plays them.
+    judged: [Source; 2],
     pub(super) change: Change,
     pub(super) shows_changed: bool,
     /// The session of the run that is not on the stage.
     pub(super) hidden: Parked,
-    /// The results at the end of the original, and of the changed run.
+    /// The results of the original and of the changed run, when they had settled.
     results: [Results; 2],
     model: PairModel,
 }
@@ -74,19 +79,15 @@ impl Pair {
     pub(super) async fn new(
         original: Source,
         change: Change,
-        script: &Script,
         repeated: Repeated,
+        judged: [Judged; 2],
         position: u64,
         meter: &Meter,
     ) -> Result<Self, String> {
-        let results = [script.world.results(), repeated.world.results()];
-        let sides = [
-            Side { world: &script.world, results: &results[0], duration: script.duration },
-            Side { world: &repeated.world, results: &results[1], duration: repeated.duration },
-        ];
+        let sides = judged.each_ref();
         let caveat = Some(change.caveat().to_owned()).filter(|caveat| !caveat.is_empty());
-        let remarks = difference::remarks(&script.run, &repeated.remarks);
-        let sentence = difference::sentence(&change, sides, &repeated.remarks);
+        let remarks = difference::remarks(&original.run, &repeated.remarks);
+        let sentence = difference::verdict(&change, sides, &repeated.remarks);
         // Another seed is meant to have other leaders.
         let leaders_sentence = if change.is_seed() {
             None
@@ -95,23 +96,31 @@ impl Pair {
         };
         let model = PairModel {
             names: [original.name.clone(), change.label()],
-            subject: change.description(&script.run),
+            subject: change.description(&original.run),
             shows_changed: false,
             end: original.run.end,
             sentence: leaders_sentence.map_or_else(
                 || sentence.clone(),
                 |leaders_sentence| format!("{sentence} {leaders_sentence}"),
             ),
-            remarks: caveat.into_iter().chain(remarks).collect(),
+            remarks: caveat
+                .into_iter()
+                .chain(remarks)
+                .chain(difference::stopped_apps(sides))
+                .collect(),
         };
         let changed = Source::new(change.label(), repeated.run);
-        let hidden = Parked::open(&changed, position, meter).await?;
-        Ok(Self { original, changed, change, shows_changed: false, hidden, results, model })
+        let [before, after] = judged;
+        let results = [before.results, after.results];
+        let judged = [original.continued(before.run), changed.continued(after.run)];
+        let hidden = Parked::open(&judged[1], position, meter).await?;
+        Ok(Self { original, changed, judged, change, shows_changed: false, hidden, results, model })
     }
 
     /// Returns the run on the stage.
     pub(super) const fn shown(&self) -> &Source {
-        if self.shows_changed { &self.changed } else { &self.original }
+        let [original, changed] = &self.judged;
+        if self.shows_changed { changed } else { original }
     }
 
     pub(super) fn switch(&mut self, stage: &mut OnStage<'_>) {

@@ -1,33 +1,43 @@
 //! Counts the outcomes of a run with other seeds.
 
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::results::{Downtime, Period};
-use windtunnel_engine::world::what_if::{Change, RemarkKind, Repeated, Script, Timing};
+use windtunnel_engine::world::results::{Count, Downtime, Period};
+use windtunnel_engine::world::what_if::{Change, RemarkKind, Script, Timing};
 use windtunnel_view::base::format::brief;
 use windtunnel_view::panels::results::period_length;
 use windtunnel_view::text::caption::describe_input;
 
 use super::difference::TOPICS;
+use super::judged::Trial;
 use super::model::{SeedOutcome, SeedsModel};
 use super::source::Source;
 
 /// The number of seeds that are tried.
 pub const SEEDS: u64 = 100;
 
+/// Something that can come of a run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    /// This count is not zero.
+    Trouble(Count),
+    /// Work is still open when the run is judged.
+    Open,
+    /// Neither of these.
+    Fine,
+    /// The actions were not quite the same.
+    Skipped,
+}
+
 /// What is kept of a run with another seed.
 #[derive(Debug)]
 struct SeedRun {
     seed: u64,
-    /// The outcomes that it had.
-    outcomes: Vec<&'static str>,
+    outcomes: Vec<Outcome>,
+    /// The words for its open work.
+    open_work: Option<String>,
     /// Its longest period of each measure, in the order of [`Downtime::ALL`].
     longest: [Option<Period>; 2],
 }
-
-/// The outcome of a run in which the actions were not quite the same.
-const SKIPPED: &str = "An action no longer applied";
-/// The outcome of a run in which nothing went wrong.
-const FINE: &str = "Nothing went wrong";
 
 /// The runs with other seeds so far.
 #[derive(Debug)]
@@ -56,36 +66,42 @@ impl SeedRuns {
         Some(Change::seed(self.source.run.topology.seed.wrapping_add(self.tried() + 1)))
     }
 
-    pub(super) fn add(&mut self, script: &Script, repeated: &Repeated) {
+    pub(super) fn add(&mut self, trial: &Trial) {
+        let Trial { script, repeated, changed, .. } = trial;
         if self.trials.is_empty() {
             self.remarks = timing_remarks(script);
         }
-        let results = repeated.world.results();
-        let happened = TOPICS.iter().filter(|topic| results.count(topic.count) > 0);
-        let mut outcomes: Vec<_> = happened.map(|topic| topic.outcome).collect();
-        outcomes.retain(|outcome| !outcome.is_empty());
+        let results = &changed.results;
+        let counts = TOPICS.iter().map(|topic| topic.count);
+        let troubles = counts.filter(|count| count.is_trouble() && results.count(*count) > 0);
+        let mut outcomes: Vec<Outcome> = troubles.map(Outcome::Trouble).collect();
+        if !changed.open.is_empty() {
+            outcomes.push(Outcome::Open);
+        }
         if outcomes.is_empty() {
-            outcomes.push(FINE);
+            outcomes.push(Outcome::Fine);
         }
         if repeated.remarks.iter().any(|remark| matches!(remark.kind, RemarkKind::Skipped(_))) {
-            outcomes.push(SKIPPED);
+            outcomes.push(Outcome::Skipped);
         }
-        let seed = repeated.run.topology.seed;
-        let longest = Downtime::ALL.map(|measure| results.periods(measure).first().cloned());
-        self.trials.push(SeedRun { seed, outcomes, longest });
+        self.trials.push(SeedRun {
+            seed: repeated.run.topology.seed,
+            outcomes,
+            open_work: changed.describe_open_work(),
+            longest: Downtime::ALL.map(|measure| results.periods(measure).first().cloned()),
+        });
     }
 
     pub(super) fn model(&self) -> SeedsModel {
-        let tried = self.tried();
-        let possible = TOPICS.iter().map(|topic| topic.outcome).chain([FINE, SKIPPED]);
-        let outcome = |outcome| {
-            let mut matching = self.trials.iter().filter(|trial| trial.outcomes.contains(&outcome));
-            let seed = matching.next()?.seed;
-            let count = 1 + matching.count();
-            Some(SeedOutcome { sentence: format!("{outcome} in {count} of {tried} runs."), seed })
-        };
+        let troubles = TOPICS.iter().map(|topic| (Outcome::Trouble(topic.count), topic.outcome));
+        let possible = troubles.chain([
+            (Outcome::Open, "Work was left open"),
+            (Outcome::Fine, "Nothing went wrong"),
+            (Outcome::Skipped, "An action no longer applied"),
+        ]);
+        let occurred = possible.filter_map(|(outcome, words)| self.count(outcome, words));
         let downtimes = (0..Downtime::ALL.len()).filter_map(|measure| self.downtime(measure));
-        let outcomes = possible.filter_map(outcome).chain(downtimes).collect();
+        let outcomes = occurred.chain(downtimes).collect();
         let seeds = if self.source.is_changed() {
             format!("Other seeds, {}", self.source.name)
         } else {
@@ -99,6 +115,19 @@ impl SeedRuns {
         };
         let title = format!("{seeds}: {verdict}.");
         SeedsModel { title, outcomes, remarks: self.remarks.clone(), asked_at: self.asked_at }
+    }
+
+    /// Returns how often an outcome has occurred, and the first run that had it.
+    fn count(&self, outcome: Outcome, words: &str) -> Option<SeedOutcome> {
+        let mut matching = self.trials.iter().filter(|trial| trial.outcomes.contains(&outcome));
+        let first = matching.next()?;
+        let mut sentence = format!("{words} in {} of {} runs.", 1 + matching.count(), self.tried());
+        if outcome == Outcome::Open
+            && let Some(open_work) = &first.open_work
+        {
+            sentence.push_str(&format!(" At the end of the first, {open_work}."));
+        }
+        Some(SeedOutcome { sentence, seed: first.seed })
     }
 
     /// Returns the longest period of the measure with this index, and the run that had it.

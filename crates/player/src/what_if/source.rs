@@ -54,6 +54,11 @@ impl Source {
         Ok(Self { scene: link.scene.clone(), ..Self::new(ORIGINAL.to_owned(), run) })
     }
 
+    /// Returns a longer run with the same name and scene.
+    pub(super) fn continued(&self, run: Run) -> Self {
+        Self { scene: self.scene.clone(), ..Self::new(self.name.clone(), run) }
+    }
+
     /// Returns whether the user has chosen to run all code in it.
     pub(super) fn is_approved(&self, workers: &Workers) -> bool {
         self.run.inputs.iter().all(|logged| match &logged.input {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use windtunnel_engine::jetstream::sourcing::{Kind, Phase, origin, parse_source_header, source_id};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::world::forecast::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
 
 use super::promotion::{Promoted, origin_of};
@@ -14,9 +15,6 @@ use crate::base::entity::Entity;
 use crate::base::format::{age, grouped};
 use crate::base::palette::Token;
 
-/// The longest silence of an origin that is normal. It sends a heartbeat every second, which may be delayed
-/// by a slow link.
-pub(crate) const MAX_NORMAL_SILENCE: Span = Span::secs(2);
 /// The number of newest messages that are compared with the origin's.
 const MAX_COMPARED: usize = 1_000;
 

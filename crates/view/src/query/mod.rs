@@ -14,6 +14,7 @@ pub mod in_use;
 pub mod last_call;
 pub(crate) mod overlap;
 pub(crate) mod partition;
+pub mod pending;
 pub mod promotion;
 pub mod stream_content;
 pub(crate) mod stream_move;

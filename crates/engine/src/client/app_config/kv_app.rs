@@ -147,7 +147,7 @@ impl KvApp {
     }
 
     /// Returns the key that the application with this name writes.
-    pub(in crate::client) fn own_key(&self, name: &str) -> String {
+    pub fn own_key(&self, name: &str) -> String {
         match self.job {
             Job::Service => {
                 let to_key_char = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };

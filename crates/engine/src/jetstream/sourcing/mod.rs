@@ -111,6 +111,8 @@ pub struct Sourcing {
     fails: u64,
     /// The origin's sequence of the last accepted message.
     seq: u64,
+    /// See [`Self::duplicate_seq`].
+    duplicate_seq: u64,
     /// The number of the last delivery that arrived in order.
     dseq: u64,
     lag: u64,
@@ -159,6 +161,7 @@ impl Sourcing {
             asked_at: None,
             fails: 0,
             seq: 0,
+            duplicate_seq: 0,
             dseq: 0,
             lag: 0,
             origin_pending: u64::MAX,

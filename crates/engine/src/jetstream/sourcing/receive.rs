@@ -120,6 +120,17 @@ impl Sourcing {
         self.seq = self.seq.min(seq.saturating_sub(1));
     }
 
+    /// Notes that a message was dropped, because its stream knew its ID.
+    pub const fn drop_duplicate(&mut self, seq: u64) {
+        self.duplicate_seq = seq;
+    }
+
+    /// Returns the origin's sequence of the last message that was dropped as a duplicate; 0 if there is none,
+    /// or if it is to be received again.
+    pub const fn duplicate_seq(&self) -> u64 {
+        if self.duplicate_seq <= self.seq { self.duplicate_seq } else { 0 }
+    }
+
     /// Returns the message as it is to be stored.
     fn incoming(&self, seq: u64, message: &Message, rng: &mut Rng) -> Message {
         let is_source = self.kind == Kind::Source;

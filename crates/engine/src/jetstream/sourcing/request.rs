@@ -192,6 +192,7 @@ impl Sourcing {
                         // The origin was recreated. That does not count as a failure, so it adds no backoff.
                         self.is_recreated = true;
                         self.seq = 0;
+                        self.duplicate_seq = 0;
                         self.identity = "".into();
                     } else {
                         self.fails += 1;

@@ -175,6 +175,7 @@ impl HostedStream {
                 if let StreamCommand::Publish(publication) = command {
                     let message = &publication.message;
                     self.notify_rollup(&message.subject, message.header(ROLLUP), effects);
+                    self.finish_single_purged(&replaced, effects);
                 }
                 if let Some(reply) = reply {
                     self.confirm(reply, &PubAck::stored(&self.name, domain, seq), effects);
@@ -207,10 +208,14 @@ impl HostedStream {
                 if let StreamCommand::Purge(purge) = command {
                     // Only a purge with `keep` or a filter looks at single messages; otherwise the real
                     // server just cuts off the stream's beginning.
-                    if purge.keep > 0 || !matches!(&*purge.filter, "" | ">") {
+                    let is_selective = purge.keep > 0 || !matches!(&*purge.filter, "" | ">");
+                    if is_selective {
                         self.notify_single_purged(&messages, effects);
                     }
                     effects.push(self.notify(StoreEvent::Purged(purge.filter.clone())));
+                    if is_selective {
+                        self.finish_single_purged(&messages, effects);
+                    }
                 }
                 if let Some(requester) = requester {
                     let purged = StreamPurgeResponse { success: true, purged };
@@ -233,6 +238,13 @@ impl HostedStream {
     fn notify_single_purged(&self, purged: &Removed, effects: &mut Effects) {
         if let [message] = purged.as_slice() {
             effects.push(self.notify(StoreEvent::PurgedAlone(Arc::clone(message))));
+        }
+    }
+
+    /// Tells consumers that a purge is over, if it has removed only one message.
+    fn finish_single_purged(&self, purged: &Removed, effects: &mut Effects) {
+        if let [message] = purged.as_slice() {
+            effects.push(self.notify(StoreEvent::AfterPurgedAlone(Arc::clone(message))));
         }
     }
 
@@ -310,9 +322,10 @@ impl HostedStream {
 
     /// Passes stored messages to the consumers.
     fn notify_stored(&self, stored: &[Stored], effects: &mut Effects) {
-        for Stored { message, .. } in stored {
+        for Stored { message, replaced, .. } in stored {
             self.notify_rollup(&message.subject, message.header(ROLLUP), effects);
             effects.push(self.notify(StoreEvent::Stored(Arc::clone(message))));
+            self.finish_single_purged(replaced, effects);
         }
         // As on the real server, only a message with a deadline of its own makes the timer follow a clock
         // that was changed.

@@ -122,6 +122,8 @@ pub(crate) enum StoreEvent {
     Purged(String),
     /// A purge has removed only this message. [`Self::Purged`] follows.
     PurgedAlone(Arc<StoredMessage>),
+    /// The purge that has removed only this message is over. It follows [`Self::Purged`].
+    AfterPurgedAlone(Arc<StoredMessage>),
     /// The replica of the stream was replaced by another one.
     Replaced,
 }
@@ -134,6 +136,7 @@ impl StoreEvent {
             Self::Removed(messages) => consumer.removed(cx, messages),
             Self::Purged(filter) => consumer.purged(cx, filter),
             Self::PurgedAlone(message) => consumer.on_single_message_purged(cx, message),
+            Self::AfterPurgedAlone(message) => consumer.after_single_message_purged(cx, message),
             Self::Replaced => {
                 consumer.purged(cx, "");
                 if let Some(last) = cx.store.last() {

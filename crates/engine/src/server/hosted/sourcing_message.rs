@@ -83,8 +83,10 @@ impl LedStream<'_> {
         if is_stored && let Some(index) = next_index {
             *proposed = index;
         }
-        if decision.is_err() {
-            sourcing.reject(seq);
+        match decision {
+            Ok(Some(_)) => {}
+            Ok(None) => sourcing.drop_duplicate(seq),
+            Err(_) => sourcing.reject(seq),
         }
         let note = note_sourcing(name, sourcing, what);
         let mut caused = Effects::new();

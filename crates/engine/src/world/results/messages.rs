@@ -185,6 +185,8 @@ pub struct TrackedMessage {
     pub published: HistoryPoint,
     /// The number of its publishes; 0 while it waits for a connection.
     pub tries: u32,
+    /// True if the ack of one of them has said that the stream had the message already.
+    pub is_deduplicated: bool,
     /// What its publisher knows.
     pub outcome: Outcome,
     /// The moment of that outcome.
@@ -276,6 +278,7 @@ impl TrackedMessage {
             excerpt: message.payload.iter().take(EXCERPT_BYTES).copied().collect(),
             published: moment,
             tries: 1,
+            is_deduplicated: false,
             outcome: Outcome::Sent,
             answered: moment,
             placements: Vec::new(),

@@ -6,7 +6,7 @@
 //!
 //! # What makes two publishes the same message
 //!
-//! - They go to the same stream with the same `Nats-Msg-Id`.
+//! - They go to the same stream with the same `Nats-Msg-Id`, or with the same [`APP_MSG_ID`].
 //! - The second is a retry: the same client sends the same subject, headers and payload again, after it got
 //!   no answer or "no responders". A stream's rejection is final, so what follows it is a new message.
 //! - A fault has sent one frame twice.
@@ -61,6 +61,9 @@ pub use series::Measure;
 pub use stream_logs::{CopyLog, KnownId, StreamLog};
 pub use traffic::{Published, Subscribed, Traffic};
 
+/// A header that identifies a message for the results, and means nothing to a server. A what-if without
+/// message IDs puts it in the place of `Nats-Msg-Id`, so that the same publishes stay the same message.
+pub const APP_MSG_ID: &str = "App-Msg-Id";
 /// The number of the latest messages among which those of an application are searched.
 const MAX_SEARCHED_MESSAGES: usize = 200;
 

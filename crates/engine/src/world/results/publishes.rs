@@ -17,7 +17,7 @@ use super::outages::{Outages, Publisher};
 use super::placements::Placements;
 use super::programs::{Awaited, SHORTEST_TIMEOUT, earliest_timeout};
 use super::subjects::Subjects;
-use super::{HistoryPoint, Outcome, TrackedMessage};
+use super::{APP_MSG_ID, HistoryPoint, Outcome, TrackedMessage};
 
 /// The time for which a client waits for an ack. Frames do not show when it gives up; this is the default of
 /// nats.go, nats-py and the simulated clients.
@@ -106,6 +106,11 @@ impl Correlation {
     }
 }
 
+/// Returns the ID that the publisher has given a message, if any.
+fn message_id(message: &Message) -> Option<&str> {
+    message.header(MSG_ID).or_else(|| message.header(APP_MSG_ID)).filter(|id| !id.is_empty())
+}
+
 /// Returns the digest of a message's subject and headers, together with that of its payload.
 fn content_digest(message: &Message, payload: u64) -> u64 {
     let headers = message.headers.as_ref().map_or(&[][..], |headers| headers.block());
@@ -124,7 +129,7 @@ impl Publishes {
     ) -> Option<MessageId> {
         let key = (client, content_digest(message, digest(&[&message.payload])));
         let stream = self.subjects.meant_stream(world.jetstream_of(client), &message.subject);
-        let ids = self.ids.get(&stream).zip(message.header(MSG_ID));
+        let ids = self.ids.get(&stream).zip(message_id(message));
         if self.failed.get(&key).is_some() || ids.is_some_and(|(ids, id)| ids.get(id).is_some()) {
             return None;
         }
@@ -209,7 +214,7 @@ impl Publishes {
     ) -> MessageId {
         let last = self.last.get(&attempt.client).and_then(|key| self.attempts.get_mut(key));
         let last = last.filter(|last| last.content == attempt.content);
-        let msg_id = message.header(MSG_ID).filter(|id| !id.is_empty());
+        let msg_id = message_id(message);
         let known = if is_duplicate {
             last.as_ref().and_then(|last| last.message)
         } else {
@@ -348,6 +353,7 @@ impl Publishes {
             messages.update(id, |message| {
                 newly_acked += u64::from(!message.is_acknowledged());
                 message.add_outcome(Outcome::Acknowledged, moment);
+                message.is_deduplicated |= ack.duplicate;
                 if promises_sequence {
                     let stream = ack.stream.as_str().into();
                     let seq = ack.seq;

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::jetstream::cow::CowMap;
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Stream;
 use crate::kernel::{EventId, ProcId, Time};
@@ -65,6 +66,8 @@ pub struct CopyLog {
     pub last_missed: Option<StoredId>,
     /// The origin's sequence of the last message that has arrived, and why it was not stored, if it was not.
     pub rejected: Option<(u64, ApiError)>,
+    /// The messages of the origin that it has dropped, because it had copied an earlier try of them.
+    duplicates: CowMap<StoredId, ()>,
 }
 
 /// The logs of all streams.
@@ -79,6 +82,32 @@ impl StreamLog {
 }
 
 impl CopyLog {
+    /// Returns whether it has dropped a message of the origin, because it had copied an earlier try of it.
+    pub fn has_dropped(&self, id: StoredId) -> bool {
+        self.duplicates.get(&id).is_some()
+    }
+
+    /// Records that the stream `copy` has not stored a message of the origin, because it knew its ID.
+    pub(super) fn read_duplicate(
+        &mut self,
+        copy: &StreamKey,
+        messages: &mut Messages,
+        placements: &Placements,
+        seq: u64,
+        moment: HistoryPoint,
+    ) {
+        let Some(origin) = &self.origin else { return };
+        let Some((id, message)) = placements.latest(origin, seq, Time::MAX) else { return };
+        let is_earlier_try = |it: &Placement| it.stream == *origin && it.id < id;
+        let is_retry =
+            messages.get(message).is_some_and(|it| it.placements.iter().any(is_earlier_try));
+        // A sequence that it has passed is only delivered once more, as after a change of leader.
+        if is_retry && seq > self.passed {
+            self.duplicates.insert(id, ());
+        }
+        self.miss(copy, messages, placements, id, Miss::KnownId, moment);
+    }
+
     /// Returns whether the mirror or source should have copied a message of the origin.
     fn should_copy(&self, placement: &Placement) -> bool {
         let is_in_time = match &placement.removal {
@@ -212,6 +241,7 @@ impl StreamLogs {
                     missed: 0,
                     last_missed: None,
                     rejected: None,
+                    duplicates: CowMap::default(),
                 });
             }
         }

@@ -117,7 +117,8 @@ impl Repeat {
         change: Option<&Change>,
         meter: &Meter,
     ) -> Result<Self, String> {
-        let mut plan = Plan::from_run(&script.run);
+        let first_tries = script.first_tries.clone();
+        let mut plan = Plan { first_tries, ..Plan::from_run(&script.run) };
         let overridden =
             change.map_or(Ok(Vec::new()), |change| change.apply(&script.run, &mut plan))?;
         if let Some(stream) = change.and_then(|change| change.stream(&script.world)) {

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use crate::client::Call;
 use crate::client::user_program::Library;
 use crate::kernel::{Link, LoggedInput, Machine, Meter, ProcState, Span, block_on};
 use crate::world::faults::CRASH;
-use crate::world::results::HistoryPoint;
+use crate::world::results::{Count, HistoryPoint};
 use crate::world::{Input, TopologyError, World};
 
 use super::roles::Roles;
@@ -40,6 +41,8 @@ pub struct Script {
     pub(super) calls: BTreeMap<usize, MadeCall>,
     pub(super) setup_failures: Vec<CallFailure>,
     pub(super) first_leaders: Leaders,
+    /// For each input that was the retry of a publish, the index of its first try.
+    pub(super) first_tries: BTreeMap<usize, usize>,
     /// The client library with which each program was recorded.
     pub(super) libraries: BTreeMap<String, Library>,
 }
@@ -134,6 +137,7 @@ impl Analysis {
             ending: self.finder.finish(&self.runner),
             duration: self.runner.world.now().since(self.start.at),
             first_leaders: self.runner.first_leaders(),
+            first_tries: first_tries(&self.run, &self.runner.world),
             run: self.run,
             world: self.runner.world,
             actions: self.actions,
@@ -156,6 +160,37 @@ impl Analysis {
         self.actions.push(Action { trigger, roles, applied, heals_last_link });
         self.finder = TriggerFinder::new(&self.runner);
     }
+}
+
+/// Returns, for each input that the results count as the retry of a publish, the index of its first try.
+/// `world` is the one at the end of the run.
+fn first_tries(run: &Run, world: &World) -> BTreeMap<usize, usize> {
+    let results = world.results();
+    let messages = results.entries(Count::Published);
+    let tries: BTreeMap<u64, u32> =
+        messages.map(|it| (it.moment.position, it.message.tries)).collect();
+    let mut retried = Vec::new();
+    let mut first_tries = BTreeMap::new();
+    for (action, logged) in run.inputs.iter().enumerate() {
+        let Input::Call {
+            client,
+            call: Call::JsPublish { message, .. } | Call::JsPublishAll { message, .. },
+        } = &logged.input
+        else {
+            continue;
+        };
+        match tries.get(&(logged.position + 1)) {
+            Some(2..) => retried.push((action, client, message)),
+            Some(_) => {}
+            // It has begun no new message.
+            None => {
+                let first =
+                    retried.iter().rfind(|(_, by, first)| *by == client && *first == message);
+                first_tries.extend(first.map(|(first, ..)| (action, *first)));
+            }
+        }
+    }
+    first_tries
 }
 
 /// Checks that an input is possible, and would have an effect.

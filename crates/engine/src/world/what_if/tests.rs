@@ -6,7 +6,8 @@ use crate::client::app_config::{Publisher, Worker};
 use crate::client::{Behaviour, Call, Draft, kv};
 use crate::kernel::{LinkSpec, LoggedInput, Machine, ProcState, Span};
 use crate::nats::api::Storage;
-use crate::world::faults::{CRASH, CUT, PAUSE};
+use crate::world::faults::{CRASH, CUT, LOSE_ACK, PAUSE};
+use crate::world::results::Count;
 use crate::world::{ClientSpec, ClusterId, Input, Role, Topology, World, scenes};
 
 use super::{CHANGES, Change, RemarkKind, Repeat, Repeated, Run, Script, Timing};
@@ -88,6 +89,27 @@ fn skipped(repeated: &Repeated) -> Vec<(usize, &str)> {
         _ => None,
     });
     skipped.collect()
+}
+
+#[test]
+fn a_retry_stays_a_retry_when_message_ids_are_switched() {
+    let counts = |world: &World| {
+        [Count::Published, Count::StoredTwice].map(|count| world.results().count(count))
+    };
+    let mut recorder = Recorder::new(scenes::one_order());
+    // The third publish is equal too, but follows an ack, so it is a new message.
+    let script = recorder.apply(LOSE_ACK.at("checkout")).publish().publish().publish().script();
+    assert_eq!(counts(&script.world), [2, 1]);
+    let with_ids = repeat(&script, &change("message_ids", "", 1));
+    assert_eq!(counts(&with_ids.world), [2, 0]);
+
+    let mut recorder = Recorder::new(scenes::one_order());
+    let headers = vec![("Nats-Msg-Id".to_owned(), "order-1".to_owned())];
+    let message = Draft { subject: "orders.new".to_owned(), headers, ..Draft::default() };
+    let call = Call::JsPublish { message, count: 1, retries: 0 };
+    let script = recorder.call("checkout", call.clone()).call("checkout", call).script();
+    assert_eq!(counts(&script.world), [1, 0]);
+    assert_eq!(counts(&repeat(&script, &change("message_ids", "", 0)).world), [1, 1]);
 }
 
 #[test]

@@ -1,9 +1,12 @@
 //! Playing by the clock: virtual time passes at a fixed rate, and the captions keep up as well as they can
 //! be read. Under [`Rest::WhenIdle`], the clock also names long waits, and stops when nothing is under way.
 
-use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_view::text::pending::Wait;
+use std::task::Poll;
 
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_view::query::pending::{Awaited, Pending};
+
+use crate::player::action_state::ActionState;
 use crate::player::playback::Playback;
 use crate::player::policy::Rest;
 
@@ -19,6 +22,12 @@ const CHECK_INTERVAL_MS: f64 = 100.0;
 /// The virtual time after which a wait is named. Shorter waits are part of a message's normal delivery.
 const MIN_NAMED_WAIT: Span = Span::millis(2_500);
 
+/// The last part of a countdown, which is not named any more.
+const LAST_SECONDS: Span = Span::secs(2);
+
+/// The time before the end of a wait at which *Skip* stops, so that the end is seen.
+const SKIP_MARGIN: Span = Span::secs(1);
+
 /// The running clock.
 #[derive(Debug, Default)]
 pub(crate) struct Clock {
@@ -30,7 +39,7 @@ pub(crate) struct Clock {
     /// The screen time since the last check for pending work, in milliseconds.
     unchecked_ms: f64,
     /// The first long wait.
-    wait: Option<Wait>,
+    wait: Option<Pending>,
     /// The time at which `wait` began.
     wait_began: Time,
     /// True if the clock keeps running when playback is at rest.
@@ -52,11 +61,16 @@ impl Clock {
     }
 
     /// Returns the current wait, once it has lasted long enough to be named.
-    pub(crate) fn wait(&self) -> Option<&Wait> {
+    pub(crate) fn wait(&self) -> Option<&Pending> {
         if self.time < self.wait_began + MIN_NAMED_WAIT {
             return None;
         }
         self.wait.as_ref()
+    }
+
+    /// Returns the time to which *Skip* leads, while a wait is named.
+    pub(crate) fn skips_to(&self) -> Option<Time> {
+        Some(Time(self.wait()?.due.time()?.0.saturating_sub(SKIP_MARGIN.0)))
     }
 
     /// Advances the world to the clock's time. Returns true if playback has come to rest.
@@ -95,22 +109,35 @@ impl Clock {
             return false;
         }
         self.unchecked_ms = 0.0;
-        let wait = Wait::first(playback.timeline.world());
-        let is_same_wait =
-            wait.as_ref().zip(self.wait.as_ref()).is_some_and(|(now, before)| now.is_same(before));
-        if !is_same_wait {
+        self.note_wait(playback);
+        match playback.action_state() {
+            // Do not end the part yet: all effects of an action belong to the same part.
+            ActionState::Spreading => false,
+            ActionState::AtRest if !self.runs_until_paused => {
+                playback.flush_moments();
+                true
+            }
+            _ => {
+                self.flush_moments_if_due(playback);
+                false
+            }
+        }
+    }
+
+    fn note_wait(&mut self, playback: &Playback) {
+        let Poll::Ready(pending) = playback.pending() else { return };
+        let now = playback.world().now();
+        let is_long = |it: &Pending| {
+            let counts_down = match &it.awaited {
+                Awaited::Work(work) => work.deadline().is_some(),
+                _ => true,
+            };
+            it.due.time().is_some_and(|end| !counts_down || end > now + LAST_SECONDS)
+        };
+        let wait = pending.into_iter().find(is_long);
+        if wait.as_ref().map(|it| &it.awaited) != self.wait.as_ref().map(|it| &it.awaited) {
             self.wait_began = self.time;
         }
         self.wait = wait;
-        // Do not end the part yet: all effects of an action belong to the same part.
-        if playback.is_action_pending() {
-            return false;
-        }
-        if !self.runs_until_paused && playback.is_at_rest() && !playback.timeline.has_flights() {
-            playback.flush_moments();
-            return true;
-        }
-        self.flush_moments_if_due(playback);
-        false
     }
 }

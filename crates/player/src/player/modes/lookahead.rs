@@ -6,17 +6,17 @@
 //! replaces them. A burst of messages, or more than history remembers, is not shown afterwards but *live*.
 
 use std::collections::BTreeSet;
+use std::task::Poll;
 
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_view::base::format::count;
 use windtunnel_view::events::routine::is_busy;
 use windtunnel_view::model::{Busy, ViewModel};
+use windtunnel_view::query::pending::{Due, MAX_SHORT_WAIT};
 use windtunnel_view::text::caption::{MIN_SHOWN_WEIGHT, StoryKind};
-use windtunnel_view::text::pending::{
-    self, Due, MAX_SHORT_WAIT, is_obstructed, is_spreading, pending_effects,
-};
 
+use crate::player::action_state::ActionState;
 use crate::player::lesson_runner::{Divergence, PrepareUntil};
 use crate::player::moments::{Moment, Reason};
 use crate::player::pick_moments;
@@ -149,13 +149,11 @@ impl Lookahead {
         let busy = is_busy(world) || (until == Until::Next && shows_raft);
         let (horizon, limit) = match until {
             Until::Next if busy => (MESSAGE_TRANSIT_TIME, MAX_SHORT_WAIT),
-            Until::Next => (next_due(world), next_due(world)),
+            Until::Next => (next_due(playback), next_due(playback)),
             // The goal of a task may be reached long after the action.
             _ if playback.policy().rest == Rest::ForLearner => (MAX_SHORT_WAIT, MAX_SHORT_WAIT),
-            _ => (
-                if last.is_some_and(is_fault) { FAULT_DETECTION_TIME } else { Span::ZERO },
-                if is_obstructed(world) { FAULT_DETECTION_TIME } else { MAX_SHORT_WAIT },
-            ),
+            _ if last.is_some_and(is_fault) => (FAULT_DETECTION_TIME, MAX_SHORT_WAIT),
+            _ => (Span::ZERO, MAX_SHORT_WAIT),
         };
         Self {
             showing: Showing::default(),
@@ -166,7 +164,7 @@ impl Lookahead {
             log_len,
             steps: 0,
             busy,
-            was_offered: until == Until::Next && pending::goes_on(world),
+            was_offered: until == Until::Next && playback.action_state() != ActionState::AtRest,
             is_call,
             horizon: from.at + horizon,
             limit: from.at + limit,
@@ -236,6 +234,9 @@ impl Lookahead {
             }
             if self.is_far_enough(playback) {
                 self.has_ended = true;
+            } else if !playback.admits_more() {
+                // The forecast has used up the slice, so the same check comes again.
+                continue;
             } else if !playback.timeline.waits_for_worker() {
                 self.has_ended = !playback.advance_or_wake();
                 self.steps = self.steps.saturating_add(1);
@@ -382,14 +383,12 @@ impl Lookahead {
 
     /// Sets `arrived_at` and `settled_at` if the effects have got that far at the cursor.
     fn update_settled(&mut self, playback: &Playback) {
-        let has_flights = !self.busy && playback.timeline.has_flights();
-        let world = playback.timeline.world();
         let cursor = playback.timeline.cursor();
-        if has_flights || is_spreading(world, self.from.at) {
-            return;
+        let state = playback.action_state();
+        if state > ActionState::InFlight {
+            self.arrived_at = self.arrived_at.or(Some(cursor));
         }
-        self.arrived_at = self.arrived_at.or(Some(cursor));
-        if pending_effects(world).first().is_none_or(|first| first.due != Due::Soon) {
+        if state.is_over() {
             self.settled_at = Some(cursor);
         }
     }
@@ -409,10 +408,12 @@ const fn is_fault(input: &Input) -> bool {
 }
 
 /// Returns the time within which the next thing that is under way ends, with its effects.
-fn next_due(world: &World) -> Span {
-    let at = pending_effects(world).into_iter().find_map(|effect| match effect.due {
-        Due::At(at) => Some(at),
-        Due::Soon | Due::Blocked => None,
+fn next_due(playback: &Playback) -> Span {
+    let now = playback.world().now();
+    let Poll::Ready(pending) = playback.pending() else { return MAX_SHORT_WAIT };
+    let later = pending.iter().find_map(|it| match it.due {
+        Due::Later(at) => Some(at),
+        Due::Soon(_) | Due::Blocked => None,
     });
-    (at.unwrap_or(world.now()) + MAX_SHORT_WAIT).since(world.now())
+    (later.unwrap_or(now) + MAX_SHORT_WAIT).since(now)
 }

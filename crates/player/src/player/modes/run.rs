@@ -8,7 +8,6 @@ use windtunnel_lesson::condition::{Condition, Context, Query};
 use windtunnel_view::events::step_index::Hop;
 use windtunnel_view::model::Busy;
 use windtunnel_view::query::files;
-use windtunnel_view::text::pending::{Wait, are_programs_at_work, are_sourcings_settled};
 
 use crate::player::playback::Playback;
 use crate::player::timeline::{Cursor, Timeline};
@@ -22,9 +21,6 @@ const STEP_OVER_LIMIT: Span = Span::secs(30);
 /// The number of steps between two checks of a condition while the only events are frames and timers.
 const STEPS_PER_CONDITION_CHECK: u32 = 64;
 
-/// The number of steps between two checks whether a wait is over.
-const STEPS_PER_WAIT_CHECK: u32 = 4;
-
 /// The end condition of a run.
 #[derive(Debug)]
 pub(crate) enum Goal {
@@ -36,14 +32,14 @@ pub(crate) enum Goal {
     Op(ProcId, OpId),
     /// The answer to the console's running commands, as far as that is known.
     Answer,
-    /// No open operation, nothing in flight.
+    /// The end of the latest action.
     Idle,
     /// This virtual time.
     Time(Time),
     /// A time by which a message has had the chance to arrive everywhere.
     Arrivals(Time),
-    /// The end of a wait, or the last second before it.
-    EndOfWait(Box<Wait>),
+    /// This time, shortly before the end of a wait.
+    EndOfWait(Time),
     /// A condition, and the moment to which it refers.
     Condition(Box<Condition>, Box<Context>),
 }
@@ -75,8 +71,7 @@ impl Run {
             Goal::OpEnd => from.at + STEP_OVER_LIMIT,
             Goal::Op(..) | Goal::Idle | Goal::Condition(..) => from.at + CONDITION_LIMIT,
             Goal::Answer => Time::END,
-            Goal::Time(at) | Goal::Arrivals(at) => *at,
-            Goal::EndOfWait(wait) => wait.skips_to().unwrap_or(from.at + HOP_LIMIT),
+            Goal::Time(at) | Goal::Arrivals(at) | Goal::EndOfWait(at) => *at,
         };
         let first_unchecked = EventId(timeline.world().sim().trace().len());
         let was_at_head = timeline.at_head();
@@ -96,7 +91,11 @@ impl Run {
     /// ended.
     pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
         while playback.admits_more() {
-            self.has_arrived = self.is_at_goal(&playback.timeline);
+            self.has_arrived = self.is_at_goal(playback);
+            if matches!(self.goal, Goal::Idle) && !playback.admits_more() && !self.has_arrived {
+                // The forecast may not have been finished.
+                return false;
+            }
             if self.has_arrived || playback.timeline.next_at().is_none_or(|next| next > self.limit)
             {
                 if !self.has_arrived && matches!(self.goal, Goal::Time(_) | Goal::EndOfWait(_)) {
@@ -145,28 +144,20 @@ impl Run {
         }
     }
 
-    fn is_at_goal(&mut self, timeline: &Timeline) -> bool {
+    fn is_at_goal(&mut self, playback: &Playback) -> bool {
+        let timeline = &playback.timeline;
         let world = timeline.world();
         match &self.goal {
-            Goal::Hop | Goal::OpEnd | Goal::Time(_) | Goal::Arrivals(_) => false,
-            Goal::Answer => timeline.at_head() || !timeline.console().is_running(world),
-            Goal::EndOfWait(wait) => {
-                self.checks += 1;
-                self.checks.is_multiple_of(STEPS_PER_WAIT_CHECK) && wait.is_over(world)
+            Goal::Hop | Goal::OpEnd | Goal::Time(_) | Goal::Arrivals(_) | Goal::EndOfWait(_) => {
+                false
             }
+            Goal::Answer => timeline.at_head() || !timeline.console().is_running(world),
             Goal::Op(client, op) => {
                 let record = world.client(*client).and_then(|client| client.op(*op));
                 record.is_none_or(|record| record.outcome.is_some())
             }
             // Before the end of the branch, recorded inputs are still to come.
-            Goal::Idle => {
-                timeline.at_head()
-                    && world.open_ops() == 0
-                    && !timeline.has_flights()
-                    && !are_programs_at_work(world)
-                    && !timeline.console().is_running(world)
-                    && are_sourcings_settled(world)
-            }
+            Goal::Idle => timeline.at_head() && playback.action_state().is_over(),
             Goal::Condition(condition, context) => {
                 let trace = world.sim().trace();
                 let first = std::mem::replace(&mut self.first_unchecked, EventId(trace.len()));

@@ -25,6 +25,7 @@ pub(crate) mod programs;
 mod random_controls;
 mod regions;
 mod reload;
+mod rest;
 mod restore;
 mod sandbox;
 mod statuses;

@@ -40,17 +40,17 @@ const TEXTS: [&str; 22] = [
     "../\\",
 ];
 
-struct Visitor {
-    player: Player,
+pub(super) struct Visitor {
+    pub(super) player: Player,
     playground: Arc<Lesson>,
     controls: Arc<Controls>,
     rng: Rng,
     /// The actions so far, for the message of a failure.
-    log: Vec<String>,
+    pub(super) log: Vec<String>,
 }
 
 impl Visitor {
-    fn new(published: Published, seed: u64) -> Self {
+    pub(super) fn new(published: Published, seed: u64) -> Self {
         let playground = Arc::new(Lesson::parse(published.file, published.text).unwrap());
         Self {
             player: Player::for_lesson(Arc::clone(&playground)).unwrap(),
@@ -61,7 +61,7 @@ impl Visitor {
         }
     }
 
-    fn below(&mut self, count: usize) -> usize {
+    pub(super) fn below(&mut self, count: usize) -> usize {
         self.rng.below(count as u64) as usize
     }
 
@@ -83,7 +83,7 @@ impl Visitor {
         self.player.view_model().controls.unwrap().states.clone()
     }
 
-    fn pass(&mut self, ms: usize) {
+    pub(super) fn pass(&mut self, ms: usize) {
         for _ in 0..ms / 100 {
             self.player.tick(100.0);
         }
@@ -101,25 +101,33 @@ impl Visitor {
         panic!("a command never ends: {:#?}", self.log);
     }
 
-    fn use_control(&mut self, index: usize, values: Values) {
+    pub(super) fn use_control(&mut self, index: usize, values: Values) {
         self.log.push(format!("{} {values:?}", self.controls.all[index].label));
         self.player.dispatch(PlayerCommand::UseControl { index, values });
         finish_work(&mut self.player);
     }
 
-    /// Uses a random control, and checks that it agrees with the world.
-    fn use_random_control(&mut self) {
+    /// Returns a random control that runs a command, by its index, with random values.
+    pub(super) fn choose_control(&mut self) -> Option<(usize, Values)> {
         let controls = Arc::clone(&self.controls);
         let index = self.below(controls.all.len());
         let control = &controls.all[index];
         if control.actions.is_empty() || control.kind == ControlKind::File {
-            return;
+            return None;
         }
         let is_local = |it: &&Control| it.query.is_none() || it.name == control.name;
         let mut values = Values::new();
         for other in controls.all.iter().filter(is_local) {
             values.extend(self.value(other).map(|value| (other.name.clone(), value)));
         }
+        Some((index, values))
+    }
+
+    /// Uses a random control, and checks that it agrees with the world.
+    fn use_random_control(&mut self) {
+        let Some((index, values)) = self.choose_control() else { return };
+        let controls = Arc::clone(&self.controls);
+        let control = &controls.all[index];
         let shows_world = self.states()[index] != ControlState::Local;
         if shows_world && self.player.playback.timeline.at_head() {
             // Its result is compared below, so no earlier press may change the same.

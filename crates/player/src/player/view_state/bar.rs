@@ -1,6 +1,7 @@
 //! The data of the playback bar: the state of its buttons, the time, and the branches.
 
 use std::sync::Arc;
+use std::task::Poll;
 
 use windtunnel_diagnosis::Ending;
 use windtunnel_engine::kernel::BranchId;
@@ -10,8 +11,9 @@ use windtunnel_view::base::format::{brief, clock};
 use windtunnel_view::model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
 use windtunnel_view::panels::journey::MessageKey;
 use windtunnel_view::query::diagnosis;
+use windtunnel_view::query::pending::{Awaited, Due};
 use windtunnel_view::text::caption::describe_input;
-use windtunnel_view::text::pending::{Wait, describe, waits_for_run};
+use windtunnel_view::text::pending::{Invitation, describe, describe_wait, waits_for_run};
 
 use super::ViewState;
 use super::cache::{Cached, WorldKey};
@@ -61,6 +63,8 @@ struct PausedKey {
     moments: MomentsKey,
     lesson: Option<LessonVersion>,
     approved_programs: usize,
+    /// Changes while the forecast is unfinished.
+    interruptions: u64,
     /// The sentence about the undo that has led here.
     undone: Option<String>,
 }
@@ -96,6 +100,7 @@ impl ViewState {
             moments,
             lesson: playback.lesson.version(),
             approved_programs: timeline.approved_programs(),
+            interruptions: playback.forecast.borrow().interruptions,
             undone: playback.undo.undone_at(here).map(str::to_owned),
         };
         build(playback, runner, marks, self.bar.paused.get(key, playback, PausedStatus::new))
@@ -141,12 +146,40 @@ impl PausedStatus {
         } else if let Some(moment) = playback.current_moment()
             && (is_task || !playback.is_in_lesson())
         {
-            diagnosis_line(timeline, moment).or_else(|| describe(timeline.world()))
+            match diagnosis_line(timeline, moment) {
+                Some(why) => Some(with_coming_effects(why, playback)),
+                None => pending_line(playback),
+            }
+        } else if lesson.wait_reason(timeline) == Some(WaitReason::End) {
+            pending_line(playback)
         } else {
             // A lesson's text says what is to come, or asks the reader for it.
             None
         };
         Self { at_rest: playback.is_at_rest(), outlook }
+    }
+}
+
+/// Returns the line about what is still to come, once the forecast knows that.
+fn pending_line(playback: &Playback) -> Option<String> {
+    let Poll::Ready(mut pending) = playback.pending() else { return None };
+    let timeline = &playback.timeline;
+    if !timeline.at_head() {
+        // The timeline shows what happens next.
+        pending.retain(|it| !matches!(it.awaited, Awaited::Effect(_)));
+    }
+    let is_time_still = playback.lesson.waits_for_learner(timeline);
+    let invitation = if is_time_still { Invitation::None } else { Invitation::Play };
+    describe(timeline.world(), &pending, invitation)
+}
+
+/// Appends to a diagnosis the effects that are still to come. It explains the blocked work itself.
+fn with_coming_effects(why: String, playback: &Playback) -> String {
+    let Poll::Ready(mut pending) = playback.pending() else { return why };
+    pending.retain(|it| it.due != Due::Blocked && !matches!(it.awaited, Awaited::Expiry { .. }));
+    match describe(playback.world(), &pending, Invitation::None) {
+        Some(line) if playback.timeline.at_head() => format!("{why} {line}"),
+        _ => why,
     }
 }
 
@@ -198,7 +231,7 @@ fn build(
         events,
         branches: branches(timeline),
         at_rest: paused.at_rest,
-        outlook: wait.map(Wait::sentence).or(paused.outlook),
+        outlook: wait.and_then(|wait| describe_wait(world, wait)).or(paused.outlook),
         shows_output: is_command_of_talk(timeline),
     }
 }

@@ -39,7 +39,7 @@ struct FindingsKey {
     selection: Option<Entity>,
 }
 
-/// What is wrong with the selected thing, and what can be done to it.
+/// The diagnosis and the status of the selected thing, and the faults that apply to it.
 #[derive(Debug, Clone)]
 pub(super) struct Findings {
     pub(super) diagnosis: Option<Diagnosis>,

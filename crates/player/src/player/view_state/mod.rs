@@ -24,17 +24,21 @@ use windtunnel_view::model::{
 };
 use windtunnel_view::panels::diagram::lanes::Folds;
 use windtunnel_view::panels::inspect::{self, DEFAULT_ROWS};
+use windtunnel_view::query::told_message::told_message;
 use windtunnel_view::stage::layout::{Layout, Slots, Unfolding};
 use windtunnel_view::stage::parts::{countdowns, motion};
 use windtunnel_view::text::caption;
 
 use super::lesson_runner::LessonVersion;
 use super::playback::Playback;
-use super::policy::Rest;
+use super::policy::{Rest, Telling};
 use super::runner::Runner;
 use super::timeline::Timeline;
 use cache::{Cached, Focus, WorldKey};
 use stage::Subject;
+
+/// The shortest time for which the summary of an action stays, in screen milliseconds.
+const MIN_SUMMARY_MS: f64 = 6_000.0;
 
 /// The state of the view, and the parts of the last picture.
 #[derive(Debug, Default)]
@@ -192,6 +196,7 @@ impl ViewState {
             unfolding,
         };
         let stage = self.stage(&playback.timeline, subject);
+        let caption = replace_if_stale(caption, playback, &stage);
         let motion = self.motion(playback, &stage, is_playing);
         let timeline = &playback.timeline;
         let shows_details = self.details || policy.tells_hops() || timeline.filter().shows_inner();
@@ -297,6 +302,24 @@ impl ViewState {
         let Some(Entity::Link(a, b)) = self.focus.selection else { return None };
         link_sliders::build(timeline.world(), stage, a, b).map(Arc::new)
     }
+}
+
+/// Returns the caption for steady traffic, if this one has been read and is about a message that the traffic
+/// has pushed out of the picture. Only a summary stays for so long; elsewhere the traffic has captions too.
+fn replace_if_stale(caption: Caption, playback: &Playback, stage: &Stage) -> Caption {
+    let names = Names::new(playback.world());
+    let is_read = playback.feedback.caption_ms() >= MIN_SUMMARY_MS;
+    let Some(event) = caption.event else { return caption };
+    if playback.policy().telling != Telling::Summary || !is_read {
+        return caption;
+    }
+    let is_forgotten = names.event(event).is_none();
+    let mut cells = stage.stream_rows.iter().flat_map(|row| row.all_cells());
+    let is_out_of_view = |message: Entity| cells.all(|cell| cell.entity != message);
+    if is_forgotten || told_message(names, event).is_some_and(is_out_of_view) {
+        return caption::steady_traffic(names).unwrap_or(caption);
+    }
+    caption
 }
 
 /// Returns the story of the current moment. Before the first one, a lesson has words of its own.

@@ -114,7 +114,8 @@ fn strip(
             MessageStatus::Acknowledged(_)
             | MessageStatus::Delivered
             | MessageStatus::Done
-            | MessageStatus::Copied(_) => StripState::Done,
+            | MessageStatus::Copied(_)
+            | MessageStatus::Duplicate => StripState::Done,
         };
         let entity = Entity::Message { cluster, stream: Arc::clone(stream), seq };
         Some(StripCell { entity, seq, state })

@@ -103,6 +103,10 @@ pub(super) fn relation(
     }
     let key = StreamKey { jetstream: owner.jetstream, name: owner.name.clone() };
     let (_, tracked) = cx.names.world().tracked_at(&key, message.seq, message.at)?;
-    let is_once = tracked.placements_in(owner).count() == 1;
-    (is_once && tracked.tries > 1).then(|| format!("sent {}×, stored once", tracked.tries))
+    if tracked.tries < 2 || tracked.placements_in(owner).count() > 1 {
+        return None;
+    }
+    // Without a deduplication, the other tries have not reached the stream.
+    let outcome = if tracked.is_deduplicated { ", stored once" } else { "" };
+    Some(format!("sent {}×{outcome}", tracked.tries))
 }

@@ -231,6 +231,7 @@ fn words(cx: StageContext<'_>, status: MessageStatus, reader: &Reader<'_>) -> (S
             ("done", Token::Ack)
         }
         MessageStatus::Copied(_) => ("copied", Token::Ack),
+        MessageStatus::Duplicate => ("duplicate", Token::Muted),
         MessageStatus::Missed(_) => ("missed", Token::Fault),
     };
     (words.to_owned(), tone)

@@ -63,7 +63,7 @@ pub(super) fn note(
         }
         ConsumerNote::Inactive { threshold } => about
             .name(out.text("Consumer "))
-            .text(&format!(" has not been used for {threshold}, and will be deleted")),
+            .text(&format!(" has not been used for {threshold}, so its leader has it deleted")),
         ConsumerNote::Deleted => about.name(out.process(names, me).text(" deletes consumer ")),
         ConsumerNote::CopyRemoved => about
             .name(out.process(names, me).text(" removes its replica of consumer "))
@@ -108,7 +108,7 @@ pub(super) fn note(
         ConsumerNote::AckWaitOver { seq } => {
             let out = about.name(out.fault().text("Consumer "));
             out.text(&format!(
-                " got no ack for sequence {seq} in time, so it will deliver it again"
+                " got no ack for sequence {seq} in time, so it can be delivered again"
             ))
         }
         ConsumerNote::GaveUp { seq, deliveries } => {

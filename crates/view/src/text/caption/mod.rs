@@ -34,6 +34,7 @@ use windtunnel_engine::world::{Event, Note};
 
 use crate::base::names::Names;
 use crate::events::kinds;
+use crate::events::routine::busy_apps;
 use crate::events::step_index::Hop;
 use crate::model::Caption;
 use crate::model::caption_builder::CaptionBuilder;
@@ -111,6 +112,18 @@ pub fn event(names: Names<'_>, event: &Event) -> Caption {
         EventKind::Note(Note::Client(note)) => client_note::caption(names, event, note),
         _ => input::fault_or_input(names, event),
     }
+}
+
+/// Returns the caption for steady traffic; none if no app runs by itself.
+pub fn steady_traffic(names: Names<'_>) -> Option<Caption> {
+    let apps: Vec<_> = busy_apps(names.world()).collect();
+    let verb = match apps.len() {
+        0 => return None,
+        1 => " keeps running",
+        _ => " keep running",
+    };
+    let caption = CaptionBuilder::about(EventId(0)).processes(names, &apps).text(verb).build();
+    Some(Caption { event: None, ..caption })
 }
 
 /// Returns the caption that is shown before anything has happened. With `invites`, it also suggests what to

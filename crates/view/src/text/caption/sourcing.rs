@@ -56,12 +56,12 @@ pub(super) fn note(
             .code(about.origin)
             .text(": ")
             .code(description)
-            .text(&format!(" (error {err_code}). It will ask again")),
+            .text(&format!(" (error {err_code}), and waits before its next attempt")),
         SourcingNote::NoAnswer => about
             .subject(out.fault())
             .text("gets no answer from ")
             .code(about.origin)
-            .text(" for 30 s. It will ask again"),
+            .text(" for 30 s, and waits before its next attempt"),
         SourcingNote::Stalled => about
             .subject(out.fault())
             .text("has heard nothing from ")

@@ -4,10 +4,9 @@ use std::sync::Arc;
 
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Publication, Replacement, Stream};
-use crate::kernel::Time;
 use crate::nats::api::{Limit, Retention};
 use crate::server::{Note, Removal, RemovedMessage, SourcingNote};
-use crate::world::results::messages::{ConsumerKey, Miss, RemovalCause, Removed, StreamKey};
+use crate::world::results::messages::{ConsumerKey, RemovalCause, Removed, StreamKey};
 use crate::world::results::stream_logs::{KnownId, requester};
 use crate::world::results::{HistoryPoint, Placement, TrackedMessage};
 use crate::world::{Event, World};
@@ -122,11 +121,7 @@ impl Record {
                         log.rejected = Some((*seq, error.clone()))
                     }
                     SourcingNote::Duplicate { seq } => {
-                        if let Some((id, _)) =
-                            log.origin().and_then(|it| placements.latest(it, *seq, Time::MAX))
-                        {
-                            log.miss(&stream, messages, placements, id, Miss::KnownId, moment);
-                        }
+                        log.read_duplicate(&stream, messages, placements, *seq, moment);
                     }
                     _ => {}
                 }

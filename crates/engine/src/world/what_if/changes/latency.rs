@@ -33,7 +33,7 @@ fn subject(_: &Run, target: &str) -> String {
 }
 
 fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
-    let Plan { topology, opening, inputs } = plan;
+    let Plan { topology, opening, inputs, .. } = plan;
     let clusters = clusters(topology, inputs.iter().flatten());
     let links = links(topology, inputs.iter().flatten());
     for link in &topology.links {

@@ -16,6 +16,8 @@ pub(in crate::world::what_if) struct Plan {
     pub(in crate::world::what_if) opening: Vec<Input>,
     /// For each input of the original run, those that take its place.
     pub(in crate::world::what_if) inputs: Vec<Vec<Input>>,
+    /// For each input that was the retry of a publish, the index of its first try.
+    pub(in crate::world::what_if) first_tries: BTreeMap<usize, usize>,
 }
 
 /// The place of a call or a behaviour in a plan.
@@ -31,7 +33,8 @@ pub(super) struct Place<'a> {
 impl Plan {
     pub(in crate::world::what_if) fn from_run(run: &Run) -> Self {
         let inputs = run.inputs.iter().map(|logged| vec![logged.input.clone()]).collect();
-        Self { topology: run.topology.clone(), opening: Vec::new(), inputs }
+        let topology = run.topology.clone();
+        Self { topology, opening: Vec::new(), inputs, first_tries: BTreeMap::new() }
     }
 
     /// Returns all inputs, each with the index of the one that it stands for.

@@ -59,6 +59,12 @@ pub(super) fn ended<'a>(
                 me
             )
         }
+        (Outcome::Replies(replies), Call::Request { message, .. })
+            if !message.subject.starts_with('$') =>
+        {
+            let answer = Word::Value(&replies.first()?.payload);
+            tell!(Topic::AnswerReceived, "{} gets the answer: {}", me, answer)
+        }
         // A 404 is no error here: the missing thing is about to be created.
         (Outcome::Replies(replies), _) if is_top_level && error_code(replies)? != 404 => {
             tell!(Topic::ApiError, "{} gets an error: {}", me, Word::Refusal(replies.last()?))

@@ -87,8 +87,15 @@ pub(super) fn consumer<'a>(
             }
             tell!(
                 Topic::AckWaitOver,
-                "{} without an ack. {} will be delivered again",
+                "{} without an ack. {} can now be delivered again",
                 Word::Wait(wait),
+                task(*seq)
+            )
+        }
+        ConsumerNote::Acked { seq, .. } if is_leader && is_overdue(cx, consumer, *seq) => {
+            tell!(
+                Topic::LateAckCounts,
+                "The late ack counted, so {} is not delivered again",
                 task(*seq)
             )
         }
@@ -167,6 +174,19 @@ pub(super) fn consumer<'a>(
         }
         _ => None,
     }
+}
+
+/// Returns whether the ack wait of a message has passed since its last delivery.
+fn is_overdue(cx: &Context<'_>, consumer: &str, seq: u64) -> bool {
+    let note_of = |event: &'_ world::Event| match &event.kind {
+        EventKind::Note(world::Note::Server(Note::Consumer { consumer: of, what, .. }))
+            if **of == *consumer && what.seq() == Some(seq) && event.place == cx.event.place =>
+        {
+            Some(matches!(what, ConsumerNote::AckWaitOver { .. }))
+        }
+        _ => None,
+    };
+    cx.earlier(|event| note_of(event).is_some()).and_then(note_of) == Some(true)
 }
 
 /// Returns whether the ack wait of a message begins with this note.

@@ -65,7 +65,7 @@ fn takes_over<'a>(cx: &Context<'a>, stream: Word<'a>) -> Option<Template<'a>> {
     if has_given_up {
         tell!(
             Topic::NewLeader,
-            "{} leads {} now. {} is stored, although {} never got an ack",
+            "{} leads {} now. {} is stored, although {} gave up without an ack",
             Word::Me,
             stream,
             Word::The(&message.subject),

@@ -3,12 +3,12 @@
 use windtunnel_engine::client::{Activity, Call, Client, Note, Outcome};
 use windtunnel_engine::kernel::{EventKind, OneShotFault, ProcId, ProcState};
 use windtunnel_engine::server::Timer;
-use windtunnel_engine::world::{self, ClusterId, Growth, NodeInput, NodeTimer};
+use windtunnel_engine::world::{self, Growth, NodeInput, NodeTimer};
 
 use super::call::has_restarted;
 use super::template::{Template, exact, tell};
 use super::words::Word;
-use super::{Context, Topic, app_start, divergence, gateway};
+use super::{Context, Topic, app_start, divergence, gateway, links};
 use crate::query::stream_content::newest;
 
 pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
@@ -27,7 +27,7 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
     match &cx.event.kind {
         EventKind::Crashed { .. } => match (cx.alike().len(), cx.names().world().client(place)) {
             (_, None) if cx.names().world().sim().will_start(place) => {
-                tell!(Topic::Restarts, "{} stops, and will restart with its new configuration", me)
+                tell!(Topic::Restarts, "{} stops for a restart with its new configuration", me)
             }
             (_, None) if is_shut_down(cx) => {
                 tell!(Topic::ShutDown, "{} has shut down gracefully", me)
@@ -71,6 +71,11 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Growth::Tag { .. } => exact(Topic::NewTags),
             Growth::Retire { .. } => exact(Topic::Retired),
         },
+        EventKind::Started if ends_restarts(cx) => tell!(
+            Topic::AllRestarted,
+            "{} starts again, and every running server has the new configuration now",
+            me
+        ),
         EventKind::Started => match cx.alike().len() {
             2.. if affects_all_servers(cx) => {
                 let cluster = Word::Cluster(cx.cluster());
@@ -89,29 +94,10 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         EventKind::Resumed => {
             tell!(Topic::WakesUp, "{} runs again, and does not know that any time has passed", me)
         }
-        EventKind::LinkCut { peer } => match links(cx, *peer) {
-            Links::Gateway(a, b) => {
-                tell!(Topic::GatewayCut, "The gateway between {} and {} is cut", a, b)
-            }
-            Links::One(a, b) | Links::Clusters(a, b) => {
-                tell!(Topic::LinkCut, "The link between {} and {} is cut", a, b)
-            }
-            Links::Of(count, end) => tell!(Topic::LinksCut, "{} links of {} are cut", count, end),
-            Links::Several(count) => tell!(Topic::LinksCut, "{} links are cut", count),
-        },
-        EventKind::LinkHealed { peer } => match links(cx, *peer) {
-            Links::Gateway(a, b) => {
-                tell!(Topic::GatewayHealed, "The gateway between {} and {} works again", a, b)
-            }
-            Links::One(a, b) | Links::Clusters(a, b) => {
-                tell!(Topic::LinkHealed, "The link between {} and {} works again", a, b)
-            }
-            Links::Of(count, end) => {
-                tell!(Topic::LinksHealed, "{} links of {} work again", count, end)
-            }
-            Links::Several(count) => tell!(Topic::LinksHealed, "{} links work again", count),
-        },
-        EventKind::LinkBlocked { peer } => blocked(cx, *peer),
+        EventKind::LinkCut { peer }
+        | EventKind::LinkHealed { peer }
+        | EventKind::LinkBlocked { peer }
+        | EventKind::LinkChanged { peer, .. } => links::of_event(cx, *peer),
         EventKind::Endless => {
             tell!(Topic::EndlessLoop, "Messages go round in an endless loop at {}", me)
         }
@@ -119,20 +105,26 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             tell!(Topic::AckLossSet, "The next ack to or from {} will get lost", me)
         }
         EventKind::OneShotSet { .. } => exact(Topic::FaultSet),
-        EventKind::LinkChanged { peer, spec } => {
-            let [a, b] = ends(cx, *peer);
-            let properties = Word::Properties(spec);
-            tell!(
-                Topic::ConditionChanges,
-                "The link between {} and {} now takes {}",
-                a,
-                b,
-                properties
-            )
-        }
         EventKind::Input(NodeInput::Condition(_)) => exact(Topic::ConditionChanges),
         _ => None,
     }
+}
+
+/// Returns whether a server that starts is the last of those that had to restart with a new configuration.
+fn ends_restarts(cx: &Context<'_>) -> bool {
+    let world = cx.names().world();
+    let is_restart = |event: &world::Event| {
+        event.place == cx.event.place
+            && matches!(event.kind, EventKind::Timer(NodeTimer::Server(Timer::Restart)))
+    };
+    let is_start = |event: &world::Event| {
+        event.place == cx.event.place && matches!(event.kind, EventKind::Started)
+    };
+    world.server(cx.event.place).is_some()
+        && cx.earlier(|event| is_restart(event) || is_start(event)).is_some_and(is_restart)
+        && world
+            .servers()
+            .all(|(id, _, server)| !server.awaits_restart() && !world.sim().will_start(id))
 }
 
 /// Returns whether a server has ended because it was asked to.
@@ -201,7 +193,9 @@ fn app_crashes<'a>(cx: &Context<'a>, client: &'a Client) -> Option<Template<'a>>
             }
             _ => false,
         });
-        if let EventKind::Note(world::Note::Client(Note::WorkStarted { task, .. })) = &began?.kind {
+        if let Some(EventKind::Note(world::Note::Client(Note::WorkStarted { task, .. }))) =
+            began.map(|began| &began.kind)
+        {
             return tell!(
                 Topic::Crashes,
                 "{} crashes while it works on {}",
@@ -272,91 +266,4 @@ fn server_crashes<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             stream
         )
     }
-}
-
-/// The links affected by the same event in this step.
-enum Links<'a> {
-    One(Word<'a>, Word<'a>),
-    /// All links between two clusters.
-    Clusters(Word<'a>, Word<'a>),
-    /// All links between two clusters of a super-cluster.
-    Gateway(Word<'a>, Word<'a>),
-    /// A number of links, and the process at which they all end.
-    Of(Word<'a>, Word<'a>),
-    Several(Word<'a>),
-}
-
-fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
-    let here = cx.cluster();
-    let there = cx.names().world().cluster_of(peer).unwrap_or(ClusterId::FIRST);
-    let world = cx.names().world();
-    let pairs = world.processes_of(here).count() * world.processes_of(there).count();
-    if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {
-        return Links::Gateway(Word::Cluster(here), Word::Cluster(there));
-    }
-    let is_end_of_all = |end: &ProcId| {
-        cx.step.events().all(|event| match event.kind {
-            EventKind::LinkCut { peer } | EventKind::LinkHealed { peer } => {
-                [event.place, peer].contains(end)
-            }
-            _ => true,
-        })
-    };
-    let count = cx.alike().len();
-    if count == 1 {
-        return Links::One(Word::Me, Word::Who(peer));
-    }
-    match [cx.event.place, peer].into_iter().find(is_end_of_all) {
-        // The only server of a cluster stands for that cluster.
-        Some(end) if here == there || count != pairs || world.server(end).is_none() => {
-            Links::Of(Word::Spelled(count as u64), Word::Who(end))
-        }
-        _ if affects_all_links(cx, here, there) => {
-            Links::Clusters(Word::Cluster(here), Word::Cluster(there))
-        }
-        _ => Links::Several(Word::Spelled(count as u64)),
-    }
-}
-
-/// Returns the story of a link that is blocked in one direction, or in both.
-fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
-    let [from, to] = ends(cx, peer);
-    let link = cx.names().world().sim().link(cx.event.place, peer);
-    if link.is_some_and(|link| link.blocked == [true; 2]) {
-        return tell!(
-            Topic::LinkBlocked,
-            "Nothing gets through between {} and {}, and neither side notices",
-            from,
-            to
-        );
-    }
-    tell!(Topic::LinkBlocked, "Nothing gets from {} to {}, and neither side notices", from, to)
-}
-
-/// Returns the ends of the link to a peer: their clusters, if the same happens to all links between these.
-fn ends<'a>(cx: &Context<'a>, peer: ProcId) -> [Word<'a>; 2] {
-    let here = cx.cluster();
-    let there = cx.names().world().cluster_of(peer).unwrap_or(here);
-    if affects_all_links(cx, here, there) {
-        return [Word::Cluster(here), Word::Cluster(there)];
-    }
-    [Word::Me, Word::Who(peer)]
-}
-
-/// Returns whether this step changes every link between the servers of two different clusters.
-fn affects_all_links(cx: &Context<'_>, one: ClusterId, other: ClusterId) -> bool {
-    let world = cx.names().world();
-    let is_affected = |a: ProcId, b: ProcId| {
-        cx.step.events().any(|event| match event.kind {
-            EventKind::LinkCut { peer }
-            | EventKind::LinkHealed { peer }
-            | EventKind::LinkBlocked { peer }
-            | EventKind::LinkChanged { peer, .. } => {
-                [[a, b], [b, a]].contains(&[event.place, peer])
-            }
-            _ => false,
-        })
-    };
-    let servers = |cluster| world.processes_of(cluster).filter(|id| !world.is_removed(*id));
-    one != other && servers(one).all(|a| servers(other).all(|b| is_affected(a, b)))
 }

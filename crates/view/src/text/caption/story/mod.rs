@@ -3,7 +3,7 @@
 //!
 //! Each kind of event is one match arm that names its [`Topic`] and has its sentence: `app` and `call_result`
 //! for applications, `server` for streams and their replicas, `consumer` for consumers and mirrors,
-//! `program`, `faults`, and `in_flight` for messages on their way. [`story`] picks the most important event
+//! `program`, `faults`, `links`, and `in_flight` for messages on their way. [`story`] picks the most important event
 //! of a step, and only that one is put into `words`. Consensus traffic alone has no story, and a repeated
 //! action of an application is told once.
 
@@ -19,6 +19,7 @@ mod faults;
 mod gateway;
 mod in_flight;
 mod key_change;
+mod links;
 mod lost;
 mod no_responders;
 mod nouns;
@@ -54,7 +55,7 @@ use words::Word;
 pub struct Story {
     /// One or two short sentences.
     pub caption: Caption,
-    /// What it is about.
+    /// Its subject matter.
     pub topic: Topic,
     /// The process that its label names, if any.
     pub process: Option<ProcId>,

@@ -174,7 +174,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
     let copies = cx.view(stream)?.replicas.len() as u64;
     let stream_word = cx.stream(stream);
     let revision = Word::Number(seq);
-    let [majority, total] = [copies / 2 + 1, copies].map(Word::Spelled);
+    let majority = Word::MajorityOf(copies);
     // With several clusters, the story that the stream takes the message is enough, so this one weighs less.
     let is_single_cluster = cx.names().world().topology().clusters.len() == 1;
     let by_majority =
@@ -194,9 +194,8 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
         Some(SubjectKind::Key { .. }) => {
             tell!(
                 by_majority,
-                "{} of {} servers have the change, so it is stored as revision {}",
+                "{} have the change, so it is stored as revision {}",
                 majority,
-                total,
                 revision
             )
         }
@@ -254,9 +253,8 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
             let stored = || {
                 tell!(
                     by_majority,
-                    "{} of {} servers have {}, so it is stored: message {} of {}",
+                    "{} have {}, so it is stored: message {} of {}",
                     majority,
-                    total,
                     what,
                     revision,
                     stream_word
@@ -291,12 +289,17 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
     }
     match (writer(cx, stream, found), loss.expected) {
         (None, 0) => {
-            tell!(Topic::CreateTooLate, "{} already exists, so {} cannot create it", key, loser)
+            tell!(
+                Topic::CreateTooLate,
+                "The key {} already exists, so {} cannot create it",
+                key,
+                loser
+            )
         }
         (Some(winner), 0) => {
             tell!(
                 Topic::CreateTooLate,
-                "{} created {} first, so {} is too late",
+                "{} created the key {} first, so {} is too late",
                 Word::Who(winner),
                 key,
                 loser
@@ -315,7 +318,7 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
         (Some(winner), _) => {
             tell!(
                 Topic::UpdateTooLate,
-                "{} changed {} first. It is at revision {} now, so {}'s update of revision \
+                "{} changed the key {} first. It is at revision {} now, so {}'s update of revision \
                  {} is rejected",
                 Word::Who(winner),
                 key,

@@ -79,12 +79,17 @@ pub(super) fn stored_after_all<'a>(
     if cx.step.server_note(|note| matches!(note, Note::Elected { .. }).then_some(())).is_some() {
         return tell!(
             Topic::StoredAfterAll,
-            "{} leads {} now. {} is stored, although {} never got an ack",
+            "{} leads {} now. {} is stored, although {} gave up without an ack",
             Word::Me,
             stream,
             what,
             Word::Who(by)
         );
     }
-    tell!(Topic::StoredAfterAll, "{} is stored, although {} never got an ack", what, Word::Who(by))
+    tell!(
+        Topic::StoredAfterAll,
+        "{} is stored, although {} gave up without an ack",
+        what,
+        Word::Who(by)
+    )
 }

@@ -61,6 +61,8 @@ pub(super) enum Word<'a> {
     Number(u64),
     /// "three"
     Spelled(u64),
+    /// The smallest majority of this many servers: "two of three servers".
+    MajorityOf(u64),
     /// "ten seconds"
     Wait(Span),
     /// ", 46 ms later", with its comma; nothing without a time.
@@ -156,6 +158,10 @@ impl Word<'_> {
             Self::Said(text) => (*text).to_owned(),
             Self::Number(number) => number.to_string(),
             Self::Spelled(number) => spelled(*number),
+            Self::MajorityOf(2) => "both servers".to_owned(),
+            Self::MajorityOf(all) => {
+                format!("{} of {} servers", spelled(all / 2 + 1), spelled(*all))
+            }
             Self::Wait(span) => wait(*span),
             Self::AfterStored(None) => return out,
             Self::AfterStored(Some(span)) => format!(", {} later", brief(*span)),

@@ -1,0 +1,250 @@
+//! What the page says about the future is true. The judge is a clone that simply runs on for some minutes.
+//!
+//! `REST_SEEDS=1000..2000 cargo test --lib many_more_visitors -- --ignored` tries other seeds.
+
+use std::ops::Range;
+use std::task::Poll;
+
+use windtunnel_engine::client;
+use windtunnel_engine::kernel::{EventId, ProcId, Time, block_on};
+use windtunnel_engine::server::{self, ConsumerNote, Removal};
+use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::{Event, EventKind, NodeTimer, Note};
+use windtunnel_lesson::{WaitReason, playground};
+use windtunnel_view::Pace;
+use windtunnel_view::events::routine::is_busy;
+use windtunnel_view::query::pending::{Awaited, Due, Pending};
+use windtunnel_view::text::caption::Topic;
+
+use super::random_controls::Visitor;
+use super::*;
+
+/// The time for which the judge runs on.
+const JUDGED_TIME: Span = Span::secs(180);
+/// The number of things that a visitor does.
+const ACTIONS: usize = 6;
+/// The longest screen time for which a visitor watches an action, in milliseconds.
+const MAX_WATCH_MS: usize = 12_000;
+
+/// Returns whether an event stores, delivers, copies or removes a message, other than by expiry.
+fn moves_a_message(world: &World, event: &Event) -> bool {
+    let leads = |stream: &str| {
+        world.server(event.place).and_then(|it| it.stream(stream)).is_some_and(|it| it.leading)
+    };
+    let moves = match &event.kind {
+        EventKind::Note(Note::Server(note)) => match note {
+            server::Note::Stored { stream, .. } => leads(stream),
+            server::Note::Removed { stream, reason, .. } => {
+                leads(stream) && *reason != Removal::Age
+            }
+            server::Note::Consumer { what, .. } => {
+                matches!(what, ConsumerNote::Delivered(_) | ConsumerNote::Redelivered { .. })
+            }
+            _ => false,
+        },
+        EventKind::Note(Note::Client(client::Note::Received { .. })) => true,
+        _ => false,
+    };
+    let is_expiry = || {
+        let mut causes = world.sim().trace().causes(event.id);
+        let timer = causes.find(|cause| matches!(cause.kind, EventKind::Timer(_)));
+        timer.is_some_and(|it| {
+            matches!(it.kind, EventKind::Timer(NodeTimer::Server(server::Timer::Expire(_))))
+        })
+    };
+    moves && !is_expiry()
+}
+
+/// Returns the first event that moves a message if a world runs on.
+fn next_move(world: &World) -> Option<String> {
+    let mut clone = world.clone().without_results();
+    while clone.next_at().is_some_and(|next| next <= world.now() + JUDGED_TIME) {
+        let first = EventId(clone.sim().trace().len());
+        clone.step();
+        if let Some(event) = clone.sim().trace().since(first).find(|it| moves_a_message(&clone, it))
+        {
+            return Some(format!("after {}: {:?}", event.at.since(world.now()), event.kind));
+        }
+    }
+    None
+}
+
+/// Returns what is pending, and the line below the caption.
+fn outlook(player: &mut Player) -> (Vec<Pending>, Option<String>) {
+    loop {
+        player.playback.begin_slice();
+        if let Poll::Ready(pending) = player.playback.pending() {
+            return (pending, player.view_model().playback.outlook);
+        }
+    }
+}
+
+/// Checks that all work which is said to be in progress has ended by its time.
+fn check_work_ends(world: &World, pending: &[Pending]) -> Result<(), String> {
+    let mut due: Vec<(Time, _)> = Vec::new();
+    for one in pending {
+        if let (Awaited::Work(work), Some(at)) = (&one.awaited, one.due.time())
+            && at <= world.now() + JUDGED_TIME
+        {
+            due.push((at, work));
+        }
+    }
+    let mut clone = world.clone().without_results();
+    // A timer of a server may fire a little late.
+    let margin = Span::millis(1_100);
+    while let Some((at, work)) = due.iter().min_by_key(|(at, _)| *at) {
+        if clone.now() > *at + margin {
+            return Err(format!("{work:?} has not ended {} later", clone.now().since(world.now())));
+        }
+        clone.step();
+        if clone.now() + margin >= *at {
+            let unfinished = clone.unfinished();
+            due.retain(|(_, work)| unfinished.contains(work));
+        }
+    }
+    Ok(())
+}
+
+/// Checks what a player says about the future at the end of its branch.
+fn check_outlook(player: &mut Player) -> Result<(), String> {
+    let (pending, line) = outlook(player);
+    let world = player.world();
+    check_work_ends(world, &pending)?;
+    if player.runner.is_showing() || is_busy(world) {
+        return Ok(());
+    }
+    let is_blocked = |it: &Pending| it.due == Due::Blocked;
+    let is_expiry = |it: &Pending| matches!(it.awaited, Awaited::Expiry { .. });
+    let names_more = line.is_some() && !pending.iter().all(|it| is_blocked(it) || is_expiry(it));
+    match next_move(world) {
+        Some(event) if !names_more => {
+            Err(format!("it rests with {line:?} and {pending:?}, but {event}"))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Checks that no caption predicts anything. A fault that is armed says what it is set to do.
+fn check_captions(player: &Player) -> Result<(), String> {
+    for story in player.playback.timeline.moments().all().iter().filter_map(|it| it.story.as_ref())
+    {
+        let is_armed =
+            matches!(story.topic, Topic::AckLossSet | Topic::FaultSet | Topic::ConditionChanges);
+        if !is_armed && story.caption.text().contains(" will ") {
+            return Err(format!("a caption predicts: {}", story.caption.text()));
+        }
+    }
+    Ok(())
+}
+
+/// Checks that the counts of a settled world do not change any more, unless something is still open.
+fn check_settling(world: &World) -> Result<(), String> {
+    let settled = block_on(async |meter| world.settled(meter).await);
+    let has_far_deadline = settled.world.unfinished().iter().any(|work| work.deadline().is_some());
+    if settled.has_reached_limit || has_far_deadline {
+        return Ok(());
+    }
+    if let Some(event) = next_move(&settled.world) {
+        return Err(format!("it has settled, but {event}"));
+    }
+    let mut later = settled.world.clone();
+    later.run_until(later.now() + JUDGED_TIME);
+    let [now, then] = [&settled.world, &later].map(World::results);
+    // An expiry can make a copy miss a message, and removes what only unreachable servers have.
+    let counts =
+        Count::ALL.into_iter().filter(|it| !matches!(it, Count::Missed | Count::Unreachable));
+    match counts.into_iter().find(|count| now.count(*count) != then.count(*count)) {
+        Some(count) => Err(format!("it has settled, but {count:?} changes later")),
+        None => Ok(()),
+    }
+}
+
+/// Returns the line of a random fault, or of its end.
+fn random_fault(visitor: &mut Visitor) -> String {
+    let world = visitor.player.world().clone();
+    let servers: Vec<ProcId> = world.servers().map(|(id, ..)| id).collect();
+    let all: Vec<ProcId> = servers.iter().copied().chain(world.apps()).collect();
+    let mut pick = |among: &[ProcId]| world.name(among[visitor.below(among.len())]).to_owned();
+    let [server, other, any] = [pick(&servers), pick(&servers), pick(&all)];
+    match visitor.below(12) {
+        0 => format!("fault crash {any}"),
+        1 => format!("fault pause {any}"),
+        2 | 3 => format!("fault isolate {any}"),
+        4 => format!("fault cut {server} {other}"),
+        5 => format!("fault black-hole {any} {server}"),
+        6 => format!("fault power-cut {server}"),
+        7 => format!("fault lose-ack {any}"),
+        _ => "fault heal all".to_owned(),
+    }
+}
+
+fn visit(seed: u64) -> Result<(), String> {
+    let published = playground::ALL[seed as usize % playground::ALL.len()];
+    let mut visitor = Visitor::new(published, seed);
+    if visitor.below(2) == 0 {
+        visitor.log.push("highlights".to_owned());
+        visitor.player.dispatch(PlayerCommand::SetPace(Pace::default()));
+    }
+    // Playback never rests in steady traffic.
+    if is_busy(visitor.player.world()) && visitor.below(3) > 0 {
+        visitor.log.push("no traffic".to_owned());
+        visitor.player.enter("app set shop per-second 0");
+    }
+    let result = (0..ACTIONS).try_for_each(|_| {
+        if visitor.below(2) == 0 {
+            let line = random_fault(&mut visitor);
+            visitor.player.enter(&line);
+            visitor.log.push(line);
+        } else if let Some((index, values)) = visitor.choose_control() {
+            visitor.use_control(index, values);
+        }
+        finish_work(&mut visitor.player);
+        let watch_ms = [500, 3_000, MAX_WATCH_MS, MAX_WATCH_MS][visitor.below(4)];
+        visitor.log.push(format!("watch {watch_ms} ms"));
+        visitor.player.end_highlights();
+        visitor.pass(watch_ms);
+        if visitor.player.playback.timeline.at_head() {
+            check_outlook(&mut visitor.player)
+        } else {
+            Ok(())
+        }
+    });
+    result
+        .and_then(|()| check_captions(&visitor.player))
+        .and_then(|()| check_settling(visitor.player.world()))
+        .map_err(|why| format!("{why}\n  {}", visitor.log.join("; ")))
+}
+
+fn visit_all(seeds: Range<u64>) {
+    let failures: Vec<String> = seeds.filter_map(|seed| visit(seed).err()).collect();
+    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
+}
+
+#[test]
+fn visitors_are_told_the_truth_about_what_is_to_come() {
+    visit_all(0..10);
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn many_more_visitors_are_told_the_truth() {
+    let seeds = std::env::var("REST_SEEDS").unwrap_or_else(|_| "10..50".to_owned());
+    let (first, end) = seeds.split_once("..").expect("REST_SEEDS is FIRST..END");
+    visit_all(first.parse().unwrap()..end.parse().unwrap());
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn the_end_of_each_lesson_and_demonstration_names_what_is_still_to_come() {
+    let mut failures = Vec::new();
+    for file in legibility::lesson_files() {
+        legibility::play(&file, |player| {
+            player.dispatch(PlayerCommand::SetReducedMotion(true));
+            if player.playback.playthrough().unwrap().waiting() == Some(WaitReason::End) {
+                let result = check_outlook(player).and_then(|()| check_captions(player));
+                failures.extend(result.err().map(|why| format!("{file}: {why}")));
+            }
+        });
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}

@@ -1,0 +1,171 @@
+//! Stories about links that are cut, blocked, changed or healed. The same change of several links is told
+//! once.
+
+use std::mem::discriminant;
+
+use windtunnel_engine::kernel::{EventKind, ProcId};
+use windtunnel_engine::world::ClusterId;
+
+use super::template::{Template, tell};
+use super::words::Word;
+use super::{Context, Topic};
+
+/// Returns the story of an event of the link to a peer.
+pub(super) fn of_event<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
+    // Apps send each other nothing directly, so a fault between two of them has no effect.
+    if !has_server(cx, cx.event.place, peer) {
+        return None;
+    }
+    match &cx.event.kind {
+        EventKind::LinkCut { .. } => match links(cx, peer) {
+            Links::Gateway(a, b) => {
+                tell!(Topic::GatewayCut, "The gateway between {} and {} is cut", a, b)
+            }
+            Links::One(a, b) | Links::Clusters(a, b) => {
+                tell!(Topic::LinkCut, "The link between {} and {} is cut", a, b)
+            }
+            Links::Of(count, end) => tell!(Topic::LinksCut, "{} links of {} are cut", count, end),
+            Links::Several(count) => tell!(Topic::LinksCut, "{} links are cut", count),
+        },
+        EventKind::LinkHealed { .. } => match links(cx, peer) {
+            Links::Gateway(a, b) => {
+                tell!(Topic::GatewayHealed, "The gateway between {} and {} works again", a, b)
+            }
+            Links::One(a, b) | Links::Clusters(a, b) => {
+                tell!(Topic::LinkHealed, "The link between {} and {} works again", a, b)
+            }
+            Links::Of(count, end) => {
+                tell!(Topic::LinksHealed, "{} links of {} work again", count, end)
+            }
+            Links::Several(count) => tell!(Topic::LinksHealed, "{} links work again", count),
+        },
+        EventKind::LinkBlocked { .. } => blocked(cx, peer),
+        EventKind::LinkChanged { spec, .. } => {
+            let [a, b] = ends(cx, peer);
+            let properties = Word::Properties(spec);
+            tell!(
+                Topic::ConditionChanges,
+                "The link between {} and {} now takes {}",
+                a,
+                b,
+                properties
+            )
+        }
+        _ => None,
+    }
+}
+
+/// The links affected by the same event in this step.
+enum Links<'a> {
+    One(Word<'a>, Word<'a>),
+    /// All links between two clusters.
+    Clusters(Word<'a>, Word<'a>),
+    /// All links between two clusters of a super-cluster.
+    Gateway(Word<'a>, Word<'a>),
+    /// A number of links, and the process at which they all end.
+    Of(Word<'a>, Word<'a>),
+    Several(Word<'a>),
+}
+
+fn has_server(cx: &Context<'_>, one: ProcId, other: ProcId) -> bool {
+    [one, other].into_iter().any(|end| cx.names().world().server(end).is_some())
+}
+
+/// Returns the number of links of servers to which the same happens in this step.
+fn affected_links(cx: &Context<'_>) -> usize {
+    let alike =
+        cx.step.events().filter(|it| discriminant(&it.kind) == discriminant(&cx.event.kind));
+    let links = alike.filter(|event| match event.kind {
+        EventKind::LinkCut { peer }
+        | EventKind::LinkHealed { peer }
+        | EventKind::LinkBlocked { peer } => has_server(cx, event.place, peer),
+        _ => false,
+    });
+    links.count()
+}
+
+fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
+    let here = cx.cluster();
+    let there = cx.names().world().cluster_of(peer).unwrap_or(ClusterId::FIRST);
+    let world = cx.names().world();
+    let pairs = world.processes_of(here).count() * world.processes_of(there).count();
+    if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {
+        return Links::Gateway(Word::Cluster(here), Word::Cluster(there));
+    }
+    let is_end_of_all = |end: &ProcId| {
+        cx.step.events().all(|event| match event.kind {
+            EventKind::LinkCut { peer } | EventKind::LinkHealed { peer } => {
+                [event.place, peer].contains(end)
+            }
+            _ => true,
+        })
+    };
+    let count = affected_links(cx);
+    if count == 1 {
+        return Links::One(Word::Me, Word::Who(peer));
+    }
+    match [cx.event.place, peer].into_iter().find(is_end_of_all) {
+        // The only server of a cluster stands for that cluster.
+        Some(end) if here == there || count != pairs || world.server(end).is_none() => {
+            Links::Of(Word::Spelled(count as u64), Word::Who(end))
+        }
+        _ if affects_all_links(cx, here, there) => {
+            Links::Clusters(Word::Cluster(here), Word::Cluster(there))
+        }
+        _ => Links::Several(Word::Spelled(count as u64)),
+    }
+}
+
+/// Returns the story of a link that is blocked in one direction, or in both.
+fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
+    let [from, to] = ends(cx, peer);
+    let link = cx.names().world().sim().link(cx.event.place, peer);
+    let is_both_ways = link.is_some_and(|link| link.blocked == [true; 2]);
+    // A link that is blocked both ways has two events.
+    let count = affected_links(cx) / if is_both_ways { 2 } else { 1 };
+    if is_both_ways && count > 1 && matches!(from, Word::Me) {
+        let count = Word::Spelled(count as u64);
+        return tell!(
+            Topic::LinkBlocked,
+            "Nothing gets through {} links, and neither side notices",
+            count
+        );
+    }
+    if is_both_ways {
+        return tell!(
+            Topic::LinkBlocked,
+            "Nothing gets through between {} and {}, and neither side notices",
+            from,
+            to
+        );
+    }
+    tell!(Topic::LinkBlocked, "Nothing gets from {} to {}, and neither side notices", from, to)
+}
+
+/// Returns the ends of the link to a peer: their clusters, if the same happens to all links between these.
+fn ends<'a>(cx: &Context<'a>, peer: ProcId) -> [Word<'a>; 2] {
+    let here = cx.cluster();
+    let there = cx.names().world().cluster_of(peer).unwrap_or(here);
+    if affects_all_links(cx, here, there) {
+        return [Word::Cluster(here), Word::Cluster(there)];
+    }
+    [Word::Me, Word::Who(peer)]
+}
+
+/// Returns whether this step changes every link between the servers of two different clusters.
+fn affects_all_links(cx: &Context<'_>, one: ClusterId, other: ClusterId) -> bool {
+    let world = cx.names().world();
+    let is_affected = |a: ProcId, b: ProcId| {
+        cx.step.events().any(|event| match event.kind {
+            EventKind::LinkCut { peer }
+            | EventKind::LinkHealed { peer }
+            | EventKind::LinkBlocked { peer }
+            | EventKind::LinkChanged { peer, .. } => {
+                [[a, b], [b, a]].contains(&[event.place, peer])
+            }
+            _ => false,
+        })
+    };
+    let servers = |cluster| world.processes_of(cluster).filter(|id| !world.is_removed(*id));
+    one != other && servers(one).all(|a| servers(other).all(|b| is_affected(a, b)))
+}

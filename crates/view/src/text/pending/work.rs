@@ -1,0 +1,264 @@
+//! The words for unfinished work. Only work that a forecast has seen end is said to be in progress; the rest
+//! is described by its state, and by what blocks it.
+
+use std::sync::Arc;
+
+use windtunnel_engine::client::{Activity, Call, object};
+use windtunnel_engine::kernel::{ProcId, ProcState, Time};
+use windtunnel_engine::world::forecast::{SourcingName, Unfinished};
+use windtunnel_engine::world::{ClusterId, Outage, SourcingView, StreamName, World};
+
+use super::reachability::{describe_broken_gateway, describe_cut};
+use super::{Words, display_name};
+use crate::base::entity::Entity;
+use crate::base::format::{count, time_left};
+use crate::base::names::Names;
+use crate::query::pending::{Awaited, Due, Pending};
+use crate::query::stream_move::Move;
+
+/// Returns the words for work that will end; none if its subject is gone.
+pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
+    let cluster = |id: &ClusterId| Names::new(world).cluster(*id);
+    let left = |until: &Time| time_left(until.since(world.now()));
+    Some(match work {
+        Unfinished::Restart(app) => of_app(world, *app, "is about to start again"),
+        Unfinished::Connection(app) => of_app(world, *app, "is looking for a server"),
+        Unfinished::Call { app, op } => {
+            of_app(world, *app, describe_open_call(&world.client(*app)?.op(*op)?.call))
+        }
+        Unfinished::Task { worker, task, .. } => {
+            of_app(world, *worker, format!("is working on task {}", task.seq))
+        }
+        Unfinished::Setup(app) => match world.client(*app)?.activity()? {
+            Activity::Preparing { why } => of_app(world, *app, format!("is not ready ({why})")),
+            _ => return None,
+        },
+        Unfinished::Election(stream) => without_majority(world, stream)
+            .unwrap_or_else(|| of_stream(stream, "is electing a leader")),
+        Unfinished::Move(stream) => {
+            of_stream(stream, format!("is moving to {}", goal(world, stream)?))
+        }
+        Unfinished::Replica { stream, server } => Words::named(format!(
+            "{} is catching up on {}",
+            world.short_name(*server),
+            display_name(&stream.name)
+        )),
+        Unfinished::Contact(name) => {
+            let origin = origin_name(&name.find(world)?);
+            of_stream(
+                &name.stream,
+                format!("is trying to reach {origin}, and pauses between attempts"),
+            )
+        }
+        Unfinished::Copies(name) => behind(world, name)?,
+        Unfinished::ConsumerElection(consumer) => {
+            Words::plain(format!("the consumer {} is electing a leader", consumer.name))
+        }
+        Unfinished::Pause { consumer, until } => {
+            Words::plain(format!("the consumer {} is paused for {}", consumer.name, left(until)))
+        }
+        Unfinished::AckWait { consumer, seq, until, .. } => Words::plain(format!(
+            "the ack wait for message {seq} of {} ends in {}",
+            display_name(&consumer.stream.name),
+            left(until)
+        )),
+        Unfinished::Redelivery { consumer, seq } => Words::plain(format!(
+            "message {seq} of {} is queued for redelivery",
+            display_name(&consumer.stream.name)
+        )),
+        Unfinished::Reload(id) => {
+            Words::named(format!("{} restarts with its new configuration", cluster(id)))
+        }
+        Unfinished::Join(id) => {
+            Words::plain(format!("a server of {} is joining the meta group", cluster(id)))
+        }
+        Unfinished::Routes(id) => {
+            Words::plain(format!("the servers of {} are connecting", cluster(id)))
+        }
+        Unfinished::MetaElection(id) if world.is_in_super_cluster(*id) => {
+            Words::plain("the super-cluster is electing a meta leader".to_owned())
+        }
+        Unfinished::MetaElection(id) => {
+            Words::named(format!("{} is electing a meta leader", cluster(id)))
+        }
+    })
+}
+
+/// Returns the words for work whose end is not in sight; none if other work tells the same.
+pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
+    let cluster = |id: &ClusterId| Names::new(world).cluster(*id);
+    Some(match work {
+        Unfinished::Restart(app) => of_app(world, *app, "is down, and has yet to start again"),
+        Unfinished::Connection(app) => match world.app_outage(*app) {
+            Some(Outage::LinkDown { b: server, .. }) => {
+                Words::named(describe_cut(world, *app, server))
+            }
+            _ => of_app(world, *app, "has no server to connect to"),
+        },
+        Unfinished::Call { app, .. } => {
+            of_app(world, *app, "has got no answer").about(Entity::App(*app))
+        }
+        Unfinished::Setup(app) => in_progress(world, work)?.about(Entity::App(*app)),
+        Unfinished::Election(stream) => without_majority(world, stream)
+            .unwrap_or_else(|| of_stream(stream, "has no working leader").about(entity(stream))),
+        Unfinished::Move(stream) => {
+            let state = format!("has not finished its move to {}", goal(world, stream)?);
+            of_stream(stream, state).about(entity(stream))
+        }
+        Unfinished::Replica { stream, server } => {
+            let leader = world.stream(stream.cluster, &stream.name)?.leader()?;
+            let why = if world.is_cut_off(*server, leader) {
+                ": it is cut off from the leader"
+            } else {
+                ""
+            };
+            let name = display_name(&stream.name);
+            Words::named(format!("{} is behind on {name}{why}", world.short_name(*server)))
+        }
+        Unfinished::Contact(name) => without_contact(world, name)?,
+        Unfinished::Copies(name) => behind(world, name)?.about(entity(&name.stream)),
+        Unfinished::ConsumerElection(consumer) => {
+            let stream = world.stream(consumer.stream.cluster, &consumer.stream.name)?;
+            if world.stream_outage(&stream).is_some() {
+                return None;
+            }
+            let about = Entity::Consumer {
+                cluster: stream.cluster,
+                stream: Arc::clone(stream.name),
+                name: Arc::clone(&consumer.name),
+            };
+            Words::plain(format!("the consumer {} has no working leader", consumer.name))
+                .about(about)
+        }
+        Unfinished::Redelivery { consumer, seq } => Words::plain(format!(
+            "the consumer {} delivers message {seq} of {} again when a worker asks for more",
+            consumer.name,
+            display_name(&consumer.stream.name)
+        )),
+        Unfinished::Reload(id) => {
+            Words::plain(format!("not all servers of {} have its new configuration", cluster(id)))
+        }
+        Unfinished::Join(id) => {
+            Words::plain(format!("a server of {} is not in the meta group", cluster(id)))
+        }
+        Unfinished::Routes(id) => {
+            Words::plain(format!("the servers of {} cannot all reach each other", cluster(id)))
+        }
+        Unfinished::MetaElection(id) if world.is_in_super_cluster(*id) => {
+            let meta = world.meta_group(*id)?;
+            Words::plain(if meta.has_quorum() {
+                "not all clusters reach a meta leader".to_owned()
+            } else {
+                let [needed, servers] = [meta.quorum(), meta.servers];
+                format!(
+                    "the super-cluster needs {needed} of its {servers} servers to elect a meta leader"
+                )
+            })
+        }
+        Unfinished::MetaElection(_) => return None,
+        // These have a deadline.
+        Unfinished::Task { .. } | Unfinished::Pause { .. } | Unfinished::AckWait { .. } => {
+            in_progress(world, work)?
+        }
+    })
+}
+
+/// Returns whether something is the connection of an app that is cut off from its running servers.
+pub(super) fn is_cut_off(world: &World, pending: &Pending) -> bool {
+    let Awaited::Work(Unfinished::Connection(app)) = pending.awaited else { return false };
+    pending.due == Due::Blocked && matches!(world.app_outage(app), Some(Outage::LinkDown { .. }))
+}
+
+/// Returns whether one sentence tells both: a super-cluster has one meta leader, and one gateway can stop
+/// several sources of a stream.
+pub(super) fn have_same_obstacle(world: &World, one: &Pending, other: &Pending) -> bool {
+    let (Awaited::Work(one), Awaited::Work(other)) = (&one.awaited, &other.awaited) else {
+        return false;
+    };
+    match (one, other) {
+        (Unfinished::MetaElection(one), Unfinished::MetaElection(other)) => {
+            world.topology().jetstream_of(*one) == world.topology().jetstream_of(*other)
+        }
+        (Unfinished::Contact(one), Unfinished::Contact(other)) => {
+            let behind_gateway =
+                |name: &SourcingName| unreachable_cluster(world, &name.find(world)?);
+            one.stream == other.stream
+                && behind_gateway(one).is_some_and(|it| behind_gateway(other) == Some(it))
+        }
+        _ => false,
+    }
+}
+
+fn of_app(world: &World, app: ProcId, state: impl AsRef<str>) -> Words {
+    Words::named(format!("{} {}", world.name(app), state.as_ref()))
+}
+
+fn of_stream(stream: &StreamName, state: impl AsRef<str>) -> Words {
+    Words::named(format!("{} {}", display_name(&stream.name), state.as_ref()))
+}
+
+fn entity(stream: &StreamName) -> Entity {
+    Entity::Stream { cluster: stream.cluster, name: Arc::clone(&stream.name) }
+}
+
+/// Returns the words for a stream of which too few servers run; none if enough do.
+fn without_majority(world: &World, stream: &StreamName) -> Option<Words> {
+    let replicas = world.stream(stream.cluster, &stream.name)?.replicas;
+    let running = replicas.iter().filter(|replica| replica.state == ProcState::Up).count();
+    match replicas.len() {
+        total if running * 2 > total => None,
+        1 => Some(of_stream(stream, "is offline until its server is back")),
+        _ => Some(of_stream(stream, "waits for a majority of its servers")),
+    }
+}
+
+/// Returns the goal of a stream's move.
+fn goal(world: &World, stream: &StreamName) -> Option<String> {
+    Some(match Move::from_stream(world, &world.stream(stream.cluster, &stream.name)?)? {
+        Move::Cluster(cluster) => cluster.to_owned(),
+        Move::Replicas(replicas) => count(replicas, "replica"),
+    })
+}
+
+/// Returns the name of an origin, unless the stream has the same name, as a mirror often does.
+fn origin_name<'a>(view: &SourcingView<'a>) -> &'a str {
+    let origin = display_name(&view.sourcing.source().name);
+    if origin == display_name(view.stream) { "its origin" } else { origin }
+}
+
+fn behind(world: &World, name: &SourcingName) -> Option<Words> {
+    let view = name.find(world)?;
+    let state = format!("is {} behind {}", count(view.behind, "message"), origin_name(&view));
+    Some(of_stream(&name.stream, state))
+}
+
+/// Returns the cluster of an origin that works, if no working links lead there.
+fn unreachable_cluster(world: &World, view: &SourcingView<'_>) -> Option<ClusterId> {
+    let origin = view.origin(world).filter(|origin| origin.leader().is_some())?;
+    (!world.are_joined(view.cluster, origin.cluster)).then_some(origin.cluster)
+}
+
+fn without_contact(world: &World, name: &SourcingName) -> Option<Words> {
+    let view = name.find(world)?;
+    if let Some(there) = unreachable_cluster(world, &view)
+        && let Some(text) =
+            describe_broken_gateway(world, display_name(view.stream), view.cluster, there)
+    {
+        return Some(Words::named(text));
+    }
+    // A source is named, because the other sources of the stream may work.
+    let origin = if view.is_mirror() { "its origin" } else { origin_name(&view) };
+    Some(
+        of_stream(&name.stream, format!("receives nothing from {origin}"))
+            .about(entity(&name.stream)),
+    )
+}
+
+/// Returns the words for a call that has not ended, to follow the name of its app.
+fn describe_open_call(call: &Call) -> String {
+    match call {
+        Call::Object(op) if op.act == object::OpKind::Put => format!("is uploading {}", op.name),
+        Call::Object(op) if op.act == object::OpKind::Get => format!("is downloading {}", op.name),
+        _ => "has no answer yet".to_owned(),
+    }
+}

@@ -1,0 +1,49 @@
+//! The verdicts of *What if…* and *Try 100 seeds*, for a transcript.
+
+use windtunnel_lesson::link::SceneRef;
+use windtunnel_player::what_if::{MenuRow, OnStage, WhatIf};
+
+use super::writer::Writer;
+
+/// The number of seeds after which *Try 100 seeds* is stopped, in percent of all.
+const SEEDS_PERCENT: u64 = 4;
+
+/// Writes the verdict for each ready value of the first thing of each kind of change, and for a few seeds.
+pub(super) fn write_verdicts(writer: &mut Writer) {
+    let Writer { player, topology, .. } = writer;
+    let mut scene = SceneRef::Own(Box::new(topology.clone()));
+    let mut what_if = WhatIf::default();
+    let rows = what_if.menu(&scene, player).rows;
+    let digest = player.world().digest();
+    let mut stage = OnStage { scene: &mut scene, player, reduced_motion: true };
+    let mut lines = Vec::new();
+    for MenuRow { title, mut targets, .. } in rows {
+        let target = targets.remove(0);
+        lines.push(("what if", format!("{title}: {}", target.label)));
+        for choice in target.choices {
+            what_if.choose(&mut stage, choice.change);
+            while what_if.work(&mut stage) {}
+            let pair = what_if.model().pair.unwrap();
+            assert_eq!(
+                stage.player.world().position(),
+                pair.end,
+                "the stage shows what was judged"
+            );
+            lines.push(("verdict", pair.sentence));
+            lines.extend(pair.remarks.into_iter().map(|remark| ("", remark)));
+            what_if.end(&mut stage);
+        }
+    }
+    what_if.try_seeds(&mut stage);
+    while what_if.model().progress.is_some_and(|progress| progress.percent < SEEDS_PERCENT) {
+        what_if.work(&mut stage);
+    }
+    let seeds = what_if.model().seeds.unwrap();
+    lines.push(("what if", seeds.title));
+    lines.extend(seeds.outcomes.into_iter().map(|outcome| ("verdict", outcome.sentence)));
+    what_if.end(&mut stage);
+    assert_eq!(stage.player.world().digest(), digest, "the user's own run is back");
+    for (place, words) in lines {
+        writer.write(place, words);
+    }
+}
