@@ -55,7 +55,7 @@ pub(super) fn explain_recorded(
             let current = explain(world, &current, PRESENT);
             Explanation { text: format!("{past_text} Now {}", current.text), ..current }
         }
-        None => Explanation::new(format!("{past_text} That problem is over, so try again.")),
+        None => Explanation::new(format!("{past_text} That problem is over.")),
     };
     Found::now(OutageCause { fault: Some(fault), explanation })
 }

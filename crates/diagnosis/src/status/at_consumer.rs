@@ -230,8 +230,8 @@ impl AtConsumer<'_> {
             ),
             Some(remaining) if has_nak => format!("It is due for redelivery in {remaining}."),
             Some(remaining) if self.config.backoff.is_empty() => format!(
-                "Without an ack, it is due for redelivery in {remaining}, at the end of the `ack_wait` of \
-                 {}.",
+                "Without an ack, it is due for redelivery within {remaining}, at the end of the \
+                 `ack_wait` of {}.",
                 Span(self.config.ack_wait.unsigned_abs())
             ),
             Some(remaining) => {

@@ -5,6 +5,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Topology, World, scenes};
 
 /// A user of the console.
+#[derive(Clone)]
 pub(super) struct TestConsole {
     pub(super) world: World,
     pub(super) session: Session,

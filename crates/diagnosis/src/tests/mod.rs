@@ -1,4 +1,4 @@
-//! Provokes each cause, and checks that its remedy works.
+//! Provokes each cause, and checks that each of its remedies works.
 //!
 //! Empty lines separate the cases in `diagnoses.txt`. A case is a title, followed by console lines (or
 //! `sleep SECONDS`) for the scene `one-order`. One line is the *query*, which says what to diagnose:
@@ -83,8 +83,9 @@ impl TestConsole {
         Some(texts.join(" "))
     }
 
-    /// Applies the first remedy of each diagnosis until there is none, and repeats the call.
-    fn apply_remedies(&mut self, query: &str) -> Result<(), String> {
+    /// Applies the remedy with the index `choice`, then the first of each diagnosis until there is none, and
+    /// repeats the call.
+    fn apply_remedies(&mut self, query: &str, mut choice: usize) -> Result<(), String> {
         // A consumer that was stuck and then has worked off its messages has nothing to do.
         let was_stuck = query.starts_with("? consumer")
             && self.diagnosis(query).is_some_and(|found| !found.cause.is_idle());
@@ -94,7 +95,10 @@ impl TestConsole {
         let mut replaces_call = false;
         for _ in 0..MAX_REMEDIES {
             let Some(found) = remaining_diagnosis(self) else { break };
-            let Some(remedy) = found.cause.explain().remedies.into_iter().next() else { break };
+            let Some(remedy) = found.cause.explain().remedies.into_iter().nth(choice) else {
+                break;
+            };
+            choice = 0;
             replaces_call |= matches!(
                 found.cause,
                 Cause::Sourcing(_) | Cause::Stream(StreamCause::Differs { .. })
@@ -151,8 +155,8 @@ fn play(case: &str) -> Result<Option<Cause>, String> {
     if expected.is_empty() || !explanation.text.contains(expected) {
         return Err(explanation.text);
     }
-    if !explanation.remedies.is_empty() {
-        console.apply_remedies(query)?;
+    for choice in 0..explanation.remedies.len() {
+        console.clone().apply_remedies(query, choice)?;
     }
     Ok(Some(found.cause))
 }

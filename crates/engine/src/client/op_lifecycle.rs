@@ -8,6 +8,7 @@ use crate::nats::protocol::ClientOp;
 
 use super::check::check;
 use super::consume::ConsumeState;
+use super::invalid_call::InvalidCall;
 use super::open_op::{Next, OpenOp, Progress};
 use super::operations::Composite;
 use super::transfer::{Backups, Transfer};
@@ -100,6 +101,18 @@ impl Client {
         }
         let next = match op.call {
             Call::Publish { .. } | Call::JsPublishAll { .. } => op.send_more(),
+            Call::JsPublish { message, .. }
+                if message.text.len() as u64 > op.connection.max_payload =>
+            {
+                let rule = format!(
+                    "the server's max_payload allows {} bytes for a message, whatever a stream or bucket allows",
+                    op.connection.max_payload
+                );
+                Next::End(Outcome::Invalid(InvalidCall::with_rule(
+                    "maximum payload exceeded",
+                    rule,
+                )))
+            }
             Call::JsPublish { message, .. } => return op.publish_next(message),
             Call::Request { message, timeout, .. } => {
                 return op.request(message.fill(1, None), *timeout);

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use windtunnel_engine::kernel::EventId;
 use windtunnel_view::text::caption::MIN_SHOWN_WEIGHT;
 
-use super::moments::{Moment, Reason};
+use super::moments::{Cursor, Moment, Reason};
 
 /// The maximum number of moments for a step of a lesson.
 const MAX_PER_LESSON_STEP: usize = 5;
@@ -24,7 +24,13 @@ const REPEAT_PENALTY: u8 = 70;
 const MIN_REPEAT_WEIGHT: u8 = 60;
 
 /// Returns the moments for a step of a lesson.
-pub(super) fn for_lesson(moments: Vec<Moment>) -> Vec<Moment> {
+pub(super) fn for_lesson(mut moments: Vec<Moment>, from: Cursor) -> Vec<Moment> {
+    // Of the actions with which a step begins, only the last one's caption is seen.
+    let mut max_weight = 0;
+    moments.retain(|moment| {
+        max_weight = max_weight.max(moment.weight());
+        moment.cursor.position > from.position || moment.weight() == max_weight
+    });
     pick_by_weight(moments, MAX_PER_LESSON_STEP, have_same_kind)
 }
 

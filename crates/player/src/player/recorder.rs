@@ -73,8 +73,16 @@ impl Recording {
             return steps;
         }
         // The summary takes the place of the last step, if it tells that step too.
-        steps.pop_if(|last| last.cursor.position == to.position || last.cursor == summary.cursor);
-        steps.push(Moment { cursor: to, leaves: to.at, ..summary });
+        let replaced = steps
+            .pop_if(|last| last.cursor.position == to.position || last.cursor == summary.cursor);
+        let mut summary = Moment { cursor: to, leaves: to.at, ..summary };
+        // The timeline keeps the mark of that step.
+        if let (Some(story), Some(replaced)) =
+            (&mut summary.story, replaced.and_then(|it| it.story))
+        {
+            story.label = replaced.label;
+        }
+        steps.push(summary);
         steps
     }
 }

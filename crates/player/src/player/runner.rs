@@ -178,7 +178,9 @@ impl Player {
             Mode::Run(run) => self.end_run(*run),
             Mode::Lookahead(lookahead) => self.end_lookahead(*lookahead),
             Mode::Seek(_) => self.playback.show_arrival(),
-            Mode::Paused | Mode::Stopped | Mode::Clock(_) | Mode::Prepare(_) => {}
+            // The clock ends only at rest, where there is nothing to play on to.
+            Mode::Clock(_) => self.runner.plays_on = false,
+            Mode::Paused | Mode::Stopped | Mode::Prepare(_) => {}
         }
         true
     }

@@ -220,13 +220,10 @@ pub(super) fn stopped_apps(sides: Sides<'_>) -> Option<String> {
     apps.dedup();
     let verb = match apps.len() {
         0 => return None,
-        1 => "begins",
-        _ => "begin",
+        1 => "is",
+        _ => "are",
     };
-    let apps = format::list(&apps);
-    Some(format!(
-        "After the last action, {apps} {verb} no new write, and both runs go on until they settle."
-    ))
+    Some(format!("To let both runs settle, {} {verb} stopped at the end.", format::list(&apps)))
 }
 
 /// Returns whether two times differ by at least a tenth of the longer one, and by at least `least`.

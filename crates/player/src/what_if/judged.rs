@@ -55,7 +55,7 @@ pub(super) enum Open {
     /// This publisher has a message that it has yet to publish, or that has no answer yet.
     Publisher(String),
     /// A mirror or source lacks messages.
-    Copies { stream: String, behind: u64 },
+    Copies { stream: String, is_mirror: bool, behind: u64 },
     /// Durable consumers have not delivered messages.
     Backlog(Messages),
     /// There are still effects at the limit.
@@ -112,8 +112,9 @@ impl Open {
             ),
             Self::Acks(it) => it.clause("still waits for its ack", "still wait for their acks"),
             Self::Publisher(name) => format!("{name} still has a message to publish"),
-            Self::Copies { stream, behind } => {
-                format!("{stream} still lacks {}", count(*behind, "message"))
+            Self::Copies { stream, is_mirror, behind } => {
+                let kind = if *is_mirror { "the mirror " } else { "" };
+                format!("{kind}{stream} still lacks {}", count(*behind, "message"))
             }
             Self::Backlog(it) => it.clause("has not been delivered", "have not been delivered"),
             Self::Limit => format!("the run has not settled within {}", brief(SETTLING_LIMIT)),
@@ -169,7 +170,11 @@ fn open_work(settled: &Settled) -> Vec<Open> {
         }
     }
     for sourcing in world.sourcings().iter().filter(|sourcing| sourcing.behind > 0) {
-        open.push(Open::Copies { stream: sourcing.stream.to_string(), behind: sourcing.behind });
+        open.push(Open::Copies {
+            stream: sourcing.stream.to_string(),
+            is_mirror: sourcing.is_mirror(),
+            behind: sourcing.behind,
+        });
     }
     open.extend((backlog.count > 0).then_some(Open::Backlog(backlog)));
     if settled.has_reached_limit && repeating.count == 0 {

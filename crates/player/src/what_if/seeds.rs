@@ -96,7 +96,7 @@ impl SeedRuns {
         let troubles = TOPICS.iter().map(|topic| (Outcome::Trouble(topic.count), topic.outcome));
         let possible = troubles.chain([
             (Outcome::Open, "Work was left open"),
-            (Outcome::Fine, "Nothing went wrong"),
+            (Outcome::Fine, "No message was harmed"),
             (Outcome::Skipped, "An action no longer applied"),
         ]);
         let occurred = possible.filter_map(|(outcome, words)| self.count(outcome, words));

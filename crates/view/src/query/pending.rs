@@ -103,11 +103,13 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
         all.push(Pending { awaited: Awaited::Work(work), due });
     }
     all.extend(programs(world));
-    if !busy && !all.iter().any(|it| it.due.is_soon()) {
+    // A replica that is a moment behind is not told, so it must not hide the next effect.
+    let is_replica = |it: &Pending| matches!(it.awaited, Awaited::Work(Unfinished::Replica { .. }));
+    if !busy && !all.iter().any(|it| it.due.is_soon() && !is_replica(it)) {
         let forecast = forecast.get_or_insert_with(|| Forecast::new(world));
         // What follows the first deadline that is left to the user belongs to that deadline.
         if let Some(effect) = ready!(forecast.next_effect(HistoryPoint::now(world)))
-            && all.iter().filter_map(|it| it.due.time()).all(|at| effect.moment.at < at)
+            && all.iter().all(|it| !matches!(it.due, Due::Later(at) if at <= effect.moment.at))
         {
             let due = Due::at(effect.moment.at, now);
             all.push(Pending { awaited: Awaited::Effect(effect.kind), due });

@@ -23,6 +23,10 @@ _ADVICE = {
     ),
     r"FileNotFoundError: .*'(.+)'": r"There is no file \1. Drop it on the page, or use the sample model.pkl.",
     r"^Connection(Closed|Draining)Error": "This connection is closed or draining. Connect again to continue.",
+    r"^MaxPayloadError": (
+        "The message is larger than the server's max_payload, which applies whatever a stream or bucket"
+        " allows. An object store splits large data into chunks."
+    ),
     r"'coroutine' object (has no attribute|is not)": "An await is missing: this is not the result yet.",
     r"can't start new thread": "There are no threads here. Use asyncio.create_task() instead.",
     r"asyncio.run\(\) cannot be called|event loop is already running": (

@@ -71,10 +71,10 @@ impl Growth {
             Self::AddServer { cluster } => format!("{cluster} gets another server"),
             Self::AddLink { link } => format!("{} gets {}", link.from, describe_link(link)),
             Self::Deny { a, b, subjects } if subjects.is_empty() => {
-                format!("the leaf link {a} – {b} will carry all subjects")
+                format!("the leaf link {a} – {b} is set to carry all subjects")
             }
             Self::Deny { a, b, subjects } => {
-                format!("the leaf link {a} – {b} will not carry {}", subjects.join(", "))
+                format!("the leaf link {a} – {b} is set to deny {}", subjects.join(", "))
             }
             Self::Tag { server, .. } => format!("{server} gets other tags"),
             Self::Retire { server } => format!("{server} is retired"),

@@ -300,7 +300,7 @@ impl Lookahead {
         let moments = if playback.policy().telling == Telling::LessonStep {
             // After a call, what happens by itself would only replace its caption.
             moments.retain(|moment| !self.is_call || moment.is_notable());
-            pick_moments::for_lesson(moments)
+            pick_moments::for_lesson(moments, self.from)
         } else {
             playback.recorder.pick(&playback.timeline, &moments, self.busy)
         };

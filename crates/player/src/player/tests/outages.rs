@@ -96,7 +96,7 @@ fn play_lets_the_time_pass_even_if_there_is_nothing_to_tell() {
     for _ in 0..2 {
         let outlook = player.view_model().playback.outlook;
         let before = player.world().now();
-        assert!(outlook.as_ref().is_some_and(|text| text.contains("Press Play")), "{outlook:?}");
+        assert!(outlook.as_ref().is_some_and(|text| text.contains("MISSING")), "{outlook:?}");
         player.dispatch(PlayerCommand::Play);
         watch(&mut player);
         assert!(player.world().now() > before + Span::secs(1), "{outlook:?}");

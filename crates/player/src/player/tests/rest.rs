@@ -166,14 +166,19 @@ fn random_fault(visitor: &mut Visitor) -> String {
     let all: Vec<ProcId> = servers.iter().copied().chain(world.apps()).collect();
     let mut pick = |among: &[ProcId]| world.name(among[visitor.below(among.len())]).to_owned();
     let [server, other, any] = [pick(&servers), pick(&servers), pick(&all)];
+    let app = pick(&all[servers.len()..]);
     match visitor.below(12) {
         0 => format!("fault crash {any}"),
         1 => format!("fault pause {any}"),
-        2 | 3 => format!("fault isolate {any}"),
+        2 | 3 => {
+            let others: Vec<&str> =
+                all.iter().map(|it| world.name(*it)).filter(|it| *it != any).collect();
+            format!("fault partition {any} {}", others.join(","))
+        }
         4 => format!("fault cut {server} {other}"),
         5 => format!("fault black-hole {any} {server}"),
         6 => format!("fault power-cut {server}"),
-        7 => format!("fault lose-ack {any}"),
+        7 => format!("fault lose-ack {app}"),
         _ => "fault heal all".to_owned(),
     }
 }

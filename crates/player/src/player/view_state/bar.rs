@@ -5,6 +5,7 @@ use std::task::Poll;
 
 use windtunnel_diagnosis::Ending;
 use windtunnel_engine::kernel::BranchId;
+use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{Input, Role};
 use windtunnel_lesson::WaitReason;
 use windtunnel_view::base::format::{brief, clock};
@@ -147,11 +148,14 @@ impl PausedStatus {
             && (is_task || !playback.is_in_lesson())
         {
             match diagnosis_line(timeline, moment) {
-                Some(why) => Some(with_coming_effects(why, playback)),
+                Some(why) => match coming_effects(playback) {
+                    Some(effects) => Some(format!("{why} {effects}")),
+                    None => Some(why),
+                },
                 None => pending_line(playback),
             }
         } else if lesson.wait_reason(timeline) == Some(WaitReason::End) {
-            pending_line(playback)
+            coming_effects(playback)
         } else {
             // A lesson's text says what is to come, or asks the reader for it.
             None
@@ -173,14 +177,18 @@ fn pending_line(playback: &Playback) -> Option<String> {
     describe(timeline.world(), &pending, invitation)
 }
 
-/// Appends to a diagnosis the effects that are still to come. It explains the blocked work itself.
-fn with_coming_effects(why: String, playback: &Playback) -> String {
-    let Poll::Ready(mut pending) = playback.pending() else { return why };
-    pending.retain(|it| it.due != Due::Blocked && !matches!(it.awaited, Awaited::Expiry { .. }));
-    match describe(playback.world(), &pending, Invitation::None) {
-        Some(line) if playback.timeline.at_head() => format!("{why} {line}"),
-        _ => why,
-    }
+/// Returns the line about the effects that are still to come, for places where a diagnosis or the text of a
+/// lesson explains the blocked work.
+fn coming_effects(playback: &Playback) -> Option<String> {
+    let Poll::Ready(mut pending) = playback.pending() else { return None };
+    pending.retain(|it| {
+        let is_background = matches!(
+            it.awaited,
+            Awaited::Expiry { .. } | Awaited::Work(Unfinished::MetaElection(_))
+        );
+        it.due != Due::Blocked && !is_background
+    });
+    describe(playback.world(), &pending, Invitation::None).filter(|_| playback.timeline.at_head())
 }
 
 /// Returns the diagnosis for a moment, or for one just before it that follows from the same call.

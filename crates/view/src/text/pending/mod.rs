@@ -134,6 +134,9 @@ fn words(world: &World, pending: &Pending) -> Option<Words> {
     Some(match &pending.awaited {
         Awaited::Work(work) if pending.due == Due::Blocked => work::blocked(world, work)?,
         Awaited::Work(work) => work::in_progress(world, work)?,
+        Awaited::Effect(kind) if pending.due.time()? < world.now() + Span::secs(1) => {
+            Words::plain(format!("{} in a moment", effect(*kind)))
+        }
         Awaited::Effect(kind) => Words::plain(format!("{} in {}", effect(*kind), left()?)),
         Awaited::Expiry { stream, seq } => {
             Words::plain(format!("{} expires in {}", expiring(world, stream, *seq)?, left()?))

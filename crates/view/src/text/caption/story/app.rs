@@ -172,7 +172,12 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
         }
         _ => match times_finished_before(cx, task) {
             0 => tell!(Topic::WorkDone, "{} finishes {} and sends the ack", me, what),
-            1 => tell!(Topic::DoneTwice, "{} finishes {} as well, so it is done twice", me, what),
+            1 => tell!(
+                Topic::DoneTwice,
+                "{} finishes {}, which was already done. So it is done twice",
+                me,
+                what
+            ),
             _ => tell!(Topic::DoneAgain, "{} finishes {}, so it is done yet again", me, what),
         },
     }

@@ -402,6 +402,9 @@ fn store_result<'a>(
                 name
             )
         }
+        Err(object::ObjectError::NoObjects) => {
+            tell!(Topic::NoValue, "{} finds that the store has no objects", me)
+        }
         // The client checks whether the object exists before it puts one.
         Err(why) if op.act != object::OpKind::Info => {
             tell!(Topic::BucketError, "{} gets an error: {}", me, Word::Error(why))

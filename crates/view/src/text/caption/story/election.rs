@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::server::{META, Note};
+use windtunnel_engine::world::Outage;
 
 use super::template::{Template, tell};
 use super::words::Word;
@@ -41,6 +42,9 @@ pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Tem
         Note::LostLeadership { .. } => {
             tell!(Topic::LeaderStepsDown, "{} no longer leads {}", me, stream)
         }
+        _ if has_majority(cx, name) => {
+            tell!(Topic::NoMajority, "{} cannot reach a majority of the servers of {}", me, stream)
+        }
         _ => {
             tell!(
                 Topic::NoMajority,
@@ -50,6 +54,18 @@ pub(super) fn election_story<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Tem
             )
         }
     }
+}
+
+/// Returns whether most servers of a stream run and reach each other.
+fn has_majority(cx: &Context<'_>, stream: &str) -> bool {
+    let world = cx.names().world();
+    let view = world.stream(cx.cluster(), stream);
+    view.is_some_and(|view| {
+        matches!(
+            world.stream_outage(&view),
+            None | Some(Outage::Electing { .. } | Outage::LeaderPaused { .. })
+        )
+    })
 }
 
 /// Returns the story of a new leader, with the fate of a publish that the old one left unanswered.
