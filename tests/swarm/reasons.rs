@@ -168,7 +168,7 @@ impl Reasons {
                 MessageStatus::Missed(_) => {
                     is_wanted && (message.removal.is_some() || !was_delivered)
                 }
-                MessageStatus::Copied(_) => false,
+                MessageStatus::Copied(_) | MessageStatus::Duplicate => false,
             };
             assert!(agrees, "{message:?} of {} is not {status:?} for {}", view.stream, view.name);
         }
@@ -207,6 +207,7 @@ impl Reasons {
                 }
                 _ if copies.contains(&(message.seq, &message.payload)) => false,
                 MessageStatus::FilteredOut => !is_wanted,
+                MessageStatus::Duplicate => is_wanted && message.header("Nats-Msg-Id").is_some(),
                 MessageStatus::Waiting(_)
                 | MessageStatus::Missed(_)
                 | MessageStatus::BeforeStart => is_wanted,
