@@ -27,7 +27,9 @@ const MAX_ANIMATED_SIZE: u64 = 1 << 20;
 /// The progress of the page with a file: reading it, or saving it through the browser.
 #[derive(Clone, PartialEq)]
 struct FileProgress {
-    /// The label of the progress bar. It also identifies the work.
+    /// The number of this work among all that the page has begun.
+    id: u64,
+    /// The label of the progress bar.
     what: String,
     /// The number of finished bytes.
     done: u64,
@@ -55,6 +57,8 @@ pub(crate) struct FileState {
     panels: Panels,
     player: PlayerHandle,
     work: RwSignal<Option<FileProgress>>,
+    /// The ID of the latest work.
+    last_id: StoredValue<u64>,
     /// The reason why a file was refused, or why a download failed.
     note: RwSignal<Option<String>>,
     /// The download to be saved when it ends.
@@ -254,6 +258,7 @@ impl FileState {
             panels,
             player,
             work: RwSignal::new(None),
+            last_id: StoredValue::new(0),
             note: RwSignal::new(None),
             download: RwSignal::new(None),
         };
@@ -291,10 +296,9 @@ impl FileState {
         self.note.set(has_several.then(|| format!("One file at a time: only {name} is uploaded.")));
         let bucket = bucket.to_owned();
         let client = client.clone();
-        let what = format!("Reading {name}");
-        self.show_progress(what.clone(), file.size() as u64);
+        let id = self.show_progress(format!("Reading {name}"), file.size() as u64);
         spawn_local(async move {
-            match read_file(&file, |done| self.report_progress(&what, done)).await {
+            match read_file(&file, |done| self.report_progress(id, done)).await {
                 Some(Ok(file)) => {
                     self.work.set(None);
                     self.store(Arc::new(file), &bucket, &client);
@@ -308,14 +312,17 @@ impl FileState {
         });
     }
 
-    /// Starts to show the page's work on a file.
-    fn show_progress(self, what: String, total: u64) {
-        self.work.set(Some(FileProgress { what, done: 0, total }));
+    /// Starts to show the page's work on a file, and returns its ID.
+    fn show_progress(self, what: String, total: u64) -> u64 {
+        let id = self.last_id.get_value() + 1;
+        self.last_id.set_value(id);
+        self.work.set(Some(FileProgress { id, what, done: 0, total }));
+        id
     }
 
     /// Sets the number of finished bytes. Returns false if the user has cancelled the work.
-    fn report_progress(self, what: &str, done: u64) -> bool {
-        let is_same = |work: &FileProgress| work.what == what;
+    fn report_progress(self, id: u64, done: u64) -> bool {
+        let is_same = |work: &FileProgress| work.id == id;
         if !self.work.with_untracked(|work| work.as_ref().is_some_and(is_same)) {
             return false;
         }
@@ -361,15 +368,14 @@ impl FileState {
         self.download.set(None);
         match download {
             Ok((name, chunks)) => {
-                let what = format!("Saving {name}");
-                self.show_progress(
-                    what.clone(),
+                let id = self.show_progress(
+                    format!("Saving {name}"),
                     chunks.iter().map(|chunk| chunk.len() as u64).sum(),
                 );
                 spawn_local(async move {
-                    save(name, chunks, |done| self.report_progress(&what, done)).await;
+                    save(name, chunks, |done| self.report_progress(id, done)).await;
                     // Removes the progress bar, unless other work has replaced it meanwhile.
-                    if self.report_progress(&what, 0) {
+                    if self.report_progress(id, 0) {
                         self.work.set(None);
                     }
                 });

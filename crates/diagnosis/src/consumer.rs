@@ -5,10 +5,10 @@ use windtunnel_engine::client::Call;
 use windtunnel_engine::jetstream::consumer::{Hold, PullRefusal};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::DeliverPolicy;
-use windtunnel_engine::world::results::Miss;
+use windtunnel_engine::world::results::{Miss, PullState};
 use windtunnel_engine::world::{ConsumerView, MessageStatus, StreamReader, StreamView, World};
 
-use super::explanation::{Explanation, Found, Remedy, code_list};
+use super::explanation::{Explanation, Found, Remedy, code_list, count};
 use super::status::{Tally, describe_refusal};
 use super::stream::{Difference, describe_differences};
 use super::stream_ref::{StreamRef, first_sample_step};
@@ -34,13 +34,19 @@ pub enum ConsumerReason {
     /// The server has deleted the consumer after its `inactive_threshold`.
     Expired { threshold: Span },
     /// This consumer of a work queue already has the subjects that a new consumer asks for.
-    WorkQueueOverlap { filters: Vec<String> },
+    WorkQueueOverlap { filters: Vec<String>, is_push: bool },
     /// The consumer exists with a different configuration than the requested one.
     Differs { differences: Vec<Difference> },
     /// The consumer has refused a pull request.
     RefusedPull { refusal: PullRefusal },
     /// The consumer has ended a pull request with this status.
     EndedPull { text: String },
+    /// The consumer was paused when a pull request ended. Its state has changed since, as in the next two.
+    WasPaused,
+    /// The consumer had reached this `max_ack_pending` when a pull request ended.
+    HadMaxAckPending { max: u64 },
+    /// The consumer had no message for a pull request.
+    HadNoMessage { within_ack_wait: u64 },
     /// The consumer works, and `tally` counts its stream's messages by status. `next` is a remedy that leads
     /// towards a delivery. `has_start_policy` is true if its `deliver_policy` is not `all`.
     Counted { tally: Box<Tally>, is_trouble: bool, has_start_policy: bool, next: Option<Remedy> },
@@ -72,13 +78,14 @@ impl ConsumerCause {
             ),
             ConsumerReason::Expired { threshold } => says(format!(
                 "The server has deleted the consumer {name}, because no app asked it for messages within \
-                 its `inactive_threshold` of {threshold}. A durable consumer without that setting is \
-                 not deleted."
+                 its `inactive_threshold` of {threshold}. A durable consumer has that setting only if it \
+                 asks for it, or inherits it from its stream's `consumer_limits`."
             )),
-            ConsumerReason::WorkQueueOverlap { filters } => says(format!(
+            ConsumerReason::WorkQueueOverlap { filters, is_push } => says(format!(
                 "In a work queue, each message has only one consumer, and the consumer {name} already \
-                 covers {}. Let all workers pull from {name}.",
-                if filters.is_empty() { "all subjects".to_owned() } else { code_list(filters) }
+                 covers {}.{}",
+                if filters.is_empty() { "all subjects".to_owned() } else { code_list(filters) },
+                if *is_push { String::new() } else { format!(" Let all workers pull from {name}.") }
             ))
             .clue(nats_line(&["consumer", "report", &stream.name]), "Filter"),
             ConsumerReason::Differs { differences } => says(format!(
@@ -92,6 +99,21 @@ impl ConsumerCause {
             ConsumerReason::EndedPull { text } => {
                 says(format!("{name} has ended the pull request with the status `{text}`."))
             }
+            ConsumerReason::WasPaused => {
+                says(format!("The consumer {name} was paused when the pull request ended."))
+            }
+            ConsumerReason::HadMaxAckPending { max } => says(format!(
+                "The consumer {name} had reached its `max_ack_pending` of {max} when the pull request \
+                 ended, so it delivered no new message."
+            )),
+            ConsumerReason::HadNoMessage { within_ack_wait: 0 } => says(format!(
+                "The consumer {name} had no message to deliver when the pull request ended."
+            )),
+            ConsumerReason::HadNoMessage { within_ack_wait } => says(format!(
+                "The consumer {name} had no new message when the pull request ended, and was still \
+                 waiting for the ack of {}.",
+                count(*within_ack_wait, "message")
+            )),
             ConsumerReason::Counted { tally, is_trouble, has_start_policy, next } => {
                 let Some(notable) = &tally.notable else {
                     return says(format!(
@@ -162,6 +184,18 @@ pub(super) fn explain_missing(
     let cause =
         ConsumerCause { stream: StreamRef::from_view(world, view), name: name.to_owned(), reason };
     Found { cause, moment: deletion }
+}
+
+/// Explains an empty pull request by the state that its consumer had then, if that state is a reason.
+pub(super) const fn explain_earlier_state(then: PullState) -> Option<ConsumerReason> {
+    match then.hold {
+        _ if then.ready == 0 => {
+            Some(ConsumerReason::HadNoMessage { within_ack_wait: then.within_ack_wait })
+        }
+        Some(Hold::Paused(_)) => Some(ConsumerReason::WasPaused),
+        Some(Hold::MaxAckPending(max)) => Some(ConsumerReason::HadMaxAckPending { max }),
+        _ => None,
+    }
 }
 
 /// Explains why a consumer delivers nothing, or returns `None` if it has a message ready for the next pull.

@@ -48,6 +48,7 @@ fn lesson_for_consumer(reason: &ConsumerReason) -> Option<&'static str> {
     let status = match reason {
         ConsumerReason::Expired { .. } => return Some("a-consumer-vanishes"),
         ConsumerReason::WorkQueueOverlap { .. } => return Some("work-queue"),
+        ConsumerReason::HadMaxAckPending { .. } => return Some("delivery-stops"),
         ConsumerReason::Counted { tally, .. } => tally.notable.as_ref()?.status,
         _ => return None,
     };

@@ -219,8 +219,16 @@ impl RequestContext<'_> {
             }
             Refusal::WorkQueueOverlap { other, .. } => {
                 let filters = other.filters().map(str::to_owned).collect();
-                let name = if other.name.is_empty() { "another consumer" } else { &other.name };
-                consumer_cause(name, consumer::ConsumerReason::WorkQueueOverlap { filters })
+                // The configuration of an ephemeral consumer need not have its name.
+                let consumers = world.consumers_of(cluster, name);
+                let existing = consumers
+                    .iter()
+                    .find(|it| it.config().is_some_and(|config| **config == **other))?;
+                let is_push = other.is_push();
+                consumer_cause(
+                    existing.name,
+                    consumer::ConsumerReason::WorkQueueOverlap { filters, is_push },
+                )
             }
             // These refuse a publish, and are explained by `publish::explain_answer`.
             Refusal::Full(_)

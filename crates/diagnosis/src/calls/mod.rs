@@ -5,11 +5,12 @@ mod api;
 
 use std::ops::Range;
 
+use windtunnel_engine::client::Outcome;
 use windtunnel_engine::jetstream::api::Endpoint;
 use windtunnel_engine::jetstream::consumer::PullRefusal;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::MsgGetRequest;
-use windtunnel_engine::world::results::{Reason, Request, Subscribed};
+use windtunnel_engine::world::results::{PullState, Reason, Request, Subscribed};
 use windtunnel_engine::world::{Addressee, ClusterId, Obstacle, StreamView, World};
 
 use super::assets::{
@@ -46,6 +47,7 @@ pub fn diagnose_call(
 ) -> Option<Diagnosis> {
     if ending != Ending::Done
         && let Some(fault) = world.app_outage(app)
+        && !(ending == Ending::Failed && has_failed_otherwise(world, app, &positions))
     {
         return Some(diagnose_outage(world, fault));
     }
@@ -98,6 +100,27 @@ pub fn diagnose_call(
     diagnoses.min_by_key(|found| found.cause.is_idle())
 }
 
+/// Returns whether a failed call is known to have failed for another reason than an outage. An outage that
+/// begins later must not take the place of that reason.
+fn has_failed_otherwise(world: &World, app: ProcId, positions: &Range<u64>) -> bool {
+    let mut requests = world.traffic_of(app).into_iter().flat_map(|it| it.requests.iter().rev());
+    if let Some(last) = requests.find(|it| positions.contains(&it.sent.position)) {
+        return has_ended_without_outage(last);
+    }
+    let last_op = world.client(app).and_then(|client| client.ops().next_back());
+    last_op.is_some_and(|(_, op)| matches!(op.outcome.as_deref(), Some(Outcome::Invalid(_))))
+}
+
+/// Returns whether a request has ended without the wanted answer, and no outage was recorded for it.
+fn has_ended_without_outage(request: &Request) -> bool {
+    match request.reason {
+        _ if request.is_open() => false,
+        Some(Reason::Obstacle(Obstacle::Outage(_)) | Reason::Disconnected) => false,
+        Some(_) => true,
+        None => request.answer().is_some_and(|answer| answer.status().is_some()),
+    }
+}
+
 /// A request that is being diagnosed, with its sender and the state of its call.
 struct RequestContext<'a> {
     world: &'a World,
@@ -142,7 +165,12 @@ impl RequestContext<'_> {
             return Some(found);
         }
         if request.answer().is_none() || is_pull {
+            let has_failed_before =
+                self.ending == Ending::Failed && has_ended_without_outage(request);
             match world.obstacle(app, subject) {
+                // The outage has begun since. It hides any other obstacle, but not the state of a consumer.
+                Some(Obstacle::Outage(_)) if has_failed_before && is_pull => {}
+                Some(Obstacle::Outage(_)) if has_failed_before => return None,
                 Some(obstacle) if !self.is_handled() => {
                     return self.explain_obstacle(cluster, obstacle);
                 }
@@ -291,18 +319,24 @@ impl RequestContext<'_> {
             }
             _ => None,
         };
+        let found_for = |reason| {
+            let stream = StreamRef::from_view(world, view);
+            let cause = consumer::ConsumerCause { stream, name: name.to_owned(), reason };
+            Found { cause: Cause::Consumer(cause), moment: request.shown_by }
+        };
         if let Some(reason) = reason
             && !self.is_handled()
         {
-            let cause = consumer::ConsumerCause {
-                stream: StreamRef::from_view(world, view),
-                name: name.to_owned(),
-                reason,
-            };
-            return Some(Found { cause: Cause::Consumer(cause), moment: request.shown_by });
+            return Some(found_for(reason));
         }
         let consumer = world.consumer(view.cluster, view.name, name)?;
         let has_failed = ending == Ending::Failed && request.deliveries == 0;
+        if has_failed
+            && let Some(then) = request.empty_pull
+            && PullState::new(world, &consumer) != Some(then)
+        {
+            return consumer::explain_earlier_state(then).map(found_for);
+        }
         let found = diagnose_working_consumer(world, view, &consumer, has_failed)?;
         // After a pull with deliveries, report only messages that are stuck or lost.
         let is_worth_reporting =

@@ -2,7 +2,7 @@
 
 use windtunnel_console::capitalized;
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::results::{Count, Downtime, Measure};
+use windtunnel_engine::world::results::{Count, Downtime};
 use windtunnel_engine::world::what_if::{Change, OtherLeader, Remark, RemarkKind, Run};
 use windtunnel_view::base::format::{self, grouped};
 use windtunnel_view::panels::results::period_length;
@@ -99,8 +99,8 @@ fn main_difference(change: &Change, sides: Sides<'_>, remarks: &[Remark]) -> Str
         (before != after).then(|| count_clause(topic, before, after))
     });
     let mut clauses: Vec<String> = counts.collect();
-    let has_same_counts = clauses.is_empty();
     clauses.extend(failure_clause(remarks));
+    let has_same_counts = clauses.is_empty();
     clauses.extend(other_clauses(sides));
     if clauses.is_empty() {
         clauses.extend(duration_clause(sides));
@@ -151,7 +151,8 @@ fn count_clause(Topic { noun, state, .. }: &Topic, before: u64, after: u64) -> S
     format!("{subject} {state} (originally {before})")
 }
 
-/// Returns the differences in times and in queues that are large enough to notice.
+/// Returns the differences in times that are large enough to notice. The peaks of backlog and lag are left
+/// to the charts: they are sampled, so a short one can be missed.
 fn other_clauses(sides: Sides<'_>) -> impl Iterator<Item = String> {
     let [original, changed] = sides;
     let downtime = |measure| downtime_clause(sides, measure);
@@ -160,17 +161,7 @@ fn other_clauses(sides: Sides<'_>) -> impl Iterator<Item = String> {
         latency.filter(|(before, after)| differs([*before, *after], MIN_LATENCY_DIFFERENCE));
     let latency = latency
         .map(|(before, after)| format!("a publish takes {after} on average (originally {before})"));
-    let peak = |measure, what: &str, none: &str| {
-        let [before, after] =
-            sides.map(|side| side.results.peak(measure).unwrap_or(0.0).round() as u64);
-        (before != after).then(|| match after {
-            0 => format!("{none} (originally up to {})", format::count(before, "message")),
-            _ => format!("{what} up to {} (originally {before})", format::count(after, "message")),
-        })
-    };
-    let lag = peak(Measure::TrueLag, "a mirror or source lacks", "no mirror or source is behind");
-    let backlog = peak(Measure::Backlog, "the backlog is", "there is no backlog");
-    [downtime(Downtime::FailedPublishes), latency, lag, backlog, downtime(Downtime::NoLeader)]
+    [downtime(Downtime::FailedPublishes), latency, downtime(Downtime::NoLeader)]
         .into_iter()
         .flatten()
 }
@@ -178,28 +169,33 @@ fn other_clauses(sides: Sides<'_>) -> impl Iterator<Item = String> {
 /// Compares the longest periods of a measure.
 fn downtime_clause(sides: Sides<'_>, measure: Downtime) -> Option<String> {
     let periods = sides.map(|side| side.results.periods(measure).first());
-    // A time without a leader that still lasts has no length to compare.
-    let is_ongoing =
-        measure == Downtime::NoLeader && periods.iter().flatten().any(|it| !it.is_over);
+    // A period that may still last has no length to compare.
+    let is_ongoing = periods.iter().flatten().any(|it| !it.is_over);
     if is_ongoing
         || !differs(sides.map(|side| side.results.longest(measure)), MIN_DOWNTIME_DIFFERENCE)
     {
         return None;
     }
     let [before, after] = periods;
-    let originally = before.map_or_else(|| "never".to_owned(), period_length);
+    let originally = before.map_or_else(|| "0 s".to_owned(), period_length);
     Some(match (measure, after.map(|after| (after.name(), period_length(after)))) {
         (Downtime::NoLeader, Some((name, after))) => {
             format!("{name} has no leader for {after} (originally {originally})")
         }
         (Downtime::NoLeader, None) => {
-            format!("{} always has a leader (originally none for {originally})", before?.name())
+            format!(
+                "{} does not wait for a new leader (originally for {originally})",
+                before?.name()
+            )
         }
         (Downtime::FailedPublishes, Some((name, after))) => {
             format!("the publishes of {name} fail for {after} (originally {originally})")
         }
         (Downtime::FailedPublishes, None) => {
-            format!("no publish fails (originally for {originally})")
+            format!(
+                "the publishes of {} are not interrupted (originally for {originally})",
+                before?.name()
+            )
         }
     })
 }

@@ -2,7 +2,7 @@
 //! thing. All of it comes from the table of faults.
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
-use windtunnel_engine::world::faults::{FAULTS, MenuEntry, MenuTarget, Target};
+use windtunnel_engine::world::faults::{CRASH, FAULTS, MenuEntry, MenuTarget, PAUSE, Target};
 use windtunnel_engine::world::{ClusterId, Fault, FaultKind, Input, Node, World};
 
 use super::fault_levels;
@@ -103,6 +103,13 @@ pub fn words(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String>
         faults.iter().filter(|fault| fault.at.len() == 1 && fault.target_name() == name);
     let badges = of_process.filter(|fault| !fault.kind.badge.is_empty());
     badges.map(|fault| fault.kind.badge.replace("{value}", &fault_levels::text(fault))).collect()
+}
+
+/// Returns the same as [`words`], without the faults that the state of the process shows: down and paused.
+pub fn words_besides_state(names: Names<'_>, faults: &[Fault], process: ProcId) -> Vec<String> {
+    let mut faults = faults.to_vec();
+    faults.retain(|fault| ![&CRASH, &PAUSE].contains(&fault.kind));
+    words(names, &faults, process)
 }
 
 /// Returns the less usual actions for a thing.

@@ -16,6 +16,7 @@
 mod consumer_lineage;
 mod consumer_logs;
 mod count;
+mod empty_pull;
 mod failovers;
 mod faults;
 mod gauges;
@@ -47,6 +48,7 @@ use series::Buckets;
 
 pub use consumer_logs::{Acknowledgement, ConsumerLog, DETAILED_MESSAGES, Deliveries};
 pub use count::Count;
+pub use empty_pull::PullState;
 pub use failovers::{Divergence, Side};
 pub use faults::FaultSpan;
 pub use message_locations::AckedMessage;

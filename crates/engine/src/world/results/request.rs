@@ -13,7 +13,7 @@ use crate::nats::{Message, NO_RESPONDERS, Subject};
 use crate::server::{self, ConsumerNote};
 use crate::world::{Addressee, ClusterId, Event, EventKind, Note, Obstacle, StreamName, World};
 
-use super::HistoryPoint;
+use super::{HistoryPoint, PullState};
 
 /// The number of answers to a request that are kept.
 const MAX_ANSWERS: usize = 2;
@@ -41,6 +41,8 @@ pub struct Request {
     pub reason: Option<Reason>,
     /// The event that shows that reason, if there is a single one.
     pub shown_by: Option<EventId>,
+    /// For a pull request that has ended without a message: the state of its consumer then.
+    pub empty_pull: Option<PullState>,
     /// The reason why a leaf link has withheld it. That matters only if it has no other receiver.
     pub(super) denied: Option<Reason>,
 }
@@ -154,6 +156,7 @@ impl Request {
             given_up: None,
             reason: None,
             shown_by: None,
+            empty_pull: None,
             denied: None,
         }
     }
@@ -201,6 +204,13 @@ impl Request {
         }
     }
 
+    /// Records the state of its consumer, if it is a pull request that is about to end without a message.
+    fn record_empty_pull(&mut self, world: &World, app: ProcId) {
+        if self.is_open() {
+            self.empty_pull = PullState::from_subject(world, app, &self.message.subject);
+        }
+    }
+
     /// Records an answer, which a server has sent to its application in the event `sent`.
     pub(super) fn add_answer(
         &mut self,
@@ -212,6 +222,7 @@ impl Request {
         if self.answers.len() == MAX_ANSWERS {
             return;
         }
+        self.record_empty_pull(world, app);
         self.answers.push((world.now(), answer.clone()));
         if self.answers.len() > 1 {
             return;
@@ -249,6 +260,7 @@ impl Request {
 
     /// Records that its application waits no longer.
     pub(super) fn give_up(&mut self, world: &World, app: ProcId) {
+        self.record_empty_pull(world, app);
         self.given_up = Some(world.now());
         self.judge_failure(world, app);
         // Only a vague reason is worth improving: none, or at most that no stream has the subject.

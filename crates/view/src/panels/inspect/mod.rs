@@ -26,7 +26,7 @@ mod stream;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::World;
 
-use crate::actions::faults::words;
+use crate::actions::faults::words_besides_state;
 use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::base::palette::Token;
@@ -73,11 +73,8 @@ fn with_fault_badges(
     inspection: Option<Inspection>,
 ) -> Option<Inspection> {
     let mut inspection = inspection?;
-    for text in words(Names::new(world), &world.faults(), process) {
-        // Skips a fault such as "paused", which the badge of the state shows already.
-        if !inspection.badges.iter().any(|badge| badge.text == text) {
-            inspection.badges.push(parts::badge(text, Token::Fault));
-        }
+    for text in words_besides_state(Names::new(world), &world.faults(), process) {
+        inspection.badges.push(parts::badge(text, Token::Fault));
     }
     Some(inspection)
 }

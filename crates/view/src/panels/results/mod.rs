@@ -83,7 +83,7 @@ impl Figure {
                     let text = format!("{}: {}", period.name(), period_length(period));
                     CountCell { text, is_trouble: true }
                 }
-                None => CountCell { text: "never".to_owned(), is_trouble: false },
+                None => CountCell { text: "0 s".to_owned(), is_trouble: false },
             },
         }
     }
@@ -224,8 +224,12 @@ impl Runs {
 }
 
 /// Returns the length of a period, without digits that nobody cares about: "5.2 s", or "5 s so far" if a
-/// stream still has no leader.
+/// stream still has no leader, or "at least 5 s" if no publish has had an answer since.
 pub fn period_length(period: &Period) -> String {
     let length = brief(Span::millis(period.length().as_millis().max(1)));
-    if period.is_over || period.client.is_some() { length } else { format!("{length} so far") }
+    match period.client {
+        _ if period.is_over => length,
+        Some(_) => format!("at least {length}"),
+        None => format!("{length} so far"),
+    }
 }

@@ -50,7 +50,7 @@ fn the_table_shows_where_two_runs_differ() {
     let runs = runs(&[("this run", &world(FirstAck::Lost)), ("calm", &world(FirstAck::Arrives))]);
     let texts = |count| runs.row(count).cells.into_iter().map(|cell| cell.text).collect::<Vec<_>>();
     assert_eq!(texts(Figure::Count(Count::Published)), ["1", "2"]);
-    assert_eq!(texts(Figure::Time(Downtime::FailedPublishes)), ["checkout: 6 s", "never"]);
+    assert_eq!(texts(Figure::Time(Downtime::FailedPublishes)), ["checkout: 6 s", "0 s"]);
     let twice = runs.row(Figure::Count(Count::StoredTwice));
     assert!(twice.differs && twice.cells[0].is_trouble && !twice.cells[1].is_trouble);
     assert!(!runs.row(Figure::Count(Count::Lost)).differs);
@@ -89,7 +89,7 @@ fn failed_publishes_and_a_missing_leader_are_measured_apart_and_named() {
     let mut world = world(FirstAck::Arrives);
     world.try_apply_input(&LOSE_ACK.at("checkout")).unwrap();
     publish(&mut world);
-    assert_eq!(times(&world), ["never", "checkout: 5 s"]);
+    assert_eq!(times(&world), ["0 s", "checkout: 5 s"]);
     let headline = runs(&[("", &world)]).headline().unwrap();
     assert_eq!(headline, "0 messages lost, 0 stored twice, 1 stored without an ack");
     for server in ["us-east/n1", "us-east/n2", "us-east/n3"] {

@@ -44,11 +44,9 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
             display_name(&stream.name)
         )),
         Unfinished::Contact(name) => {
-            let origin = origin_name(&name.find(world)?);
-            of_stream(
-                &name.stream,
-                format!("is trying to reach {origin}, and pauses between attempts"),
-            )
+            let view = name.find(world)?;
+            let origin = origin_name(&view);
+            of_copy(&view, &format!("is trying to reach {origin}, and pauses between attempts"))
         }
         Unfinished::Copies(name) => behind(world, name)?,
         Unfinished::ConsumerElection(consumer) => {
@@ -197,6 +195,15 @@ fn of_stream(stream: &StreamName, state: impl AsRef<str>) -> Words {
     Words::named(format!("{} {}", display_name(&stream.name), state.as_ref()))
 }
 
+/// Returns the words for a stream that copies another. A mirror with its origin's name is called a mirror.
+fn of_copy(view: &SourcingView<'_>, state: &str) -> Words {
+    let name = display_name(view.stream);
+    if view.is_mirror() && name == display_name(&view.sourcing.source().name) {
+        return Words::plain(format!("the mirror {name} {state}"));
+    }
+    Words::named(format!("{name} {state}"))
+}
+
 fn entity(stream: &StreamName) -> Entity {
     Entity::Stream { cluster: stream.cluster, name: Arc::clone(&stream.name) }
 }
@@ -229,7 +236,7 @@ fn origin_name<'a>(view: &SourcingView<'a>) -> &'a str {
 fn behind(world: &World, name: &SourcingName) -> Option<Words> {
     let view = name.find(world)?;
     let state = format!("is {} behind {}", count(view.behind, "message"), origin_name(&view));
-    Some(of_stream(&name.stream, state))
+    Some(of_copy(&view, &state))
 }
 
 /// Returns the cluster of an origin that works, if no working links lead there.
@@ -248,10 +255,7 @@ fn without_contact(world: &World, name: &SourcingName) -> Option<Words> {
     }
     // A source is named, because the other sources of the stream may work.
     let origin = if view.is_mirror() { "its origin" } else { origin_name(&view) };
-    Some(
-        of_stream(&name.stream, format!("receives nothing from {origin}"))
-            .about(entity(&name.stream)),
-    )
+    Some(of_copy(&view, &format!("receives nothing from {origin}")).about(entity(&name.stream)))
 }
 
 /// Returns the words for a call that has not ended, to follow the name of its app.

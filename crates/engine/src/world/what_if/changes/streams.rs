@@ -17,8 +17,8 @@ pub(super) static REPLICAS: ChangeKind = ChangeKind {
     title: "Replicas",
     caveat: |replicas| match replicas {
         1 => {
-            "With one replica, the leader waits for no follower. So an ack can arrive before a fault that \
-             would otherwise prevent it."
+            "With one replica, the leader waits for no follower, so acks come sooner. If a fault follows \
+             a publish closely, the ack can come before it."
         }
         _ => "",
     },

@@ -109,7 +109,12 @@ pub(super) fn ended<'a>(
             }
         }
         (Outcome::TimedOut { after, .. }, _) => {
-            tell!(Topic::CallTimesOut, "{} gives up after {}", me, Word::Wait(*after))
+            tell!(
+                Topic::CallTimesOut,
+                "{} gets no answer to a request within {}",
+                me,
+                Word::Wait(*after)
+            )
         }
         (Outcome::NoResponders, Call::JsPublish { .. }) => no_responders::publish(cx, subject),
         (Outcome::ConnectionLost, Call::JsPublish { .. }) => {
@@ -232,7 +237,12 @@ fn acked<'a>(
     }
     let ack = PubAck::in_answer(last)?;
     if ack.duplicate {
-        return tell!(Topic::KnownIdAcked, "{} gets the ack: the stream had {} already", me, what);
+        return tell!(
+            Topic::KnownIdAcked,
+            "{} gets the ack: the stream has seen the ID of {} before",
+            me,
+            what
+        );
     }
     if let Some(story) = duplicate::acked(cx, subject, &ack) {
         return Some(story);

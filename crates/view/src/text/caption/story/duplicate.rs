@@ -41,12 +41,11 @@ pub(super) fn acked<'a>(cx: &Context<'a>, subject: &'a str, ack: &PubAck) -> Opt
     let first = Word::Number(original(cx, &ack.stream, ack.seq)?);
     tell!(
         Topic::DuplicateAcked,
-        "{} gets the ack, but {} is stored twice: message {} is a duplicate of \
-                 message {}",
+        "{} gets the ack, but {} has been stored twice: as message {}, and now as message {}",
         Word::Me,
         Word::The(subject),
-        Word::Number(ack.seq),
-        first
+        first,
+        Word::Number(ack.seq)
     )
 }
 

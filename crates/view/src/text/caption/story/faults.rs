@@ -29,8 +29,12 @@ pub(super) fn of_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             (_, None) if cx.names().world().sim().will_start(place) => {
                 tell!(Topic::Restarts, "{} stops for a restart with its new configuration", me)
             }
-            (_, None) if is_shut_down(cx) => {
+            // A crash that is injected has no cause.
+            (_, None) if cx.event.cause.is_some() && was_stopping(cx) => {
                 tell!(Topic::ShutDown, "{} has shut down gracefully", me)
+            }
+            (..2, None) if was_stopping(cx) => {
+                tell!(Topic::ShutDown, "{} is killed before it has finished shutting down", me)
             }
             (2.., _) if affects_all_servers(cx) => {
                 if let Some(story) = gateway::loses_majority(cx) {
@@ -127,11 +131,12 @@ fn ends_restarts(cx: &Context<'_>) -> bool {
             .all(|(id, _, server)| !server.awaits_restart() && !world.sim().will_start(id))
 }
 
-/// Returns whether a server has ended because it was asked to.
-fn is_shut_down(cx: &Context<'_>) -> bool {
+/// Returns whether a server that has ended had been asked to shut down.
+fn was_stopping(cx: &Context<'_>) -> bool {
     let place = cx.event.place;
     let is_stop = |event: &world::Event| {
-        event.place == place && matches!(event.kind, EventKind::Input(NodeInput::Stop))
+        event.place == place
+            && matches!(event.kind, EventKind::Input(NodeInput::Stop | NodeInput::LameDuck))
     };
     let last_stop_or_start = || {
         cx.earlier(|event| {
@@ -144,8 +149,7 @@ fn is_shut_down(cx: &Context<'_>) -> bool {
             && matches!(event.kind, EventKind::Timer(NodeTimer::Server(Timer::Exit)))
     };
     let is_asked = cx.step.events().any(|event| is_stop(event) || is_exit(event));
-    // A crash that is injected meanwhile has no cause.
-    cx.event.cause.is_some() && (is_asked || last_stop_or_start().is_some_and(is_stop))
+    is_asked || last_stop_or_start().is_some_and(is_stop)
 }
 
 /// Returns whether the same happened to all servers of the cluster in this step.

@@ -170,7 +170,11 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
     let request = request(cx, sent, subject);
     match kind_of_reply(message) {
         Reply::Stored(ack) if ack.duplicate => {
-            tell!(Topic::ProgramKnownId, "{} gets the ack: the stream had the message already", me)
+            tell!(
+                Topic::ProgramKnownId,
+                "{} gets the ack: the stream has seen this ID before, and stores nothing",
+                me
+            )
         }
         Reply::Stored(ack) => match request.and_then(KeyChange::from_message) {
             Some(change) => change.succeeded(),

@@ -96,12 +96,7 @@ pub(super) fn removed<'a>(
         }
         (Removal::Rollup, Some(SubjectKind::Key { .. })) => match just_stored? {
             purged if purged == subject => {
-                tell!(
-                    Topic::KeyPurged,
-                    "{} is purged, and its old values are deleted: {}",
-                    key,
-                    what
-                )
+                tell!(Topic::KeyPurged, "{} is purged, which deletes {}", key, what)
             }
             purged => {
                 tell!(

@@ -135,7 +135,7 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
         Note::Duplicate { stream, seq } => {
             tell!(
                 Topic::KnownId,
-                "{} already contains this message as message {}, and does not store it again",
+                "{} remembers this ID from message {}, so it stores nothing",
                 cx.stream(stream),
                 Word::Number(*seq)
             )
