@@ -4,7 +4,7 @@ use crate::kernel::{
     ConnId, Context, Digest, EventKind, Fold, LinkSpec, Loss, ProcId, ProcState, Process,
     ProcessTypes, Ratio, Sim, Span, Stimulus, Time,
 };
-use crate::nats::protocol::{ClientOp, ServerOp};
+use crate::nats::protocol::{ClientOp, ServerInfo, ServerOp};
 use crate::nats::{Headers, Message};
 use crate::server::Frame;
 
@@ -90,7 +90,8 @@ impl Process for Node {
             Self::Server(server) => match stimulus {
                 Stimulus::Opened { conn, .. } => {
                     server.conn = Some(conn);
-                    let info = ServerOp::Info(Box::default());
+                    let info = ServerInfo { max_payload: 1 << 20, ..ServerInfo::default() };
+                    let info = ServerOp::Info(Box::new(info));
                     cx.send(conn, Frame::Server(info));
                 }
                 Stimulus::Frame { frame: Frame::Client(op), .. } => server.sent.push(op),
