@@ -148,25 +148,21 @@ pub(super) fn explain_missing(
 ) -> Option<Found<MessageCause>> {
     let store = view.best()?.stream.store();
     let key = view.key();
-    let find_removal = |is_wanted: &dyn Fn(&Placement) -> bool| {
-        let placement = world.placements(&key).find(|it| is_wanted(it));
-        match placement.and_then(|it| it.removal.as_ref()) {
-            Some(removal) => Found {
-                cause: Fate::Removed {
-                    cause: removal.cause,
-                    clause: removal_clause(world, removal),
-                },
-                moment: Some(removal.event),
-            },
-            None => Found::now(Fate::NotSeen),
-        }
+    let removal_of = |placement: Option<&Placement>| match placement
+        .and_then(|it| it.removal.as_ref())
+    {
+        Some(removal) => Found {
+            cause: Fate::Removed { cause: removal.cause, clause: removal_clause(world, removal) },
+            moment: Some(removal.event),
+        },
+        None => Found::now(Fate::NotSeen),
     };
     let fate = match &wanted {
         Wanted::Seq(seq) if store.get(*seq).is_some() => return None,
         Wanted::Seq(seq) if *seq > store.last_seq() => {
             Found::now(Fate::NotYet { last: store.last_seq() })
         }
-        Wanted::Seq(seq) => find_removal(&|it| it.id.seq == *seq),
+        Wanted::Seq(seq) => removal_of(world.placements(&key).find(|it| it.id.seq == *seq)),
         // The subject is a wildcard that matches stored messages.
         Wanted::Subject(subject)
             if store.last_of(subject).is_none() && store.pending(subject, 0) > 0 =>
@@ -190,10 +186,33 @@ pub(super) fn explain_missing(
             {
                 Found::now(Fate::OtherSubject { subject: other.to_string() })
             }
-            None => find_removal(&|it| *it.subject == **subject),
+            None => {
+                let mut on_subject = world.placements(&key).filter(|it| *it.subject == **subject);
+                match on_subject.next() {
+                    // The end of a marker is not what has removed the value.
+                    Some(last) if may_be_marker(world, last) => {
+                        let value = on_subject.next().filter(|it| !may_be_marker(world, it))?;
+                        let is_by_server = world.tracked_as(&key, last.id)?.client.is_none();
+                        let is_purged =
+                            matches!(value.removal.as_ref()?.cause, RemovalCause::Replaced(_));
+                        if !is_by_server && !is_purged {
+                            return None;
+                        }
+                        removal_of(Some(value))
+                    }
+                    last => removal_of(last),
+                }
+            }
         },
     };
     Some(fate.map(|fate| MessageCause { stream: StreamRef::from_view(world, view), wanted, fate }))
+}
+
+/// Returns whether a removed message can have been a marker: it was empty, and a key's or a server's own.
+fn may_be_marker(world: &World, placement: &Placement) -> bool {
+    let is_key = matches!(SubjectKind::parse(&placement.subject), Some(SubjectKind::Key { .. }));
+    let tracked = world.tracked_as(&placement.stream, placement.id);
+    tracked.is_some_and(|it| it.excerpt.is_empty() && (is_key || it.client.is_none()))
 }
 
 /// Returns the subject of a key or an object with `*` in place of its bucket or store: `$KV.*.key`.
@@ -210,7 +229,8 @@ pub(super) fn explain_removal_on(
     subject: &str,
 ) -> Option<Found<MessageCause>> {
     let key = view.key();
-    let on_subject = world.placements(&key).filter(|it| *it.subject == *subject);
+    let on_subject =
+        world.placements(&key).filter(|it| *it.subject == *subject && !may_be_marker(world, it));
     let removal = on_subject.filter_map(|it| it.removal.as_ref()).next()?;
     let fate = Fate::Removed { cause: removal.cause, clause: removal_clause(world, removal) };
     let wanted = Wanted::Subject(subject.to_owned());

@@ -1,7 +1,7 @@
 //! Describes what has kept a request or a message from its receiver: an outage, or a recorded loss.
 
 use windtunnel_console::capitalized;
-use windtunnel_engine::kernel::{DropReason, EventId};
+use windtunnel_engine::kernel::{DropReason, EventId, ProcState};
 use windtunnel_engine::world::results::Progress;
 use windtunnel_engine::world::{self, Absent, ClusterId, Group, StreamName, World};
 
@@ -54,6 +54,10 @@ pub(super) fn explain_recorded(
         Some(current) => {
             let current = explain(world, &current, PRESENT);
             Explanation { text: format!("{past_text} Now {}", current.text), ..current }
+        }
+        // A frozen server keeps its connections, so it can still hold up other requests.
+        None if world.servers().any(|(_, state, _)| state == ProcState::Paused) => {
+            Explanation::new(past_text)
         }
         None => Explanation::new(format!("{past_text} That problem is over.")),
     };

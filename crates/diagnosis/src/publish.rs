@@ -60,7 +60,7 @@ pub enum PublishCause {
     /// The stream has seen the message's ID.
     Duplicate { stream: StreamRef, id: String, seq: u64, window: Span },
     /// A stream with interest retention has no consumer for the subject.
-    NoInterest { stream: StreamRef, subject: String },
+    NoInterest { stream: StreamRef, subject: String, free_name: String },
     /// A stream has answered a request before the service did.
     StreamAnsweredFirst { stream: StreamRef, subject: String },
 }
@@ -112,10 +112,13 @@ impl PublishCause {
             .remedy("Let the stream send acks", stream.edit("--ack"))
             .clue(stream.info(), "Acknowledgments"),
             Self::Full { stream, limit } => says(format!(
-                "{} had reached its {}. With `discard: new`, it refuses new messages instead of \
-                 removing old ones.",
+                "{} had reached its {}. With `{}`, it refuses new messages instead of removing old ones.",
                 capitalized_name(stream),
-                limit_name(*limit)
+                limit_name(*limit),
+                match limit {
+                    Limit::MessagesPerSubject(_) => "discard_new_per_subject",
+                    _ => "discard: new",
+                }
             ))
             .clue(stream.info(), "Discard Policy"),
             Self::TooLarge { stream, size, max } => says(format!(
@@ -164,17 +167,17 @@ impl PublishCause {
             ))
             .clue(stream.info(), "Last Sequence"),
             Self::Duplicate { stream, id, seq, window } => says(format!(
-                "Nothing new is stored: message {seq} of {stream} had the ID `{id}` too, \
-                 within its `duplicate_window` of {window}."
+                "Nothing new is stored: message {seq} of {stream} had the ID `{id}` too. The stream \
+                 remembers an ID for its `duplicate_window` of {window}."
             ))
             .clue(stream.info(), "Duplicate Window"),
-            Self::NoInterest { stream, subject } => says(format!(
+            Self::NoInterest { stream, subject, free_name } => says(format!(
                 "The message is acknowledged, but not kept: {stream} uses interest retention, and has no \
                  consumer for `{subject}`."
             ))
             .remedy(
                 "Add a consumer",
-                stream.line(&["consumer", "add", &stream.name, "all", "--pull", "--defaults"]),
+                stream.line(&["consumer", "add", &stream.name, free_name, "--pull", "--defaults"]),
             )
             .clue(stream.info(), "Retention"),
             Self::StreamAnsweredFirst { stream, subject } => says(format!(
@@ -295,7 +298,10 @@ pub(super) fn explain_answer(world: &World, request: &Request) -> Option<Publish
             if is_wanted_now {
                 return None;
             }
-            return Some(PublishCause::NoInterest { stream, subject });
+            let numbered = (2..).map(|number| format!("all-{number}"));
+            let mut names = std::iter::once("all".to_owned()).chain(numbered);
+            let free_name = names.find(|name| consumers.iter().all(|it| **it.name != **name))?;
+            return Some(PublishCause::NoInterest { stream, subject, free_name });
         }
         _ => return None,
     };

@@ -220,9 +220,13 @@ fn a_question_from_the_audience_gets_its_whole_answer() {
             let leader = world.streams().iter().find_map(StreamView::leader);
             let Some(leader) = leader.map(|leader| world.name(leader).to_owned()) else { continue };
             learner.dispatch(PlayerCommand::ApplyInput(CRASH.at(leader)));
-            for stream in learner.player.world().streams() {
-                let up = stream.replicas.iter().filter(|copy| copy.state == ProcState::Up).count();
-                let can_elect = up * 2 > stream.replicas.len();
+            let world = learner.player.world();
+            for stream in world.streams() {
+                let up = || stream.replicas.iter().filter(|copy| copy.state == ProcState::Up);
+                let can_elect = up().any(|candidate| {
+                    let voters = up().filter(|it| !world.is_cut_off(candidate.server, it.server));
+                    voters.count() * 2 > stream.replicas.len()
+                });
                 assert_eq!(stream.leader().is_some(), can_elect, "{name}, step {}", step + 1);
             }
             learner.dispatch(PlayerCommand::NextPart);

@@ -232,6 +232,17 @@ impl RequestContext<'_> {
             Reason::Late { waited, took: None } => says(format!(
                 "The caller gave up after {waited}, while the request or its answer was still on its way."
             )),
+            Reason::NoInterestYet { server }
+                if world
+                    .stream_for_subject(cluster, subject)
+                    .is_some_and(|it| it.jetstream != world.jetstream_of(*server)) =>
+            {
+                says(format!(
+                    "No stream in {} listens to `{subject}`, and its server knew of no receiver in another \
+                     region.",
+                    world.cluster_name(*server)
+                ))
+            }
             Reason::NoInterestYet { server } => says(format!(
                 "{} knew of no receiver for `{subject}` at that time. After a start, an election or a \
                  repaired link, servers take a moment to tell each other.",
@@ -241,6 +252,10 @@ impl RequestContext<'_> {
             Reason::Stranded { .. } if subject.contains(".CONSUMER.MSG.NEXT.") => return None,
             Reason::Stranded { progress, at, slow_disk } => {
                 let mut explanation = outage::describe_stranded(*progress, world.name(*at));
+                // A call can consist of several requests.
+                if matches!(Addressee::parse(subject), (_, Addressee::Api(_))) {
+                    explanation.text.push_str(&format!(" Its subject was `{subject}`."));
+                }
                 if let Some(server) = slow_disk {
                     explanation
                         .text

@@ -93,10 +93,15 @@ impl AtConsumer<'_> {
             }
             MessageStatus::GivenUp => {
                 let has_nak = deliveries.is_some_and(|it| it.nak.is_some());
+                let count = deliveries.and_then(|it| i64::try_from(it.count).ok());
+                let limit = if count == Some(config.max_deliver) {
+                    format!("has reached the `max_deliver` of {}", config.max_deliver)
+                } else {
+                    "the `max_deliver` of that time allowed no further delivery".to_owned()
+                };
                 return format!(
-                    "Given up: it was not acknowledged, and has reached the `max_deliver` of {}. The \
-                     consumer never delivers it again.{}",
-                    config.max_deliver,
+                    "Given up: it was not acknowledged, and {limit}. The consumer never delivers it \
+                     again.{}",
                     if has_nak { " Its last delivery was answered with a NAK." } else { "" }
                 );
             }
@@ -176,7 +181,7 @@ impl AtConsumer<'_> {
             }
             Some(Hold::MaxAckPending(max)) => format!(
                 "the consumer has reached its `max_ack_pending` of {max}. It delivers no new message \
-                 until an earlier one is acknowledged."
+                 until fewer messages than that wait for an ack."
             ),
             Some(Hold::NoSubscriber) if has_inbox(self.config) => {
                 "no app is subscribed to this consumer now.".to_owned()
@@ -287,6 +292,8 @@ impl AtConsumer<'_> {
         let backoff = &self.config.backoff;
         // The second delivery has followed the first wait of the `backoff`.
         let step = usize::try_from(deliveries.count.saturating_sub(2)).unwrap_or(usize::MAX);
+        let log = self.world.consumer_log(self.stream.key(), self.view.name);
+        let has_changed_ack_wait = log.is_some_and(|log| log.has_changed_ack_wait);
         let why = match (deliveries.again?, backoff.get(step).or(backoff.last())) {
             (Redelivery::Nak, _)
                 if let Some(delay) = deliveries.earlier_nak.filter(|it| *it > Span::ZERO) =>
@@ -297,6 +304,9 @@ impl AtConsumer<'_> {
             (Redelivery::Nak, Some(_)) => {
                 "of a NAK without a delay. The `backoff` applies only when no answer comes"
                     .to_owned()
+            }
+            (Redelivery::AckWait, _) if has_changed_ack_wait => {
+                "no ack came within the ack wait that applied then".to_owned()
             }
             (Redelivery::AckWait, Some(wait)) => format!(
                 "no ack came within {}. This time is set by the `backoff`, which replaces the `ack_wait`",

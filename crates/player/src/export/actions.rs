@@ -10,8 +10,8 @@ use windtunnel_engine::world::what_if::Run;
 use windtunnel_engine::world::{ClusterId, Input, Role, TopologyError, World};
 use windtunnel_lesson::is_allowed_in_setup;
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::events::routine::busy_apps;
 use windtunnel_view::model::Caption;
+use windtunnel_view::query::busy::busy_apps;
 use windtunnel_view::query::calls::is_lookup;
 use windtunnel_view::text::caption::{Story, Topic, describe_input};
 

@@ -9,7 +9,7 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::forecast::Forecast;
 use windtunnel_view::base::names::Names;
 use windtunnel_view::base::traffic_class::Class;
-use windtunnel_view::events::routine::is_busy;
+use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::causes::causes;
 use windtunnel_view::query::pending::{Due, Pending, pending};
 

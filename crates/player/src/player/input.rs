@@ -9,7 +9,7 @@ use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::Press;
 use windtunnel_view::actions::add_app::new_app;
 use windtunnel_view::base::entity::Entity;
-use windtunnel_view::events::routine::busy_apps;
+use windtunnel_view::query::busy::busy_apps;
 
 use super::Player;
 use super::command::Request;

@@ -3,7 +3,7 @@
 
 use windtunnel_lesson::WaitReason;
 use windtunnel_view::Pace;
-use windtunnel_view::events::routine::is_busy;
+use windtunnel_view::query::busy::is_busy;
 
 use super::Player;
 use super::command::LessonCommand;

@@ -7,8 +7,9 @@ use windtunnel_engine::kernel::{BranchId, EventId, EventKind, LoggedInput, Span}
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, Input, Note};
 use windtunnel_view::base::names::Names;
-use windtunnel_view::events::routine::{is_busy, is_retry, is_routine};
+use windtunnel_view::events::routine::{is_retry, is_routine};
 use windtunnel_view::events::step_index::Hop;
+use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::causes::causes;
 use windtunnel_view::text::caption::{self, MIN_NEWS_WEIGHT, Role, Story};
 

@@ -1,4 +1,4 @@
-//! The work of a what-if, in slices: the run is studied once, then repeated, settled, and opened for the stage.
+//! The work of a what-if, in slices: the run is studied, repeated, settled, and opened for the stage.
 
 use std::cell::Cell;
 use std::rc::Rc;

@@ -189,7 +189,7 @@ impl WhatIf {
         }
     }
 
-    /// Returns the names and the results of both runs, each when it had settled: the original, then the changed one.
+    /// Returns the names and the results of both settled runs: the original, then the changed one.
     pub fn results(&self) -> Option<[(&str, &Results); 2]> {
         self.pair.as_ref().map(Pair::results)
     }

@@ -2,36 +2,12 @@
 //! replace the result of the user's action in the caption.
 
 use windtunnel_engine::client::user_program::{ProgramInput, ProgramNote};
-use windtunnel_engine::client::{self, Answer, Behaviour, Call, KvAppEvent, OpId};
-use windtunnel_engine::kernel::{EventKind, ProcId, ProcState};
+use windtunnel_engine::client::{self, Answer, Call, KvAppEvent, OpId};
+use windtunnel_engine::kernel::{EventKind, ProcId};
 use windtunnel_engine::server::{self, ConsumerNote, Removal, SourcingNote};
 use windtunnel_engine::world::{Event, NodeInput, Note, World};
 
 use super::kinds::went_wrong;
-
-/// Returns the applications that act again and again without being asked, such as a publisher.
-pub fn busy_apps(world: &World) -> impl Iterator<Item = ProcId> {
-    let apps = world.clients().filter_map(|(process, state, client)| {
-        let behaviour = client.app()?.behaviour();
-        let acts_by_itself = match &**behaviour {
-            Behaviour::Publisher(_) => true,
-            Behaviour::Kv(_) => behaviour.kind() != "config",
-            Behaviour::Worker(_) | Behaviour::Subscriber(_) => false,
-        };
-        let is_running =
-            !matches!(client.activity()?, client::Activity::Off | client::Activity::Done);
-        (acts_by_itself && is_running && state == ProcState::Up).then_some(process)
-    });
-    let programs = world.programs().filter_map(|(process, state, program)| {
-        (state == ProcState::Up && program.is_busy(world.now())).then_some(process)
-    });
-    apps.chain(programs)
-}
-
-/// Returns whether any application acts repeatedly without being asked (see [`busy_apps`]).
-pub fn is_busy(world: &World) -> bool {
-    busy_apps(world).next().is_some()
-}
 
 /// Returns whether a publisher's call repeats the one before it, which has failed.
 pub fn is_retry(world: &World, by: ProcId, op: OpId) -> bool {

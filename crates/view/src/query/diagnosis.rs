@@ -2,7 +2,7 @@
 
 use windtunnel_diagnosis::{self as diagnosis, Diagnosis, Ending};
 use windtunnel_engine::client::user_program::ProgramNote;
-use windtunnel_engine::client::{self, Activity, Client, Outcome};
+use windtunnel_engine::client::{self, Activity, Client, OpId, Outcome};
 use windtunnel_engine::kernel::{EventId, ProcId, ProcState};
 use windtunnel_engine::server;
 use windtunnel_engine::world::results::Request;
@@ -65,7 +65,8 @@ pub fn of_event(world: &World, event: EventId, until: u64, ending: Ending) -> Op
             let is_empty =
                 matches!(&**outcome, Outcome::Fetched { messages, .. } if messages.is_empty());
             let ending = if is_empty && !is_own { Ending::Failed } else { ending };
-            diagnosis::diagnose_call(world, event.place, 0..until, ending)
+            let first = first_position_of_call(world, event.place, *op).unwrap_or(until);
+            diagnosis::diagnose_call(world, event.place, first..until, ending)
         }
         Note::Server(server::Note::Rejected { .. }) => {
             let sender = causes(names, event.id).find(|it| world.server(it.place).is_none())?;
@@ -79,6 +80,18 @@ pub fn of_event(world: &World, event: EventId, until: u64, ending: Ending) -> Op
         _ => None,
     };
     found.filter(|found| !found.cause.is_idle())
+}
+
+/// Returns the position of the first request or subscription of the call that an operation belongs to. What
+/// the app has sent before must not explain that call.
+fn first_position_of_call(world: &World, app: ProcId, op: OpId) -> Option<u64> {
+    let client = world.client(app)?;
+    let outermost = std::iter::successors(client.op(op), |op| client.op(op.part_of?)).last()?;
+    let traffic = world.traffic_of(app)?;
+    let requests = traffic.requests.iter().map(|it| it.sent);
+    let subscriptions = traffic.subscriptions.iter().map(|it| it.since);
+    let sent = requests.chain(subscriptions).chain(traffic.published.as_ref().map(|it| it.sent));
+    sent.filter(|moment| moment.at >= outermost.started).map(|moment| moment.position).min()
 }
 
 /// Returns why a program's last fragment has failed, is waiting, or has ended without the intended effect.

@@ -3,6 +3,7 @@
 pub(crate) mod activity;
 pub(crate) mod app_streams;
 pub mod bucket;
+pub mod busy;
 pub mod calls;
 pub mod causes;
 pub mod diagnosis;

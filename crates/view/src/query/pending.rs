@@ -13,7 +13,7 @@ use windtunnel_engine::world::{StreamName, StreamView, World};
 
 use super::promotion::Promoted;
 use super::stream_content::{get, last_seq};
-use crate::events::routine::{busy_apps, is_busy};
+use crate::query::busy::{busy_apps, is_busy};
 
 /// The longest wait that counts as soon.
 pub const MAX_SHORT_WAIT: Span = Span::secs(60);

@@ -97,7 +97,7 @@ impl ConsumerName {
 impl SourcingName {
     /// Returns the mirror or source, if its stream has a leader.
     pub fn find<'a>(&self, world: &'a World) -> Option<SourcingView<'a>> {
-        world.sourcings().into_iter().find(|view| Self::from_view(view) == *self)
+        current_sourcings(world).find(|view| Self::from_view(view) == *self)
     }
 
     fn from_view(view: &SourcingView<'_>) -> Self {
@@ -112,13 +112,20 @@ impl World {
         let mut work = Vec::new();
         work.extend(self.clients().filter_map(|(app, state, it)| of_app(self, app, state, it)));
         work.extend(self.streams().iter().filter_map(|stream| of_stream(self, stream)));
-        work.extend(self.sourcings().iter().filter_map(|sourcing| of_sourcing(self, sourcing)));
+        work.extend(current_sourcings(self).filter_map(|sourcing| of_sourcing(self, &sourcing)));
         for consumer in self.consumers().iter().filter(|consumer| !consumer.is_hidden()) {
             add_of_consumer(self, consumer, &mut work);
         }
         work.extend(self.topology().cluster_ids().filter_map(|cluster| of_cluster(self, cluster)));
         work
     }
+}
+
+/// Returns the mirrors and sources, without those of a replaced leader that still believes that it leads.
+fn current_sourcings(world: &World) -> impl Iterator<Item = SourcingView<'_>> {
+    world.sourcings().into_iter().filter(|view| {
+        world.stream(view.cluster, view.stream).and_then(|it| it.leader()) == Some(view.server)
+    })
 }
 
 fn of_app(world: &World, app: ProcId, state: ProcState, client: &Client) -> Option<Unfinished> {

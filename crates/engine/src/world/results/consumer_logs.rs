@@ -85,6 +85,8 @@ pub struct ConsumerLog {
     pub config: Arc<ConsumerConfig>,
     /// True if an update has changed its filters.
     pub has_changed_filters: bool,
+    /// True if an update has changed its `ack_wait` or `backoff`.
+    pub has_changed_ack_wait: bool,
     /// Its `inactive_threshold`, if that has passed.
     pub expired_after: Option<Span>,
     /// The event that has deleted it.
@@ -271,6 +273,8 @@ impl ConsumerLogs {
         if let Some(log) = self.get_mut(key).filter(|log| log.created >= consumer.created()) {
             if log.created == consumer.created() {
                 log.has_changed_filters |= !log.config.filters().eq(config.filters());
+                log.has_changed_ack_wait |=
+                    log.config.ack_wait != config.ack_wait || log.config.backoff != config.backoff;
                 log.config = config;
             }
             return;
@@ -282,6 +286,7 @@ impl ConsumerLogs {
             created: consumer.created(),
             config,
             has_changed_filters: false,
+            has_changed_ack_wait: false,
             expired_after: None,
             deletion: None,
             detailed_from: consumer.restored_until(),

@@ -11,8 +11,8 @@ use std::task::Poll;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_view::base::format::count;
-use windtunnel_view::events::routine::is_busy;
 use windtunnel_view::model::{Busy, ViewModel};
+use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::pending::{Due, MAX_SHORT_WAIT};
 use windtunnel_view::text::caption::{MIN_SHOWN_WEIGHT, StoryKind};
 

@@ -92,15 +92,22 @@ fn a_copy_behind_a_dark_hub_is_not_waited_for() {
 #[test]
 fn play_lets_the_time_pass_even_if_there_is_nothing_to_tell() {
     let mut player = player();
+    run(&mut player, &["consumer add ORDERS c --pull --defaults", "consumer pause ORDERS c 2m -f"]);
+    let playback = player.view_model().playback;
+    let before = player.world().now();
+    assert!(!playback.at_rest, "{:?}", playback.outlook);
+    player.dispatch(PlayerCommand::Play);
+    watch(&mut player);
+    assert!(player.world().now() > before + Span::secs(1), "{:?}", playback.outlook);
+}
+
+#[test]
+fn playback_rests_while_a_worker_is_blocked_and_names_the_cause() {
+    let mut player = player();
     run(&mut player, &["app add worker --set stream=MISSING"]);
-    for _ in 0..2 {
-        let outlook = player.view_model().playback.outlook;
-        let before = player.world().now();
-        assert!(outlook.as_ref().is_some_and(|text| text.contains("MISSING")), "{outlook:?}");
-        player.dispatch(PlayerCommand::Play);
-        watch(&mut player);
-        assert!(player.world().now() > before + Span::secs(1), "{outlook:?}");
-    }
+    let playback = player.view_model().playback;
+    assert!(playback.at_rest);
+    assert!(playback.outlook.is_some_and(|text| text.contains("MISSING")));
 }
 
 #[test]

@@ -12,7 +12,7 @@ use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Event, EventKind, NodeTimer, Note};
 use windtunnel_lesson::{WaitReason, playground};
 use windtunnel_view::Pace;
-use windtunnel_view::events::routine::is_busy;
+use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::pending::{Awaited, Due, Pending};
 use windtunnel_view::text::caption::Topic;
 
@@ -228,6 +228,8 @@ fn visit_all(seeds: Range<u64>) {
 #[test]
 fn visitors_are_told_the_truth_about_what_is_to_come() {
     visit_all(0..10);
+    // A mirror has two leaders, one of which is paused.
+    visit_all(2408..2409);
 }
 
 #[test]

@@ -89,7 +89,7 @@ fn failed_publishes_and_a_missing_leader_are_measured_apart_and_named() {
     let mut world = world(FirstAck::Arrives);
     world.try_apply_input(&LOSE_ACK.at("checkout")).unwrap();
     publish(&mut world);
-    assert_eq!(times(&world), ["0 s", "checkout: 5 s"]);
+    assert_eq!(times(&world), ["0 s", "checkout: at least 5 s"]);
     let headline = runs(&[("", &world)]).headline().unwrap();
     assert_eq!(headline, "0 messages lost, 0 stored twice, 1 stored without an ack");
     for server in ["us-east/n1", "us-east/n2", "us-east/n3"] {

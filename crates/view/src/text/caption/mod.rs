@@ -34,10 +34,10 @@ use windtunnel_engine::world::{Event, Note};
 
 use crate::base::names::Names;
 use crate::events::kinds;
-use crate::events::routine::busy_apps;
 use crate::events::step_index::Hop;
 use crate::model::Caption;
 use crate::model::caption_builder::CaptionBuilder;
+use crate::query::busy::busy_apps;
 
 pub(crate) use api_name::api_name;
 pub(crate) use input::describe_call;

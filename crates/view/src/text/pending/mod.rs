@@ -12,7 +12,7 @@ use windtunnel_engine::world::{StreamName, World};
 use crate::base::entity::Entity;
 use crate::base::format::{list, time_left};
 use crate::base::names::Names;
-use crate::events::routine::busy_apps;
+use crate::query::busy::busy_apps;
 use crate::query::diagnosis;
 use crate::query::pending::{Awaited, Due, Pending};
 use crate::query::stream_content::{get, is_tombstone};

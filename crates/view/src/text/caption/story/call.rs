@@ -50,6 +50,14 @@ impl<'a> AppCall<'a> {
         part_of.map_or(self, |(id, op)| Self { id, op, ..self }.outermost())
     }
 
+    /// Returns whether a step of this call has sent chunks to a subject.
+    pub(super) fn has_uploaded_to(self, subject: &str) -> bool {
+        self.client.ops().any(|(_, step)| {
+            step.part_of == Some(self.id)
+                && matches!(&*step.call, Call::Upload(upload) if *upload.subject == *subject)
+        })
+    }
+
     /// Returns whether the application made this call by itself, and its previous call was a publish that
     /// failed.
     pub(super) fn follows_failure(self) -> bool {

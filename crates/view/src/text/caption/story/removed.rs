@@ -154,10 +154,17 @@ pub(super) fn removed<'a>(
         }
         (Removal::Consumed, _) => tell!(Topic::Consumed, "{} deletes {}", name, what),
         (Removal::Purged, Some(SubjectKind::Chunk { .. })) => {
-            let Call::Object(object) = &*AppCall::from_cause(cx)?.outermost().op.call else {
-                return None;
-            };
+            let app_call = AppCall::from_cause(cx)?.outermost();
+            let Call::Object(object) = &*app_call.op.call else { return None };
             let object = Word::Code(&object.name);
+            if app_call.has_uploaded_to(subject) {
+                return tell!(
+                    Topic::ChunksRemoved,
+                    "{} deletes the chunks of this failed upload of {}",
+                    name,
+                    object
+                );
+            }
             tell!(Topic::ChunksRemoved, "{} deletes the old chunks of {}", name, object)
         }
         (Removal::Deleted | Removal::Purged, _) => {
