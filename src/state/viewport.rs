@@ -31,6 +31,12 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
         if let Some(body) = document().body() {
             let bottom = format!("{}px", stage.get_bounding_client_rect().bottom());
             let _ = web_sys::HtmlElement::style(&body).set_property("--stage-bottom", &bottom);
+            // A long caption grows, and the menu of the playback bar opens above it.
+            if let Some(caption) = document().query_selector(".caption").ok().flatten() {
+                let height = format!("{}px", caption.get_bounding_client_rect().height());
+                let _ = web_sys::HtmlElement::style(&body)
+                    .set_property("--shown-caption-height", &height);
+            }
         }
         if let Some(diagram) = diagram.get_untracked() {
             hints.diagram_width = f64::from(diagram.client_width());

@@ -156,7 +156,7 @@ test("a run stops or breaks at a moment that is chosen in advance", async ({ pag
     expect(said.length, said.join("\n")).toBeLessThanOrEqual(3);
     await expect(cells(page)).toHaveCount(0);
     await pressUntil(page, /cannot tell whether the order was stored/, { key: "ArrowRight" });
-    await pressUntil(page, /is stored, although checkout never got an ack/, { key: "ArrowRight", most: 2 });
+    await pressUntil(page, /although checkout gave up without an ack/, { key: "ArrowRight", most: 2 });
     await expect(page.locator(".server.crowned:not(.down)")).toHaveCount(1);
     await expect(cells(page), "the order is stored, although there was no ack").toHaveCount(1);
     await pressUntil(page, /The ack arrives too late/, { key: "ArrowRight", most: 2 });

@@ -29,7 +29,7 @@ pub enum SourcingCause {
     Counted {
         stream: StreamRef,
         origin: StreamRef,
-        tally: Tally,
+        tally: Box<Tally>,
         is_trouble: bool,
         next: Option<Remedy>,
     },
@@ -240,7 +240,8 @@ pub(super) fn explain_no_copy(
         return None;
     }
     let filters = filters(source);
-    let tally = Tally::new(world, origin_view, StreamReader::Copy { stream: view, source });
+    let tally =
+        Box::new(Tally::new(world, origin_view, StreamReader::Copy { stream: view, source }));
     if is_trouble {
         return Some(SourcingCause::Counted { stream, origin, tally, is_trouble, next: None });
     }
