@@ -14,6 +14,7 @@ use windtunnel_view::panels::results::{Figure, Listing, Runs, SAME_MESSAGE, Targ
 
 use crate::browser::dom::query;
 use crate::state::handle::PlayerHandle;
+use crate::state::panels::Panels;
 use crate::widgets::translation::{phrase, replaced};
 use chart::Charts;
 use listing::ListingPanel;
@@ -125,6 +126,14 @@ pub(crate) fn ResultsTab() -> impl IntoView {
         },
         false,
     );
+    let count_to_list = expect_context::<Panels>().count_to_list;
+    Effect::new(move |_| {
+        let Some(count) = count_to_list.get() else { return };
+        count_to_list.set(None);
+        update();
+        let runs = runs.get_untracked();
+        tab.open(runs.list(runs.on_stage, Figure::Count(count)), "results".to_owned());
+    });
     let headline = Memo::new(move |_| tab.runs.read().headline());
     let note = Memo::new(move |_| tab.runs.read().headline_note());
     let headline = move || {
@@ -153,7 +162,7 @@ pub(crate) fn ResultsTab() -> impl IntoView {
         })
     };
     view! {
-        <div class="results" data-testid="results">
+        <div class="results" id="results" tabindex="-1" data-testid="results">
             {replaced(headline)}
             <div class="results__counts">
                 {tables}

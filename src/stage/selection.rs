@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use web_sys::{Element, Event, FocusEvent, KeyboardEvent, MouseEvent};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::ClusterId;
+use windtunnel_engine::world::results::Count;
 use windtunnel_player::PlayerCommand;
 use windtunnel_view::Entity;
 use windtunnel_view::model::{Point, Rect, Stage as Picture};
@@ -14,6 +15,7 @@ use crate::browser::dom::{closest, entity_of};
 use crate::browser::screen::Screen;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
+use crate::state::panels::Panels;
 use crate::widgets::definition::ONLY_EXPLAINED;
 
 /// The handlers of clicks, keys and the focus.
@@ -23,6 +25,7 @@ pub(super) struct Selection {
     pub(super) here: RwSignal<String>,
     player: PlayerHandle,
     overlays: Overlays,
+    panels: Panels,
     screen: Screen,
     zoom: Zoom,
 }
@@ -33,6 +36,7 @@ impl Selection {
             here: RwSignal::new(String::new()),
             player: expect_context(),
             overlays: expect_context(),
+            panels: expect_context(),
             screen: expect_context(),
             zoom,
         }
@@ -42,6 +46,9 @@ impl Selection {
     pub(super) fn on_click(self, event: &MouseEvent) {
         if let Some(command) = button_command(event) {
             return self.run(command);
+        }
+        if let Some(count) = badge_count(event) {
+            return self.panels.list_messages(count);
         }
         if closest(event, ONLY_EXPLAINED).is_some() {
             return;
@@ -93,6 +100,8 @@ impl Selection {
             "Enter" | " " => {
                 if let Some(command) = button_command(event) {
                     self.run(command);
+                } else if let Some(count) = badge_count(event) {
+                    self.panels.list_messages(count);
                 } else if let Some((entity, _)) = hit(event) {
                     self.player.select(Some(entity));
                 } else {
@@ -173,6 +182,11 @@ fn button_command(event: &Event) -> Option<PlayerCommand> {
     }
     let process = button.get_attribute("data-press")?.parse().ok()?;
     Some(PlayerCommand::Publish(ProcId(process)))
+}
+
+/// Returns the kind of harm whose badge an event has hit.
+fn badge_count(event: &Event) -> Option<Count> {
+    Count::from_name(&closest(event, "[data-harm]")?.get_attribute("data-harm")?)
 }
 
 /// Returns the thing to which an element with the focus belongs.

@@ -1,6 +1,7 @@
 //! The panels of the page that open and close: the drawer with its tabs, and the dialogs.
 
 use leptos::prelude::*;
+use windtunnel_engine::world::results::Count;
 use windtunnel_player::drawer::{DrawerTab, OpenPanels};
 
 /// The width of the drawer until the user changes it, in percent of the window's.
@@ -21,6 +22,8 @@ pub(crate) struct Panels {
     pub(crate) text: RwSignal<bool>,
     /// True if a talk shows the inspector.
     pub(crate) inspector: RwSignal<bool>,
+    /// The count whose messages *Results* is asked to list.
+    pub(crate) count_to_list: RwSignal<Option<Count>>,
     // The dialogs.
     pub(crate) help: RwSignal<bool>,
     pub(crate) share: RwSignal<bool>,
@@ -42,6 +45,7 @@ impl Panels {
             width: RwSignal::new(DEFAULT_WIDTH),
             text: RwSignal::new(false),
             inspector: RwSignal::new(false),
+            count_to_list: RwSignal::new(None),
             help: RwSignal::new(false),
             share: RwSignal::new(false),
             lessons: RwSignal::new(false),
@@ -56,6 +60,12 @@ impl Panels {
     /// Opens the drawer on a tab.
     pub(crate) fn show_tab(self, tab: DrawerTab) {
         self.tab.set(Some(tab));
+    }
+
+    /// Opens *Results* on the messages of a count.
+    pub(crate) fn list_messages(self, count: Count) {
+        self.count_to_list.set(Some(count));
+        self.show_tab(DrawerTab::Results);
     }
 
     /// Opens the drawer on a tab, or closes it if it shows that tab.

@@ -40,6 +40,13 @@ test("the results of a demonstration lead to its messages and its moments", { ta
     await expect(button(page, "Acknowledged: 2")).toBeVisible();
   });
 
+  await test.step("the badge on the stage lists the same messages, also from the keyboard", async () => {
+    await button(page, "Close the list").click();
+    await page.getByRole("tab", { name: "Results" }).click();
+    await page.getByRole("button", { name: /^us-east: 1 stored twice/ }).press("Enter");
+    await expect(page.getByRole("region", { name: "Stored twice" })).toBeVisible();
+  });
+
   await test.step("a chart has a table and a CSV file, and a click on it moves the cursor", async () => {
     await button(page, "Close the list").click();
     const [download] = await Promise.all([

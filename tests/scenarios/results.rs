@@ -157,7 +157,7 @@ fn a_message_in_the_logs_of_followers_is_not_lost() {
 }
 
 #[test]
-fn a_message_is_processed_twice_when_two_of_its_deliveries_are_acknowledged() {
+fn a_message_is_done_twice_when_two_of_its_deliveries_are_acknowledged() {
     let (mut cluster, wire) = with_wire(r#""retention":"workqueue""#);
     cluster.client(APP).create_consumer("S", "c");
     cluster.wire(wire).exchange("PUB s.x _INBOX.1 1\r\na\r\n");
@@ -174,7 +174,7 @@ fn a_message_is_processed_twice_when_two_of_its_deliveries_are_acknowledged() {
     }
     assert_eq!(
         counts(&cluster),
-        [(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1), (ProcessedTwice, 1)]
+        [(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1), (DoneTwice, 1)]
     );
     assert_eq!(cluster.world.results().peak(Measure::Backlog), Some(1.0));
 }

@@ -109,7 +109,7 @@ fn every_world_of_the_swarm_survives_its_faults() {
             Count::StoredAnyway,
             Count::StoredTwice,
             Count::DeliveredAgain,
-            Count::ProcessedTwice,
+            Count::DoneTwice,
         ],
     );
     let count = seeds.len();

@@ -145,9 +145,11 @@ fn inspector_stage_and_results_agree_with_a_recount() {
             .iter()
             .find(|stream_row| stream_row.name.text == "ORDERS")
             .unwrap();
+        let badges = model.stage.clusters.iter().flat_map(|cluster| &cluster.harm);
+        let lost = badges.filter(|badge| badge.count == Count::Lost);
         assert_count(
             Count::Lost,
-            stream_row.badge.as_ref().map_or(0, |badge| number(&badge.label.text)),
+            lost.map(|badge| number(&badge.pill.label.text)).sum(),
             "the stage",
         );
         let differing = stream_row.a11y.split(", ").find(|part| part.contains(" differ"));

@@ -268,9 +268,9 @@ fn the_results_show_the_point_of_each_demonstration() {
         &[(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1)],
         &[(Published, 7), (Acknowledged, 7), (Lost, 3)],
         &[(Published, 2), (Acknowledged, 1), (Unanswered, 1)],
-        &[(Published, 8), (Acknowledged, 7), (Rejected, 1)],
+        &[(Published, 8), (Acknowledged, 7), (Rejected, 1), (RemovedUnread, 1)],
         &[(Published, 6), (Acknowledged, 2), (Rejected, 4)],
-        &[(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1)],
+        &[(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1), (GivenUp, 1)],
         &[(Published, 4), (Acknowledged, 4), (Undone, 1), (DeliveredAgain, 1)],
     ];
     let mut wrong = Vec::new();

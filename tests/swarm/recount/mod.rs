@@ -221,9 +221,7 @@ impl Recount {
             if let Some(is_again) = work.is_delivered_again(payload) {
                 record_verdict(Count::DeliveredAgain, is_again);
             }
-            if let Some(is_twice) = work.is_processed_twice(payload) {
-                record_verdict(Count::ProcessedTwice, is_twice);
-            }
+            record_verdict(Count::DoneTwice, work.is_done_twice(payload));
             let Some(&answer) = reports.answers.get(payload) else { continue };
             for count in [Count::Acknowledged, Count::Rejected, Count::Unanswered] {
                 record_verdict(count, count == answer);

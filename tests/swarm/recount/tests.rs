@@ -10,7 +10,7 @@ use crate::cluster::{APP, Cluster, one_cluster};
 
 /// A worker that resumes finishes its task before it notices that its server went away.
 #[test]
-fn an_ack_written_to_a_closed_connection_does_not_count() {
+fn work_counts_although_its_ack_is_written_to_a_closed_connection() {
     let mut cluster = Cluster::start(one_cluster(1, 1, &[APP, "worker"])).stream("S", "");
     let worker = Worker { stream: "S".into(), processing: Span::secs(2), ..Worker::default() };
     cluster.apply_input(&Input::SetBehaviour {
@@ -36,5 +36,5 @@ fn an_ack_written_to_a_closed_connection_does_not_count() {
     assert_eq!(finished, 2);
     let recount = super::check(&cluster.world, super::Loss::Forbidden);
     assert_eq!(recount.count(Count::DeliveredAgain), 1);
-    assert_eq!(recount.count(Count::ProcessedTwice), 0);
+    assert_eq!(recount.count(Count::DoneTwice), 1);
 }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::client::{self, Answer, Delivery};
-use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::protocol::ServerOp;
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::{EventKind, Note, World};
@@ -20,10 +19,10 @@ pub(super) struct Work {
     received_again: BTreeSet<String>,
     /// The payloads that a server sent as a redelivery. Not all of them arrive.
     sent_again: BTreeSet<String>,
-    /// The number of times that each job was finished with an ack that was sent or buffered.
+    /// The number of times that each job was finished, whether or not its ack was sent.
     finished: BTreeMap<Job, usize>,
-    /// The payloads that a worker finished without a connection, and never got to acknowledge.
-    unreported: BTreeSet<String>,
+    /// The jobs at whose end a worker has crashed.
+    crashed: BTreeSet<Job>,
 }
 
 impl Work {
@@ -31,10 +30,6 @@ impl Work {
         let mut work = Self::default();
         let mut in_flight = BTreeMap::new();
         let mut held = BTreeMap::new();
-        // For each client without a connection, what it has finished since.
-        let mut offline: BTreeMap<ProcId, Vec<String>> = BTreeMap::new();
-        // The connection of each client. One that is paused learns only later that it has closed.
-        let mut open = BTreeMap::new();
         for event in world.sim().trace().iter() {
             match &event.kind {
                 EventKind::Sent { frame: Frame::Server(ServerOp::Msg { message, .. }), .. } => {
@@ -52,36 +47,19 @@ impl Work {
                     task,
                     answer: Answer::Ack,
                 })) => {
-                    if !open.contains_key(&event.place) && !offline.contains_key(&event.place) {
-                        // An ack that is written to a closed connection is neither sent nor buffered.
-                        continue;
-                    }
-                    let payload = &held[&(event.place, task.seq)];
-                    let job = (task.consumer.to_string(), payload.clone());
+                    let job = (task.consumer.to_string(), held[&(event.place, task.seq)].clone());
                     *work.finished.entry(job).or_default() += 1;
-                    if let Some(unsent) = offline.get_mut(&event.place) {
-                        unsent.push(payload.clone());
-                    }
                 }
-                EventKind::Note(Note::Client(client::Note::Disconnected { .. })) => {
-                    offline.entry(event.place).or_default();
-                }
-                EventKind::Note(Note::Client(client::Note::Connected { .. })) => {
-                    offline.remove(&event.place);
-                }
-                EventKind::Opened { conn, .. } => {
-                    open.insert(event.place, conn);
-                }
-                EventKind::Closed { conn, .. } if open.get(&event.place) == Some(&conn) => {
-                    open.remove(&event.place);
-                }
-                EventKind::Crashed { .. } => {
-                    work.unreported.extend(offline.remove(&event.place).into_iter().flatten());
+                EventKind::Note(Note::Client(client::Note::WorkerCrashes { tasks })) => {
+                    let task = &tasks[0];
+                    work.crashed.insert((
+                        task.consumer.to_string(),
+                        held[&(event.place, task.seq)].clone(),
+                    ));
                 }
                 _ => {}
             }
         }
-        work.unreported.extend(offline.into_values().flatten());
         work
     }
 
@@ -91,10 +69,9 @@ impl Work {
         (is_received || !self.sent_again.contains(payload)).then_some(is_received)
     }
 
-    /// Returns whether the workers of a consumer finished a message twice; `None` if only the workers can
-    /// know, because an ack was never sent.
-    pub(super) fn is_processed_twice(&self, payload: &str) -> Option<bool> {
-        let is_twice = self.finished.iter().any(|((_, own), times)| own == payload && *times > 1);
-        (!is_twice || !self.unreported.contains(payload)).then_some(is_twice)
+    /// Returns whether the workers of a consumer finished a message twice.
+    pub(super) fn is_done_twice(&self, payload: &str) -> bool {
+        let mut jobs = self.finished.iter().filter(|((_, own), _)| own == payload);
+        jobs.any(|(job, times)| *times > 1 || self.crashed.contains(job))
     }
 }

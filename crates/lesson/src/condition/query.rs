@@ -45,8 +45,7 @@ impl Query {
             ("elapsed", _) => Err("elapsed stands alone: elapsed >= 5s".to_owned()),
             ("results", words) => {
                 let wanted = words.join(" ");
-                let found = Count::ALL.into_iter().find(|count| count.name() == wanted);
-                found
+                Count::from_name(&wanted)
                     .map(Self::Result)
                     .ok_or_else(|| unknown("result", &wanted, Count::ALL.map(Count::name)))
             }

@@ -194,10 +194,11 @@ fn keys_values_and_objects_keep_their_names_among_many_streams() {
 }
 
 #[test]
-fn a_collapsed_stream_names_its_duplicates_and_deliveries() {
+fn a_collapsed_stream_names_its_harm_and_deliveries() {
     for (file, note) in [
-        ("demos/duplicate-after-a-timeout.md", "1 duplicate"),
-        ("demos/poison-task.md", "delivered 3×"),
+        ("demos/duplicate-after-a-timeout.md", "1 stored twice"),
+        ("demos/poison-task.md", "delivered 2×"),
+        ("demos/poison-task.md", "1 given up"),
     ] {
         let mut words = Vec::new();
         play(file, |world| {
@@ -275,7 +276,7 @@ fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
         seen.push(format!("{letters} {remark}"));
     });
     seen.dedup();
-    let lost = ["uuuuxxx 3 messages lost", "....xxx 3 messages lost"];
+    let lost = ["uuuuxxx ", "....xxx "];
     assert_eq!(seen, [[".... ", "....mmm 3 messages only in memory"], lost].concat());
 }
 

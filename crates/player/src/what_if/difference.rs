@@ -41,7 +41,7 @@ const fn topic(
 }
 
 /// The counts that are worth a sentence, the worst first.
-pub(super) static TOPICS: [Topic; 15] = [
+pub(super) static TOPICS: [Topic; 17] = [
     topic(Count::Lost, "acknowledged message", "lost", "An acknowledged message was lost"),
     topic(
         Count::Unreachable,
@@ -55,13 +55,15 @@ pub(super) static TOPICS: [Topic; 15] = [
         "left behind",
         "A failover left a message behind",
     ),
+    topic(Count::RemovedUnread, "message", "removed unread", "A message was removed unread"),
     topic(Count::Undone, "task", "removed but not done", "A task was removed but not done"),
     topic(Count::Missed, "message", "missed by a copy", "A mirror or source missed a message"),
     topic(Count::LostUpdates, "update", "lost", "An update was lost"),
     topic(Count::Skipped, "message", "skipped by workers", "Workers skipped a message"),
     topic(Count::Repeated, "message", "repeated by workers", "Workers repeated a message"),
     topic(Count::StoredTwice, "message", "stored twice", "A message was stored twice"),
-    topic(Count::ProcessedTwice, "message", "processed twice", "A message was processed twice"),
+    topic(Count::DoneTwice, "message", "done twice", "A message was done twice"),
+    topic(Count::GivenUp, "message", "given up", "A message was given up"),
     topic(Count::Rejected, "message", "rejected", "A message was rejected"),
     topic(Count::Unanswered, "message", "left without an answer", "A message got no answer"),
     topic(

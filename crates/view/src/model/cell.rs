@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::world::results::Count;
+
 use super::geometry::{Label, Rect};
 use crate::base::entity::Entity;
 use crate::base::palette::Token;
@@ -21,7 +23,7 @@ pub enum CellKind {
     Appended,
     /// A message that a mirror has yet to copy: hollow, with a dashed outline.
     Expected,
-    /// A lost message that an app got an ack for: solid red.
+    /// A lost message that an app got an ack for.
     Lost,
     /// A delete marker, with a dashed outline.
     Tombstone,
@@ -44,11 +46,13 @@ pub struct Cell {
     pub rect: Rect,
     /// Its contents.
     pub kind: CellKind,
+    /// The worst harm of its message. It makes the cell red.
+    pub harm: Option<Count>,
     /// The number on it.
     pub label: Label,
     /// Its subject and its payload, if there is room for them.
     pub content: Vec<Label>,
-    /// A note on the message: "same as #3", "delivered 4×".
+    /// A note on the message: "stored twice", "delivered 4×".
     pub note: Option<Label>,
     /// True if a promoted mirror and its former origin have different messages under its sequence: it has
     /// the sign ≠ on a corner.
@@ -64,4 +68,16 @@ pub struct Cell {
     pub selected: bool,
     /// Its description in words: "6, orders.new, 12 bytes".
     pub a11y: String,
+}
+
+impl Cell {
+    /// Returns whether it stands for a message whose harm is that it is gone. It is then red and dashed,
+    /// while other harm is solid red.
+    pub const fn is_gone_by_harm(&self) -> bool {
+        matches!(self.kind, CellKind::Gap | CellKind::Lost)
+            && matches!(
+                self.harm,
+                Some(Count::Lost | Count::RemovedUnread | Count::Undone | Count::Missed)
+            )
+    }
 }

@@ -1,6 +1,7 @@
-//! The parts of a region's panel: the button that folds it, its health, and the count of its apps.
+//! The parts of a region's panel: the button that folds it, its health, and its counts of apps and harm.
 
 use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::world::results::Count;
 
 use super::geometry::{Pill, Rect};
 
@@ -34,4 +35,15 @@ pub struct AppCount {
     pub pill: Pill,
     /// The apps that it stands for.
     pub apps: Vec<ProcId>,
+}
+
+/// The number of a region's messages with one kind of harm. A click lists them.
+#[derive(Debug, Clone, PartialEq)]
+pub struct HarmBadge {
+    /// The kind of harm.
+    pub count: Count,
+    /// The red plate: "2 removed unread".
+    pub pill: Pill,
+    /// The region, the text and the effect of pressing, in words.
+    pub a11y: String,
 }

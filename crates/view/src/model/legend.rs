@@ -3,7 +3,9 @@
 
 use crate::base::palette::Token;
 
-use super::{CellKind, ConsumerForm, LinkKind, LinkState, ServerHex, Stage, TimerKind, UpState};
+use super::{
+    Cell, CellKind, ConsumerForm, LinkKind, LinkState, ServerHex, Stage, TimerKind, UpState,
+};
 
 /// The maximum number of subjects that are listed for a colour.
 const MAX_SUBJECTS_PER_COLOUR: usize = 3;
@@ -47,8 +49,10 @@ pub enum Sign {
     Unflushed,
     /// A hatched message: only servers that are down have it.
     Unreachable,
-    /// A red message: it was acknowledged, and no server has it.
+    /// A red, dashed message: it is gone, and should not be.
     LostMessage,
+    /// A solid red message: it was stored twice, done twice or given up.
+    HarmedMessage,
     /// The gap left by a removed message.
     Removed,
     /// A hollow cell of a key: an old value.
@@ -67,7 +71,7 @@ pub enum Sign {
 
 impl Sign {
     /// All signs, the most informative first.
-    pub const ALL: [Self; 26] = [
+    pub const ALL: [Self; 27] = [
         Self::Leader,
         Self::LeaderCount,
         Self::MetaLeader,
@@ -82,6 +86,7 @@ impl Sign {
         Self::Acknowledged,
         Self::Cut,
         Self::LostMessage,
+        Self::HarmedMessage,
         Self::Differs,
         Self::Unreachable,
         Self::Unflushed,
@@ -117,7 +122,8 @@ impl Sign {
             Self::Appended => ("in a log", "not in the stream yet"),
             Self::Unflushed => ("only in memory", "stored since the last flush to disk"),
             Self::Unreachable => ("unreachable", "only on servers that are down"),
-            Self::LostMessage => ("lost", "acknowledged, but no server has it"),
+            Self::LostMessage => ("gone", "lost, or removed before it was read, done or copied"),
+            Self::HarmedMessage => ("harmed", "its words say what went wrong"),
             Self::Differs => ("differs", "origin and promoted mirror have different messages here"),
             Self::Removed => ("removed", ""),
             Self::Old => {
@@ -139,6 +145,7 @@ impl Sign {
                 .any(|stream_row| stream_row.all_cells().any(|cell| cell.kind == kind))
         };
         let has_link = |kind: LinkKind| stage.links.iter().any(|link| link.kind == kind);
+        let mut cells = stage.stream_rows.iter().flat_map(|stream_row| &stream_row.cells);
         let mut servers = stage.servers.iter();
         let mut consumers = stage.stream_rows.iter().flat_map(|stream_row| &stream_row.consumers);
         match self {
@@ -171,13 +178,14 @@ impl Sign {
             Self::Unreachable => stage.stream_rows.iter().any(|stream_row| {
                 stream_row.all_cells().any(|cell| stream_row.is_unreachable(cell))
             }),
-            Self::LostMessage => has_cell(CellKind::Lost),
+            Self::LostMessage => cells.any(Cell::is_gone_by_harm),
+            Self::HarmedMessage => cells.any(|cell| cell.harm.is_some() && !cell.is_gone_by_harm()),
             Self::Differs => stage
                 .stream_rows
                 .iter()
                 .flat_map(|stream_row| stream_row.all_cells())
                 .any(|cell| cell.differs),
-            Self::Removed => has_cell(CellKind::Gap),
+            Self::Removed => cells.any(|cell| cell.kind == CellKind::Gap && cell.harm.is_none()),
             Self::Old => has_cell(CellKind::Old),
             Self::Marker => has_cell(CellKind::Tombstone),
             Self::Orphan => has_cell(CellKind::Orphan),

@@ -50,7 +50,7 @@ pub use diagram::{
 };
 pub use faults::{ActiveFault, FaultLevel, FaultLevels, Faults};
 pub use flow::{AppArrow, FlowLine};
-pub use fold::{AppCount, FoldButton, Health};
+pub use fold::{AppCount, FoldButton, HarmBadge, Health};
 pub use fragment_numbers::FragmentNumbers;
 pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
 pub use inspection::{

@@ -11,7 +11,7 @@ use windtunnel_engine::world::ClusterId;
 use super::app::AppPill;
 use super::consumer::ConsumerForm;
 use super::flow::{AppArrow, FlowLine};
-use super::fold::{AppCount, FoldButton, Health};
+use super::fold::{AppCount, FoldButton, HarmBadge, Health};
 use super::geometry::{Label, Pill, Point, Rect};
 use super::legend::Legend;
 use super::link::LinkLine;
@@ -154,6 +154,8 @@ pub struct ClusterPanel {
     pub fold: FoldButton,
     /// The counts of the apps that have no card.
     pub more_apps: Vec<AppCount>,
+    /// A badge for each kind of harm in its streams, the worst first.
+    pub harm: Vec<HarmBadge>,
     /// Its health: a mark of 10 by 10 before its name.
     pub health: Health,
     /// A plate on its lower edge: it has no meta leader, or a problem for which the note has no room.

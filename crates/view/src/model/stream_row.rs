@@ -32,6 +32,8 @@ pub struct StreamRow {
     pub badge: Option<Pill>,
     /// The ranges of sequences that have no cells: "1–12".
     pub range_labels: Vec<Label>,
+    /// The red plates behind the labels of ranges that have harm.
+    pub harm_ranges: Vec<Rect>,
     /// The statuses of the cells, below them: "with worker-2".
     pub statuses: Vec<Label>,
     /// The ack waits and expiries of its messages.

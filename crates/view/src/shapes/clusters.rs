@@ -39,6 +39,24 @@ pub(super) fn warning(cluster: &ClusterPanel) -> Option<Shape> {
     Some(group.key(format!("warning {}", cluster.entity.id())).child(plate))
 }
 
+/// Draws the badges that count a cluster's harm. They belong in the top layer too.
+pub(super) fn harm_badges(cluster: &ClusterPanel) -> impl Iterator<Item = Shape> {
+    cluster.harm.iter().map(|badge| {
+        let name = badge.count.name();
+        let rect = badge.pill.rect;
+        let button = Shape::rect("harm-badge__plate", rect, rect.h / 2.0)
+            .attr("role", "button")
+            .attr("tabindex", "0")
+            .attr("aria-label", badge.a11y.clone())
+            .child(Shape::new("title").text(badge.count.meaning()));
+        Shape::group("harm-badge")
+            .key(format!("harm {} {name}", cluster.entity.id()))
+            .attr("data-harm", name)
+            .child(button)
+            .child(Shape::label(&badge.pill.label))
+    })
+}
+
 /// Draws a cluster's state: a disc, a triangle, or a cross.
 fn health(health: Health, panel: Rect) -> Shape {
     let x = panel.x + 20.0;

@@ -33,7 +33,8 @@ pub(super) const fn entry_id(sign: Sign) -> &'static str {
         Sign::Appended => "dashed-message",
         Sign::Unflushed => "dotted-message",
         Sign::Unreachable => "hatched-message",
-        Sign::LostMessage => "red-message",
+        Sign::LostMessage => "red-dashed-message",
+        Sign::HarmedMessage => "red-message",
         Sign::Removed => "gap-between-messages",
         Sign::Old => "hollow-message",
         Sign::Marker => "dashed-value-of-a-key",
@@ -75,7 +76,9 @@ pub(super) fn label_with_terms(label: &Label) -> Shape {
 /// Returns the sign that a cell shows; none for an ordinary message.
 pub(super) const fn cell_sign(cell: &Cell, is_unreachable: bool) -> Option<Sign> {
     Some(match cell.kind {
+        _ if cell.is_gone_by_harm() => Sign::LostMessage,
         _ if is_unreachable => Sign::Unreachable,
+        _ if cell.harm.is_some() => Sign::HarmedMessage,
         CellKind::Live | CellKind::Expected => return None,
         CellKind::Unflushed => Sign::Unflushed,
         CellKind::Retained => Sign::Retained,

@@ -7,7 +7,7 @@ use crate::Entity;
 use crate::model::{Point, Stage};
 
 use super::apps::app;
-use super::clusters::{cluster, fold, panel, warning};
+use super::clusters::{cluster, fold, harm_badges, panel, warning};
 use super::links::{arrow, flow, link, link_label};
 use super::servers::server;
 use super::shape::Shape;
@@ -82,6 +82,7 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
         .chain(consumers)
         .chain(apps)
         .chain(stage.clusters.iter().filter_map(warning))
+        .chain(stage.clusters.iter().flat_map(harm_badges))
         .collect()
 }
 

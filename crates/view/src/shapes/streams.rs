@@ -40,6 +40,12 @@ pub(super) fn stream_row(
         .child(Shape::label(&stream_row.name))
         .children(stream_row.kind.iter().map(label_with_terms))
         .children(stream_row.statuses.iter().map(Shape::label))
+        .children(
+            stream_row
+                .harm_ranges
+                .iter()
+                .map(|range| Shape::rect("harm-range", *range, corner_radius(*range))),
+        )
         .children(stream_row.range_labels.iter().map(Shape::label))
         .children(
             stream_row
@@ -73,7 +79,14 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         CellKind::Orphan => "cell orphan",
         CellKind::Damaged => "cell live damaged",
     };
-    let flags = [("selected", cell.selected), ("unreachable", unreachable), ("lit", cell.is_lit)];
+    let is_gone = cell.is_gone_by_harm();
+    let flags = [
+        ("selected", cell.selected),
+        ("unreachable", unreachable),
+        ("lit", cell.is_lit),
+        ("gone", is_gone),
+        ("harmed", cell.harm.is_some() && !is_gone),
+    ];
     let tone = cell.tone.var();
     let plate = Shape::rect("cell__plate", cell.rect, corner_radius(cell.rect));
     // A message that its origin has removed has a corner cut off.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::client::Delivery;
+use crate::kernel::Time;
 use crate::nats::{Message, Subject};
 
 /// A message that a worker processes, as described by its reply subject.
@@ -14,6 +15,8 @@ pub struct Task {
     pub consumer: Arc<str>,
     /// Its sequence in the stream.
     pub seq: u64,
+    /// The time at which the stream stored it.
+    pub stored: Time,
     /// The number of deliveries of this message, including this one.
     pub deliveries: u64,
     /// The subject to which it was published.
@@ -28,6 +31,7 @@ impl Task {
             stream: delivery.stream,
             consumer: delivery.consumer,
             seq: delivery.stream_seq,
+            stored: delivery.stored,
             deliveries: delivery.deliveries,
             subject: Arc::clone(&message.subject),
         })

@@ -50,9 +50,9 @@ fn a_postponed_redelivery_has_happened_when_the_world_has_settled() {
     let mut world = World::new(scenes::work_queue()).unwrap();
     world.apply_input(&LOSE_ACK.at("worker-1"));
     wait(&mut world, 3);
-    assert_eq!(world.results().count(Count::ProcessedTwice), 0);
+    assert_eq!(world.results().count(Count::DoneTwice), 0);
     let settled = settle(&world);
-    assert_eq!(settled.world.results().count(Count::ProcessedTwice), 1);
+    assert_eq!(settled.world.results().count(Count::DoneTwice), 1);
     assert_eq!((settled.world.unfinished(), settled.has_reached_limit), (Vec::new(), false));
     assert!(settled.world.now() < world.now() + Span::secs(10), "it ends at the last effect");
     assert_counts_are_final(&settled.world);

@@ -17,8 +17,9 @@ use crate::world::World;
 
 use super::HistoryPoint;
 use super::failovers::{Failovers, replica};
-use super::messages::{ConsumerKey, Membership, Messages, StreamKey};
+use super::messages::{ConsumerKey, Messages, StreamKey};
 use super::placements::Placements;
+use super::work::Membership;
 
 /// A consumer that has had a worker.
 #[derive(Debug, Clone, Copy)]

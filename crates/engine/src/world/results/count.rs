@@ -20,6 +20,8 @@ pub enum Count {
     Lost,
     /// Acknowledged messages that only unreachable servers have.
     Unreachable,
+    /// Messages that were removed before a durable consumer got them.
+    RemovedUnread,
     /// Tasks that a work queue has removed although no worker has done them.
     Undone,
     /// Messages that a mirror or source wants, and will never get.
@@ -28,8 +30,10 @@ pub enum Count {
     StoredTwice,
     /// Messages that a consumer redelivered.
     DeliveredAgain,
-    /// Messages that the clients of a consumer acknowledged more than once.
-    ProcessedTwice,
+    /// Messages that the clients of a consumer finished more than once.
+    DoneTwice,
+    /// Messages that a consumer no longer delivers, and that none of its clients has finished.
+    GivenUp,
     /// Puts that a client has overwritten without having read them.
     LostUpdates,
     /// Acknowledged messages that a promoted mirror lacks.
@@ -46,6 +50,7 @@ pub enum Count {
 struct Row {
     name: &'static str,
     label: &'static str,
+    state: &'static str,
     meaning: &'static str,
     /// Returns the moment at which a message became part of the count, if it is. Always `None` for counts
     /// that do not follow from the message alone.
@@ -54,7 +59,7 @@ struct Row {
 
 impl Count {
     /// All counts, in the order in which they are shown.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 19] = [
         Self::Published,
         Self::Acknowledged,
         Self::Rejected,
@@ -62,16 +67,28 @@ impl Count {
         Self::StoredAnyway,
         Self::Lost,
         Self::Unreachable,
+        Self::RemovedUnread,
         Self::Undone,
         Self::Missed,
         Self::StoredTwice,
         Self::DeliveredAgain,
-        Self::ProcessedTwice,
+        Self::DoneTwice,
+        Self::GivenUp,
         Self::LostUpdates,
         Self::LeftBehind,
         Self::Diverged,
         Self::Repeated,
         Self::Skipped,
+    ];
+    /// The counts that are marked at their messages, the worst first.
+    pub const HARM: [Self; 7] = [
+        Self::Lost,
+        Self::RemovedUnread,
+        Self::Undone,
+        Self::Missed,
+        Self::DoneTwice,
+        Self::StoredTwice,
+        Self::GivenUp,
     ];
     /// The counts of a failover, which are the last of all.
     pub const FAILOVER: [Self; 4] =
@@ -82,6 +99,7 @@ impl Count {
             Self::Published => Row {
                 name: "published",
                 label: "Published",
+                state: "published",
                 meaning: "Messages for a stream, bucket or object store. Retries are not counted. A \
                     message that appears in no other row is still waiting for a connection or an answer, \
                     or did not ask for an ack.",
@@ -90,12 +108,14 @@ impl Count {
             Self::Acknowledged => Row {
                 name: "acknowledged",
                 label: "Acknowledged",
+                state: "acknowledged",
                 meaning: "The publisher got an ack, at once or after a retry.",
                 moment: |message| message.is_acknowledged().then_some(message.answered),
             },
             Self::Rejected => Row {
                 name: "rejected",
                 label: "Rejected",
+                state: "rejected",
                 meaning: "The publisher got an error, and no retry got an ack. The message is not stored.",
                 moment: |message| {
                     matches!(message.outcome, Outcome::Rejected(_)).then_some(message.answered)
@@ -104,6 +124,7 @@ impl Count {
             Self::Unanswered => Row {
                 name: "unanswered",
                 label: "Unanswered",
+                state: "unanswered",
                 meaning: "No answer came in time. The publisher cannot tell whether the message was stored.",
                 moment: |message| {
                     (message.outcome == Outcome::Unanswered).then_some(message.answered)
@@ -112,6 +133,7 @@ impl Count {
             Self::StoredAnyway => Row {
                 name: "unanswered-but-stored",
                 label: "Unanswered but stored",
+                state: "stored without an ack",
                 meaning: "The publisher got no answer, but the stream stored the message anyway.",
                 moment: |message| {
                     let stored = message.originals().next()?;
@@ -121,6 +143,7 @@ impl Count {
             Self::Lost => Row {
                 name: "acknowledged-but-lost",
                 label: "Acknowledged but lost",
+                state: "lost",
                 meaning: "No server has the message, not even in a mirror. Messages that retention \
                     removed do not count as lost.",
                 moment: |_| None,
@@ -128,44 +151,70 @@ impl Count {
             Self::Unreachable => Row {
                 name: "only-on-unreachable-servers",
                 label: "Only on unreachable servers",
+                state: "unreachable",
                 meaning: "Every server that has the message is down, paused or cut off from its cluster.",
                 moment: |_| None,
+            },
+            Self::RemovedUnread => Row {
+                name: "removed-unread",
+                label: "Removed unread",
+                state: "removed unread",
+                meaning: "A limit, a purge or a delete removed the message, although a durable consumer \
+                    was still to get it. Buckets and object stores do not count.",
+                moment: |message| {
+                    Some(message.unread_placements().next()?.removal.as_ref()?.moment)
+                },
             },
             Self::Undone => Row {
                 name: "removed-but-not-done",
                 label: "Removed but not done",
+                state: "removed but not done",
                 meaning: "A work queue removed the task, but no worker that received it has acknowledged \
                     or terminated it.",
-                moment: TrackedMessage::removed_undone,
+                moment: |message| Some(message.undone_placement()?.removal.as_ref()?.moment),
             },
             Self::Missed => Row {
                 name: "missed-by-a-copy",
                 label: "Missed by a copy",
+                state: "missed by a copy",
                 meaning: "A mirror or source should have copied the message, but has continued without it \
                     and will never copy it.",
-                moment: |message| Some(message.missed.first()?.moment),
+                moment: |message| Some(message.counted_misses().next()?.moment),
             },
             Self::StoredTwice => Row {
                 name: "stored-twice",
                 label: "Stored twice",
+                state: "stored twice",
                 meaning: "A stream stored the same message under two or more sequence numbers.",
                 moment: |message| Some(message.second_placement()?.moment),
             },
             Self::DeliveredAgain => Row {
                 name: "delivered-again",
                 label: "Delivered again",
+                state: "delivered again",
                 meaning: "A consumer received no ack for the message, and delivered the message again.",
                 moment: |message| message.redelivered,
             },
-            Self::ProcessedTwice => Row {
-                name: "processed-twice",
-                label: "Processed twice (one consumer)",
-                meaning: "The workers of one consumer finished the message twice: they sent two acks.",
-                moment: TrackedMessage::second_ack,
+            Self::DoneTwice => Row {
+                name: "done-twice",
+                label: "Done twice",
+                state: "done twice",
+                meaning: "The workers of one consumer finished the message twice. They sent two acks, or a \
+                    built-in worker died between its work and its ack.",
+                moment: |message| Some(message.second_finish()?.moment),
+            },
+            Self::GivenUp => Row {
+                name: "given-up",
+                label: "Given up",
+                state: "given up",
+                meaning: "The message has reached a consumer's max_deliver, and no worker of that consumer \
+                    has finished it.",
+                moment: |message| Some(message.unfinished_give_ups().next()?.moment),
             },
             Self::LostUpdates => Row {
                 name: "updates-lost",
                 label: "Updates lost",
+                state: "overwritten",
                 meaning: "Another app read the key before this put, and then overwrote the value of this \
                     put.",
                 moment: |message| message.overwritten,
@@ -173,6 +222,7 @@ impl Count {
             Self::LeftBehind => Row {
                 name: "left-behind",
                 label: "Left behind",
+                state: "left behind",
                 meaning: "The origin acknowledged the message, but the promoted mirror does not have it.",
                 moment: |message| {
                     let (_, since) = message.left_behind.as_deref()?;
@@ -182,6 +232,7 @@ impl Count {
             Self::Diverged => Row {
                 name: "sequences-that-differ",
                 label: "Sequences that differ",
+                state: "different",
                 meaning: "The origin and the promoted mirror have different messages with this sequence \
                     number.",
                 moment: |_| None,
@@ -189,16 +240,26 @@ impl Count {
             Self::Repeated => Row {
                 name: "repeated-by-workers",
                 label: "Repeated by workers",
+                state: "repeated",
                 meaning: "Workers finished the message in one stream, and again with their new consumer.",
-                moment: TrackedMessage::repeated_ack,
+                moment: TrackedMessage::repeated_finish,
             },
             Self::Skipped => Row {
                 name: "skipped-by-workers",
                 label: "Skipped by workers",
+                state: "skipped",
                 meaning: "No worker has finished the message, and their new consumer starts after it.",
                 moment: |message| Some(message.skipped?.1),
             },
         }
+    }
+
+    /// Returns the count with a name, or with a name that it had in an earlier version.
+    pub fn from_name(name: &str) -> Option<Self> {
+        if name == "processed-twice" {
+            return Some(Self::DoneTwice);
+        }
+        Self::ALL.into_iter().find(|count| count.name() == name)
     }
 
     /// Returns its name in the conditions of lessons, which stays when its label changes.
@@ -209,6 +270,11 @@ impl Count {
     /// Returns its name: "Stored twice".
     pub const fn label(self) -> &'static str {
         self.row().label
+    }
+
+    /// Returns what is true of its messages, to follow their number: "stored twice".
+    pub const fn state(self) -> &'static str {
+        self.row().state
     }
 
     /// Returns what it counts, in a sentence or two.

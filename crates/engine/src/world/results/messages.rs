@@ -12,6 +12,8 @@ use crate::nats::{Message, Subject};
 use crate::world::{JetStreamId, StreamView, World};
 
 use super::Count;
+use super::harm::HarmIndex;
+use super::work::{Finish, GiveUp};
 
 /// The number of bytes of a payload that are kept, to tell a person which message it is.
 const EXCERPT_BYTES: usize = 48;
@@ -94,6 +96,10 @@ pub struct Removed {
     pub event: EventId,
     /// The moment of that event.
     pub moment: HistoryPoint,
+    /// True if a durable consumer was still to get it.
+    pub is_unread: bool,
+    /// True if it was a task: its stream is a work queue, which has had a consumer.
+    pub(super) was_task: bool,
 }
 
 /// What has removed a message.
@@ -139,6 +145,10 @@ pub enum Miss {
 pub struct MissedCopy {
     /// The stream that mirrors or sources one with the message.
     pub copy: StreamKey,
+    /// The stream that has or had the message.
+    pub(super) origin: StreamKey,
+    /// Its sequence and time there.
+    pub(super) id: StoredId,
     /// The reason.
     pub why: Miss,
     /// The moment at which that became certain.
@@ -152,24 +162,6 @@ pub(super) struct AckedPosition {
     pub seq: u64,
     /// The [`digest`] of the payload.
     pub payload: u64,
-}
-
-/// The numbers of a consumer and of its lineage: the consumers that take over from each other.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Membership {
-    pub lineage: u32,
-    pub consumer: u32,
-}
-
-/// The ack of a client that has processed a message.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct ConsumerAck {
-    pub consumer: ConsumerKey,
-    /// `None` if the consumer has had no worker.
-    pub membership: Option<Membership>,
-    /// The [`digest`] of the delivery's reply subject, until the consumer delivers the message again.
-    pub delivery: Option<u64>,
-    pub moment: HistoryPoint,
 }
 
 /// A message, with all its publishes.
@@ -202,8 +194,10 @@ pub struct TrackedMessage {
     /// The place that its ack has promised. `None` for the ack of a duplicate or a batch, which names no
     /// sequence for this very publish.
     pub(super) acked_as: Option<AckedPosition>,
-    /// The acks that clients of consumers have sent for it.
-    pub(super) acks: Vec<ConsumerAck>,
+    /// The times that clients of consumers have finished it.
+    pub(super) finishes: Vec<Finish>,
+    /// The consumers that have given it up.
+    pub(super) give_ups: Vec<GiveUp>,
     /// The promoted mirror that lacks it, and since when.
     pub(super) left_behind: Option<Box<(StreamKey, HistoryPoint)>>,
     /// The lineage that has passed over it, and when.
@@ -212,8 +206,6 @@ pub struct TrackedMessage {
     pub(super) overwritten: Option<HistoryPoint>,
     /// The mirrors and streams with sources that have missed it for good.
     pub missed: Vec<MissedCopy>,
-    /// The moment at which a work queue removed it.
-    pub(super) dequeued: Option<HistoryPoint>,
     /// True if a client has answered a delivery with a term.
     pub(super) is_terminated: bool,
 }
@@ -228,6 +220,7 @@ pub(super) struct Messages {
     stored_twice: CowMap<MessageId, ()>,
     /// The totals of each client, by its name; the empty name has those of the servers' own messages.
     totals: BTreeMap<Arc<str>, Totals>,
+    pub(super) harm: HarmIndex,
     next: MessageId,
     /// The number of messages that were left when old ones were last forgotten.
     kept: usize,
@@ -262,14 +255,6 @@ impl Outcome {
     }
 }
 
-impl ConsumerAck {
-    /// Returns whether the two are for different consumers of one lineage.
-    fn repeats(&self, other: &Self) -> bool {
-        let both = self.membership.zip(other.membership);
-        both.is_some_and(|(a, b)| a.lineage == b.lineage && a.consumer != b.consumer)
-    }
-}
-
 impl TrackedMessage {
     pub(super) fn new(client: Option<Arc<str>>, message: &Message, moment: HistoryPoint) -> Self {
         Self {
@@ -286,12 +271,12 @@ impl TrackedMessage {
             redelivered: None,
             payload: digest(&[&message.payload]),
             acked_as: None,
-            acks: Vec::new(),
+            finishes: Vec::new(),
+            give_ups: Vec::new(),
             left_behind: None,
             skipped: None,
             overwritten: None,
             missed: Vec::new(),
-            dequeued: None,
             is_terminated: false,
         }
     }
@@ -318,14 +303,32 @@ impl TrackedMessage {
         self.missed.iter().find(|it| it.copy == *copy).map(|it| it.why)
     }
 
-    /// Returns the moment at which a work queue removed it, unless a worker has answered or a copy has it.
-    pub(super) fn removed_undone(&self) -> Option<HistoryPoint> {
-        let dequeued = self.dequeued?;
+    /// Returns the places from which it was removed before a durable consumer got it.
+    pub(super) fn unread_placements(&self) -> impl Iterator<Item = &Placement> {
+        self.placements.iter().filter(|it| it.removal.as_ref().is_some_and(|it| it.is_unread))
+    }
+
+    /// Returns its place in a work queue that has removed it, unless a worker has answered, a copy has it, or
+    /// it counts as removed unread.
+    pub(super) fn undone_placement(&self) -> Option<&Placement> {
+        let dequeued = self
+            .placements
+            .iter()
+            .find(|it| it.removal.as_ref().is_some_and(|it| it.was_task && !it.is_unread))?;
         let is_handed_on = self.placements.iter().any(|it| it.is_copy && it.removal.is_none());
-        if !self.acks.is_empty() || self.is_terminated || is_handed_on {
+        if self.completions().next().is_some() || self.is_terminated || is_handed_on {
             return None;
         }
         Some(dequeued)
+    }
+
+    /// Returns the copies that it has missed, except for a removal that counts under another kind.
+    pub(super) fn counted_misses(&self) -> impl Iterator<Item = &MissedCopy> {
+        self.missed.iter().filter(|missed| {
+            let mut counted = self.unread_placements().chain(self.undone_placement());
+            missed.why != Miss::Removed
+                || !counted.any(|it| it.id == missed.id && it.stream == missed.origin)
+        })
     }
 
     /// Returns whether its publisher got an ack.
@@ -346,34 +349,14 @@ impl TrackedMessage {
         first_repeated(self.placements.iter(), |a, b| a.stream == b.stream)
     }
 
-    /// Returns the moment at which a consumer's clients acknowledged it for the second time.
-    pub(super) fn second_ack(&self) -> Option<HistoryPoint> {
-        Some(
-            first_repeated(self.acks.iter(), |a, b| a.consumer == b.consumer && !a.repeats(b))?
-                .moment,
-        )
-    }
-
-    /// Returns the moment at which a second consumer of a lineage got an ack for it.
-    pub(super) fn repeated_ack(&self) -> Option<HistoryPoint> {
-        Some(first_repeated(self.acks.iter(), ConsumerAck::repeats)?.moment)
-    }
-
-    /// Records that a consumer has passed over it, unless it or another of its lineage got an ack for it.
-    pub(super) fn skip(&mut self, by: Membership, moment: HistoryPoint) {
-        let mut done = self.acks.iter().filter_map(|ack| ack.membership);
-        if !done.any(|done| done.lineage == by.lineage || done.consumer == by.consumer) {
-            self.skipped.get_or_insert((by.lineage, moment));
-        }
-    }
-
     /// Takes over what is known about a message that turns out to be an earlier try of this one.
     pub(super) fn merge_earlier(&mut self, earlier: &Self) {
         self.published = earlier.published;
         self.tries = self.tries.saturating_add(earlier.tries);
         self.add_outcome(earlier.outcome.clone(), earlier.answered);
         self.placements.splice(..0, earlier.placements.iter().cloned());
-        self.acks.splice(..0, earlier.acks.iter().cloned());
+        self.finishes.splice(..0, earlier.finishes.iter().cloned());
+        self.give_ups.splice(..0, earlier.give_ups.iter().cloned());
         self.redeliveries = self.redeliveries.saturating_add(earlier.redeliveries);
         self.redelivered = earlier.redelivered.or(self.redelivered);
         let lacking = self.left_behind.take().or_else(|| earlier.left_behind.clone());
@@ -381,12 +364,11 @@ impl TrackedMessage {
             lacking.filter(|lacking| self.placements.iter().all(|place| place.stream != lacking.0));
         self.skipped = earlier.skipped.or(self.skipped);
         self.missed.splice(..0, earlier.missed.iter().cloned());
-        self.dequeued = earlier.dequeued.or(self.dequeued);
     }
 }
 
 /// Returns the first item that is `alike` to an earlier item.
-fn first_repeated<'a, T>(
+pub(super) fn first_repeated<'a, T>(
     items: impl Iterator<Item = &'a T> + Clone,
     alike: impl Fn(&T, &T) -> bool,
 ) -> Option<&'a T> {
@@ -432,7 +414,9 @@ impl Messages {
     pub(super) fn update(&mut self, id: MessageId, change: impl FnOnce(&mut TrackedMessage)) {
         let Some(message) = self.by_id.get_mut(&id).map(Arc::make_mut) else { return };
         add_to_totals(&mut self.totals, message, -1);
+        let marks = message.marks();
         change(message);
+        self.harm.replace(&marks, &message.marks());
         add_to_totals(&mut self.totals, message, 1);
         if message.second_placement().is_some() {
             self.stored_twice.insert(id, ());
@@ -443,6 +427,7 @@ impl Messages {
     pub(super) fn take(&mut self, id: MessageId) -> Option<Arc<TrackedMessage>> {
         let message = self.by_id.remove(&id)?;
         add_to_totals(&mut self.totals, &message, -1);
+        self.harm.replace(&message.marks(), &[]);
         Some(message)
     }
 
@@ -457,7 +442,7 @@ impl Messages {
             *id >= recent
                 || message.placements.iter().any(|placement| placement.removal.is_none())
                 || message.second_placement().is_some()
-                || message.second_ack().is_some()
+                || message.second_finish().is_some()
         });
         self.kept = self.by_id.len();
         true

@@ -20,6 +20,7 @@ mod empty_pull;
 mod failovers;
 mod faults;
 mod gauges;
+mod harm;
 mod leader_gaps;
 mod lost_updates;
 mod message_locations;
@@ -36,6 +37,7 @@ mod stream_logs;
 mod subjects;
 mod traffic;
 mod waits;
+mod work;
 
 use std::sync::Arc;
 
@@ -51,6 +53,7 @@ pub use count::Count;
 pub use empty_pull::PullState;
 pub use failovers::{Divergence, Side};
 pub use faults::FaultSpan;
+pub use harm::{FinishedTask, StreamHarm};
 pub use message_locations::AckedMessage;
 pub use messages::{
     HistoryPoint, Miss, MissedCopy, Outcome, Placement, RemovalCause, Removed, StreamKey,
@@ -317,7 +320,7 @@ impl World {
         messages.total(Count::Repeated) > 0
             && messages.newest_first().any(|message| {
                 message.placements.iter().any(is_wanted_place)
-                    && message.repeated_ack().is_some_and(|moment| moment.at == at)
+                    && message.repeated_finish().is_some_and(|moment| moment.at == at)
             })
     }
 

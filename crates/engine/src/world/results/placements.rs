@@ -8,14 +8,13 @@ use crate::jetstream::cow::CowMap;
 use crate::jetstream::sourcing::{parse_source_header, source_id};
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Publication;
-use crate::kernel::Time;
+use crate::kernel::{ProcId, Time};
 use crate::nats::api::{StreamConfig, StreamSource};
 use crate::nats::{Delivery, Message};
 use crate::world::{ClusterId, JetStreamId, World};
 
-use super::messages::{
-    ConsumerAck, ConsumerKey, Membership, MessageId, Messages, Removed, StreamKey, digest,
-};
+use super::messages::{ConsumerKey, MessageId, Messages, Removed, StreamKey, digest};
+use super::work::{AckState, Finish, Membership};
 use super::{HistoryPoint, Placement};
 
 /// The messages that the streams have stored, including those removed since.
@@ -123,6 +122,7 @@ impl Placements {
             *known = seq.min(*known.start())..=seq.max(*known.end());
         }
         self.point_to(id, &new);
+        messages.harm.clear(&new.stream, seq);
         messages.update(id, |message| {
             // A stream that has lost a message, and stores it again, has it only once. The same holds if it
             // has removed the message, and gets it back from a copy.
@@ -145,14 +145,13 @@ impl Placements {
         self.streams.entry(placement.stream.clone()).or_default().insert(placement.id, message);
     }
 
-    /// Records that a stream has removed a message on purpose. `is_task` is true in a work queue. Returns
-    /// false if another replica has removed the message before, or if it is not tracked.
+    /// Records that a stream has removed a message on purpose. Returns false if another replica has removed
+    /// the message before, or if it is not tracked.
     pub(super) fn remove(
         &self,
         messages: &mut Messages,
         stream: &StreamKey,
         id: StoredId,
-        is_task: bool,
         removal: impl FnOnce() -> Removed,
     ) -> bool {
         let Some(message_id) = self.get(stream, id) else { return false };
@@ -162,9 +161,6 @@ impl Placements {
         }
         let removal = Arc::new(removal());
         messages.update(message_id, |message| {
-            if is_task {
-                message.dequeued.get_or_insert(removal.moment);
-            }
             for placement in
                 message.placements.iter_mut().filter(|it| it.id == id && it.stream == *stream)
             {
@@ -197,14 +193,13 @@ impl Placements {
 
     /// Returns the stream and the message of a delivery. Streams of several clusters can have its name, and
     /// a mirror even has the same sequences and times; then it is the stream in the client's JetStream.
-    fn delivered(
+    pub(super) fn delivered(
         &self,
-        delivery: &Delivery,
+        stream: &str,
+        id: StoredId,
         jetstream: JetStreamId,
     ) -> Option<(&StreamKey, MessageId)> {
-        let id = StoredId { seq: delivery.stream_seq, at: delivery.stored };
-        let named =
-            self.streams.iter().filter(|(StreamKey { name, .. }, _)| *name == delivery.stream);
+        let named = self.streams.iter().filter(|(key, _)| *key.name == *stream);
         let found = named.filter_map(|(key, stream)| Some((key, *stream.get(&id)?)));
         found.min_by_key(|(key, _)| key.jetstream != jetstream)
     }
@@ -218,9 +213,14 @@ impl Placements {
         moment: HistoryPoint,
     ) {
         let Some(delivery) = Delivery::from_message(sent) else { return };
-        let Some((stream, id)) = self.delivered(&delivery, jetstream) else { return };
+        let stored = StoredId { seq: delivery.stream_seq, at: delivery.stored };
+        let Some((stream, id)) = self.delivered(&delivery.stream, stored, jetstream) else {
+            return;
+        };
         let is_redelivery = delivery.deliveries > 1;
-        if !is_redelivery && messages.get(id).is_none_or(|message| message.acks.is_empty()) {
+        let is_new =
+            messages.get(id).is_none_or(|it| it.finishes.is_empty() && it.give_ups.is_empty());
+        if !is_redelivery && is_new {
             return;
         }
         let consumer = ConsumerKey { stream: stream.clone(), name: Arc::clone(&delivery.consumer) };
@@ -230,21 +230,24 @@ impl Placements {
                 message.redelivered.get_or_insert(moment);
             }
             // A consumer that has lost its state delivers with the same reply subject as before.
-            for ack in message.acks.iter_mut().filter(|ack| ack.consumer == consumer) {
-                ack.delivery = None;
+            for finish in message.finishes.iter_mut().filter(|it| it.consumer == consumer) {
+                if let AckState::Sent(delivery) = &mut finish.ack {
+                    *delivery = None;
+                }
             }
+            message.give_ups.retain(|it| it.consumer != consumer);
         });
     }
 
-    /// Reads the answer of a client of a JetStream to a delivery. An ack counts when it is sent: the work is
+    /// Reads the answer of a client to a delivery. An ack counts when it is sent: the work is
     /// done, whether the ack arrives or not.
     pub(super) fn read_ack(
         &self,
         messages: &mut Messages,
-        jetstream: JetStreamId,
+        world: &World,
+        client: ProcId,
         ack: &Message,
         membership: impl Fn(&ConsumerKey) -> Option<Membership>,
-        moment: HistoryPoint,
     ) {
         let is_term = ack.payload.starts_with(b"+TERM");
         let is_ack =
@@ -253,11 +256,15 @@ impl Placements {
             return;
         }
         let Some(parsed) = Delivery::parse(&ack.subject) else { return };
-        let Some((stream, id)) = self.delivered(&parsed, jetstream) else { return };
+        let stored = StoredId { seq: parsed.stream_seq, at: parsed.stored };
+        let Some((stream, id)) = self.delivered(&parsed.stream, stored, world.jetstream_of(client))
+        else {
+            return;
+        };
         if is_term {
             return messages.update(id, |message| message.is_terminated = true);
         }
-        let delivery = Some(digest(&[ack.subject.as_bytes()]));
+        let sent = AckState::Sent(Some(digest(&[ack.subject.as_bytes()])));
         let consumer = ConsumerKey { stream: stream.clone(), name: parsed.consumer };
         let membership = membership(&consumer);
         messages.update(id, |message| {
@@ -265,9 +272,21 @@ impl Placements {
                 .skipped
                 .take_if(|(lineage, _)| membership.is_some_and(|own| own.lineage == *lineage));
             // The consumer of a mirror can have the same reply subjects as that of its origin.
-            if message.acks.iter().all(|old| old.delivery != delivery || old.consumer != consumer) {
-                message.acks.reserve_exact(1);
-                message.acks.push(ConsumerAck { consumer, membership, delivery, moment });
+            let find = |ack| {
+                message.finishes.iter().position(|it| it.ack == ack && it.consumer == consumer)
+            };
+            if let Some(index) = find(AckState::Unsent(client)) {
+                message.finishes[index].ack = sent;
+            } else if find(sent).is_none() {
+                let moment = HistoryPoint::now(world);
+                message.finishes.reserve_exact(1);
+                message.finishes.push(Finish {
+                    consumer,
+                    seq: stored.seq,
+                    membership,
+                    ack: sent,
+                    moment,
+                });
             }
         });
     }

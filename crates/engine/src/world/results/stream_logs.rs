@@ -137,7 +137,13 @@ impl CopyLog {
         let has_copy = message.placements.iter().any(|it| it.stream == *copy);
         if should_copy && !has_copy && message.missed_by(copy).is_none() {
             messages.update(message_id, |it| {
-                it.missed.push(MissedCopy { copy: copy.clone(), why, moment })
+                it.missed.push(MissedCopy {
+                    copy: copy.clone(),
+                    origin: origin.clone(),
+                    id,
+                    why,
+                    moment,
+                })
             });
             self.missed += 1;
             self.last_missed = Some(id);

@@ -183,7 +183,7 @@ fn workers_repeat_or_skip_by_where_their_new_consumer_starts() {
             ],
         );
         assert_eq!(failover_counts(&world), [2, 0, repeated, skipped], "{deliver}");
-        assert_eq!(world.results().count(Count::ProcessedTwice), 0);
+        assert_eq!(world.results().count(Count::DoneTwice), 0);
     }
     // A new worker takes over only if its consumer has the same name.
     for (name, repeated) in [("workers", 2), ("audit", 0)] {

@@ -32,6 +32,7 @@ mod statuses;
 mod steps;
 mod terminal;
 mod tracing;
+mod true_picture;
 
 use windtunnel_engine::kernel::{LoggedInput, Span};
 use windtunnel_engine::world::Input;

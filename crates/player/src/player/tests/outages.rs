@@ -77,7 +77,7 @@ fn an_app_behind_a_cut_says_so_and_its_outage_lasts_from_the_call_to_the_ack() {
     assert!(one.length() > Span::secs(15), "{one:?}");
 
     let headline = runs(&player).headline().unwrap();
-    assert_eq!(headline, "0 messages lost, 0 stored twice, 1 left behind and unreachable");
+    assert_eq!(headline, "1 left behind and unreachable");
 }
 
 #[test]

@@ -160,7 +160,7 @@ fn check_settling(world: &World) -> Result<(), String> {
 }
 
 /// Returns the line of a random fault, or of its end.
-fn random_fault(visitor: &mut Visitor) -> String {
+pub(super) fn random_fault(visitor: &mut Visitor) -> String {
     let world = visitor.player.world().clone();
     let servers: Vec<ProcId> = world.servers().map(|(id, ..)| id).collect();
     let all: Vec<ProcId> = servers.iter().copied().chain(world.apps()).collect();

@@ -129,9 +129,8 @@ impl Runs {
         let is_shown = |count: &Count| {
             match count {
                 Count::LostUpdates => self.has_bucket,
-                // Shown only if not zero: most worlds have no work queue or no copy, and the drawer has
-                // little height.
-                Count::Undone | Count::Missed => {
+                // Shown only if not zero: most worlds cannot have them, and the drawer has little height.
+                Count::RemovedUnread | Count::Undone | Count::Missed | Count::GivenUp => {
                     self.all.iter().any(|(_, it)| it.count(*count) > 0)
                 }
                 _ => !Count::FAILOVER.contains(count),
@@ -170,41 +169,50 @@ impl Runs {
         CountRow { differs: cells.first() != cells.last(), cells }
     }
 
-    /// Returns the answer to "how many were lost or duplicated?" for a single run that has messages.
+    /// Returns the answer to "what went wrong?" for a single run that has messages.
     pub fn headline(&self) -> Option<String> {
         let [(_, results)] = &self.all[..] else { return None };
         if results.count(Count::Published) == 0 {
             return None;
         }
-        let lost = format::count(results.count(Count::Lost), "message");
-        let twice = grouped(results.count(Count::StoredTwice));
         // A reader adds the numbers up, so a missing message is in only one of them.
         let behind_and_unreachable = results.left_behind_among(Count::Unreachable);
-        let behind_counted_elsewhere =
-            behind_and_unreachable + results.left_behind_among(Count::Lost);
-        let stored_anyway = results.count(Count::StoredAnyway);
+        let counted_elsewhere = |count| match count {
+            Count::LeftBehind => behind_and_unreachable + results.left_behind_among(Count::Lost),
+            Count::Unreachable => behind_and_unreachable,
+            Count::Unanswered => results.count(Count::StoredAnyway),
+            _ => 0,
+        };
+        let describe = |count: Count| {
+            let number = results.count(count).saturating_sub(counted_elsewhere(count));
+            match count {
+                _ if number == 0 => None,
+                Count::Lost => Some(format!("{} lost", format::count(number, "message"))),
+                Count::LostUpdates => Some(format!("{} lost", format::count(number, "update"))),
+                _ => Some(format!("{} {}", grouped(number), count.state())),
+            }
+        };
         let others = [
-            (results.count(Count::Undone), "removed but not done"),
-            (results.count(Count::Missed), "missed by a copy"),
-            (behind_and_unreachable, "left behind and unreachable"),
-            (
-                results.count(Count::LeftBehind).saturating_sub(behind_counted_elsewhere),
-                "left behind",
-            ),
-            (results.count(Count::Repeated), "repeated"),
-            (results.count(Count::Skipped), "skipped"),
-            (results.count(Count::ProcessedTwice), "processed twice"),
-            (results.count(Count::Unreachable) - behind_and_unreachable, "unreachable"),
-            (stored_anyway, "stored without an ack"),
-            (results.count(Count::Unanswered).saturating_sub(stored_anyway), "unanswered"),
-            (results.count(Count::Rejected), "rejected"),
+            Count::LostUpdates,
+            Count::LeftBehind,
+            Count::Repeated,
+            Count::Skipped,
+            Count::Unreachable,
         ];
-        let others = others.into_iter().filter(|(number, _)| *number > 0);
-        let others = others.map(|(number, state)| format!("{} {state}", grouped(number)));
-        let updates = Some(results.count(Count::LostUpdates)).filter(|number| *number > 0);
-        let updates = updates.map(|number| format!("{} lost", format::count(number, "update")));
-        let first = format!("{lost} lost, {twice} stored twice");
-        let parts: Vec<String> = updates.into_iter().chain([first]).chain(others).collect();
+        let mut parts: Vec<String> =
+            Count::HARM.into_iter().chain(others).filter_map(describe).collect();
+        if behind_and_unreachable > 0 {
+            parts.push(format!("{} left behind and unreachable", grouped(behind_and_unreachable)));
+        }
+        // Beside other harm, a zero would read as if all were well.
+        if parts.is_empty() {
+            parts.push("0 messages lost, 0 stored twice".to_owned());
+        }
+        parts.extend(
+            [Count::StoredAnyway, Count::Unanswered, Count::Rejected]
+                .into_iter()
+                .filter_map(describe),
+        );
         Some(parts.join(", "))
     }
 

@@ -96,7 +96,7 @@ fn failed_publishes_and_a_missing_leader_are_measured_apart_and_named() {
         world.try_apply_input(&CRASH.at(server)).unwrap();
     }
     world.run_until(world.now() + Span::secs(20));
-    assert_eq!(times(&world), ["ORDERS: 20 s so far", "checkout: 5 s"]);
+    assert_eq!(times(&world), ["ORDERS: 20 s so far", "checkout: at least 5 s"]);
     world.try_apply_input(&Input::HealAll).unwrap();
     world.run_until(world.now() + Span::secs(60));
     let results = world.results();

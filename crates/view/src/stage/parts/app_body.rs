@@ -10,6 +10,7 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
 
+use super::app_record::add_finished_tasks;
 use super::cell_row::range_text;
 use super::chunk_bar::runs;
 use super::context::StageContext;
@@ -145,9 +146,7 @@ fn add_tasks(
         return;
     }
     let finished = client.and_then(Client::app).map_or(0, |app| app.counters().finished);
-    if finished > 0 {
-        add_summary([format!("{} done", grouped(finished))], card);
-    }
+    add_finished_tasks(cx, finished, card);
     add_chips(
         cx,
         place,

@@ -8,7 +8,7 @@ use super::app_words::{activity_line, icon, received};
 use super::context::StageContext;
 use super::fault_mark::mark;
 use super::places::AppPlace;
-use super::{app_body, up_state};
+use super::{app_body, app_record, up_state};
 use crate::base::entity::Entity;
 use crate::base::format::count;
 use crate::base::palette::Token;
@@ -124,6 +124,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         a11y: String::new(),
     };
     app_body::add(cx, place, &mut pill);
+    app_record::add_failed_publishes(cx, &mut pill);
     pill.activity.take_if(|label| label.text.is_empty());
     if let Some(mark) = &pill.mark {
         placer.take(mark.rect);

@@ -108,6 +108,7 @@ pub(super) fn fill(
     stream_row.inlet_x = strip.inlet_x;
     stream_row.cells = strip.cells;
     stream_row.range_labels = strip.range_labels;
+    stream_row.harm_ranges = strip.harm_ranges;
     a11y
 }
 

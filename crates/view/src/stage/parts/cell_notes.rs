@@ -1,18 +1,13 @@
-//! Short notes for cells: duplicates, redeliveries and sequences in the origin.
+//! Short notes for cells: redeliveries, retries and sequences in the origin.
 
 use std::collections::BTreeMap;
 
 use windtunnel_engine::world::StreamView;
-use windtunnel_engine::world::results::{Duplicate, StreamKey};
+use windtunnel_engine::world::results::StreamKey;
 
 use super::{StageContext, divergence};
-use crate::base::format::{count, short};
-use crate::query::stream_content::{StoredMessage, get};
-
-/// The number of earlier messages with which a message is compared.
-const MAX_COMPARED_MESSAGES: u64 = 4;
-/// The longest payload that is compared, in bytes.
-const MAX_COMPARED_BYTES: usize = 1_024;
+use crate::base::format::short;
+use crate::query::stream_content::StoredMessage;
 
 /// Returns the sequences that were delivered more than once and are not acknowledged, each with the highest
 /// number of deliveries by one consumer.
@@ -30,62 +25,21 @@ pub(super) fn deliveries(cx: StageContext<'_>, owner: &StreamView<'_>) -> BTreeM
 }
 
 /// Returns a summary for a collapsed stream, which has few cells: the sequences that differ from another
-/// stream, the duplicates, and the highest number of deliveries.
+/// stream, and the highest number of deliveries.
 pub(super) fn summary(cx: StageContext<'_>, owner: &StreamView<'_>) -> Option<String> {
-    let copies: usize =
-        duplicates(cx, owner).map(|duplicate| duplicate.seqs.len().saturating_sub(1)).sum();
-    let duplicated = (copies > 0).then(|| count(copies as u64, "duplicate"));
     let redelivered =
         deliveries(cx, owner).into_values().max().map(|times| format!("delivered {times}×"));
-    let notes =
-        divergence::words(cx, owner).into_iter().take(1).chain(duplicated).chain(redelivered);
+    let notes = divergence::words(cx, owner).into_iter().take(1).chain(redelivered);
     notes.reduce(|words, more| format!("{words}, {more}"))
 }
 
-/// Returns the messages that a stream has stored twice.
-fn duplicates<'a>(
-    cx: StageContext<'a>,
-    owner: &StreamView<'_>,
-) -> impl Iterator<Item = &'a Duplicate> {
-    cx.duplicates.iter().filter(|duplicate| {
-        duplicate.jetstream == owner.jetstream && duplicate.stream == *owner.name
-    })
-}
-
-/// Returns a note if a message is a duplicate or was redelivered.
-pub(super) fn trouble(
-    cx: StageContext<'_>,
-    owner: &StreamView<'_>,
-    seq: u64,
-    deliveries: &BTreeMap<u64, u64>,
-) -> Option<String> {
-    let mut copies = duplicates(cx, owner).filter_map(|duplicate| duplicate.seqs.split_first());
-    let duplicated = copies
-        .find(|(_, later)| later.contains(&seq))
-        .map(|(first, _)| format!("same as #{first}"));
-    let redelivered = deliveries.get(&seq).map(|times| format!("delivered {times}×"));
-    duplicated
-        .into_iter()
-        .chain(redelivered)
-        .reduce(|duplicated, redelivered| format!("{duplicated}, {redelivered}"))
-}
-
-/// Returns how a message relates to others: it looks like one before it, it had another sequence in its
-/// origin, or it was published more often than it is stored.
+/// Returns how a message relates to others: it had another sequence in its origin, or it was published
+/// more often than it is stored.
 pub(super) fn relation(
     cx: StageContext<'_>,
     owner: &StreamView<'_>,
     message: &StoredMessage,
 ) -> Option<String> {
-    let stream = owner.best()?.stream;
-    let before = (message.seq.saturating_sub(MAX_COMPARED_MESSAGES)..message.seq).rev();
-    let is_equal = |it: &StoredMessage| {
-        (1..=MAX_COMPARED_BYTES).contains(&it.payload.len())
-            && (&it.subject, &it.payload) == (&message.subject, &message.payload)
-    };
-    if let Some(equal) = before.filter_map(|seq| get(stream, seq)).find(|it| is_equal(it)) {
-        return Some(format!("equals #{}", equal.seq));
-    }
     let flows = cx.flows.iter().filter(|it| (it.cluster, it.stream) == (owner.cluster, owner.name));
     if let Some((flow, origin)) =
         flows.clone().find_map(|flow| Some((flow, flow.origin_seq(message)?)))

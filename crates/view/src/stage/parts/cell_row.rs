@@ -73,12 +73,12 @@ pub(super) fn range_text(range: &RangeInclusive<u64>) -> String {
 }
 
 /// Returns the pieces of a stream row, oldest first. The `pinned` message gets a cell, however old it is.
-/// Without one, the first `unacked` messages do. A range is left out if even a single cell leaves no room for
+/// Without one, the first `kept` messages do. A range is left out if even a single cell leaves no room for
 /// it.
 pub(super) fn pieces(
     sequences: RangeInclusive<u64>,
     pinned: Option<u64>,
-    unacked: &[u64],
+    kept: &[u64],
     room: Room,
     widths: &impl Fn(u64) -> Widths,
 ) -> Vec<Piece> {
@@ -92,10 +92,10 @@ pub(super) fn pieces(
                 |it| matches!(it, Piece::Cell { seq: own, is_shortened: false, .. } if own == seq),
             )
         };
-        if pinned.is_some() || unacked.first().is_none_or(is_shown_in_full) {
+        if pinned.is_some() || kept.first().is_none_or(is_shown_in_full) {
             return newest_only;
         }
-        return with_unacked(sequences, unacked, room, widths);
+        return with_kept(sequences, kept, room, widths);
     };
     let later = room.range(pinned + 1..=*sequences.end());
     let mut row =
@@ -107,11 +107,11 @@ pub(super) fn pieces(
     row
 }
 
-/// Returns cells for the first messages that wait for an ack, and for the newest ones in the rest of the
+/// Returns cells for the first of the `kept` messages, and for the newest ones in the rest of the
 /// room.
-fn with_unacked(
+fn with_kept(
     sequences: RangeInclusive<u64>,
-    unacked: &[u64],
+    kept: &[u64],
     room: Room,
     widths: &impl Fn(u64) -> Widths,
 ) -> Vec<Piece> {
@@ -122,7 +122,7 @@ fn with_unacked(
         widths(end).bare + room.range(end.saturating_sub(1)..=end).span() + 2.0 * CELL_GAP;
     let mut next = *sequences.start();
     let mut row = Vec::new();
-    for &seq in unacked.iter().filter(|seq| sequences.contains(seq)) {
+    for &seq in kept.iter().filter(|seq| sequences.contains(seq)) {
         let Widths { bare, detailed } = widths(seq);
         let mut more = Vec::new();
         if next < seq {
@@ -223,7 +223,7 @@ mod tests {
         #[test]
         fn every_sequence_appears_once_and_the_pieces_fit_the_row(
             first in 1_u64..50, more in 0_u64..300, pinned in 1_u64..400, room in 150.0..900.0,
-            unacked in prop::collection::btree_set(1_u64..100, 0..6), has_pinned: bool,
+            kept in prop::collection::btree_set(1_u64..100, 0..6), has_pinned: bool,
         ) {
             let widths = |seq: u64| Widths { bare: 28.0, detailed: (seq % 5 != 1).then_some(90.0) };
             let sequences = first..=first + more;
@@ -231,8 +231,8 @@ mod tests {
             let range = if more % 2 == 0 || room < 170.0 { 0.0 } else { 30.0 };
             let stream_row = Room { width: room, for_numbers: room / 2.0, range };
             let pinned = has_pinned.then_some(pinned);
-            let unacked = Vec::from_iter(unacked);
-            let mut row = pieces(sequences.clone(), pinned, &unacked, stream_row, &widths);
+            let kept = Vec::from_iter(kept);
+            let mut row = pieces(sequences.clone(), pinned, &kept, stream_row, &widths);
             fill(&mut row, room);
             prop_assert!(row.iter().map(Piece::span).sum::<f64>() <= room);
             let seqs = row.iter().flat_map(|piece| match piece {
@@ -240,9 +240,9 @@ mod tests {
                 Piece::Cell { seq, .. } => *seq..=*seq,
             });
             prop_assert!(seqs.eq(sequences));
-            let first_unacked = if room > 400.0 { unacked.first().copied() } else { None };
-            let kept = pinned.or(first_unacked).unwrap_or(0);
-            let is_folded = |it: &Piece| matches!(it, Piece::Range { range, .. } if range.contains(&kept));
+            let first_kept = if room > 400.0 { kept.first().copied() } else { None };
+            let shown = pinned.or(first_kept).unwrap_or(0);
+            let is_folded = |it: &Piece| matches!(it, Piece::Range { range, .. } if range.contains(&shown));
             prop_assert!(!row.iter().any(is_folded));
         }
     }

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Holder, MessageStatus, StreamReader, StreamView};
 
 use super::consumer_words::{consumers_in_use, entity, has_bar};
@@ -107,7 +108,22 @@ pub(super) fn add(
             let status = status(reader);
             let mut timer =
                 timer(cell, status, Rect::new(cell.rect.x + 1.0, top(row), cell.rect.w - 2.0, 3.0));
-            let (mut text, tone) = words(cx, status, reader);
+            let (mut text, mut tone) = words(cx, status, reader);
+            let tracked = cx.names.world().tracked(owner, message);
+            let is_done_twice = cell.harm.is_some()
+                && tracked.is_some_and(|it| it.times_done(&owner.key(), reader.name) > 1);
+            if is_done_twice && !matches!(status, MessageStatus::AckPending { .. }) {
+                (text, tone) = (Count::DoneTwice.state().to_owned(), Token::Fault);
+            }
+            // The cell says it already. With several readers, the row tells whose harm it is.
+            let is_told = match cell.harm {
+                Some(Count::DoneTwice) => is_done_twice && timer.is_none(),
+                Some(Count::GivenUp) => status == MessageStatus::GivenUp,
+                _ => false,
+            };
+            if is_told && readers.len() == 1 {
+                continue;
+            }
             // The name of an app says more than that of its consumer.
             let names_app = matches!(status, MessageStatus::AckPending { holder: Some(_), .. });
             if readers.len() > 1 && !has_names && !names_app {
@@ -145,8 +161,10 @@ pub(super) fn add(
 
 /// Returns the word below each run of removed messages that is wide enough for it.
 fn gap_labels(cells: &[Cell], y: f64) -> Vec<Label> {
-    let runs = cells.chunk_by(|a, b| a.kind == b.kind && a.seq + 1 == b.seq);
-    let gaps = runs.filter(|run| run[0].kind == CellKind::Gap && run[0].content.is_empty());
+    let runs = cells.chunk_by(|a, b| (a.kind, a.harm) == (b.kind, b.harm) && a.seq + 1 == b.seq);
+    let gaps = runs.filter(|run| {
+        run[0].kind == CellKind::Gap && run[0].harm.is_none() && run[0].content.is_empty()
+    });
     let label = |run: &[Cell]| {
         let rect = run[0].rect.union(&run[run.len() - 1].rect);
         let label = Label {

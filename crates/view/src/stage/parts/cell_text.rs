@@ -30,6 +30,8 @@ pub(super) struct CellWords {
     /// The payload, or its size.
     pub(super) detail: String,
     pub(super) note: Option<String>,
+    /// What went wrong with the message: "done twice". It takes the place of the note.
+    pub(super) harm: Option<&'static str>,
     /// The minimum width of the cell in pixels, so that the revision below it fits.
     pub(super) min_width: f64,
 }
@@ -40,6 +42,7 @@ enum Role {
     Title,
     Detail,
     Note,
+    Harm,
 }
 
 impl Role {
@@ -48,6 +51,7 @@ impl Role {
             Self::Number => TextStyle::Name,
             Self::Title | Self::Detail => TextStyle::SmallMono,
             Self::Note => TextStyle::Small,
+            Self::Harm => TextStyle::Strong,
         }
     }
 }
@@ -62,16 +66,26 @@ impl CellWords {
         let is_bare = self.title.is_empty() && self.detail.is_empty();
         let [title, detail, note] = match (height / LINE_HEIGHT) as usize {
             ..=1 => [0, 0, 0],
-            2 if self.detail.is_empty() && self.note.is_none() => [1, 1, 1],
+            2 if self.detail.is_empty() && self.note.is_none() && self.harm.is_none() => [1, 1, 1],
             2 => [0, 1, 1],
             _ => [1, 2, usize::from(is_bare)],
         };
-        let words = [
+        let (role, remark) = match self.harm {
+            Some(harm) => (Role::Harm, harm),
+            None => (Role::Note, self.note.as_deref().unwrap_or_default()),
+        };
+        // Without a subject, the harm has that line.
+        let note = if role == Role::Harm && self.title.is_empty() { title } else { note };
+        let mut words = [
             (Role::Number, self.number.as_str(), 0),
             (Role::Title, &self.title, title),
             (Role::Detail, &self.detail, detail),
-            (Role::Note, self.note.as_deref().unwrap_or_default(), note),
+            (role, remark, note),
         ];
+        // Harm comes right after the number, so that it is the last to be left out.
+        if role == Role::Harm {
+            words[1..].rotate_right(1);
+        }
         words.into_iter().filter(|(_, text, _)| !text.is_empty())
     }
 
@@ -103,6 +117,7 @@ impl CellWords {
             match role {
                 Role::Number => cell.label = label(cell.label.tone),
                 Role::Note => cell.note = Some(label(Token::Muted)),
+                Role::Harm => cell.note = Some(label(Token::Fault)),
                 Role::Title => cell.content.push(label(Token::Muted)),
                 Role::Detail => cell.content.push(label(Token::Text)),
             }

@@ -6,11 +6,12 @@ use std::ops::RangeInclusive;
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::StreamView;
 
+use super::cell_ranges::{HARM_RANGE_WIDTH, RANGE_WIDTH, numbers};
 use super::cell_row::{CELL_GAP, Piece, Room, Widths, fill, pieces, range_text};
 use super::cell_text::CellWords;
 use super::context::{StageContext, message_entity, stream_key};
 use super::sequences::{Content, Sequences};
-use super::{divergence, flow_status};
+use super::{cell_ranges, divergence, flow_status};
 use crate::base::format::count;
 use crate::base::palette::Token;
 use crate::base::tints::MessageToTint;
@@ -25,8 +26,8 @@ const REMARK_WIDTH: f64 = 190.0;
 const NUMBERS_SHARE: f64 = 0.3;
 /// The minimum width of a cell with several lines, if there is room.
 const ROOMY_CELL_WIDTH: f64 = 124.0;
-/// The width of the words for the removed messages before the first cell.
-const REMOVED_LABEL_WIDTH: f64 = 62.0;
+/// The fraction of a stream row that harmed messages can take after their removal, if others need the rest.
+const REMOVED_HARM_SHARE: f64 = 0.5;
 
 /// The cells of a stream.
 #[derive(Default)]
@@ -34,6 +35,8 @@ pub(super) struct CellRow {
     pub(super) cells: Vec<Cell>,
     /// The words for the sequences without a cell.
     pub(super) range_labels: Vec<Label>,
+    /// The places of the ranges that have harm.
+    pub(super) harm_ranges: Vec<Rect>,
     /// The place of the range of older messages.
     pub(super) range: Option<Rect>,
     /// The x of the middle of the cell that is being written, or else of the newest.
@@ -56,42 +59,44 @@ pub(super) fn draw(
     let is_tall = rect.h >= cells_height(2);
     let mut place = Rect::new(rect.x + CELL_GAP, rect.y + inset, 0.0, rect.h - 2.0 * inset);
     let mut row = CellRow::default();
-    if let Some(removed) = family.iter().find_map(|it| removed_before(it, first)) {
-        let w = REMOVED_LABEL_WIDTH.max(TextStyle::Name.width(&removed) + 12.0);
+    let removed_harm = removed_harm(&family, first..=end, rect, indent);
+    if removed_harm.is_empty()
+        && let Some(removed) = family.iter().find_map(|it| removed_before(it, first))
+    {
+        let w = RANGE_WIDTH.max(TextStyle::Name.width(&numbers(&removed)) + 12.0);
         // With a message limit, the cells get the whole row, so that a full stream looks full.
         let has_limit = family.iter().any(|it| it.stream.config().max_msgs > 0);
         if is_tall && (rect.w >= 6.0 * w || first > end) && !has_limit {
-            let removed_here = removed_before(sequences, first);
-            row.range_labels.extend(
-                removed_here
-                    .into_iter()
-                    .flat_map(|it| range_with_caption(it, "removed", Rect { w, ..place })),
-            );
+            if sequences.began_at_one() {
+                row.range_labels =
+                    cell_ranges::with_caption(&removed, "removed", Rect { w, ..place });
+            }
             place.x += w + CELL_GAP;
         }
     }
     place.x = place.x.max(rect.x + CELL_GAP + indent);
-    let room = Rect { x: place.x - CELL_GAP, w: rect.right() - place.x + CELL_GAP, ..rect };
+    let left = place.x - CELL_GAP + removed_harm.iter().map(Piece::span).sum::<f64>();
+    let room = Rect { x: left, w: rect.right() - left, ..rect };
     let origins = flow_status::origins(cx, sequences.owner);
     let flushed = last_flushed_seq(cx, sequences.owner);
     let mut next = Rect { w: ROOMY_CELL_WIDTH, ..place };
-    for piece in columns(cx, &family, first..=end, room, place.h) {
+    for piece in removed_harm.into_iter().chain(columns(cx, &family, first..=end, room, place.h)) {
         place.w = piece.span() - CELL_GAP;
         match piece {
+            Piece::Range { range, .. }
+                if let Some(labels) = cell_ranges::harm_labels(sequences, &range, place) =>
+            {
+                row.range_labels.extend(labels);
+                row.harm_ranges.push(place);
+            }
             Piece::Range { range, .. } if is_tall => {
-                let word = match sequences.at(*range.end()) {
-                    Content::Expected { .. } if *range.start() > last_seq(sequences.stream) => {
-                        "to copy"
-                    }
-                    Content::Removed if !sequences.has_any(&range) => "removed",
-                    _ if *range.end() == end => "newer",
-                    _ if !row.cells.is_empty() => "more",
-                    _ => "older",
-                };
-                row.range_labels.extend(range_with_caption(
-                    format!("#{}", range_text(&range)),
-                    word,
+                let follows_cell = row.cells.last().is_some_and(|cell| cell.seq >= first);
+                row.range_labels.extend(cell_ranges::labels(
+                    sequences,
+                    &range,
                     place,
+                    end,
+                    follows_cell,
                 ));
                 row.range.get_or_insert(place);
             }
@@ -109,11 +114,13 @@ pub(super) fn draw(
                     let words = if is_detailed {
                         sequences.words(seq, rect.h >= cells_height(1))
                     } else {
-                        trouble_words(sequences, seq)
+                        sequences.trouble_words(seq)
                     };
                     // A gap is wide if a relative still has the message, and then has room for a word.
-                    let removed =
-                        || CellWords { title: "removed".to_owned(), ..CellWords::numbered(seq) };
+                    let removed = || CellWords {
+                        title: sequences.gap_word().to_owned(),
+                        ..CellWords::numbered(seq)
+                    };
                     let is_wide_gap =
                         cell.kind == CellKind::Gap && removed().width(place.h) <= place.w;
                     if let Some(words) = words.or_else(|| is_wide_gap.then(removed)) {
@@ -131,6 +138,31 @@ pub(super) fn draw(
         inlet_x(cx, sequences, &row.cells, Some(next).filter(|it| it.right() <= rect.right()))
             .unwrap_or_else(|| next.centre().x.min(rect.right() - CELL_GAP));
     row
+}
+
+/// Returns the pieces for harmed messages before the sequences of a row. A collapsed stream has none.
+fn removed_harm(
+    family: &[&Sequences<'_>],
+    seqs: RangeInclusive<u64>,
+    rect: Rect,
+    indent: f64,
+) -> Vec<Piece> {
+    if rect.h < cells_height(1) {
+        return Vec::new();
+    }
+    let share = if seqs.is_empty() { 1.0 } else { REMOVED_HARM_SHARE };
+    let height = rect.h - 2.0 * CELL_GAP;
+    let cell_width = |seq| {
+        let has_room_for_relation = false;
+        let words = family.iter().filter_map(|it| it.words(seq, has_room_for_relation));
+        words.map(|words| words.width(height)).fold(ROOMY_CELL_WIDTH, f64::max)
+    };
+    cell_ranges::removed_harm(
+        family,
+        *seqs.start(),
+        (rect.w - indent - CELL_GAP) * share,
+        cell_width,
+    )
 }
 
 /// Divides a width among the sequences of streams that share their columns.
@@ -154,7 +186,7 @@ fn columns(
     let width_at_limit =
         width_at_limit.map_or(0.0, |limit| cell_width_for(limit.max(total) as f64, rect.w));
     let has_remark = family.iter().any(|it| {
-        it.has_lost()
+        it.reused().next().is_some()
             || last_flushed_seq(cx, it.owner).is_some_and(|seq| seq < last_seq(it.stream))
             || !divergence::words(cx, it.owner).is_empty()
     });
@@ -167,7 +199,7 @@ fn columns(
         widths.reduce(f64::max).map(|width| width.min(room - 2.0 * CELL_GAP))
     };
     let widths = |seq: u64| {
-        let bare = widest(&|it| trouble_words(it, seq))
+        let bare = widest(&|it| it.trouble_words(seq))
             .map_or(number_width, |width| width.max(number_width));
         let detailed = widest(&|it| it.words(seq, rect.h >= cells_height(1)));
         match detailed {
@@ -184,22 +216,31 @@ fn columns(
         (false, true) => room * NUMBERS_SHARE / 2.0,
         (false, false) => room * NUMBERS_SHARE,
     };
-    // Only a stream without relatives keeps its unacked messages in view; the others show their newest side
-    // by side.
-    let unacked = match family {
-        [only] if is_tall => only.unacked(),
-        _ => Vec::new(),
-    };
+    let mut kept: Vec<u64> = Vec::new();
+    if is_tall {
+        kept.extend(family.iter().flat_map(|it| it.few_harmed(*seqs.start())));
+        kept.extend(family.iter().flat_map(|it| it.copied_last()));
+        kept.extend(family.iter().flat_map(|it| divergence::first_differing(cx, it.owner)));
+        // Relatives show their newest messages side by side instead.
+        if let [only] = family {
+            kept.extend(only.in_progress());
+        }
+    }
+    kept.sort_unstable();
+    kept.dedup();
     let pinned = family.iter().find_map(|it| cx.pinned_in(it.owner));
-    let range = if is_tall { REMOVED_LABEL_WIDTH } else { 0.0 }.min(room / 5.0);
-    let mut row = pieces(seqs, pinned, &unacked, Room { width: room, for_numbers, range }, &widths);
-    fill(&mut row, room);
-    row
-}
-
-/// Returns the words of a narrow cell if its message is a duplicate or was redelivered.
-fn trouble_words(sequences: &Sequences<'_>, seq: u64) -> Option<CellWords> {
-    Some(CellWords { note: Some(sequences.trouble(seq)?), ..CellWords::numbered(seq) })
+    let divide = |range: f64| {
+        let mut row =
+            pieces(seqs.clone(), pinned, &kept, Room { width: room, for_numbers, range }, &widths);
+        fill(&mut row, room);
+        row
+    };
+    let row = divide(if is_tall { RANGE_WIDTH } else { 0.0 }.min(room / 5.0));
+    let folds_harm = |piece: &Piece| match piece {
+        Piece::Range { range, .. } => family.iter().any(|it| !it.harm_within(range).is_empty()),
+        Piece::Cell { .. } => false,
+    };
+    if row.iter().any(folds_harm) { divide(HARM_RANGE_WIDTH.min(room / 3.0)) } else { row }
 }
 
 /// Returns the x of the middle of the cell that a message in flight will get, or else of the newest cell.
@@ -234,12 +275,13 @@ fn cell(cx: StageContext<'_>, sequences: &Sequences<'_>, seq: u64, rect: Rect) -
         Content::Removed => (CellKind::Gap, "removed".to_owned()),
         Content::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
         Content::WithRival => (CellKind::Appended, String::new()),
-        Content::Lost => (CellKind::Lost, "acknowledged and lost".to_owned()),
+        Content::Lost => (CellKind::Lost, "acknowledged".to_owned()),
         Content::Expected { .. } => (CellKind::Expected, "not copied yet".to_owned()),
         Content::Nothing => return None,
     };
     let mut cell = plain_cell(cx, sequences.owner, seq, kind, rect);
     cell.a11y = format!("sequence {seq}, {description}");
+    cell.harm = sequences.harm_at(seq);
     let stream = &stream_key(sequences.owner);
     let tinted = match content {
         Content::Stored(it) => Some(MessageToTint {
@@ -275,8 +317,8 @@ fn cell(cx: StageContext<'_>, sequences: &Sequences<'_>, seq: u64, rect: Rect) -
         cell.topic = Some(topic);
     }
     cell.label.tone = match kind {
+        _ if cell.harm.is_some() => Token::Fault,
         CellKind::Gap | CellKind::Expected => Token::Faint,
-        CellKind::Lost => Token::Fault,
         _ if cell.tone == Token::Edge => Token::Text,
         _ => cell.tone,
     };
@@ -303,6 +345,7 @@ pub(super) fn plain_cell(
         seq,
         rect,
         kind,
+        harm: None,
         label: centred(seq.to_string(), rect, TextStyle::Mono, Token::Text),
         content: Vec::new(),
         note: None,
@@ -351,52 +394,52 @@ fn last_flushed_seq(cx: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64>
     on_disks.map(|(last, unsynced)| last.saturating_sub(unsynced)).max().filter(|seq| *seq > 0)
 }
 
-/// Returns the remark after the last cell. In order of priority, it counts the messages that are lost, that
-/// differ from another stream, that are only in memory, or that were removed before the first cell.
+/// Returns the remark after the last cell. In order of priority, it names the messages that are lost and
+/// have no cell, differ from another stream, are only in memory, or were removed before the first cell.
 pub(super) fn remark(
     sequences: &Sequences<'_>,
     row: &CellRow,
     rect: Rect,
-    lost: u64,
     differing: &[String],
 ) -> Option<Label> {
     let of_kind = |kind: CellKind| row.cells.iter().filter(|cell| cell.kind == kind).count() as u64;
     let unflushed = of_kind(CellKind::Unflushed);
-    let (texts, tone) = if of_kind(CellKind::Lost) > 0 {
-        (vec![format!("{} lost", count(lost, "message"))], Token::Fault)
-    } else if !differing.is_empty() {
-        (differing.to_vec(), Token::Fault)
-    } else if unflushed > 0 {
-        (vec![format!("{} only in memory", count(unflushed, "message"))], Token::Muted)
-    } else if sequences.end() == 0 {
-        (vec!["no messages yet".to_owned()], Token::Faint)
-    } else if row.range_labels.is_empty() {
-        let first = row.cells.first().map_or(sequences.first, |cell| cell.seq);
-        (vec![format!("{} removed", removed_before(sequences, first)?)], Token::Muted)
-    } else {
-        return None;
-    };
-    let taken =
-        row.cells.iter().map(|cell| cell.rect).chain(row.range_labels.iter().map(Label::rect));
+    let reused = sequences.reused();
+    let (texts, tone) =
+        if let Some((first, last)) = reused.clone().next().zip(reused.clone().next_back()) {
+            let lost = reused.count() as u64;
+            let mut texts = vec![format!("{} lost", count(lost, "earlier message"))];
+            if last - first + 1 == lost {
+                texts.insert(0, format!("lost: the earlier {}", numbers(&(first..=last))));
+            }
+            (texts, Token::Fault)
+        } else if !differing.is_empty() {
+            (differing.to_vec(), Token::Fault)
+        } else if unflushed > 0 {
+            (vec![format!("{} only in memory", count(unflushed, "message"))], Token::Muted)
+        } else if sequences.end() == 0 {
+            (vec!["no messages yet".to_owned()], Token::Faint)
+        } else if row.range_labels.is_empty() {
+            let first = row.cells.first().map_or(sequences.first, |cell| cell.seq);
+            (vec![format!("{} removed", numbers(&removed_before(sequences, first)?))], Token::Muted)
+        } else {
+            return None;
+        };
+    let taken = row
+        .cells
+        .iter()
+        .map(|cell| cell.rect)
+        .chain(row.harm_ranges.iter().copied())
+        .chain(row.range_labels.iter().map(Label::rect));
     let x = taken.map(|it| it.right()).fold(rect.x, f64::max) + 8.0;
     let at = Point::new(x, rect.centre().y + 4.0);
     let label = |text| Label { text, at, anchor: Anchor::Start, style: TextStyle::Small, tone };
     texts.into_iter().map(label).find(|label| label.rect().right() <= rect.right() - CELL_GAP)
 }
 
-/// Returns the range of sequences before `first` ("#1–3"), unless the stream may never have had them.
-fn removed_before(sequences: &Sequences<'_>, first: u64) -> Option<String> {
-    let config = sequences.stream.config();
-    let began_at_one = config.mirror.is_none() && config.first_seq <= 1;
-    (first > 1 && began_at_one).then(|| format!("#{}", range_text(&(1..=first - 1))))
-}
-
-/// Returns two labels: a range of sequences, and below it a word that says what they are.
-fn range_with_caption(numbers: String, word: &str, rect: Rect) -> Vec<Label> {
-    let line = |text: String, by: f64| {
-        centred(text, rect.moved(Point::new(0.0, by)), TextStyle::Small, Token::Muted)
-    };
-    vec![line(numbers, -7.5), line(word.to_owned(), 7.5)]
+/// Returns the sequences before `first`, unless the stream may never have had them.
+fn removed_before(sequences: &Sequences<'_>, first: u64) -> Option<RangeInclusive<u64>> {
+    (first > 1 && sequences.began_at_one()).then(|| 1..=first - 1)
 }
 
 fn centred(text: String, rect: Rect, style: TextStyle, tone: Token) -> Label {

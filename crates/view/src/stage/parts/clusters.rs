@@ -60,6 +60,7 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
                 a11y: format!("{title}, {description}: {action}"),
             },
             more_apps: Vec::new(),
+            harm: Vec::new(),
             health,
             warning: None,
         }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::nats::api::{AckPolicy, ConsumerInfo};
+use windtunnel_engine::world::results::{Count, StreamKey};
 use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
 
 use super::context::StageContext;
@@ -95,7 +96,11 @@ fn sourcing_name(
 
 /// Returns what is wrong with a consumer, what it has done and what it has yet to do, the most important
 /// first.
-pub(super) fn progress(consumer: &ConsumerView<'_>, info: Option<&ConsumerInfo>) -> Vec<String> {
+pub(super) fn progress(
+    cx: StageContext<'_>,
+    consumer: &ConsumerView<'_>,
+    info: Option<&ConsumerInfo>,
+) -> Vec<String> {
     let mut words = Vec::new();
     if consumer.leader().is_none() {
         words.push("no leader".to_owned());
@@ -131,10 +136,15 @@ pub(super) fn progress(consumer: &ConsumerView<'_>, info: Option<&ConsumerInfo>)
         replica.map_or(0, |it| it.redelivered().filter(|(seq, _)| it.has_given_up(*seq)).count());
     // The ack floor moves only once the last ack is replicated, but the cells show it earlier.
     let floor = if pending == 0 { &info.delivered } else { &info.ack_floor };
+    // The ack floor also passes messages that were given up or removed, so "done" would be wrong.
+    let stream = StreamKey { jetstream: consumer.jetstream, name: Arc::clone(consumer.stream) };
+    let harm = cx.names.world().harm_in(&stream);
+    let has_gaps = [Count::RemovedUnread, Count::Undone, Count::GivenUp]
+        .into_iter()
+        .any(|count| harm.count_within(count, &(1..=floor.stream_seq)) > 0);
     if given_up > 0 {
-        // The ack floor also passes messages that were given up, so "done" would be wrong.
         words.push(format!("{given_up} given up"));
-    } else if has_acks && floor.consumer_seq > 0 {
+    } else if has_acks && floor.consumer_seq > 0 && !has_gaps {
         words.push(format!("done up to #{}", floor.stream_seq));
     }
     if has_acks {

@@ -88,7 +88,7 @@ fn bar(
     let style = TextStyle::Small;
     let kind = in_row("consumer".to_owned(), rect, name.rect().right() + PAD, style, Token::Muted);
     let mut end = rect.right() - PAD;
-    let words = progress(consumer, info.as_ref());
+    let words = progress(cx, consumer, info.as_ref());
     let fits_after =
         |label: &Label, text: &String| label.rect().right() + PAD + style.width(text) <= end;
     let text = shortened(&words).find(|text| fits_after(&kind, text));
@@ -127,7 +127,7 @@ fn carets(
         if n == selected.unwrap_or(0) {
             mark.floor = underline(rect, cells, best.consumer.ack_floor().sseq);
         }
-        let words = [vec![name(cx, consumer)], progress(consumer, info.as_ref())].concat();
+        let words = [vec![name(cx, consumer)], progress(cx, consumer, info.as_ref())].concat();
         let texts: Vec<String> = shortened(&words).chain(short_name(cx, consumer)).collect();
         placer.take(Rect::new(x - 5.0, y, 10.0, 10.0));
         mark.labels.extend(placer.label(label(rect, &mark, &texts)));

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::results::{Divergence, Duplicate, StreamKey};
+use windtunnel_engine::world::results::{Divergence, StreamKey};
 use windtunnel_engine::world::{ClusterId, ConsumerView, Fault, Statuses, StreamView};
 
 use crate::base::entity::Entity;
@@ -73,8 +73,6 @@ pub(super) struct StageContext<'a> {
     pub(super) tints: &'a RefCell<Tints>,
     /// The active faults.
     pub(super) faults: &'a [Fault],
-    /// The messages that are stored twice.
-    pub(super) duplicates: &'a [Duplicate],
     /// The promoted mirrors and their former origins.
     pub(super) divergences: &'a [Divergence<'a>],
     /// The subjects of the publishes that are in flight.

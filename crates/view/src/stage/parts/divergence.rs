@@ -6,6 +6,15 @@ use super::StageContext;
 use crate::base::format::count;
 use crate::model::StreamRow;
 
+/// The number of differing sequences that are kept in view among newer ones.
+const MAX_KEPT: usize = 3;
+
+/// Returns the first sequences under which a stream differs from another.
+pub(super) fn first_differing(cx: StageContext<'_>, owner: &StreamView<'_>) -> Vec<u64> {
+    let own = cx.divergences.iter().filter(|it| it.other(owner.cluster, owner.name).is_some());
+    own.flat_map(|divergence| divergence.seqs()).take(MAX_KEPT).collect()
+}
+
 /// Marks the cells of a stream, on its row or on its card.
 pub(super) fn mark(cx: StageContext<'_>, owner: &StreamView<'_>, stream_row: &mut StreamRow) {
     for divergence in cx.divergences {

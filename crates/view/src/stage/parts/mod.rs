@@ -2,12 +2,14 @@
 
 mod app_arrows;
 mod app_body;
+mod app_record;
 mod app_words;
 mod apps;
 mod arrows;
 mod bucket_rows;
 mod cards;
 mod cell_notes;
+mod cell_ranges;
 mod cell_row;
 mod cell_status;
 mod cell_text;
@@ -25,6 +27,7 @@ mod flow_status;
 mod flows;
 mod fullness;
 mod gateways;
+mod harm;
 mod key_rows;
 mod link_bundles;
 mod links;
@@ -112,7 +115,6 @@ pub fn build(
         statuses: &world.statuses(),
         tints: &tints,
         faults: &world.faults(),
-        duplicates: &world.duplicates(),
         divergences: &world.divergences(),
         publishes: &motion::publishes(names),
     };
@@ -129,6 +131,7 @@ pub fn build(
     for (cluster, panel) in ClusterId::enumerate(&mut stage.clusters) {
         gateways::add_meta_leader_warning(cx, cluster, panel, &mut placer);
         clusters::add_note(cx, cluster, panel, &mut placer);
+        harm::add_badges(cx, cluster, panel, &mut placer);
     }
     let joins = link_bundles::joins(cx, &stage.flows);
     stage.links = gateways::draw(cx, &mut placer, &joins);

@@ -5,6 +5,8 @@ use std::ops::RangeInclusive;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Message;
+use windtunnel_engine::nats::api::Retention;
+use windtunnel_engine::world::results::{Count, StreamHarm};
 use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView};
 
 use super::bucket_rows::Contents;
@@ -12,6 +14,7 @@ use super::cell_notes;
 use super::cell_text::{CellWords, describe, describe_plainly, payload};
 use super::consumer_words::consumers_in_use;
 use super::context::{StageContext, stream_key};
+use super::harm::Tally;
 use super::stream_health::rivals;
 use crate::query::flow::{Flow, FlowState};
 use crate::query::stream_content::{self, StoredMessage, Stream, last_seq};
@@ -19,6 +22,11 @@ use crate::query::stream_content::{self, StoredMessage, Stream, last_seq};
 /// The maximum number of unacked messages that are examined for each consumer. It exceeds the number of cells
 /// in a row.
 const MAX_UNACKED: usize = 16;
+
+/// The most harmed messages that are kept in view among newer ones. More are folded into a red range.
+const MAX_KEPT_HARM: usize = 3;
+/// The number of messages that are kept in view at the edge of a long queue, or of a copy that is far behind.
+const EDGE_MESSAGES: usize = 3;
 
 /// What a stream has at a sequence.
 #[derive(Clone, Copy)]
@@ -51,6 +59,9 @@ pub(super) struct Sequences<'a> {
     last_in_log: u64,
     /// The last sequence that was acknowledged and lost, or else `last_in_log`.
     last_lost: u64,
+    /// The sequences that lost messages had. The stream may have given them to other messages since.
+    lost: BTreeSet<u64>,
+    pub(super) harm: &'a StreamHarm,
     /// The last sequence, counting the entries of leaders without a majority.
     last_with_rival: u64,
     /// The flow and the origin, if it is a mirror.
@@ -64,8 +75,9 @@ impl<'a> Sequences<'a> {
         cx: StageContext<'a>,
         owner: &'a StreamView<'a>,
         contents: Option<&'a Contents>,
-        lost: &[u64],
     ) -> Option<Self> {
+        let world = cx.names.world();
+        let lost = BTreeSet::from_iter(world.lost_sequences(owner));
         let stream = owner.best()?.stream;
         let rivals = rivals(owner);
         let mut last_in_log = last_seq(stream);
@@ -93,6 +105,8 @@ impl<'a> Sequences<'a> {
             first: stream.store().first_seq().max(1),
             last_in_log,
             last_lost,
+            lost,
+            harm: world.harm_in(&stream_key(owner)),
             last_with_rival: last_lost.saturating_add(rival_entries),
             origin,
             deliveries: cell_notes::deliveries(cx, owner),
@@ -110,27 +124,76 @@ impl<'a> Sequences<'a> {
         next.is_some_and(|message| range.contains(&message.seq))
     }
 
-    /// Returns the first stored messages for which a consumer waits for an ack, in order.
-    pub(super) fn unacked(&self) -> Vec<u64> {
-        let consumers =
-            consumers_in_use(self.cx.consumers, self.owner).into_iter().filter_map(|it| it.best());
-        let pending = consumers.flat_map(|best| best.consumer.pending().take(MAX_UNACKED));
-        let stored = pending
-            .map(|it| it.sseq)
-            .filter(|seq| stream_content::get(self.stream, *seq).is_some());
-        stored.collect::<BTreeSet<u64>>().into_iter().collect()
+    /// Returns whether the stream has had every sequence from 1 on.
+    pub(super) fn began_at_one(&self) -> bool {
+        let config = self.stream.config();
+        config.mirror.is_none() && config.first_seq <= 1
     }
 
-    /// Returns whether acknowledged messages at the end of the stream are lost.
-    pub(super) fn has_lost(&self) -> bool {
-        self.last_lost > self.last_in_log
+    /// Returns the word for a gap. A mirror may never have had the message.
+    pub(super) const fn gap_word(&self) -> &'static str {
+        if self.origin.is_some() { "not here" } else { "removed" }
+    }
+
+    /// Returns the harmed messages from a sequence on, if they are few enough to keep a cell each.
+    pub(super) fn few_harmed(&self, first: u64) -> Vec<u64> {
+        let harmed = self.harm.first_within(&(first..=last_seq(self.stream)), MAX_KEPT_HARM + 1);
+        if harmed.len() > MAX_KEPT_HARM { Vec::new() } else { harmed }
+    }
+
+    /// Returns the first stored messages for which a consumer waits for an ack, and in a work queue also the
+    /// next ones to be delivered.
+    pub(super) fn in_progress(&self) -> Vec<u64> {
+        let store = self.stream.store();
+        let is_queue = self.stream.config().retention == Retention::WorkQueue;
+        let mut seqs = Vec::new();
+        for best in
+            consumers_in_use(self.cx.consumers, self.owner).iter().filter_map(|it| it.best())
+        {
+            let pending = best.consumer.pending().take(MAX_UNACKED).map(|it| it.sseq);
+            seqs.extend(pending.filter(|seq| store.get(*seq).is_some()));
+            if is_queue {
+                let next = store.iter_from(best.consumer.next_sequence()).take(EDGE_MESSAGES);
+                seqs.extend(next.map(|message| message.seq));
+            }
+        }
+        seqs
+    }
+
+    /// Returns the last messages of a mirror that lacks later ones.
+    pub(super) fn copied_last(&self) -> Vec<u64> {
+        if self.origin.is_none_or(|(_, origin)| last_seq(origin) <= last_seq(self.stream)) {
+            return Vec::new();
+        }
+        let last = self.stream.store().iter_back_from(u64::MAX).take(EDGE_MESSAGES);
+        last.map(|message| message.seq).collect()
+    }
+
+    /// Returns the worst harm at a sequence.
+    pub(super) fn harm_at(&self, seq: u64) -> Option<Count> {
+        if seq <= last_seq(self.stream) {
+            return self.harm.at(seq);
+        }
+        (seq > self.last_in_log && self.lost.contains(&seq)).then_some(Count::Lost)
+    }
+
+    /// Returns the harm among some sequences.
+    pub(super) fn harm_within(&self, range: &RangeInclusive<u64>) -> Vec<Tally> {
+        let lost = self.lost.range(range.clone()).filter(|seq| **seq > self.last_in_log).count();
+        let had = *range.start()..=last_seq(self.stream).min(*range.end());
+        Tally::within(self.harm, &had, lost as u64)
+    }
+
+    /// Returns the sequences of lost messages that the stream has given to other messages since.
+    pub(super) fn reused(&self) -> impl DoubleEndedIterator<Item = u64> + Clone {
+        self.lost.range(..=self.last_in_log).copied()
     }
 
     /// Returns what the stream has at a sequence.
     pub(super) fn at(&self, seq: u64) -> Content<'a> {
         if let Some(message) = stream_content::get(self.stream, seq) {
             Content::Stored(message)
-        } else if seq < self.first && self.origin.is_some() {
+        } else if seq < self.first && self.origin.is_some() && self.harm.at(seq).is_none() {
             // A mirror may never have had it.
             Content::Nothing
         } else if seq <= last_seq(self.stream) {
@@ -140,7 +203,7 @@ impl<'a> Sequences<'a> {
                 self.owner.replicas.iter().find_map(|it| stream_content::in_log(it, seq)),
             )
         } else if seq <= self.last_lost {
-            Content::Lost
+            if self.lost.contains(&seq) { Content::Lost } else { Content::Nothing }
         } else if seq <= self.last_with_rival {
             Content::WithRival
         } else {
@@ -164,7 +227,7 @@ impl<'a> Sequences<'a> {
         let Self { cx, owner, .. } = *self;
         let with_title =
             |title: &str| CellWords { title: title.to_owned(), ..CellWords::numbered(seq) };
-        Some(match self.at(seq) {
+        let words = match self.at(seq) {
             Content::Stored(message) => {
                 let relation = || {
                     if has_room_for_relation {
@@ -176,7 +239,7 @@ impl<'a> Sequences<'a> {
                 let mut words = self.describe(seq, &message.subject, &message.payload);
                 match self.contents {
                     Some(contents) => contents.explain(seq, &mut words),
-                    None => words.note = self.trouble(seq).or_else(relation),
+                    None => words.note = self.redelivery_note(seq).or_else(relation),
                 }
                 words
             }
@@ -187,15 +250,23 @@ impl<'a> Sequences<'a> {
                     ..words.unwrap_or_else(|| with_title(""))
                 }
             }
-            Content::Lost => {
+            Content::Lost | Content::Removed if self.harm_at(seq).is_some() => {
                 let tracked = cx.names.world().tracked_at(&stream_key(owner), seq, Time::MAX);
                 let detail = tracked.map(|(_, it)| payload(&it.excerpt)).unwrap_or_default();
-                CellWords { detail, ..with_title("lost") }
+                // These words do not say that the message is gone.
+                let is_solid = matches!(
+                    self.harm_at(seq),
+                    Some(Count::StoredTwice | Count::DoneTwice | Count::GivenUp)
+                );
+                CellWords { detail, ..with_title(if is_solid { "removed" } else { "" }) }
             }
             Content::Expected { is_in_flight: true } => with_title("on its way"),
             Content::Expected { is_in_flight: false } => with_title("not copied"),
-            Content::Removed | Content::WithRival | Content::Nothing => return None,
-        })
+            Content::Lost | Content::Removed | Content::WithRival | Content::Nothing => {
+                return None;
+            }
+        };
+        Some(CellWords { harm: self.harm_at(seq).map(Count::state), ..words })
     }
 
     fn describe(&self, seq: u64, subject: &str, bytes: &[u8]) -> CellWords {
@@ -205,9 +276,19 @@ impl<'a> Sequences<'a> {
         }
     }
 
-    /// Returns a note on a duplicate or redelivered message. Even a narrow cell shows it.
-    pub(super) fn trouble(&self, seq: u64) -> Option<String> {
+    /// Returns the words that even a narrow cell shows: for harm, or for a redelivery.
+    pub(super) fn trouble_words(&self, seq: u64) -> Option<CellWords> {
+        let harm = self.harm_at(seq).map(Count::state);
+        let note = self.redelivery_note(seq);
+        (harm.is_some() || note.is_some()).then(|| CellWords {
+            harm,
+            note,
+            ..CellWords::numbered(seq)
+        })
+    }
+
+    fn redelivery_note(&self, seq: u64) -> Option<String> {
         stream_content::get(self.stream, seq)?;
-        cell_notes::trouble(self.cx, self.owner, seq, &self.deliveries)
+        Some(format!("delivered {}×", self.deliveries.get(&seq)?))
     }
 }

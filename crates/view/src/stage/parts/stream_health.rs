@@ -1,11 +1,11 @@
-//! The problems of a stream that are shown prominently: it has no leader or several, only servers that are
-//! down have it, or acknowledged messages are lost.
+//! The problems of a stream that are shown prominently: it has no leader or several, or only servers that
+//! are down have it.
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::{Replica, StreamView};
 
-use crate::base::format::{count, grouped};
+use crate::base::format::count;
 use crate::base::names::Names;
 
 /// The state of a stream.
@@ -15,8 +15,6 @@ pub(super) struct StreamHealth {
     pub(super) words: Vec<String>,
     /// True if only servers that are down have the stream.
     pub(super) is_offline: bool,
-    /// The sequences of its lost messages.
-    pub(super) lost: Vec<u64>,
 }
 
 /// One of several servers that believe that they lead a stream.
@@ -45,9 +43,7 @@ pub(super) fn stream_health(names: Names<'_>, stream: &StreamView<'_>) -> Stream
     let replica_count = stream.replicas.len();
     let (down, up): (Vec<&Replica<'_>>, Vec<&Replica<'_>>) =
         stream.replicas.iter().partition(|replica| is_down(replica));
-    let lost = names.world().lost_sequences(stream);
-    let losses = lost.len() as u64;
-    let with_problem = |words: Vec<String>| StreamHealth { words, is_offline: up.is_empty(), lost };
+    let with_problem = |words: Vec<String>| StreamHealth { words, is_offline: up.is_empty() };
     if up.is_empty() {
         return with_problem(match down.as_slice() {
             [only] => vec![
@@ -66,17 +62,10 @@ pub(super) fn stream_health(names: Names<'_>, stream: &StreamView<'_>) -> Stream
         0 if voters * 2 <= replica_count => {
             let words =
                 format!("no majority: {voters} of {}", count(replica_count as u64, "server"));
-            return with_problem(vec![words, "no majority".to_owned(), leaderless()]);
+            with_problem(vec![words, "no majority".to_owned(), leaderless()])
         }
-        0 if stream.leader().is_some() => {}
-        0 => return with_problem(vec![leaderless()]),
-        leaders => return with_problem(vec![format!("{leaders} leaders")]),
-    }
-    match losses {
-        0 => StreamHealth::default(),
-        n => with_problem(vec![
-            format!("{} lost", count(n, "acknowledged message")),
-            format!("{} lost", grouped(n)),
-        ]),
+        0 if stream.leader().is_some() => StreamHealth::default(),
+        0 => with_problem(vec![leaderless()]),
+        leaders => with_problem(vec![format!("{leaders} leaders")]),
     }
 }

@@ -2,6 +2,7 @@
 
 use super::bucket_rows::{Contents, Entry};
 use super::fullness::Usage;
+use super::harm::Tally;
 use super::sequences::Sequences;
 use super::{StageContext, cell_notes, cells, flow_status};
 use crate::base::format::escaped;
@@ -34,7 +35,11 @@ pub(super) fn fill(
         style,
         tone,
     };
-    let (states, tone) = flow_status::status_texts(cx, stream).unwrap_or((Vec::new(), Token::Ack));
+    let harm = Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.text()], Token::Fault));
+    let status = flow_status::status_texts(cx, stream);
+    let is_failing = status.as_ref().is_some_and(|(_, tone)| *tone == Token::Fault);
+    let (states, tone) =
+        if is_failing { status } else { harm.or(status) }.unwrap_or((Vec::new(), Token::Ack));
     let notes = cell_notes::summary(cx, stream);
     let is_mirror = stream.config().is_some_and(|config| config.mirror.is_some());
     let mut sources =
@@ -86,6 +91,7 @@ pub(super) fn fill(
             let row = cells::draw(cx, sequences, &[], rest, 0.0);
             stream_row.cells = row.cells;
             stream_row.range_labels = row.range_labels;
+            stream_row.harm_ranges = row.harm_ranges;
         }
     }
     stream_row.line = Some(words);

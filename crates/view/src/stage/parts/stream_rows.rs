@@ -7,7 +7,7 @@ use super::bucket_rows::Contents;
 use super::context::{StageContext, StreamPlace, stream_entity};
 use super::fullness::Usage;
 use super::sequences::Sequences;
-use super::stream_health::{StreamHealth, stream_health};
+use super::stream_health::stream_health;
 use super::{cards, cell_status, cells, consumers, divergence, stream_line};
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Pill, Point, Rect, StreamRow, TextStyle};
@@ -54,7 +54,7 @@ fn stream_row<'a>(
     place: &StreamRowPlace,
     contents: Option<&'a Contents>,
 ) -> StreamRow {
-    let StreamHealth { is_offline, lost, .. } = stream_health(cx.names, stream);
+    let is_offline = stream_health(cx.names, stream).is_offline;
     let mut stream_row = frame(cx, stream, place, is_offline);
     let bucket = stream.config().and_then(|config| BucketKind::from_config(config)).zip(contents);
     let has_switch = bucket.is_some() && !place.is_line && place.cells_height == 0.0;
@@ -78,7 +78,7 @@ fn stream_row<'a>(
     let bucket = if is_plain { None } else { bucket };
     let differing = divergence::words(cx, stream);
     let mut contents_a11y = String::new();
-    match (Sequences::new(cx, stream, bucket.map(|(_, contents)| contents), &lost), bucket) {
+    match (Sequences::new(cx, stream, bucket.map(|(_, contents)| contents)), bucket) {
         (None, _) => {}
         (Some(sequences), _) if place.is_line => {
             contents_a11y = stream_line::fill(cx, &sequences, contents, &mut stream_row);
@@ -101,11 +101,11 @@ fn stream_row<'a>(
                 .chain([(stream, place)])
                 .map(|(it, place)| cell_status::names_width(cx, it, place));
             let row = cells::draw(cx, &sequences, &relatives, area, names.fold(0.0, f64::max));
-            stream_row.remark =
-                cells::remark(&sequences, &row, area, lost.len() as u64, &differing);
+            stream_row.remark = cells::remark(&sequences, &row, area, &differing);
             stream_row.inlet_x = row.inlet_x;
             stream_row.cells = row.cells;
             stream_row.range_labels = row.range_labels;
+            stream_row.harm_ranges = row.harm_ranges;
             cell_status::add(cx, stream, place, &mut stream_row);
         }
     }
@@ -172,6 +172,7 @@ fn frame(
         remark: None,
         cells: Vec::new(),
         range_labels: Vec::new(),
+        harm_ranges: Vec::new(),
         statuses: Vec::new(),
         timers: Vec::new(),
         level: Usage::from_stream(stream).map(|usage| usage.level(rect)),
@@ -216,10 +217,7 @@ fn relatives<'a>(
                 == columns(place)
             && is_relative(it.stream)
     });
-    let sequences = |it: &StreamPlace<'a>| {
-        Sequences::new(cx, it.stream, None, &cx.names.world().lost_sequences(it.stream))
-    };
-    others.filter_map(sequences).collect()
+    others.filter_map(|it| Sequences::new(cx, it.stream, None)).collect()
 }
 
 /// Returns the text on a store while files are dragged over the page, if it accepts them.

@@ -1,6 +1,7 @@
 //! The record that a world keeps for its results. It reads each event once, right after its step, so the
 //! trace may forget old ones. Clones share nearly all of it.
 
+mod consumer_work;
 mod server_notes;
 
 use std::collections::BTreeMap;
@@ -19,6 +20,7 @@ use super::consumer_logs::ConsumerLogs;
 use super::failovers::Failovers;
 use super::faults::FaultSpans;
 use super::gauges::Gauges;
+use super::harm::FinishedTasks;
 use super::leader_gaps::LeaderGaps;
 use super::lost_updates::LostUpdates;
 use super::messages::{ConsumerKey, MessageId, Messages, StreamKey};
@@ -43,6 +45,7 @@ pub(in crate::world) struct Record {
     pub(super) traffic: AllTraffic,
     pub(super) consumer_logs: ConsumerLogs,
     pub(super) stream_logs: StreamLogs,
+    pub(super) finished_tasks: FinishedTasks,
     lineages: ConsumerLineages,
     lost_updates: LostUpdates,
     /// The messages of the calls that wait for a connection before their first try.
@@ -137,7 +140,7 @@ impl Record {
             EventKind::Sent { frame: Frame::Client(ClientOp::Pub(message)), .. } => {
                 if message.subject.starts_with("$JS.ACK.") {
                     let membership = |consumer: &_| self.lineages.membership(consumer);
-                    return placements.read_ack(messages, jetstream(), message, membership, moment);
+                    return placements.read_ack(messages, world, place, message, membership);
                 }
                 let is_duplicate =
                     event.cause.is_some_and(|cause| self.duplicate_faults.contains(&cause));
@@ -195,6 +198,7 @@ impl Record {
                 );
                 self.read_call(world, place, note);
                 self.read_work(world, place, note);
+                self.read_finish(world, place, note);
                 if matches!(note, client::Note::Program(ProgramNote::Done { .. })) {
                     let is_done = true;
                     self.read_turn(world, place, is_done);

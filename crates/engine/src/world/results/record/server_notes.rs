@@ -105,6 +105,7 @@ impl Record {
             Note::Consumer { consumer, what, .. } => {
                 let key = ConsumerKey { stream, name: Arc::clone(consumer) };
                 self.consumer_logs.read(world, event, &key, what);
+                self.read_give_up(world, &key, what);
             }
             Note::Sourcing { source, what, .. } => {
                 let Self { messages, placements, stream_logs, .. } = self;
@@ -154,7 +155,10 @@ impl Record {
         id: StoredId,
         cause: RemovalCause,
     ) {
-        let is_task = is_work_queue(world, event, stream);
+        let has_had_consumer = cause == RemovalCause::Dequeued
+            || self.consumer_logs.for_stream(stream).next().is_some();
+        let was_task = has_had_consumer && is_work_queue(world, event, stream);
+        let is_unread = self.is_unread(world, stream, id, cause);
         let removal = || {
             let is_requested = matches!(
                 cause,
@@ -162,9 +166,16 @@ impl Record {
             );
             let by =
                 if is_requested { requester(world, event.id, &REMOVING_REQUESTS) } else { None };
-            Removed { cause, by, event: event.id, moment: HistoryPoint::now(world) }
+            Removed {
+                cause,
+                by,
+                event: event.id,
+                moment: HistoryPoint::now(world),
+                is_unread,
+                was_task,
+            }
         };
-        if self.placements.remove(&mut self.messages, stream, id, is_task, removal)
+        if self.placements.remove(&mut self.messages, stream, id, removal)
             && let Some(log) = self.stream_logs.get_mut(stream)
         {
             *log.removed.entry(cause).or_default() += 1;

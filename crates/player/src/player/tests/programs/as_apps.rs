@@ -116,7 +116,8 @@ fn a_stream_says_that_it_has_lost_its_message() {
         apply(&mut page, input);
         page.settle();
     }
-    assert!(shows(&mut page, "1 acknowledged message lost") || shows(&mut page, "1 lost"));
+    assert_eq!(page.player.view_model().stage.clusters[0].harm[0].pill.label.text, "1 lost");
+    assert!(shows(&mut page, "harm: Some(Lost)"));
 }
 
 #[test]

@@ -16,7 +16,6 @@ use super::template::{Template, exact, tell};
 use super::words::Word;
 use super::{Context, Topic, call_result};
 use crate::events::routine::is_retry;
-use crate::text::caption::before;
 
 pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'a>> {
     let me = Word::Me;
@@ -104,7 +103,12 @@ pub(super) fn of_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Template<'
             )
         }
         Note::WorkerCrashes { tasks } => {
-            tell!(Topic::Crashes, "{} crashes while it works on {}", me, Word::Task(tasks.first()?))
+            tell!(
+                Topic::Crashes,
+                "{} crashes at the end of its work on {}, before the ack",
+                me,
+                Word::Task(tasks.first()?)
+            )
         }
         Note::BehaviourChanged { .. } => {
             match cx.names().world().client(by)?.app().map(|program| &**program.behaviour()) {
@@ -170,9 +174,9 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
                 what
             )
         }
-        _ => match times_finished_before(cx, task) {
-            0 => tell!(Topic::WorkDone, "{} finishes {} and sends the ack", me, what),
-            1 => tell!(
+        _ => match times_done(cx, task) {
+            ..=1 => tell!(Topic::WorkDone, "{} finishes {} and sends the ack", me, what),
+            2 => tell!(
                 Topic::DoneTwice,
                 "{} finishes {}, which was already done. So it is done twice",
                 me,
@@ -183,28 +187,16 @@ fn task_ended<'a>(cx: &Context<'a>, task: &'a Task, answer: &Answer) -> Option<T
     }
 }
 
-/// Returns how often workers have recently finished this task. Another JetStream may have the same names and
-/// numbers for other messages.
-fn times_finished_before(cx: &Context<'_>, task: &Task) -> usize {
-    // The worker may have moved since, so the receiver of its ack tells where it was.
-    let jetstream = |ended: &world::Event| {
-        let next = cx.names().trace().since(ended.id).nth(1);
-        cx.names().world().jetstream_of(match next.map(|next| &next.kind) {
-            Some(EventKind::Sent { to, .. }) => *to,
-            _ => ended.place,
-        })
+/// Returns how often workers have finished this task, including this time.
+fn times_done(cx: &Context<'_>, task: &Task) -> usize {
+    let world = cx.names().world();
+    let mut finished = world.finished_by(cx.event.place);
+    let Some(finished) = finished.rfind(|it| (it.id.seq, it.id.at) == (task.seq, task.stored))
+    else {
+        return 1;
     };
-    let finishes = before(cx.names(), cx.step.first).filter(|event| match &event.kind {
-        EventKind::Note(world::Note::Client(Note::WorkEnded {
-            task: other,
-            answer: Answer::Ack,
-        })) => {
-            (other.seq, &other.stream, &other.consumer) == (task.seq, &task.stream, &task.consumer)
-                && jetstream(event) == cx.jetstream()
-        }
-        _ => false,
-    });
-    finishes.count()
+    let tracked = world.tracked_as(&finished.stream, finished.id);
+    tracked.map_or(1, |it| it.times_done(&finished.stream, &task.consumer))
 }
 
 /// Returns the story of an application that has a connection again.

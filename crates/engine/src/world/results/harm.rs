@@ -1,0 +1,205 @@
+//! Where the counts of harm are in each stream. The index follows every change of a message, as the totals
+//! do, so a picture that reads it agrees with the results. It outlives the messages that the record forgets.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use rangemap::RangeInclusiveSet;
+
+use crate::jetstream::store::StoredId;
+use crate::kernel::ProcId;
+use crate::world::World;
+
+use super::{Count, StreamKey, TrackedMessage};
+
+/// The number of a worker's latest tasks that are kept.
+const MAX_FINISHED_TASKS: usize = 8;
+
+/// A place in a stream at which a message was harmed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Mark {
+    pub count: Count,
+    pub stream: StreamKey,
+    pub seq: u64,
+}
+
+/// The marks of one count in one stream.
+#[derive(Debug, Clone, Default)]
+struct Marked {
+    seqs: RangeInclusiveSet<u64>,
+    /// The stream's part of the count. A message that is stored twice has two marks, and counts once.
+    messages: u64,
+}
+
+/// The harm in one stream. Lost messages are not in it: see [`World::lost_sequences`].
+#[derive(Debug, Clone, Default)]
+pub struct StreamHarm(BTreeMap<Count, Marked>);
+
+/// The harm in all streams.
+#[derive(Debug, Clone, Default)]
+pub(super) struct HarmIndex(BTreeMap<StreamKey, Arc<StreamHarm>>);
+
+/// A message that a built-in worker has finished.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FinishedTask {
+    /// Its stream.
+    pub stream: StreamKey,
+    /// Its sequence and time there.
+    pub id: StoredId,
+    /// True if the worker has crashed instead of sending the ack.
+    pub has_crashed: bool,
+}
+
+/// The latest tasks of each worker, oldest first.
+#[derive(Debug, Clone, Default)]
+pub(super) struct FinishedTasks(BTreeMap<ProcId, Arc<VecDeque<FinishedTask>>>);
+
+/// The harm in a stream that has none.
+static NO_HARM: StreamHarm = StreamHarm(BTreeMap::new());
+
+impl StreamHarm {
+    /// Returns whether no message of the stream was ever harmed.
+    pub fn is_empty(&self) -> bool {
+        self.0.values().all(|marked| marked.messages == 0 && marked.seqs.is_empty())
+    }
+
+    /// Returns the stream's part of a count.
+    pub fn count(&self, count: Count) -> u64 {
+        self.0.get(&count).map_or(0, |marked| marked.messages)
+    }
+
+    /// Returns whether the message with a sequence is part of a count.
+    pub fn has(&self, count: Count, seq: u64) -> bool {
+        self.0.get(&count).is_some_and(|marked| marked.seqs.contains(&seq))
+    }
+
+    /// Returns the worst harm of the message with a sequence.
+    pub fn at(&self, seq: u64) -> Option<Count> {
+        Count::HARM.into_iter().find(|count| self.has(*count, seq))
+    }
+
+    /// Returns the number of marks of a count within some sequences.
+    pub fn count_within(&self, count: Count, seqs: &RangeInclusive<u64>) -> u64 {
+        self.runs(count, seqs).map(|run| run.end() - run.start() + 1).sum()
+    }
+
+    /// Returns the first marked sequences within some, in order: at most `limit`.
+    pub fn first_within(&self, seqs: &RangeInclusive<u64>, limit: usize) -> Vec<u64> {
+        let of_count = |count| self.runs(count, seqs).flatten().take(limit);
+        let mut found: Vec<u64> = Count::HARM.into_iter().flat_map(of_count).collect();
+        found.sort_unstable();
+        found.dedup();
+        found.truncate(limit);
+        found
+    }
+
+    fn runs(
+        &self,
+        count: Count,
+        seqs: &RangeInclusive<u64>,
+    ) -> impl Iterator<Item = RangeInclusive<u64>> {
+        let marked = if seqs.is_empty() { None } else { self.0.get(&count) };
+        let runs = marked.into_iter().flat_map(|marked| marked.seqs.overlapping(seqs.clone()));
+        runs.map(|run| *run.start().max(seqs.start())..=*run.end().min(seqs.end()))
+    }
+}
+
+impl HarmIndex {
+    /// Replaces the marks that a message had by those that it has now.
+    pub(super) fn replace(&mut self, before: &[Mark], after: &[Mark]) {
+        if before == after {
+            return;
+        }
+        for mark in before.iter().filter(|mark| !after.contains(mark)) {
+            self.marked(mark).seqs.remove(mark.seq..=mark.seq);
+        }
+        for mark in after.iter().filter(|mark| !before.contains(mark)) {
+            self.marked(mark).seqs.insert(mark.seq..=mark.seq);
+        }
+        // A message counts in the stream of its first mark.
+        for marks in before.chunk_by(|a, b| a.count == b.count) {
+            let marked = self.marked(&marks[0]);
+            marked.messages = marked.messages.saturating_sub(1);
+        }
+        for marks in after.chunk_by(|a, b| a.count == b.count) {
+            self.marked(&marks[0]).messages += 1;
+        }
+    }
+
+    /// Removes the marks of a sequence that a stream gives to another message. The counts stay.
+    pub(super) fn clear(&mut self, stream: &StreamKey, seq: u64) {
+        let Some(harm) = self.0.get_mut(stream).filter(|harm| harm.at(seq).is_some()) else {
+            return;
+        };
+        for marked in Arc::make_mut(harm).0.values_mut() {
+            marked.seqs.remove(seq..=seq);
+        }
+    }
+
+    fn marked(&mut self, mark: &Mark) -> &mut Marked {
+        let harm = Arc::make_mut(self.0.entry(mark.stream.clone()).or_default());
+        harm.0.entry(mark.count).or_default()
+    }
+}
+
+impl FinishedTasks {
+    pub(super) fn add(&mut self, worker: ProcId, task: FinishedTask) {
+        let tasks = Arc::make_mut(self.0.entry(worker).or_default());
+        if tasks.len() == MAX_FINISHED_TASKS {
+            tasks.pop_front();
+        }
+        tasks.push_back(task);
+    }
+}
+
+impl TrackedMessage {
+    /// Returns the places at which it was harmed, grouped by count.
+    pub(super) fn marks(&self) -> Vec<Mark> {
+        let mut marks = Vec::new();
+        let mut add = |count, stream: &StreamKey, seq| {
+            marks.push(Mark { count, stream: stream.clone(), seq });
+        };
+        for placement in self.unread_placements() {
+            add(Count::RemovedUnread, &placement.stream, placement.id.seq);
+        }
+        if let Some(placement) = self.undone_placement() {
+            add(Count::Undone, &placement.stream, placement.id.seq);
+        }
+        for missed in self.counted_misses() {
+            add(Count::Missed, &missed.origin, missed.id.seq);
+        }
+        if let Some(second) = self.second_placement() {
+            for placement in self.placements.iter().filter(|it| it.stream == second.stream) {
+                add(Count::StoredTwice, &placement.stream, placement.id.seq);
+            }
+        }
+        if let Some(second) = self.second_finish() {
+            add(Count::DoneTwice, &second.consumer.stream, second.seq);
+        }
+        for given_up in self.unfinished_give_ups() {
+            add(Count::GivenUp, &given_up.consumer.stream, given_up.seq);
+        }
+        marks
+    }
+}
+
+impl World {
+    /// Returns the harm in a stream. Costs next to nothing.
+    pub fn harm_in(&self, stream: &StreamKey) -> &StreamHarm {
+        let harm = self.record.as_ref().and_then(|record| record.messages.harm.0.get(stream));
+        harm.map_or(&NO_HARM, Arc::as_ref)
+    }
+
+    /// Returns the streams in which messages were harmed, including deleted ones.
+    pub fn harmed_streams(&self) -> impl Iterator<Item = (&StreamKey, &StreamHarm)> {
+        let all = self.record.iter().flat_map(|record| &record.messages.harm.0);
+        all.map(|(stream, harm)| (stream, &**harm))
+    }
+
+    /// Returns the latest tasks that a built-in worker has finished, oldest first.
+    pub fn finished_by(&self, worker: ProcId) -> impl DoubleEndedIterator<Item = &FinishedTask> {
+        let tasks = self.record.as_ref().and_then(|record| record.finished_tasks.0.get(&worker));
+        tasks.into_iter().flat_map(|tasks| tasks.iter())
+    }
+}

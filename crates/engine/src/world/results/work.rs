@@ -1,0 +1,101 @@
+//! What the clients of consumers have done with a message: who finished it, how often, and who gave it up.
+
+use crate::kernel::ProcId;
+
+use super::messages::{ConsumerKey, first_repeated};
+use super::{HistoryPoint, StreamKey, TrackedMessage};
+
+/// The numbers of a consumer and of its lineage: the consumers that take over from each other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Membership {
+    pub lineage: u32,
+    pub consumer: u32,
+}
+
+/// The end of a client's work on a message. For other clients than built-in workers, only the ack shows it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Finish {
+    pub consumer: ConsumerKey,
+    /// The message's sequence in that consumer's stream.
+    pub seq: u64,
+    /// `None` if the consumer has had no worker.
+    pub membership: Option<Membership>,
+    pub ack: AckState,
+    pub moment: HistoryPoint,
+}
+
+/// What became of the ack for finished work.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum AckState {
+    /// This worker has not sent it yet. Without a connection, it may never do so.
+    Unsent(ProcId),
+    /// It was sent. This is a digest of the reply subject, until the consumer delivers the message again.
+    Sent(Option<u64>),
+    /// The worker has crashed at the end of its work.
+    Crashed,
+}
+
+/// A consumer's decision not to deliver a message again.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct GiveUp {
+    pub consumer: ConsumerKey,
+    pub seq: u64,
+    pub moment: HistoryPoint,
+}
+
+impl Finish {
+    /// Returns whether the two are for different consumers of one lineage.
+    fn repeats(&self, other: &Self) -> bool {
+        let both = self.membership.zip(other.membership);
+        both.is_some_and(|(a, b)| a.lineage == b.lineage && a.consumer != b.consumer)
+    }
+}
+
+impl TrackedMessage {
+    /// Returns the finishes after which the client was still alive.
+    pub(super) fn completions(&self) -> impl Iterator<Item = &Finish> + Clone {
+        self.finishes.iter().filter(|it| it.ack != AckState::Crashed)
+    }
+
+    /// Returns the first finish that repeats another for the same consumer. Crashes alone do not count: a
+    /// task on which every worker crashes is not done at all.
+    pub(super) fn second_finish(&self) -> Option<&Finish> {
+        first_repeated(self.finishes.iter(), |a, b| {
+            let have_both_crashed = a.ack == AckState::Crashed && b.ack == AckState::Crashed;
+            a.consumer == b.consumer && !a.repeats(b) && !have_both_crashed
+        })
+    }
+
+    /// Returns how often the clients of a consumer have finished it; 0 if they have only crashed.
+    pub fn times_done(&self, stream: &StreamKey, consumer: &str) -> usize {
+        let is_wanted =
+            |it: &&Finish| it.consumer.stream == *stream && *it.consumer.name == *consumer;
+        if !self.completions().any(|it| is_wanted(&it)) {
+            return 0;
+        }
+        self.finishes.iter().filter(is_wanted).count()
+    }
+
+    /// Returns the moment at which the clients of a second consumer of a lineage finished it.
+    pub(super) fn repeated_finish(&self) -> Option<HistoryPoint> {
+        Some(first_repeated(self.completions(), Finish::repeats)?.moment)
+    }
+
+    /// Returns the give-ups of the consumers whose clients have not finished it after all.
+    pub(super) fn unfinished_give_ups(&self) -> impl Iterator<Item = &GiveUp> {
+        self.give_ups
+            .iter()
+            .filter(|it| self.completions().all(|done| done.consumer != it.consumer))
+    }
+
+    /// Records that a consumer has passed over it, unless it or another of its lineage got it done.
+    pub(super) fn skip(&mut self, by: Membership, moment: HistoryPoint) {
+        let is_done = self
+            .completions()
+            .filter_map(|it| it.membership)
+            .any(|done| done.lineage == by.lineage || done.consumer == by.consumer);
+        if !is_done {
+            self.skipped.get_or_insert((by.lineage, moment));
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! What an app's card keeps of its past: the publishes that have failed, and the tasks that a worker did.
+
+use windtunnel_engine::client::{Behaviour, Client};
+use windtunnel_engine::world::results::{Count, FinishedTask};
+
+use super::context::StageContext;
+use crate::base::format::grouped;
+use crate::base::palette::Token;
+use crate::base::tints::MessageToTint;
+use crate::model::{Anchor, AppPill, Chip, ChipLook, Label, Point, TextStyle};
+use crate::stage::layout::labels::{chip, fit, plate};
+
+/// The space at the right of a card's first line.
+const PAD: f64 = 10.0;
+/// The space between two things in that line.
+const GAP: f64 = 4.0;
+/// The height of the chip of a finished task.
+const CHIP_HEIGHT: f64 = 17.0;
+
+/// Adds the number of an app's publishes that were rejected or got no answer: beside its name, or on its
+/// edge.
+pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
+    let world = cx.names.world();
+    let app = world.client(card.process).and_then(Client::app);
+    // An election or a counter works by having writes rejected.
+    let expects_rejections = app.is_some_and(|app| matches!(**app.behaviour(), Behaviour::Kv(_)));
+    let mut parts = Vec::new();
+    for count in [Count::Rejected, Count::Unanswered] {
+        let messages = world.count_of(card.process, count);
+        if messages > 0 && !(count == Count::Rejected && expects_rejections) {
+            parts.push(format!("{} {}", grouped(messages), count.state()));
+        }
+    }
+    if parts.is_empty() {
+        return;
+    }
+    let text = parts.join(", ");
+    card.a11y.push_str(&format!(", {text}"));
+    let right = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - GAP);
+    let at = Point::new(right, card.name.at.y);
+    let label =
+        Label { text, at, anchor: Anchor::End, style: TextStyle::Strong, tone: Token::Deliver };
+    if card.words.is_empty()
+        && card.chips.is_empty()
+        && label.rect().x > card.name.rect().right() + GAP
+    {
+        card.words.push(label);
+    } else if card.mark.is_none() {
+        let text = fit(&label.text, TextStyle::SmallMono, card.rect.w + 2.0 * PAD);
+        card.mark = Some(plate(
+            Point::new(card.rect.centre().x, card.rect.bottom() + 5.0),
+            &text,
+            Token::Deliver,
+        ));
+    }
+}
+
+/// Adds the latest tasks that a worker did beside its name, after the word "did". If none fits, their number
+/// takes the place. `finished` is the number of its acks.
+pub(super) fn add_finished_tasks(cx: StageContext<'_>, finished: u64, card: &mut AppPill) {
+    let world = cx.names.world();
+    let is_done_twice =
+        |task: &FinishedTask| world.harm_in(&task.stream).has(Count::DoneTwice, task.id.seq);
+    // A crash at the end of the work shows only once the task has turned out to be done twice.
+    let tasks: Vec<&FinishedTask> =
+        world.finished_by(card.process).filter(|it| !it.has_crashed || is_done_twice(it)).collect();
+    let acked = tasks.iter().filter(|task| !task.has_crashed).count() as u64;
+    let words = |text: String, right: f64| Label {
+        text,
+        at: Point::new(right, card.name.at.y),
+        anchor: Anchor::End,
+        style: TextStyle::Small,
+        tone: Token::Muted,
+    };
+    let chip_before = |task: &FinishedTask, right: f64| {
+        let (tone, look) = if is_done_twice(task) {
+            (Token::Fault, ChipLook::Solid)
+        } else {
+            let tracked = world.tracked_as(&task.stream, task.id);
+            let subject = tracked
+                .and_then(|it| it.placement(&task.stream, task.id))
+                .map_or("", |it| &it.subject);
+            let message = MessageToTint {
+                stream: &task.stream,
+                seq: Some(task.id.seq),
+                subject,
+                payload: &[],
+            };
+            (cx.tint(message).0, ChipLook::Pale)
+        };
+        let at = Point::new(0.0, card.name.at.y - 4.0);
+        let chip = chip(at, &format!("#{}", task.id.seq), tone, look, CHIP_HEIGHT);
+        chip.moved(Point::new(right - chip.rect.right(), 0.0))
+    };
+    let name_end = card.name.rect().right() + GAP;
+    for shown in (0..=tasks.len()).rev() {
+        let mut right = card.rect.right() - PAD;
+        let mut chips: Vec<Chip> = Vec::new();
+        for task in tasks.iter().rev().take(shown) {
+            chips.insert(0, chip_before(task, right));
+            right = chips[0].rect.x - GAP;
+        }
+        let text = match shown {
+            0 if finished == 0 => return,
+            0 => format!("{} done", grouped(finished)),
+            _ if shown == tasks.len() && acked >= finished => "did".to_owned(),
+            _ => "did …".to_owned(),
+        };
+        let label = words(text, right);
+        if label.rect().x > name_end {
+            card.words.push(label);
+            card.chips.extend(chips);
+            return;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! The sequences of a stream that have no cell of their own: the words for a range of them, and the harmed
+//! messages that stay in view after the stream has removed them.
+
+use std::ops::RangeInclusive;
+
+use super::cell_row::{CELL_GAP, Piece, range_text};
+use super::sequences::{Content, Sequences};
+use crate::base::format::grouped;
+use crate::base::palette::Token;
+use crate::model::{Anchor, Label, Point, Rect, TextStyle};
+use crate::query::stream_content::last_seq;
+
+/// The width of the words for a range of removed messages.
+pub(super) const RANGE_WIDTH: f64 = 62.0;
+/// The width of a range with harm, at which its longest words fit.
+pub(super) const HARM_RANGE_WIDTH: f64 = 150.0;
+/// The most harmed messages that keep a cell each after their removal. More become a range.
+const MAX_REMOVED_CELLS: usize = 6;
+/// The distance between two lines of a range's words.
+const LINE_HEIGHT: f64 = 15.0;
+
+/// Returns the pieces for the sequences before `first`, if a stream of the family has harm among them: a
+/// cell of `cell_width` for each harmed message if they fit into `room`, and otherwise one range.
+pub(super) fn removed_harm(
+    family: &[&Sequences<'_>],
+    first: u64,
+    room: f64,
+    cell_width: impl Fn(u64) -> f64,
+) -> Vec<Piece> {
+    let removed = 1..=first.saturating_sub(1);
+    let marked = family.iter().flat_map(|it| it.harm.first_within(&removed, MAX_REMOVED_CELLS + 1));
+    let mut marked: Vec<u64> = marked.collect();
+    marked.sort_unstable();
+    marked.dedup();
+    let Some(&first_marked) = marked.first() else { return Vec::new() };
+    let start = if family.iter().any(|it| it.began_at_one()) { 1 } else { first_marked };
+    let range = |range: RangeInclusive<u64>| {
+        let width = RANGE_WIDTH.max(TextStyle::Small.width(&numbers(&range)) + 12.0);
+        (!range.is_empty()).then_some(Piece::Range { range, width })
+    };
+    let mut pieces = Vec::new();
+    let mut next = start;
+    for &seq in &marked {
+        pieces.extend(range(next..=seq - 1));
+        let width = cell_width(seq);
+        pieces.push(Piece::Cell { seq, width, is_detailed: true, is_shortened: false });
+        next = seq + 1;
+    }
+    pieces.extend(range(next..=*removed.end()));
+    if marked.len() <= MAX_REMOVED_CELLS && pieces.iter().map(Piece::span).sum::<f64>() <= room {
+        return pieces;
+    }
+    let width = HARM_RANGE_WIDTH.min(room - CELL_GAP);
+    vec![Piece::Range { range: start..=*removed.end(), width }]
+}
+
+/// Returns the words for a range that has harm, in as many lines as fit; none if it has no harm.
+pub(super) fn harm_labels(
+    sequences: &Sequences<'_>,
+    range: &RangeInclusive<u64>,
+    rect: Rect,
+) -> Option<Vec<Label>> {
+    let style = TextStyle::Strong;
+    let tallies = sequences.harm_within(range);
+    let total: u64 = tallies.iter().map(|it| it.messages).sum();
+    if total == 0 {
+        return None;
+    }
+    let room_for_lines = ((rect.h / LINE_HEIGHT) as usize).max(1);
+    let fits = |lines: &Vec<String>| {
+        lines.len() <= room_for_lines && lines.iter().all(|it| style.width(it) + 4.0 <= rect.w)
+    };
+    let kinds: Vec<String> = tallies.iter().map(|it| it.text()).collect();
+    let harmed = vec![format!("{} harmed", grouped(total))];
+    let with_numbers = |lines: &[String]| [&[numbers(range)], lines].concat();
+    // "2 removed", "unread"
+    let wrapped = match kinds.as_slice() {
+        [only] if let Some((first, last)) = only.rsplit_once(' ') => {
+            vec![first.to_owned(), last.to_owned()]
+        }
+        _ => harmed.clone(),
+    };
+    let candidates = [with_numbers(&kinds), with_numbers(&wrapped), kinds, wrapped, harmed];
+    let lines = candidates.into_iter().find(fits).unwrap_or_else(|| vec!["!".to_owned()]);
+    Some(stacked(lines, rect, style, Token::Fault))
+}
+
+/// Returns the words for a range without harm. `end` is the last sequence of the row, and `follows_cell` is
+/// true if a cell stands before the range.
+pub(super) fn labels(
+    sequences: &Sequences<'_>,
+    range: &RangeInclusive<u64>,
+    rect: Rect,
+    end: u64,
+    follows_cell: bool,
+) -> Vec<Label> {
+    let is_ahead = *range.start() > last_seq(sequences.stream);
+    let word = match sequences.at(*range.end()) {
+        Content::Expected { .. } if is_ahead => "to copy",
+        Content::Removed if !sequences.has_any(range) => sequences.gap_word(),
+        // Only a relative has these sequences.
+        Content::Nothing if !sequences.has_any(range) => return Vec::new(),
+        _ if *range.end() > last_seq(sequences.stream) && !is_ahead => "not all here",
+        _ if *range.end() == end => "newer",
+        _ if follows_cell => "more",
+        _ => "older",
+    };
+    with_caption(range, word, rect)
+}
+
+/// Returns two labels: a range of sequences, and below it a word that says what they are.
+pub(super) fn with_caption(range: &RangeInclusive<u64>, word: &str, rect: Rect) -> Vec<Label> {
+    stacked(vec![numbers(range), word.to_owned()], rect, TextStyle::Small, Token::Muted)
+}
+
+/// Returns a range as it is written: "#1–12".
+pub(super) fn numbers(range: &RangeInclusive<u64>) -> String {
+    format!("#{}", range_text(range))
+}
+
+/// Returns lines that are centred in a box.
+fn stacked(lines: Vec<String>, rect: Rect, style: TextStyle, tone: Token) -> Vec<Label> {
+    let top = rect.centre().y + 4.0 - (lines.len() as f64 - 1.0) * LINE_HEIGHT / 2.0;
+    let label = |(n, text): (usize, String)| {
+        let at = Point::new(rect.centre().x, top + n as f64 * LINE_HEIGHT);
+        Label { text, at, anchor: Anchor::Middle, style, tone }
+    };
+    lines.into_iter().enumerate().map(label).collect()
+}

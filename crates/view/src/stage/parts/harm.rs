@@ -1,0 +1,128 @@
+//! Harm on the stage: the words for harmed messages, and the badges that count them in each region.
+
+use std::ops::RangeInclusive;
+
+use windtunnel_engine::world::results::{Count, StreamHarm};
+use windtunnel_engine::world::{ClusterId, StreamView};
+
+use super::context::{StageContext, stream_key};
+use crate::base::format::grouped;
+use crate::base::palette::Token;
+use crate::model::{Anchor, ClusterPanel, HarmBadge, Label, Pill, Point, Rect, TextStyle};
+use crate::stage::layout::labels::{LabelPlacer, in_row};
+
+/// The usual size of a badge.
+const LARGE: BadgeSize = BadgeSize { style: TextStyle::Name, height: 22.0, pad: 10.0 };
+/// Its size where room is short.
+const SMALL: BadgeSize = BadgeSize { style: TextStyle::Strong, height: 16.0, pad: 6.0 };
+/// The space between two badges, and around them.
+const BADGE_GAP: f64 = 6.0;
+/// The distance between the places that are tried for the badges.
+const SEARCH_STEP: f64 = 6.0;
+
+#[derive(Clone, Copy)]
+struct BadgeSize {
+    style: TextStyle,
+    height: f64,
+    /// The space at the ends of its text.
+    pad: f64,
+}
+
+/// A kind of harm, and the number of messages that have it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Tally {
+    pub(super) count: Count,
+    pub(super) messages: u64,
+}
+
+impl Tally {
+    /// Returns the kinds of harm for which `messages` is not zero, the worst first.
+    pub(super) fn all(messages: impl Fn(Count) -> u64) -> Vec<Self> {
+        let all = Count::HARM.into_iter().map(|count| Self { count, messages: messages(count) });
+        all.filter(|tally| tally.messages > 0).collect()
+    }
+
+    /// Returns the marks among some sequences, of which `lost` are those of lost messages.
+    pub(super) fn within(harm: &StreamHarm, seqs: &RangeInclusive<u64>, lost: u64) -> Vec<Self> {
+        Self::all(|count| if count == Count::Lost { lost } else { harm.count_within(count, seqs) })
+    }
+
+    /// Returns the harm in a stream.
+    pub(super) fn in_stream(cx: StageContext<'_>, stream: &StreamView<'_>) -> Vec<Self> {
+        let world = cx.names.world();
+        let harm = world.harm_in(&stream_key(stream));
+        Self::all(|count| match count {
+            Count::Lost => world.lost_sequences(stream).len() as u64,
+            _ => harm.count(count),
+        })
+    }
+
+    /// Returns it in words: "2 removed unread".
+    pub(super) fn text(self) -> String {
+        format!("{} {}", grouped(self.messages), self.count.state())
+    }
+}
+
+/// Returns the harm in a region, including that in streams which it no longer has.
+fn in_region(cx: StageContext<'_>, cluster: ClusterId) -> Vec<Tally> {
+    let world = cx.names.world();
+    let is_here = |key: &_| {
+        let stream = cx.streams.iter().find(|stream| stream_key(stream) == *key);
+        stream.map_or(key.jetstream.first_cluster(), |stream| stream.cluster) == cluster
+    };
+    Tally::all(|count| {
+        if count == Count::Lost {
+            let streams = cx.streams.iter().filter(|stream| stream.cluster == cluster);
+            return streams.map(|stream| world.lost_sequences(stream).len() as u64).sum();
+        }
+        let harmed = world.harmed_streams().filter(|(key, _)| is_here(*key));
+        harmed.map(|(_, harm)| harm.count(count)).sum()
+    })
+}
+
+impl BadgeSize {
+    /// Returns a badge whose right end is centred at a point.
+    fn pill(self, text: &str, end: Point) -> Pill {
+        let w = self.style.width(text) + 2.0 * self.pad;
+        let rect = Rect::new(end.x - w, end.y - self.height / 2.0, w, self.height);
+        let label = in_row(text.to_owned(), rect, rect.centre().x, self.style, Token::OnMark);
+        Pill { rect, label: Label { anchor: Anchor::Middle, ..label } }
+    }
+
+    /// Returns a badge at the rightmost free place in a line of a panel.
+    fn in_line(self, text: &str, panel: Rect, y: f64, placer: &LabelPlacer) -> Option<Pill> {
+        let rightmost = self.pill(text, Point::new(panel.right() - BADGE_GAP, y));
+        let Rect { x, w, .. } = rightmost.rect;
+        let with_gaps = Rect { x: x - BADGE_GAP, w: w + 2.0 * BADGE_GAP, ..rightmost.rect };
+        let shifts = std::iter::successors(Some(0.0), |shift| Some(shift - SEARCH_STEP));
+        let shifts = shifts.take_while(|shift| with_gaps.x + shift >= panel.x);
+        let mut shifts = shifts.map(|shift| Point::new(shift, 0.0));
+        Some(rightmost.moved(shifts.find(|by| placer.is_free(&with_gaps.moved(*by)))?))
+    }
+}
+
+/// Adds a badge for each kind of harm in a region. Each goes as far right as it can in the region's first
+/// line, or else, smaller, into the highest free place.
+pub(super) fn add_badges(
+    cx: StageContext<'_>,
+    cluster: ClusterId,
+    panel: &mut ClusterPanel,
+    placer: &mut LabelPlacer,
+) {
+    let area = panel.rect;
+    let first_line = panel.fold.rect.centre().y;
+    for tally in in_region(cx, cluster).into_iter().rev() {
+        let text = tally.text();
+        let lines = std::iter::successors(Some(first_line), |y| Some(y + SEARCH_STEP));
+        let mut lines = lines.take_while(|y| *y <= area.bottom()).chain([area.y]);
+        let free = LARGE
+            .in_line(&text, area, first_line, placer)
+            .or_else(|| lines.find_map(|y| SMALL.in_line(&text, area, y, placer)));
+        // Harm is never left out, so without a free place the badges pile up from the upper edge.
+        let piled = Point::new(panel.fold.rect.x, area.y + SMALL.height * panel.harm.len() as f64);
+        let pill = free.unwrap_or_else(|| SMALL.pill(&text, piled));
+        placer.take(pill.rect);
+        let a11y = format!("{}: {text}. Lists the messages", panel.name.text);
+        panel.harm.insert(0, HarmBadge { count: tally.count, pill, a11y });
+    }
+}
