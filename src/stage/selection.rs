@@ -25,7 +25,8 @@ pub(super) struct Selection {
     pub(super) here: RwSignal<String>,
     player: PlayerHandle,
     overlays: Overlays,
-    panels: Panels,
+    /// `None` on the start page, which has no drawer.
+    panels: Option<Panels>,
     screen: Screen,
     zoom: Zoom,
 }
@@ -36,7 +37,7 @@ impl Selection {
             here: RwSignal::new(String::new()),
             player: expect_context(),
             overlays: expect_context(),
-            panels: expect_context(),
+            panels: use_context(),
             screen: expect_context(),
             zoom,
         }
@@ -48,7 +49,7 @@ impl Selection {
             return self.run(command);
         }
         if let Some(count) = badge_count(event) {
-            return self.panels.list_messages(count);
+            return self.list_messages(count);
         }
         if closest(event, ONLY_EXPLAINED).is_some() {
             return;
@@ -101,7 +102,7 @@ impl Selection {
                 if let Some(command) = button_command(event) {
                     self.run(command);
                 } else if let Some(count) = badge_count(event) {
-                    self.panels.list_messages(count);
+                    self.list_messages(count);
                 } else if let Some((entity, _)) = hit(event) {
                     self.player.select(Some(entity));
                 } else {
@@ -148,6 +149,12 @@ impl Selection {
         if let Some((entity, element)) = hit(event) {
             self.here.set(element.get_attribute("data-entity").unwrap_or_default());
             self.player.dispatch(PlayerCommand::Hover(Some(entity)));
+        }
+    }
+
+    fn list_messages(self, count: Count) {
+        if let Some(panels) = self.panels {
+            panels.list_messages(count);
         }
     }
 

@@ -1,4 +1,4 @@
-//! What the stage shows is what the replicas hold, and its harm is that of the results, at any size.
+//! Compares the stage with the streams, and its harm with the results, at a large and a small size.
 
 use windtunnel_engine::world::results::Count;
 use windtunnel_lesson::playground;

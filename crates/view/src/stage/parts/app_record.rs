@@ -1,4 +1,4 @@
-//! What an app's card keeps of its past: the publishes that have failed, and the tasks that a worker did.
+//! The past of an app on its card: the publishes that have failed, and the tasks that a worker did.
 
 use windtunnel_engine::client::{Behaviour, Client};
 use windtunnel_engine::world::results::{Count, FinishedTask};
@@ -8,7 +8,7 @@ use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::base::tints::MessageToTint;
 use crate::model::{Anchor, AppPill, Chip, ChipLook, Label, Point, TextStyle};
-use crate::stage::layout::labels::{chip, fit, plate};
+use crate::stage::layout::labels::chip;
 
 /// The space at the right of a card's first line.
 const PAD: f64 = 10.0;
@@ -17,18 +17,20 @@ const GAP: f64 = 4.0;
 /// The height of the chip of a finished task.
 const CHIP_HEIGHT: f64 = 17.0;
 
-/// Adds the number of an app's publishes that were rejected or got no answer: beside its name, or on its
-/// edge.
+/// Adds the number of an app's publishes that were rejected or got no answer: beside its name if there is
+/// room, and to its description.
 pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     let world = cx.names.world();
     let app = world.client(card.process).and_then(Client::app);
     // An election or a counter works by having writes rejected.
     let expects_rejections = app.is_some_and(|app| matches!(**app.behaviour(), Behaviour::Kv(_)));
     let mut parts = Vec::new();
+    let mut total = 0;
     for count in [Count::Rejected, Count::Unanswered] {
         let messages = world.count_of(card.process, count);
         if messages > 0 && !(count == Count::Rejected && expects_rejections) {
             parts.push(format!("{} {}", grouped(messages), count.state()));
+            total += messages;
         }
     }
     if parts.is_empty() {
@@ -38,20 +40,17 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     card.a11y.push_str(&format!(", {text}"));
     let right = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - GAP);
     let at = Point::new(right, card.name.at.y);
-    let label =
-        Label { text, at, anchor: Anchor::End, style: TextStyle::Strong, tone: Token::Deliver };
-    if card.words.is_empty()
-        && card.chips.is_empty()
-        && label.rect().x > card.name.rect().right() + GAP
-    {
-        card.words.push(label);
-    } else if card.mark.is_none() {
-        let text = fit(&label.text, TextStyle::SmallMono, card.rect.w + 2.0 * PAD);
-        card.mark = Some(plate(
-            Point::new(card.rect.centre().x, card.rect.bottom() + 5.0),
-            &text,
-            Token::Deliver,
-        ));
+    let label = |text| Label {
+        text,
+        at,
+        anchor: Anchor::End,
+        style: TextStyle::Strong,
+        tone: Token::Deliver,
+    };
+    let name_end = card.name.rect().right() + GAP;
+    if card.words.is_empty() && card.chips.is_empty() {
+        let mut labels = [text, format!("{} not acked", grouped(total))].into_iter().map(label);
+        card.words.extend(labels.find(|label| label.rect().x > name_end));
     }
 }
 

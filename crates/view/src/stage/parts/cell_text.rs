@@ -30,7 +30,7 @@ pub(super) struct CellWords {
     /// The payload, or its size.
     pub(super) detail: String,
     pub(super) note: Option<String>,
-    /// What went wrong with the message: "done twice". It takes the place of the note.
+    /// The harm of the message: "done twice". It takes the place of the note.
     pub(super) harm: Option<&'static str>,
     /// The minimum width of the cell in pixels, so that the revision below it fits.
     pub(super) min_width: f64,
