@@ -45,6 +45,8 @@ test("the results of a demonstration lead to its messages and its moments", { ta
     await page.getByRole("tab", { name: "Results" }).click();
     await page.getByRole("button", { name: /^us-east: 1 stored twice/ }).press("Enter");
     await expect(page.getByRole("region", { name: "Stored twice" })).toBeVisible();
+    // The tab was closed, so it hides the zeros again.
+    await button(page, "All counts").click();
   });
 
   await test.step("a chart has a table and a CSV file, and a click on it moves the cursor", async () => {
