@@ -1,4 +1,4 @@
-//! Where the counts of harm are in each stream. The index follows every change of a message, as the totals
+//! An index of the harmed messages in each stream. It follows every change of a message, as the totals
 //! do, so a picture that reads it agrees with the results. It outlives the messages that the record forgets.
 
 use std::collections::{BTreeMap, VecDeque};

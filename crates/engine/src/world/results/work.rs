@@ -1,4 +1,4 @@
-//! What the clients of consumers have done with a message: who finished it, how often, and who gave it up.
+//! The work on a message: each time that a client has finished it, and each consumer that has given it up.
 
 use crate::kernel::ProcId;
 
@@ -24,7 +24,7 @@ pub(super) struct Finish {
     pub moment: HistoryPoint,
 }
 
-/// What became of the ack for finished work.
+/// The state of the ack for finished work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum AckState {
     /// This worker has not sent it yet. Without a connection, it may never do so.
