@@ -111,9 +111,11 @@ fn cell(player: PlayerHandle, cell: EntryCell) -> impl IntoView {
         CellKind::Old => "strip__cell hold",
         CellKind::Tombstone => "strip__cell hold tombstone",
         CellKind::Orphan => "strip__cell hold orphan",
-        CellKind::Gap | CellKind::Appended | CellKind::Expected | CellKind::Lost => {
-            "strip__cell other"
-        }
+        CellKind::Gap
+        | CellKind::Appended
+        | CellKind::Expected
+        | CellKind::Missing
+        | CellKind::Lost => "strip__cell other",
     };
     let EntryCell { entity, text, a11y, .. } = cell;
     view! {

@@ -19,8 +19,14 @@ pub(super) fn Charts(tab: Tab) -> impl IntoView {
             Memo::new(move |_| charts.read().iter().find(|chart| chart.kind == kind).cloned());
         figure(tab, kind, chart)
     };
+    // All charts have the same faults.
+    let faults =
+        Memo::new(move |_| charts.read().first().map(Chart::fault_texts).unwrap_or_default());
     view! {
         <div class="results__charts">
+            <ol class="results__faults" aria-label="The faults in the charts" hidden=move || faults.read().is_empty()>
+                {move || faults.get().into_iter().map(|what| view! { <li>{what}</li> }).collect_view()}
+            </ol>
             <For each=kinds key=|kind| kind.title children=slot/>
             <p class="results__empty" hidden=move || !charts.read().is_empty()>
                 "Charts appear here when a stream acknowledges a message."

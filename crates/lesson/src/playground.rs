@@ -39,12 +39,13 @@ macro_rules! published {
 
 /// The published playgrounds, in the order of their tabs. They are compiled into the .wasm file, so that a
 /// tab opens without a request.
-pub const ALL: [Published; 5] = [
+pub const ALL: [Published; 6] = [
     published!("key-value"),
     published!("objects"),
     published!("work-queue"),
     published!("mirror"),
     published!("sources"),
+    published!("replicas"),
 ];
 
 /// The playground that authors begin with.

@@ -36,7 +36,7 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
             main .start__main {
                 (hero(catalog, &model, &pictures))
                 (section("playgrounds", "Playgrounds", "press a button, and see what happens", &html! {
-                    ul .cards.cards--five { @for card in &playgrounds { (card) } }
+                    ul .cards.cards--playgrounds { @for card in &playgrounds { (card) } }
                 }))
                 (section("lessons", "Lessons", "each takes a few minutes and shows a failure", &html! {
                     @for (topic, entries) in index::by_topic(&catalog.lessons) {

@@ -218,7 +218,7 @@ fn shows_messages(model: &ViewModel) -> bool {
         .stage
         .stream_rows
         .iter()
-        .any(|stream_row| !stream_row.cells.is_empty() || stream_row.card.is_some())
+        .any(|stream_row| stream_row.message_cells().next().is_some() || stream_row.card.is_some())
 }
 
 /// Goes to a step, and plays it until it waits for the learner.

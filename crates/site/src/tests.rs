@@ -50,11 +50,9 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
             assert!(!picture.contains(browser_only), "{file}: {browser_only}");
         }
         if file.starts_with("lesson-") {
-            let shows_messages = model
-                .stage
-                .stream_rows
-                .iter()
-                .any(|stream_row| !stream_row.cells.is_empty() || stream_row.card.is_some());
+            let shows_messages = model.stage.stream_rows.iter().any(|stream_row| {
+                stream_row.message_cells().next().is_some() || stream_row.card.is_some()
+            });
             assert!(shows_messages, "{file}");
         }
     }

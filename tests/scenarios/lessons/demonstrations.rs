@@ -12,8 +12,8 @@ use windtunnel_lesson::index::{self, DEMO_FOLDER, LessonSummary};
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{Autoplay, Lesson, Part};
 use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
-use windtunnel_view::model::CellKind;
 use windtunnel_view::model::lesson::{LessonItem, NextStep};
+use windtunnel_view::model::{Cell, CellKind};
 
 use super::learner::Learner;
 
@@ -190,17 +190,25 @@ fn lost_and_uncommitted_messages_have_their_own_kinds_of_cells() {
         learner.player.view_model().stage
     };
     let stage = after("power-cut", 3);
-    let cells = stage.stream_rows.iter().flat_map(|stream_row| &stream_row.cells);
-    let lost = cells.filter(|cell| cell.kind == CellKind::Lost).map(|cell| cell.seq);
-    assert_eq!(lost.collect::<Vec<u64>>(), [5, 6, 7]);
+    for row in &stage.stream_rows[0].replicas {
+        let lost = row.cells.iter().filter(|cell| cell.kind == CellKind::Lost).map(|cell| cell.seq);
+        assert_eq!(lost.collect::<Vec<u64>>(), [5, 6, 7]);
+    }
     // The order of the leader without a majority is there until that leader follows the other one.
-    let kinds = |presses: usize| -> Vec<CellKind> {
-        after("split-brain", presses).stream_rows[0].cells.iter().map(|cell| cell.kind).collect()
+    let payloads = |presses: usize| -> Vec<String> {
+        let payload = |cell: &Cell| {
+            let place = if cell.kind == CellKind::Appended { "log" } else { "stream" };
+            format!("{} in its {place}", cell.content.last().unwrap().text)
+        };
+        let stage = after("split-brain", presses);
+        stage.stream_rows[0].replicas.iter().flat_map(|row| &row.cells).map(payload).collect()
     };
-    assert_eq!(kinds(2), [CellKind::Live, CellKind::Appended]);
-    assert_eq!(kinds(3), [CellKind::Live]);
+    let of_majority = ["order 1 in its stream", "order 3 in its stream"];
+    let of_old_leader = ["order 1 in its stream", "order 2 in its log"];
+    assert_eq!(payloads(2), [of_majority, of_old_leader, of_majority].concat());
+    assert_eq!(payloads(3), [of_majority; 3].concat());
     assert_eq!(
-        after("leader-dies-before-the-ack", 1).stream_rows[0].cells[0].kind,
+        after("leader-dies-before-the-ack", 1).stream_rows[0].replicas[0].cells[0].kind,
         CellKind::Appended
     );
 }

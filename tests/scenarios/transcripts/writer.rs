@@ -110,6 +110,7 @@ impl Writer {
     pub(super) fn write_stage(&mut self, model: &ViewModel) {
         let mut parts = shapes::topology(&model.stage, "", "");
         parts.extend(shapes::motion(&model.motion));
+        let parts: Vec<Shape> = parts.into_iter().flat_map(split_off_replicas).collect();
         let words: Vec<Vec<&str>> =
             parts.iter().map(words_in).filter(|words| !words.is_empty()).collect();
         let mut place = "stage";
@@ -247,4 +248,19 @@ fn words_in(shape: &Shape) -> Vec<&str> {
         return vec![&shape.text];
     }
     shape.children.iter().flat_map(words_in).collect()
+}
+
+/// Returns a part of the stage without the rows of its replicas, followed by these rows.
+fn split_off_replicas(mut part: Shape) -> Vec<Shape> {
+    let is_row = |shape: &mut Shape| {
+        shape
+            .attributes
+            .iter()
+            .any(|(name, value)| *name == "class" && value.split(' ').any(|it| it == "replica"))
+    };
+    let rows: Vec<Shape> = part.children.extract_if(.., is_row).collect();
+    let rows = rows
+        .into_iter()
+        .map(|row| Shape::new("g").child(Shape::new("text").text("row")).child(row));
+    std::iter::once(part).chain(rows).collect()
 }

@@ -20,6 +20,8 @@ const SETTLE_TIME: Span = Span::millis(500);
 const SETUP_CALL_TIMEOUT: Span = Span::secs(20);
 /// The time limit for all setup calls together.
 const TOTAL_SETUP_TIMEOUT: Span = Span::secs(300);
+/// The latency between the servers of a cluster from which their first election can fail.
+const SLOW_ROUTE: Span = Span::millis(100);
 
 impl World {
     /// The most work that building a world may take, far more than any scene or lesson needs.
@@ -91,9 +93,10 @@ impl World {
     async fn set_up(mut self, limit: Work) -> Result<Self, TopologyError> {
         let topology = Arc::clone(&self.topology);
         self.settle(STARTUP_TIME, limit).await?;
-        // The first campaign ends before distant clusters are connected, and the next takes seconds.
+        // The first campaign ends before distant servers are connected, and the next takes seconds.
+        let has_slow_routes = topology.clusters.iter().any(|it| it.route.latency >= SLOW_ROUTE);
         while !self.is_ready()
-            && self.has_gateways()
+            && (self.has_gateways() || has_slow_routes)
             && self.now() < topology.start + SETUP_CALL_TIMEOUT
         {
             self.settle(SETTLE_TIME, limit).await?;

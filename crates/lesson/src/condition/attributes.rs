@@ -176,6 +176,7 @@ pub const ATTRIBUTES: &[Attribute] = &[
         "its retention policy: `limits`, `interest` or `workqueue`",
     ),
     text(SelectorKind::Stream, "discard", "which messages give way at a limit: `old` or `new`"),
+    number(SelectorKind::Stream, "num-replicas", "how many replicas it is configured to have"),
     number(
         SelectorKind::Stream,
         "max-messages",

@@ -43,6 +43,7 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
         "discard" => {
             Value::Text(if config.discard == api::Discard::New { "new" } else { "old" }.to_owned())
         }
+        "num-replicas" => Value::Number(config.num_replicas.max(1) as u64),
         "max-messages" => limit(config.max_msgs),
         "max-bytes" => limit(config.max_bytes),
         "max-per-subject" => limit(config.max_msgs_per_subject),

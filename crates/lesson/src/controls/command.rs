@@ -29,7 +29,7 @@ pub enum Argument {
     /// `{key}`: the value of the control with this name.
     Value(String),
     /// `{object assets {name} last-chunk}`: the answer to the query with these words, of which each may be a
-    /// placeholder for a value.
+    /// placeholder for a value. If the words end with `+ 1`, that number is added.
     Query(Vec<String>),
     /// `{which app * working-on}`: the name of the first thing for which a condition holds.
     Which(Condition),
@@ -96,6 +96,9 @@ impl Argument {
             Self::Query(words) => {
                 match parse_query(words, value).map(|it| it.answer(world, &context)) {
                     Ok(Value::None) | Err(_) => Vec::new(),
+                    Ok(Value::Number(number)) => {
+                        vec![number.saturating_add(split_addend(words).1).to_string()]
+                    }
                     Ok(answer) => vec![answer.to_string()],
                 }
             }
@@ -112,8 +115,22 @@ fn name_in(word: &str) -> Option<&str> {
     word.strip_prefix('{')?.strip_suffix('}')
 }
 
+/// Returns the words of a query without a `+ 1` at their end, and that number; 0 if there is none.
+fn split_addend(words: &[String]) -> (&[String], u64) {
+    match words {
+        [query @ .., plus, number]
+            if plus == "+"
+                && let Ok(number) = number.parse() =>
+        {
+            (query, number)
+        }
+        _ => (words, 0),
+    }
+}
+
 /// Parses the words of a query, with a value in place of each placeholder.
 fn parse_query(words: &[String], value: impl Fn(&str) -> String) -> Result<Query, String> {
+    let (words, _) = split_addend(words);
     let filled: Vec<String> =
         words.iter().map(|word| name_in(word).map_or_else(|| word.clone(), &value)).collect();
     Query::parse(&filled.iter().map(String::as_str).collect::<Vec<_>>())

@@ -32,6 +32,9 @@ impl Playback {
 impl Player {
     /// Configures the player for a playground, which begins in real time.
     pub(crate) fn set_playground(&mut self, playground: Arc<Lesson>) {
+        if playground.shows_servers {
+            self.view.show_servers();
+        }
         self.playback.playground = Some(playground);
         self.playback.preferences.pace = Pace::Clock { factor: 1.0 };
     }

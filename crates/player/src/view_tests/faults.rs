@@ -31,7 +31,7 @@ fn a_damaged_message_has_a_crack_and_says_where() {
     assert_eq!(words(Names::new(&world), &world.faults(), follower), ["damaged message"]);
     assert!(name.ends_with(&short));
     let model = Player::new(world).view_model();
-    let cells = model.stage.stream_rows.iter().flat_map(|stream_row| &stream_row.cells);
+    let cells = model.stage.stream_rows.iter().flat_map(|stream_row| stream_row.message_cells());
     let marked: Vec<_> = cells.filter(|cell| cell.kind == CellKind::Damaged).collect();
     assert_eq!(marked.len(), 1);
     let says = format!("which {short} cannot read on its disk");

@@ -173,11 +173,13 @@ fn a_consumer_is_seen_on_its_stream_row_and_in_its_inspection() {
     let mark = &stream_row.consumers[0];
     assert!(mark.selected && mark.has_leader && !mark.paused);
     assert!(mark.a11y.contains("1 ack pending"), "{}", mark.a11y);
-    // One message is acknowledged, one waits for its ack, the caret is at the third.
-    assert!(mark.floor.is_some_and(|floor| floor.right() == stream_row.cells[0].rect.right()));
-    assert!(mark.at.x > stream_row.cells[1].rect.x && mark.at.x <= stream_row.cells[2].rect.x);
+    let statuses: Vec<&str> = stream_row.statuses.iter().map(|it| it.text.as_str()).collect();
+    assert_eq!((statuses.first(), statuses.last()), (Some(&"done"), Some(&"waiting")));
     let [wait] = model.motion.countdowns.as_slice() else { panic!("{:?}", model.motion) };
-    assert_eq!((&wait.owner, wait.kind), (&stream_row.cells[1].entity, TimerKind::AckWait));
+    assert_eq!(
+        (&wait.owner, wait.kind),
+        (&stream_row.replicas[0].cells[1].entity, TimerKind::AckWait)
+    );
     assert!(wait.filled > 0.9, "{wait:?}");
     let inspection = model.inspection.unwrap();
     let stats: Vec<&str> = inspection.stats.iter().map(|stat| stat.value.as_str()).collect();
@@ -197,7 +199,7 @@ fn a_hop_forward_reaches_the_end_of_a_running_ack_wait() {
     }
     assert!(player.view_model().playback.hops > before, "the ack wait ends by itself");
     let wait = player.view_model().motion.countdowns[0].clone();
-    let again = player.view_model().stage.stream_rows[0].cells[0].note.is_some();
+    let again = player.view_model().stage.stream_rows[0].replicas[0].cells[0].note.is_some();
     assert!(wait.kind == TimerKind::Overdue || again, "{wait:?}");
 }
 

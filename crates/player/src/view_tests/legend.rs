@@ -11,7 +11,7 @@ use crate::{Player, PlayerCommand};
 fn the_legend_explains_what_is_on_the_stage() {
     let mut player = Player::new(World::new(one_order()).unwrap());
     let legend = player.view_model().stage.legend.clone();
-    for sign in [Sign::Leader, Sign::MetaLeader, Sign::Replica] {
+    for sign in [Sign::Leader, Sign::MetaLeader] {
         assert!(legend.signs.contains(&sign), "{sign:?}");
     }
     assert!(!legend.signs.contains(&Sign::Dead) && !legend.signs.contains(&Sign::Marker));
@@ -36,7 +36,7 @@ fn a_colour_is_named_after_its_subjects() {
         }
     }
     let stage = player.view_model().stage;
-    let cells = stage.stream_rows.iter().flat_map(|stream_row| &stream_row.cells);
+    let cells = stage.stream_rows.iter().flat_map(|stream_row| stream_row.message_cells());
     for cell in cells {
         let Some(topic) = cell.topic.as_deref() else { continue };
         let found = stage.legend.subjects.iter().find(|(tone, _)| *tone == cell.tone);

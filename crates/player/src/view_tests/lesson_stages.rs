@@ -223,14 +223,10 @@ fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() 
     play("demos/region-goes-dark.md", |world| {
         let consumers = world.consumers_of(ClusterId(0), "ORDERS");
         most = most.max(consumers.len());
-        for stage in [(1280.0, 480.0), (1280.0, 220.0)].map(|size| unfolded(world, size)) {
+        for stage in [(1280.0, 900.0), (1280.0, 220.0)].map(|size| unfolded(world, size)) {
             let marks: Vec<_> =
                 stage.stream_rows.iter().flat_map(|stream_row| &stream_row.consumers).collect();
             assert_eq!(marks.len(), consumers.len().min(1));
-            if consumers.len() > 1 {
-                let end = stage.stream_rows[0].cells.last().unwrap().rect.right();
-                assert_eq!(marks[0].floor.unwrap().right(), end);
-            }
             let leafs = stage.links.iter().filter(|link| link.kind == LinkKind::Leaf);
             let at = leafs.filter_map(|link| link.pill.as_ref()).next().unwrap().rect.centre();
             let at = Rect::new(at.x, at.y, 0.0, 0.0);
@@ -277,7 +273,7 @@ fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
     });
     seen.dedup();
     let lost = ["uuuuxxx ", "....xxx "];
-    assert_eq!(seen, [[".... ", "....mmm 3 messages only in memory"], lost].concat());
+    assert_eq!(seen, [[".... ", "....mmm 3 messages not yet on disk"], lost].concat());
 }
 
 #[test]
@@ -304,10 +300,11 @@ fn a_finished_task_is_not_unreachable() {
 fn servers_show_their_copies_until_the_message_is_stored() {
     let mut copies = Vec::new();
     play("demos/leader-dies-before-the-ack.md", |world| {
-        let cells = unfolded(world, SIZES[0]).servers.into_iter().filter_map(|hex| hex.in_log);
-        copies.push(cells.map(|cell| cell.label.text).collect::<String>());
+        let rows = unfolded(world, SIZES[0]).stream_rows.remove(0).replicas;
+        let cells = rows.iter().flat_map(|row| &row.cells);
+        copies.push(cells.filter(|cell| cell.label.text == "only in its log").count());
     });
     copies.dedup();
-    assert_eq!(copies[..2], ["", "111"]);
-    assert_eq!(copies.last().unwrap(), "");
+    assert_eq!(copies[..2], [0, 3]);
+    assert_eq!(copies.last(), Some(&1), "the server that died never stores it");
 }

@@ -99,7 +99,11 @@ fn a_published_message_flies_over_the_stage_and_becomes_a_cell_and_an_arrow() {
         packets.extend(with_class(&motion(&player.view_model().motion), "packet"));
     }
     let model = player.view_model();
-    assert_eq!(with_class(&topology(&model.stage, "", ""), "cell").len(), cells + 1);
+    assert_eq!(
+        with_class(&topology(&model.stage, "", ""), "cell").len(),
+        cells + 3,
+        "one on each server"
+    );
     assert!(with_class(&diagram(&model.diagram), "diagram__arrow").contains(&packets[0]));
 }
 

@@ -9,7 +9,7 @@ use windtunnel_engine::world::{ClusterId, Input, Topology, World};
 use windtunnel_view::actions::add_app::new_app;
 use windtunnel_view::actions::add_menu::GROUPS;
 use windtunnel_view::actions::quick_faults::quick_faults;
-use windtunnel_view::model::{LayoutHints, Rect, ServerHex, StreamRow, UpState};
+use windtunnel_view::model::{LayoutHints, Rect, ReplicaRow, ServerHex, StreamRow, UpState};
 use windtunnel_view::{Class, Entity, Symbol, Token};
 
 use crate::{Player, PlayerCommand};
@@ -44,7 +44,7 @@ fn assert_no_overlap(parts: &[(&str, Rect)]) {
 }
 
 #[test]
-fn name_cross_and_badge_of_a_dead_server_are_apart() {
+fn name_cross_and_words_of_a_dead_server_are_apart() {
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0)] {
         let mut player = player(one_order());
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
@@ -54,15 +54,10 @@ fn name_cross_and_badge_of_a_dead_server_are_apart() {
         let stage = player.view_model().stage;
         let dead = |hex: &&ServerHex| hex.state == UpState::Down;
         let hex = stage.servers.iter().find(dead).unwrap();
-        let mut parts = vec![
-            ("name", hex.name.rect()),
-            ("cross", hex.cross.unwrap()),
-            ("badge", hex.mark.as_ref().unwrap().rect),
-        ];
-        parts.extend(hex.bars.iter().map(|bar| ("bar", bar.rect)));
+        let mut parts = vec![("name", hex.name.rect()), ("cross", hex.sign)];
+        parts.extend(hex.words.iter().map(|word| (word.text.as_str(), word.rect())));
         assert_no_overlap(&parts);
-        let alive = stage.servers.iter().filter(|hex| !dead(hex));
-        assert!(alive.clone().count() == 2 && alive.clone().all(|hex| hex.cross.is_none()));
+        assert_eq!(parts.iter().any(|(text, _)| *text == "down"), width > 400.0);
     }
 }
 
@@ -102,8 +97,9 @@ fn a_server_has_what_is_in_its_log() {
     }
     assert!(acked(&player));
     let stage = player.view_model().stage;
-    let full = |hex: &&ServerHex| hex.bars.iter().all(|bar| bar.fraction >= 1.0);
-    assert!(stage.servers.iter().filter(full).count() >= 2, "{:?}", stage.servers);
+    let rows = &stage.stream_rows[0].replicas;
+    let has_it = |row: &&ReplicaRow| row.cells.iter().any(|cell| cell.kind.is_held());
+    assert!(rows.iter().filter(has_it).count() >= 2, "{rows:?}");
 }
 
 /// Returns the consumers that are drawn below a bucket or store.

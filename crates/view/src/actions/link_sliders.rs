@@ -11,6 +11,8 @@ const GAP: f64 = 14.0;
 
 /// The least distance of the sliders from the edge of the stage.
 const EDGE_MARGIN: f64 = 6.0;
+/// The distance from a link of an unfolded region to the other side of its servers.
+const ACROSS_SERVERS: f64 = 70.0;
 
 /// The room around a server or a stream that counts as a part of it.
 const CLEARANCE: f64 = 10.0;
@@ -49,7 +51,7 @@ pub fn build(world: &World, stage: &Stage, a: ProcId, b: ProcId) -> Option<LinkS
 }
 
 /// Returns the place of the sliders: near the middle of the line, where they cover the least. They
-/// stand beside a band, in which messages travel, and else above or below the line.
+/// stand beside a band, in which messages travel, and else around the line.
 fn place(stage: &Stage, line: &LinkLine) -> Point {
     let (w, h) = SLIDERS_SIZE;
     let mut best: Option<(f64, Point)> = None;
@@ -59,9 +61,13 @@ fn place(stage: &Stage, line: &LinkLine) -> Point {
             Some(band) => [-band.clearance - GAP - w, band.clearance + GAP]
                 .map(|offset| Point::new(at.x + offset, at.y - h / 2.0))
                 .into(),
-            None => [GAP, -GAP - h, 3.0 * GAP, -3.0 * GAP - h]
-                .map(|offset| Point::new(at.x - w / 2.0, at.y + offset))
-                .into(),
+            None => {
+                let above_or_below = [GAP, -GAP - h, 3.0 * GAP, -3.0 * GAP - h]
+                    .map(|offset| Point::new(at.x - w / 2.0, at.y + offset));
+                let beside = [-GAP - w, ACROSS_SERVERS]
+                    .map(|offset| Point::new(at.x + offset, at.y - h / 2.0));
+                above_or_below.into_iter().chain(beside).collect()
+            }
         };
         for Point { x, y } in corners {
             let x = x.min(stage.bounds.w - w - EDGE_MARGIN).max(EDGE_MARGIN);

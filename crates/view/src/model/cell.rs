@@ -13,7 +13,7 @@ use crate::base::palette::Token;
 pub enum CellKind {
     /// A stored message.
     Live,
-    /// A message that was stored since the last flush, and is on no disk yet: hollow, with a dotted outline.
+    /// A message that was stored since the last flush, and is not on disk yet: with a small ring.
     Unflushed,
     /// A message that is no longer in the stream it was copied from: with a corner cut off.
     Retained,
@@ -23,6 +23,8 @@ pub enum CellKind {
     Appended,
     /// A message that a mirror has yet to copy: hollow, with a dashed outline.
     Expected,
+    /// A message that another replica has stored, and this one lacks: hollow, with an amber outline.
+    Missing,
     /// A lost message that an app got an ack for.
     Lost,
     /// A delete marker, with a dashed outline.
@@ -33,6 +35,13 @@ pub enum CellKind {
     Orphan,
     /// A message that some server cannot read on its disk: with a crack.
     Damaged,
+}
+
+impl CellKind {
+    /// Returns whether the cell stands for a message that is there, in the stream or in a log.
+    pub const fn is_held(self) -> bool {
+        !matches!(self, Self::Gap | Self::Lost | Self::Expected | Self::Missing)
+    }
 }
 
 /// A cell of a stream row.

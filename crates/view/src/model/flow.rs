@@ -51,6 +51,6 @@ pub struct AppArrow {
     pub path: Path,
     /// The full path of a message from the app to the stream, through a consumer if there is one.
     pub message_path: Path,
-    /// True if the app is down or switched off: the arrow is dotted.
+    /// True if the app is down, cut off or switched off: the arrow is dotted.
     pub is_idle: bool,
 }

@@ -137,6 +137,11 @@ impl Rect {
         Self { x: self.x + by.x, y: self.y + by.y, ..*self }
     }
 
+    /// Returns the box with x and y exchanged.
+    pub(crate) const fn transposed(&self) -> Self {
+        Self::new(self.y, self.x, self.h, self.w)
+    }
+
     /// Returns its right edge.
     pub fn right(&self) -> f64 {
         self.x + self.w

@@ -3,9 +3,7 @@
 
 use crate::base::palette::Token;
 
-use super::{
-    Cell, CellKind, ConsumerForm, LinkKind, LinkState, ServerHex, Stage, TimerKind, UpState,
-};
+use super::{Cell, CellKind, LinkKind, LinkState, ServerHex, Stage, StreamRow, TimerKind, UpState};
 
 /// The maximum number of subjects that are listed for a colour.
 const MAX_SUBJECTS_PER_COLOUR: usize = 3;
@@ -23,20 +21,16 @@ pub enum Sign {
     Gateway,
     /// The line between a leaf and its hub, where there are gateways too.
     LeafLink,
-    /// The replica bars under a server.
-    Replica,
-    /// The cross above a server.
+    /// The red band behind a server and its row.
+    CutOff,
+    /// The cross at a server.
     Dead,
     /// The hatching of a server.
     Paused,
     /// A solid cell: the selected message, or the one that the caption is about.
     Solid,
-    /// The triangle under a stream.
-    Consumer,
     /// The bar below a message with a pending ack.
     AckPending,
-    /// The line under acknowledged messages.
-    Acknowledged,
     /// The gap in a link.
     Cut,
     /// The arrow from stream to stream.
@@ -45,9 +39,11 @@ pub enum Sign {
     Retained,
     /// A dashed outline: a message that is only in a log.
     Appended,
-    /// A dotted outline: the message is on no disk yet.
+    /// An amber outline: other replicas have the message, and this one does not.
+    Missing,
+    /// A small ring: the message is not on disk yet.
     Unflushed,
-    /// A hatched message: only servers that are down have it.
+    /// A hatched message: its server is down.
     Unreachable,
     /// A red, dashed message: it is gone, and should not be.
     LostMessage,
@@ -71,19 +67,17 @@ pub enum Sign {
 
 impl Sign {
     /// All signs, the most informative first.
-    pub const ALL: [Self; 27] = [
+    pub const ALL: [Self; 26] = [
         Self::Leader,
         Self::LeaderCount,
         Self::MetaLeader,
         Self::Gateway,
         Self::LeafLink,
-        Self::Replica,
+        Self::CutOff,
         Self::Dead,
         Self::Paused,
         Self::Solid,
-        Self::Consumer,
         Self::AckPending,
-        Self::Acknowledged,
         Self::Cut,
         Self::LostMessage,
         Self::HarmedMessage,
@@ -94,6 +88,7 @@ impl Sign {
         Self::Flow,
         Self::Retained,
         Self::Appended,
+        Self::Missing,
         Self::Removed,
         Self::Old,
         Self::Marker,
@@ -108,20 +103,19 @@ impl Sign {
             Self::MetaLeader => ("meta leader", "decides which servers hold a stream"),
             Self::Gateway => ("gateway", "joins clusters into one JetStream"),
             Self::LeafLink => ("leaf link", "each side keeps its own JetStream"),
-            Self::Replica => ("replica", "how much of the stream this server has"),
+            Self::CutOff => ("cut off", "this server cannot reach a majority"),
             Self::Dead => ("down", ""),
             Self::Paused => ("paused", ""),
             Self::Solid => ("solid message", "the selected message, or the message in the caption"),
-            Self::Consumer => ("consumer", "points at its next message"),
             Self::AckPending => ("ack pending", "the bar shows the remaining ack wait"),
-            Self::Acknowledged => ("acknowledged", "all messages up to here"),
             Self::Cut => ("cut link", ""),
             Self::Flow => ("mirror or source", "copies messages to another stream"),
             Self::Damaged => ("damaged", "a server cannot read this message from its disk"),
             Self::Retained => ("kept", "already removed from its origin"),
             Self::Appended => ("in a log", "not in the stream yet"),
-            Self::Unflushed => ("only in memory", "stored since the last flush to disk"),
-            Self::Unreachable => ("unreachable", "only on servers that are down"),
+            Self::Missing => ("missing", "another server has this message"),
+            Self::Unflushed => ("not yet on disk", "stored since the last flush to disk"),
+            Self::Unreachable => ("unreachable", "on a server that is down"),
             Self::LostMessage => ("gone", "lost, or removed before it was read, done or copied"),
             Self::HarmedMessage => ("harmed", "its words say what went wrong"),
             Self::Differs => ("differs", "origin and promoted mirror have different messages here"),
@@ -145,25 +139,22 @@ impl Sign {
                 .any(|stream_row| stream_row.all_cells().any(|cell| cell.kind == kind))
         };
         let has_link = |kind: LinkKind| stage.links.iter().any(|link| link.kind == kind);
-        let mut cells = stage.stream_rows.iter().flat_map(|stream_row| &stream_row.cells);
+        let mut cells = stage.stream_rows.iter().flat_map(StreamRow::message_cells);
         let mut servers = stage.servers.iter();
-        let mut consumers = stage.stream_rows.iter().flat_map(|stream_row| &stream_row.consumers);
         match self {
             Self::Leader => servers.any(|server| server.crowned),
-            Self::LeaderCount => servers.any(ServerHex::shows_leader_count),
+            Self::LeaderCount => servers.any(|server| server.leads.is_some()),
             Self::MetaLeader => servers.any(ServerHex::has_star),
             Self::Gateway => has_link(LinkKind::Gateway),
             Self::LeafLink => has_link(LinkKind::Leaf) && has_link(LinkKind::Gateway),
-            Self::Replica => servers.any(|server| !server.bars.is_empty()),
+            Self::CutOff => servers.any(|server| server.cut_off.is_some()),
             Self::Dead => servers.any(|server| server.state == UpState::Down),
             Self::Paused => servers.any(|server| server.state == UpState::Paused),
-            Self::Consumer => consumers.any(|consumer| consumer.form == ConsumerForm::Caret),
             Self::AckPending => stage
                 .stream_rows
                 .iter()
                 .flat_map(|stream_row| &stream_row.timers)
                 .any(|timer| timer.kind != TimerKind::Expiry),
-            Self::Acknowledged => consumers.any(|consumer| consumer.floor.is_some()),
             Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
             Self::Flow => !stage.flows.is_empty(),
             Self::Solid => stage
@@ -174,9 +165,12 @@ impl Sign {
             Self::Damaged => has_cell(CellKind::Damaged),
             Self::Retained => has_cell(CellKind::Retained),
             Self::Appended => has_cell(CellKind::Appended),
+            Self::Missing => has_cell(CellKind::Missing),
             Self::Unflushed => has_cell(CellKind::Unflushed),
             Self::Unreachable => stage.stream_rows.iter().any(|stream_row| {
+                let mut replicas = stream_row.replicas.iter();
                 stream_row.all_cells().any(|cell| stream_row.is_unreachable(cell))
+                    || replicas.any(|row| row.cells.iter().any(|cell| row.is_unreachable(cell)))
             }),
             Self::LostMessage => cells.any(Cell::is_gone_by_harm),
             Self::HarmedMessage => cells.any(|cell| cell.harm.is_some() && !cell.is_gone_by_harm()),
@@ -213,7 +207,7 @@ impl Legend {
         let signs = Sign::ALL.into_iter().filter(|sign| sign.appears_on(stage)).collect();
         let mut tones: Vec<(Token, Vec<&str>)> = Vec::new();
         let plain = stage.stream_rows.iter().filter(|stream_row| stream_row.card.is_none());
-        for cell in plain.flat_map(|stream_row| &stream_row.cells) {
+        for cell in plain.flat_map(StreamRow::message_cells) {
             let Some(topic) = cell.topic.as_deref() else { continue };
             match tones.iter_mut().find(|(tone, _)| *tone == cell.tone) {
                 Some((_, subjects)) if subjects.contains(&topic) => {}

@@ -55,8 +55,8 @@ pub struct LinkLine {
     pub kind: LinkKind,
     /// The processes at its ends.
     pub ends: [ProcId; 2],
-    /// The other pairs of processes that it stands for, in the same direction as `ends`. All links between a
-    /// folded cluster and another cluster are drawn as one line.
+    /// The other pairs of processes that it stands for, in the same direction as `ends`. All links between
+    /// two clusters are drawn as one line.
     pub bundled: Vec<[ProcId; 2]>,
     /// The names of the two ends, as inputs refer to them.
     pub names: [Arc<str>; 2],

@@ -66,8 +66,8 @@ pub use motion::{Motion, Packet, Pulse};
 pub use path::Path;
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, TimelineLabel};
 pub use program::{ProgramState, ProgramView, Programs};
-pub use stage::{ClusterPanel, ReplicaBar, ServerHex, Stage, UpState};
-pub use stream_row::StreamRow;
+pub use stage::{ClusterPanel, ServerHex, Stage, UpState};
+pub use stream_row::{ReplicaRow, StreamRow};
 pub use timer::{Countdown, Timer, TimerKind, TimerText};
 
 /// Everything the page shows at one moment.

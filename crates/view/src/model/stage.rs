@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use crate::base::entity::Entity;
-use crate::base::palette::Token;
 use crate::base::tints::Tints;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::ClusterId;
@@ -19,8 +18,6 @@ use super::stream_row::StreamRow;
 
 /// The height of the line with a cluster's name.
 const TITLE_LINE_HEIGHT: f64 = 40.0;
-/// The room above a server for its crown.
-const CROWN_HEIGHT: f64 = 14.0;
 /// Servers up to this radius are too small for a star, like those of a folded region.
 const SMALL_SERVER_RADIUS: f64 = 14.0;
 
@@ -45,6 +42,8 @@ pub struct Stage {
     pub apps: Vec<AppPill>,
     /// Streams.
     pub stream_rows: Vec<StreamRow>,
+    /// The red plates in the places of streams that have lost all their replicas.
+    pub lost_streams: Vec<Pill>,
     /// The placeholders "Add a stream" in clusters that have no stream.
     pub vacant: Vec<Rect>,
     /// The copies of the message that is drawn solid.
@@ -183,23 +182,22 @@ pub struct ServerHex {
     pub name: Label,
     /// Its process state.
     pub state: UpState,
-    /// True if it leads the relevant stream (the selected one, else the first): bright outline and crown.
+    /// True if it leads a stream, in an unfolded region the one in the rows: bright outline and crown.
     pub crowned: bool,
-    /// The text beside its crown. In a folded region, this is the number of streams that it leads. Otherwise
-    /// it is its term if there are several leaders, or the stream's name if there are several streams.
+    /// The place of its crown or, if it is down, of a cross.
+    pub sign: Rect,
+    /// In a folded region: the number of streams that it leads, if there are several.
     pub leads: Option<Label>,
+    /// In an unfolded region: its role, and below that its term and its faults.
+    pub words: Vec<Label>,
+    /// In an unfolded region: the red band behind it and its row, if it is cut off from the majority.
+    pub cut_off: Option<Rect>,
     /// True if it leads the cluster's meta group: a small star.
     pub meta_leader: bool,
     /// True if its cluster has gateways.
     pub in_super_cluster: bool,
-    /// The cross of a dead server, in place of a crown.
-    pub cross: Option<Rect>,
-    /// A plate that names its faults.
+    /// A plate with a "!", if it has faults that its words do not name.
     pub mark: Option<Pill>,
-    /// A bar for each replica that it hosts, top to bottom.
-    pub bars: Vec<ReplicaBar>,
-    /// The sequences that are in its log and not in the stream yet, in a dashed cell beside it.
-    pub in_log: Option<Pill>,
     /// True if it is selected.
     pub selected: bool,
     /// True if it is related to the thing under the pointer.
@@ -211,15 +209,7 @@ pub struct ServerHex {
 impl ServerHex {
     /// Returns the box around it and the place of its crown.
     pub fn rect(&self) -> Rect {
-        let Point { x, y } = self.centre;
-        let r = self.radius;
-        Rect::new(x - r, y - r - CROWN_HEIGHT, 2.0 * r, 2.0 * r + CROWN_HEIGHT)
-    }
-
-    /// Returns whether the text beside its crown is the number of streams that it leads.
-    pub fn shows_leader_count(&self) -> bool {
-        // The servers of a folded region have no bars.
-        self.leads.is_some() && self.bars.is_empty()
+        Rect::around(self.centre, self.radius).union(&self.sign)
     }
 
     /// Returns whether it has the meta leader's star. A small server has it only in a super-cluster.
@@ -228,19 +218,4 @@ impl ServerHex {
             && self.state != UpState::Down
             && (self.radius > SMALL_SERVER_RADIUS || self.in_super_cluster)
     }
-}
-
-/// The progress of a replica: a thin bar.
-#[derive(Debug, Clone, PartialEq)]
-pub struct ReplicaBar {
-    /// The stream that the replica belongs to.
-    pub stream: Entity,
-    /// The whole bar, height 3, corner radius 1.5.
-    pub rect: Rect,
-    /// The filled part: the share of the leader's messages that this replica has, 0 to 1.
-    pub fraction: f64,
-    /// Its colour.
-    pub tone: Token,
-    /// Its description: "has all of ORDERS", "has ORDERS up to message 5 of 6".
-    pub a11y: String,
 }

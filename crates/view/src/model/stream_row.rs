@@ -4,7 +4,7 @@ use crate::base::entity::Entity;
 use windtunnel_engine::kernel::ProcId;
 
 use super::card::{Card, ViewSwitch};
-use super::cell::{Cell, CellKind};
+use super::cell::Cell;
 use super::consumer::ConsumerMark;
 use super::geometry::{Label, Pill, Rect};
 use super::timer::Timer;
@@ -24,8 +24,10 @@ pub struct StreamRow {
     pub inlet_x: f64,
     /// True if only servers that are down have it: its cells are hollow.
     pub is_offline: bool,
-    /// The newest cells that fit.
+    /// The newest cells that fit; none if its replicas are shown.
     pub cells: Vec<Cell>,
+    /// A row for each server of an unfolded region.
+    pub replicas: Vec<ReplicaRow>,
     /// A bar on its frame that shows how full it is, if it has a limit of messages or bytes.
     pub level: Option<Rect>,
     /// The state of its mirror or sources, if it has any.
@@ -69,16 +71,52 @@ pub struct StreamRow {
     pub a11y: String,
 }
 
+/// The messages that one server has of a stream. Equal sequences stand in the same column of all rows.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ReplicaRow {
+    /// The server.
+    pub server: ProcId,
+    /// Its frame.
+    pub rect: Rect,
+    /// False if the server has no replica of the stream.
+    pub exists: bool,
+    /// True if the server is down.
+    pub is_offline: bool,
+    /// The newest cells that fit.
+    pub cells: Vec<Cell>,
+    /// The words for the sequences that have no cells.
+    pub range_labels: Vec<Label>,
+    /// The red plates behind the labels of ranges that have harm.
+    pub harm_ranges: Vec<Rect>,
+    /// A text after the cells, or in their place.
+    pub remark: Option<Label>,
+}
+
+impl ReplicaRow {
+    /// Returns whether a cell's message is on a server that is down.
+    pub const fn is_unreachable(&self, cell: &Cell) -> bool {
+        self.is_offline && cell.kind.is_held()
+    }
+}
+
 impl StreamRow {
-    /// Returns its cells, and then those in the rows of its keys or objects.
+    /// Returns the cells of its messages: its own, or those of all its replicas, with the leader's first.
+    pub fn message_cells(&self) -> impl Iterator<Item = &Cell> + Clone {
+        let of_leader = self.replicas.iter().filter(|row| Some(row.server) == self.leader);
+        let of_others = self.replicas.iter().filter(|row| Some(row.server) != self.leader);
+        self.cells.iter().chain(of_leader.chain(of_others).flat_map(|row| &row.cells))
+    }
+
+    /// Returns the cells of its messages, and then those in the rows of its keys or objects.
     pub fn all_cells(&self) -> impl Iterator<Item = &Cell> {
         let rows = self.card.iter().flat_map(|card| &card.rows);
-        self.cells.iter().chain(rows.flat_map(|row| &row.cells))
+        self.message_cells().chain(rows.flat_map(|row| &row.cells))
     }
 
     pub(crate) fn all_cells_mut(&mut self) -> impl Iterator<Item = &mut Cell> {
+        let replicas = self.replicas.iter_mut().flat_map(|row| &mut row.cells);
         let rows = self.card.iter_mut().flat_map(|card| &mut card.rows);
-        self.cells.iter_mut().chain(rows.flat_map(|row| &mut row.cells))
+        self.cells.iter_mut().chain(replicas).chain(rows.flat_map(|row| &mut row.cells))
     }
 
     /// Returns whether the stream is collapsed to one line.
@@ -102,6 +140,6 @@ impl StreamRow {
     /// Returns whether a cell's message exists only on servers that are down. Always false for a removed,
     /// lost or expected message.
     pub const fn is_unreachable(&self, cell: &Cell) -> bool {
-        self.is_offline && !matches!(cell.kind, CellKind::Gap | CellKind::Lost | CellKind::Expected)
+        self.is_offline && cell.kind.is_held()
     }
 }

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use windtunnel_engine::jetstream::consumer::ConsumerCommand;
-use windtunnel_engine::jetstream::raft::EntryData;
+use windtunnel_engine::jetstream::raft::{EntryData, LogEntry};
 use windtunnel_engine::jetstream::stream::StreamCommand;
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::StreamState;
 use windtunnel_engine::server::GroupEntry;
-use windtunnel_engine::world::Replica;
+use windtunnel_engine::world::{Replica, World};
 
 use crate::base::format::count;
 
@@ -74,6 +74,13 @@ pub(crate) fn last_seq_with_log(replica: &Replica<'_>) -> u64 {
     unapplied(replica).fold(last_seq(replica.stream), |last, command| last_after(command, last))
 }
 
+/// Returns how many of a replica's last sequences are not on its server's disk yet.
+pub(crate) fn unsynced(world: &World, replica: &Replica<'_>) -> u64 {
+    let server = world.server(replica.server);
+    let hosted = server.and_then(|it| it.stream(&replica.stream.config().name));
+    server.zip(hosted).map_or(0, |(server, hosted)| server.unsynced(world.now(), hosted))
+}
+
 /// Returns the message that a server has in its log and will store under a sequence, unless that is in a
 /// batch.
 pub(crate) fn in_log<'a>(replica: &Replica<'a>, wanted: u64) -> Option<&'a Message> {
@@ -87,6 +94,17 @@ pub(crate) fn in_log<'a>(replica: &Replica<'a>, wanted: u64) -> Option<&'a Messa
             _ => None,
         }
     })
+}
+
+/// Returns the message that an entry of a stream's log adds, unless it adds a batch.
+pub(crate) fn published_in(entry: &LogEntry<GroupEntry>) -> Option<&Message> {
+    let EntryData::Normal(GroupEntry::Stream(command)) = &entry.data else { return None };
+    match &**command {
+        StreamCommand::Publish(publication) | StreamCommand::Copy { publication, .. } => {
+            Some(&publication.message)
+        }
+        _ => None,
+    }
 }
 
 /// Returns the commands in a server's log that it has not applied to its stream yet.

@@ -1,14 +1,13 @@
-//! Servers on the stage: hexagons with their crowns, faults and replica bars.
+//! Servers on the stage: hexagons with their crowns, roles and faults.
 
 use crate::base::format::px;
 use crate::model::{Point, Rect, ServerHex, Sign, UpState};
 
 use super::shape::{Shape, classes};
-use super::signs::{CROWN_TEXT, hit_area};
+use super::signs::{ROLE, hit_area};
 
 /// Draws a server.
 pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> Shape {
-    let Point { x, y } = server.centre;
     let r = server.radius;
     let points = hexagon(server.centre, r);
     let state = match server.state {
@@ -16,15 +15,15 @@ pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> 
         UpState::Paused => "server paused",
         UpState::Down => "server down",
     };
+    let sign = server.sign.centre();
     let is_alive = server.state != UpState::Down;
     let crown = if server.crowned && is_alive {
-        format!("M{} {}l2.5-8 5 4.5 5-4.5 2.5 8z", px(x - 7.5), px(y - r - 5.0))
+        format!("M{} {}l-1-9 4.2 4 3.3-5 3.3 5 4.2-4-1 9z", px(sign.x - 6.5), px(sign.y + 5.0))
     } else {
         String::new()
     };
     let star = if server.has_star() {
-        let sx = x + r * 0.86 + 3.0;
-        let sy = y - r * 0.5 - 4.0;
+        let Point { x: sx, y: sy } = star_centre(server);
         let top = sy - 4.0;
         format!(
             "M{} {}l1.4 2.9 3.2.4-2.3 2.2.6 3.2-2.9-1.5-2.9 1.5.6-3.2-2.3-2.2 3.2-.4z",
@@ -34,15 +33,11 @@ pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> 
     } else {
         String::new()
     };
-    let cross = server.cross.map_or_else(String::new, |cross| {
-        let Rect { x, y, w, h } = cross;
-        format!("M{} {}l{} {}m0-{}l-{} {}", px(x), px(y), px(w), px(h), px(h), px(w), px(h))
-    });
-    let bars = server.bars.iter().flat_map(|bar| {
-        let filled = Rect { w: bar.rect.w * bar.fraction, ..bar.rect };
-        let level = Shape::rect("bar__level", filled, 1.5).attr("fill", bar.tone.var());
-        [Shape::rect("bar", bar.rect, 1.5), level]
-    });
+    let cross = if is_alive {
+        String::new()
+    } else {
+        format!("M{} {}l8 8m0-8l-8 8", px(sign.x - 4.0), px(sign.y - 4.0))
+    };
     let flags =
         [("crowned", server.crowned), ("selected", server.selected), ("hot", server.highlighted)];
     let hex = Shape::new("polygon").attr("class", "server__hex").attr("points", points.clone());
@@ -57,38 +52,34 @@ pub(super) fn server(server: &ServerHex, focusable: impl Fn(Shape) -> Shape) -> 
         .child(Shape::path("server__star", star))
         .child(Shape::path("server__cross", cross))
         .child(Shape::label(&server.name))
-        .children(server.leads.as_ref().map(|text| {
-            let label = Shape::label(text);
-            if server.shows_leader_count() {
-                label.sign(Sign::LeaderCount)
-            } else {
-                label.explained_by(CROWN_TEXT)
-            }
-        }))
-        .children(bars)
-        .children(server.in_log.as_ref().map(|cell| {
-            let plate = Shape::rect("server__log", cell.rect, 3.0);
-            Shape::new("g").child(plate).child(Shape::label(&cell.label)).sign(Sign::Appended)
-        }))
+        .children(server.leads.as_ref().map(|text| Shape::label(text).sign(Sign::LeaderCount)))
+        .children(server.words.iter().map(|text| Shape::label(text).explained_by(ROLE)))
         .children(server.mark.as_ref().map(|mark| Shape::pill("wrong", mark)))
+}
+
+/// Draws the band behind a server that is cut off. It belongs below all links.
+pub(super) fn cut_off_band(server: &ServerHex) -> Option<Shape> {
+    let band = Shape::rect("cut-off-band", server.cut_off?, 9.0).sign(Sign::CutOff);
+    Some(band.key(format!("band {}", server.entity.id())))
+}
+
+/// Returns the place of the meta leader's star: at the upper right edge of its hexagon.
+fn star_centre(server: &ServerHex) -> Point {
+    let Point { x, y } = server.centre;
+    Point::new(x + 0.6 * server.radius + 4.0, y - 0.8 * server.radius - 2.0)
 }
 
 /// Draws the areas in which the signs around a server explain themselves.
 fn sign_areas(server: &ServerHex) -> Vec<Shape> {
-    let Point { x, y } = server.centre;
-    let r = server.radius;
     let mut areas = Vec::new();
     if server.crowned {
-        areas.push(hit_area(Rect::new(x - 12.0, y - r - 14.0, 24.0, 18.0)).sign(Sign::Leader));
+        areas.push(hit_area(server.sign.grow(2.0)).sign(Sign::Leader));
     }
     if server.has_star() {
-        let star = Rect::new(x + r * 0.86 - 4.0, y - r * 0.5 - 12.0, 16.0, 18.0);
-        areas.push(hit_area(star).sign(Sign::MetaLeader));
+        areas.push(hit_area(Rect::around(star_centre(server), 8.0)).sign(Sign::MetaLeader));
     }
-    areas.extend(server.cross.map(|cross| hit_area(cross.grow(2.0)).sign(Sign::Dead)));
-    if let Some((first, last)) = server.bars.first().zip(server.bars.last()) {
-        let bars = Rect { h: last.rect.bottom() - first.rect.y, ..first.rect };
-        areas.push(hit_area(bars.grow(3.0)).sign(Sign::Replica));
+    if server.state == UpState::Down {
+        areas.push(hit_area(server.sign.grow(2.0)).sign(Sign::Dead));
     }
     areas
 }

@@ -5,8 +5,8 @@ use windtunnel_lesson::glossary::find_terms;
 use super::shape::Shape;
 use crate::model::{Cell, CellKind, Label, Rect, Sign};
 
-/// The entry for the name of a stream, or a term, beside a crown.
-pub(super) const CROWN_TEXT: &str = "text-beside-a-crown";
+/// The entry for the role of a server.
+pub(super) const ROLE: &str = "words-beside-a-server";
 /// The entry for the state of a cluster.
 pub(super) const HEALTH: &str = "sign-before-the-name-of-a-region";
 /// The entry for the state of a mirror or aggregate.
@@ -20,18 +20,17 @@ pub(super) const fn entry_id(sign: Sign) -> &'static str {
         Sign::MetaLeader => "star",
         Sign::Gateway => "double-line-between-regions",
         Sign::LeafLink => "single-line-between-regions",
-        Sign::Replica => "bars-below-a-server",
-        Sign::Dead => "cross-above-a-server",
+        Sign::CutOff => "red-band-behind-a-server",
+        Sign::Dead => "cross-at-a-server",
         Sign::Paused => "hatched-server",
         Sign::Solid => "solid-message",
-        Sign::Consumer => "triangle-below-a-stream",
         Sign::AckPending => "shrinking-bar-below-a-message",
-        Sign::Acknowledged => "line-below-messages",
         Sign::Cut => "gap-in-a-line",
         Sign::Flow => "arrow-between-streams",
         Sign::Retained => "message-with-a-cut-corner",
         Sign::Appended => "dashed-message",
-        Sign::Unflushed => "dotted-message",
+        Sign::Missing => "missing-message",
+        Sign::Unflushed => "small-ring-on-a-message",
         Sign::Unreachable => "hatched-message",
         Sign::LostMessage => "red-dashed-message",
         Sign::HarmedMessage => "red-message",
@@ -84,6 +83,7 @@ pub(super) const fn cell_sign(cell: &Cell, is_unreachable: bool) -> Option<Sign>
         CellKind::Retained => Sign::Retained,
         CellKind::Gap => Sign::Removed,
         CellKind::Appended => Sign::Appended,
+        CellKind::Missing => Sign::Missing,
         CellKind::Lost => Sign::LostMessage,
         CellKind::Tombstone => Sign::Marker,
         CellKind::Old => Sign::Old,
@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn the_glossary_explains_every_sign_of_the_legend_and_the_stage() {
-        for id in Sign::ALL.map(entry_id).into_iter().chain([CROWN_TEXT, HEALTH, COPY_STATE]) {
+        for id in Sign::ALL.map(entry_id).into_iter().chain([ROLE, HEALTH, COPY_STATE]) {
             assert!(Entry::from_id(id).is_some(), "{id}");
         }
     }

@@ -9,9 +9,9 @@ use crate::model::{Point, Stage};
 use super::apps::app;
 use super::clusters::{cluster, fold, harm_badges, panel, warning};
 use super::links::{arrow, flow, link, link_label};
-use super::servers::server;
+use super::servers::{cut_off_band, server};
 use super::shape::Shape;
-use super::streams::{consumer, stream_row, vacant};
+use super::streams::{consumer, lost_stream, stream_row, vacant};
 
 /// Draws the grid behind the topology, and defines the patterns that its parts refer to.
 pub fn background() -> Vec<Shape> {
@@ -69,6 +69,8 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
     let apps = stage.apps.iter().map(|part| app(part, |s| focusable(s, &part.entity, &part.a11y)));
     let vacant = stage.vacant.iter().map(|place| vacant(*place));
     panels
+        .chain(stage.servers.iter().filter_map(cut_off_band))
+        .chain(stage.lost_streams.iter().map(lost_stream))
         .chain(vacant)
         .chain([Shape::new("g").key("arrows").children(stage.arrows.iter().map(arrow))])
         .chain(flows)

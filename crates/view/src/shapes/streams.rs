@@ -1,10 +1,11 @@
 //! Streams on the stage: stream rows and cards with their messages, and the consumers below them.
 
-use crate::Entity;
 use crate::base::format::px;
+use crate::{Entity, Token};
 
 use crate::model::{
-    Card, Cell, CellKind, ConsumerForm, ConsumerMark, Point, Rect, Sign, StreamRow, ViewSwitch,
+    Card, Cell, CellKind, ConsumerForm, ConsumerMark, Pill, Point, Rect, ReplicaRow, Sign,
+    StreamRow, ViewSwitch,
 };
 
 use super::shape::{Shape, classes};
@@ -22,6 +23,7 @@ pub(super) fn stream_row(
         ("hot", stream_row.highlighted),
         ("over", is_drop_target),
         ("slim", stream_row.is_collapsed()),
+        ("in-rows", !stream_row.replicas.is_empty()),
     ];
     let frame =
         Shape::rect("stream-row__box", stream_row.rect, corner_radius(stream_row.rect) + 3.0);
@@ -36,23 +38,15 @@ pub(super) fn stream_row(
     group
         .children(full_name.map(|name| Shape::new("title").text(name)))
         .child(focusable(frame))
+        .children(stream_row.replicas.iter().map(replica))
+        .children(below_replicas(stream_row))
         .children(stream_row.level.map(|level| Shape::rect("stream-row__level", level, 1.0)))
         .child(Shape::label(&stream_row.name))
         .children(stream_row.kind.iter().map(label_with_terms))
         .children(stream_row.statuses.iter().map(Shape::label))
-        .children(
-            stream_row
-                .harm_ranges
-                .iter()
-                .map(|range| Shape::rect("harm-range", *range, corner_radius(*range))),
-        )
+        .children(stream_row.harm_ranges.iter().map(harm_range))
         .children(stream_row.range_labels.iter().map(Shape::label))
-        .children(
-            stream_row
-                .badge
-                .as_ref()
-                .map(|badge| Shape::pill("stream-row__badge", badge).explained_by(COPY_STATE)),
-        )
+        .children(stream_row.badge.as_ref().map(badge))
         .children(stream_row.cells.iter().map(|part| cell(part, stream_row.is_unreachable(part))))
         .children(stream_row.remark.as_ref().map(Shape::label))
         .children(stream_row.line.iter().flatten().map(Shape::label))
@@ -65,6 +59,37 @@ pub(super) fn stream_row(
         }))
 }
 
+/// Draws the state of a stream. A fault is solid red.
+fn badge(badge: &Pill) -> Shape {
+    let is_fault = badge.label.tone == Token::Fault;
+    let class = if is_fault { "stream-row__badge fault" } else { "stream-row__badge" };
+    Shape::pill(class, badge).explained_by(COPY_STATE)
+}
+
+/// Draws the row of a server with its messages.
+fn replica(row: &ReplicaRow) -> Shape {
+    Shape::new("g")
+        .attr("class", classes("replica", &[("absent", !row.exists)]))
+        .child(Shape::rect("replica__box", row.rect, corner_radius(row.rect) + 3.0))
+        .children(row.harm_ranges.iter().map(harm_range))
+        .children(row.range_labels.iter().chain(&row.remark).map(Shape::label))
+        .child(
+            Shape::new("g").children(row.cells.iter().map(|it| cell(it, row.is_unreachable(it)))),
+        )
+}
+
+/// Draws the frame of the statuses or keys below the rows of replicas.
+fn below_replicas(stream_row: &StreamRow) -> Option<Shape> {
+    const GAP: f64 = 4.0;
+    let y = stream_row.replicas.last()?.rect.bottom() + GAP;
+    let rect = Rect { y, h: stream_row.rect.bottom() - y, ..stream_row.rect };
+    (rect.h > 0.0).then(|| Shape::rect("replica__box", rect, corner_radius(rect) + 3.0))
+}
+
+fn harm_range(range: &Rect) -> Shape {
+    Shape::rect("harm-range", *range, corner_radius(*range))
+}
+
 fn cell(cell: &Cell, unreachable: bool) -> Shape {
     let kind = match cell.kind {
         CellKind::Live => "cell live",
@@ -73,6 +98,7 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         CellKind::Gap => "cell gap",
         CellKind::Appended => "cell appended",
         CellKind::Expected => "cell expected",
+        CellKind::Missing => "cell missing",
         CellKind::Lost => "cell lost",
         CellKind::Tombstone => "cell tombstone",
         CellKind::Old => "cell old",
@@ -103,12 +129,17 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         let [x, y, h] = [x, y, h].map(px);
         Shape::path("cell__crack", format!("M{x} {y}l-3.5 {h}h3.5l-3.5 {h}h3.5l-3.5 {h}"))
     });
+    let ring = (cell.kind == CellKind::Unflushed).then(|| {
+        let at = Point::new(cell.rect.right() - 6.0, cell.rect.y + (cell.rect.h / 8.0).min(6.0));
+        Shape::circle(at, 2.4).attr("class", "cell__ring")
+    });
     Shape::entity(&cell.entity, classes(kind, &flags))
         .sign(cell_sign(cell, unreachable))
         .child(Shape::new("title").text(cell.a11y.clone()))
         .child(plate.attr("fill", tone.clone()).attr("stroke", tone))
         .children(cut_corner)
         .children(crack)
+        .children(ring)
         .child(Shape::label(&cell.label))
         .children(cell.content.iter().chain(&cell.note).map(Shape::label))
         .children(cell.differs.then(|| divergence_sign(cell.rect)))
@@ -181,7 +212,7 @@ fn switch(switch: &ViewSwitch, stream: &Entity) -> Shape {
         .child(button)
 }
 
-/// Draws a consumer: a bar, a dot, or the acknowledged messages and a caret at its next one.
+/// Draws a consumer: a bar or a dot.
 pub(super) fn consumer(mark: &ConsumerMark, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let flags = [
         ("selected", mark.selected),
@@ -189,29 +220,21 @@ pub(super) fn consumer(mark: &ConsumerMark, focusable: impl Fn(Shape) -> Shape) 
         ("paused", mark.paused),
         ("leaderless", !mark.has_leader),
     ];
-    let Point { x, y } = mark.at;
-    let hit_area =
-        |y: f64| focusable(Shape::circle(Point::new(x, y), 12.0).attr("class", "consumer__touch"));
     let shapes = match mark.form {
         ConsumerForm::Bar(bar) => vec![focusable(Shape::rect("consumer__bar", bar, bar.h / 2.0))],
-        ConsumerForm::Dot => {
-            vec![hit_area(y), Shape::circle(mark.at, 3.5).attr("class", "consumer__caret")]
-        }
-        ConsumerForm::Caret => {
-            vec![
-                hit_area(y + 5.0),
-                Shape::path("consumer__caret", format!("M{} {}l5.5 8.5h-11z", px(x), px(y))),
-            ]
-        }
+        ConsumerForm::Dot => vec![
+            focusable(Shape::circle(mark.at, 12.0).attr("class", "consumer__touch")),
+            Shape::circle(mark.at, 3.5).attr("class", "consumer__dot"),
+        ],
     };
     Shape::entity(&mark.entity, classes("consumer", &flags))
-        .sign((mark.form == ConsumerForm::Caret).then_some(Sign::Consumer))
-        .children(
-            mark.floor
-                .map(|floor| Shape::rect("consumer__floor", floor, 1.5).sign(Sign::Acknowledged)),
-        )
         .children(shapes)
         .children(mark.labels.iter().map(Shape::label))
+}
+
+/// Draws the plate of a stream that has lost all its replicas.
+pub(super) fn lost_stream(plate: &Pill) -> Shape {
+    Shape::group("lost-stream").child(harm_range(&plate.rect)).child(Shape::label(&plate.label))
 }
 
 /// Draws the placeholder "Add a stream" of a cluster without streams.

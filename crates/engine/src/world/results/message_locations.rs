@@ -42,15 +42,32 @@ impl World {
     /// Returns the sequences of the lost messages that were published to a stream: its part of the count of
     /// the results. Costs next to nothing unless the stream has gone back to an earlier sequence.
     pub fn lost_sequences(&self, view: &StreamView<'_>) -> Vec<u64> {
-        let Some((record, best)) = self.record.as_ref().zip(view.best()) else { return Vec::new() };
-        let key = view.key();
+        let Some(best) = view.best() else { return Vec::new() };
+        self.lost_after(&view.key(), best.stream.store().last_seq())
+    }
+
+    /// Returns the streams that were lost with all their replicas, each with the number of its lost messages.
+    /// `existing` are the streams that the world has.
+    pub fn lost_streams(&self, existing: &[StreamView<'_>]) -> Vec<(&StreamKey, u64)> {
+        let Some(record) = self.record.as_ref().filter(|record| record.has_crashed) else {
+            return Vec::new();
+        };
+        let gone =
+            record.placements.streams().filter(|key| existing.iter().all(|it| it.key() != **key));
+        let counted = gone.map(|key| (key, self.lost_after(key, 0).len() as u64));
+        counted.filter(|(_, lost)| *lost > 0).collect()
+    }
+
+    /// Returns the sequences of the lost messages of a stream that ends at `last_seq`.
+    fn lost_after(&self, key: &StreamKey, last_seq: u64) -> Vec<u64> {
+        let Some(record) = &self.record else { return Vec::new() };
         let streams = LazyCell::new(|| Holders::for_all_streams(self));
         let is_lost = |message: &TrackedMessage| {
             should_exist(message)
-                && message.originals().any(|it| it.stream == key)
+                && message.originals().any(|it| it.stream == *key)
                 && locate(&streams, message) == MessageLocation::Nowhere
         };
-        let at_risk = record.placements.at_risk(&key, best.stream.store().last_seq());
+        let at_risk = record.placements.at_risk(key, last_seq);
         let lost: BTreeMap<MessageId, u64> = at_risk
             .filter(|(_, id)| record.messages.get(*id).is_some_and(is_lost))
             .map(|(place, id)| (id, place.seq))

@@ -39,6 +39,11 @@ impl Placements {
         self.streams.get(stream)?.get(&id).copied()
     }
 
+    /// Returns all streams that have ever stored a message.
+    pub(super) fn streams(&self) -> impl Iterator<Item = &StreamKey> {
+        self.streams.keys()
+    }
+
     /// Returns the message that a stream stored last under a sequence, up to a time.
     pub(super) fn latest(
         &self,

@@ -43,7 +43,7 @@ fn lit_streams(player: &mut Player) -> Vec<String> {
     let stream_rows = stage
         .stream_rows
         .iter()
-        .filter(|stream_row| stream_row.cells.iter().any(|cell| cell.is_lit));
+        .filter(|stream_row| stream_row.message_cells().any(|cell| cell.is_lit));
     stream_rows.map(|stream_row| stream_row.name.text.clone()).collect()
 }
 

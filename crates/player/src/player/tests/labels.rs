@@ -35,26 +35,28 @@ fn no_label_runs_over_another_at_any_hop_and_size() {
 }
 
 #[test]
-fn among_several_streams_the_crown_names_its_own() {
+fn the_rows_show_the_stream_of_the_last_action_or_the_selected_one() {
     let mut player = Player::new(World::new(one_order()).unwrap());
     player.dispatch(PlayerCommand::SetReducedMotion(true));
-    let crown = |player: &mut Player| {
+    let in_rows = |player: &mut Player| {
         let model = player.view_model();
-        assert_legible(&model, "with a crown");
+        assert_legible(&model, "with rows");
+        let stream = model.stage.stream_rows.iter().find(|it| !it.replicas.is_empty()).unwrap();
         let crowned = model.stage.servers.iter().find(|hex| hex.crowned).unwrap();
-        crowned.leads.as_ref().map(|label| label.text.clone())
+        assert_eq!(Some(crowned.process), stream.leader);
+        stream.stream_name().to_owned()
     };
-    assert_eq!(crown(&mut player), None);
+    assert_eq!(in_rows(&mut player), "ORDERS");
     player.enter("nats stream add PARCELS");
     while player.tick(250.0) {}
     for (width, height) in [(792.0, 500.0), (820.0, 360.0), (360.0, 420.0), (1280.0, 640.0)] {
         let hints = LayoutHints { width, height, ..LayoutHints::default() };
         player.dispatch(PlayerCommand::SetHints(hints));
-        assert_eq!(crown(&mut player).as_deref(), Some("ORDERS"), "{width} x {height}");
+        assert_eq!(in_rows(&mut player), "PARCELS", "{width} x {height}");
     }
-    let stream = Entity::Stream { cluster: ClusterId(0), name: "PARCELS".into() };
+    let stream = Entity::Stream { cluster: ClusterId(0), name: "ORDERS".into() };
     player.dispatch(PlayerCommand::Select(Some(stream)));
-    assert_eq!(crown(&mut player).as_deref(), Some("PARCELS"));
+    assert_eq!(in_rows(&mut player), "ORDERS");
 }
 
 fn assert_legible(model: &ViewModel, case: &str) {

@@ -8,7 +8,7 @@ use windtunnel_engine::world::{ClusterId, scenes};
 use windtunnel_lesson::Lesson;
 use windtunnel_view::LayoutHints;
 use windtunnel_view::model::lesson::{LessonItem, NextStep};
-use windtunnel_view::model::{Label, Path, Pill, Rect, Stage};
+use windtunnel_view::model::{Label, LinkKind, Path, Pill, Rect, Stage};
 use windtunnel_view::stage::camera::Camera;
 
 use super::growth::{one_order, run};
@@ -51,7 +51,7 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
     }
     for server in &stage.servers {
         boxed_labels.push((&server.name, server.rect()));
-        boxed_labels.extend(server.leads.iter().map(|it| (it, stage.bounds)));
+        boxed_labels.extend(server.leads.iter().chain(&server.words).map(|it| (it, stage.bounds)));
         pills.extend(&server.mark);
     }
     for app in &stage.apps {
@@ -82,6 +82,10 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
             .chain(&stream_row.remark)
             .chain(stream_row.line.iter().flatten());
         boxed_labels.extend(inside.map(|it| (it, stream_row.rect)));
+        for row in &stream_row.replicas {
+            boxed_labels
+                .extend(row.range_labels.iter().chain(&row.remark).map(|it| (it, row.rect)));
+        }
         for cell in stream_row.all_cells() {
             let room = Rect {
                 w: cell.rect.right().min(stream_row.rect.right()) - cell.rect.x,
@@ -146,7 +150,8 @@ fn crossings(stage: &Stage) -> Vec<String> {
     lines.extend(
         stage.arrows.iter().map(|it| (&it.path, vec![cluster_of(&it.stream)], "an app's arrow")),
     );
-    lines.extend(stage.links.iter().map(|link| (&link.path, Vec::new(), link.a11y.as_str())));
+    let between_regions = stage.links.iter().filter(|link| link.kind != LinkKind::Access);
+    lines.extend(between_regions.map(|link| (&link.path, Vec::new(), link.a11y.as_str())));
     let mut found = Vec::new();
     for (path, own, name) in lines {
         let regions = ClusterId::enumerate(&stage.clusters).filter(|(n, _)| !own.contains(n));

@@ -10,7 +10,8 @@ use windtunnel_engine::kernel::{EventId, ProcId, Time, block_on};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Event, EventKind, NodeTimer, Note};
-use windtunnel_lesson::{WaitReason, playground};
+use windtunnel_lesson::WaitReason;
+use windtunnel_lesson::playground::{self, Published};
 use windtunnel_view::Pace;
 use windtunnel_view::query::busy::is_busy;
 use windtunnel_view::query::pending::{Awaited, Due, Pending};
@@ -183,8 +184,7 @@ pub(super) fn random_fault(visitor: &mut Visitor) -> String {
     }
 }
 
-fn visit(seed: u64) -> Result<(), String> {
-    let published = playground::ALL[seed as usize % playground::ALL.len()];
+fn visit(published: Published, seed: u64) -> Result<(), String> {
     let mut visitor = Visitor::new(published, seed);
     if visitor.below(2) == 0 {
         visitor.log.push("highlights".to_owned());
@@ -221,7 +221,9 @@ fn visit(seed: u64) -> Result<(), String> {
 }
 
 fn visit_all(seeds: Range<u64>) {
-    let failures: Vec<String> = seeds.filter_map(|seed| visit(seed).err()).collect();
+    let published = |seed: u64| playground::ALL[seed as usize % playground::ALL.len()];
+    let failures: Vec<String> =
+        seeds.filter_map(|seed| visit(published(seed), seed).err()).collect();
     assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
 }
 
@@ -229,7 +231,7 @@ fn visit_all(seeds: Range<u64>) {
 fn visitors_are_told_the_truth_about_what_is_to_come() {
     visit_all(0..10);
     // A mirror has two leaders, one of which is paused.
-    visit_all(2408..2409);
+    visit(Published::find("playgrounds/mirror.md").unwrap(), 2408).unwrap();
 }
 
 #[test]

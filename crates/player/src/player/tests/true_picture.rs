@@ -1,8 +1,12 @@
-//! Compares the stage with the streams, and its harm with the results, at a large and a small size.
+//! Compares the stage with what replicas and consumers hold, and its harm with the results, at a large and a
+//! small size.
 
 use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::{ClusterId, Replica, StreamView};
 use windtunnel_lesson::playground;
-use windtunnel_view::model::{CellKind, LayoutHints, Stage, StreamRow};
+use windtunnel_view::model::{
+    Cell, CellKind, ConsumerMark, Label, LayoutHints, Rect, Stage, StreamRow,
+};
 
 use super::random_controls::Visitor;
 use super::rest::random_fault;
@@ -13,13 +17,14 @@ const ACTIONS: usize = 8;
 /// The stage on a desktop, and on a phone.
 const SIZES: [(f64, f64); 2] = [(1_060.0, 660.0), (390.0, 380.0)];
 /// Lines that harm the messages of the playgrounds. Those for another playground fail, and change nothing.
-const HARMS: [&str; 6] = [
+const HARMS: [&str; 7] = [
     "nats stream purge TASKS -f",
     "nats stream edit TASKS --max-msgs 2 -f",
     "nats consumer edit TASKS mail --max-deliver 1 -f",
     "nats stream edit ORDERS --max-msgs 2 -f",
     "nats consumer add ORDERS audit --pull --defaults",
     "nats pub -J orders.new a --count 12",
+    "fault corrupt-message us-east/n1",
 ];
 
 /// Returns the numbers of a text such as "#3–12", or "3–12".
@@ -29,30 +34,60 @@ fn parse_range(text: &str) -> Option<std::ops::RangeInclusive<u64>> {
     Some(first.parse().ok()?..=last.parse().ok()?)
 }
 
-fn check_row(world: &World, row: &StreamRow) -> Result<(), String> {
-    let Entity::Stream { cluster, name } = &row.entity else { return Ok(()) };
-    let view = world.stream(*cluster, name).unwrap();
-    let store = view.best().unwrap().stream.store();
+/// What is drawn for the messages of one replica.
+struct Drawn<'a> {
+    cells: &'a [Cell],
+    range_labels: &'a [Label],
+    harm_ranges: &'a [Rect],
+}
+
+fn check_cells(
+    world: &World,
+    view: &StreamView<'_>,
+    replica: &Replica<'_>,
+    cells: &[Cell],
+) -> Result<(), String> {
     let harm = world.harm_in(&view.key());
-    for cell in &row.cells {
-        let is_stored = !matches!(
-            cell.kind,
-            CellKind::Gap | CellKind::Lost | CellKind::Expected | CellKind::Appended
-        );
+    for cell in cells {
+        let stored = replica.stream.store().get(cell.seq);
+        let is_stored = cell.kind.is_held() && cell.kind != CellKind::Appended;
         let expected_harm = match cell.kind {
             CellKind::Lost => Some(Count::Lost),
-            CellKind::Expected | CellKind::Appended => None,
+            CellKind::Expected | CellKind::Appended | CellKind::Missing => None,
             _ => harm.at(cell.seq),
         };
-        if is_stored != store.get(cell.seq).is_some() || cell.harm != expected_harm {
-            return Err(format!("{name} has the cell {cell:?}"));
+        let is_elsewhere = view.replicas.iter().any(|it| it.stream.store().get(cell.seq).is_some());
+        let shown_payload = cell.content.iter().find(|it| it.text.starts_with("order "));
+        let has_its_payload = stored.zip(shown_payload).is_none_or(|(message, shown)| {
+            message.payload.starts_with(shown.text.trim_end_matches('…').as_bytes())
+        });
+        if is_stored != stored.is_some()
+            || cell.harm != expected_harm
+            || (cell.kind == CellKind::Missing && !is_elsewhere)
+            || !has_its_payload
+        {
+            return Err(format!("{} has the cell {cell:?}", view.name));
         }
     }
-    for [numbers, word] in row.range_labels.array_windows() {
+    Ok(())
+}
+
+fn check_replica(
+    world: &World,
+    view: &StreamView<'_>,
+    replica: &Replica<'_>,
+    drawn: &Drawn<'_>,
+) -> Result<(), String> {
+    check_cells(world, view, replica, drawn.cells)?;
+    let name = view.name;
+    let store = replica.stream.store();
+    let harm = world.harm_in(&view.key());
+    for [numbers, word] in drawn.range_labels.array_windows() {
         let Some(range) = parse_range(&numbers.text) else { continue };
         let held = store.iter_from(*range.start()).take_while(|it| range.contains(&it.seq)).count();
         let is_true = match word.text.as_str() {
-            "removed" | "to copy" => held == 0,
+            "removed" => held == 0 && *range.end() <= store.last_seq(),
+            "to copy" | "missing" => held == 0,
             "older" | "more" | "newer" => held > 0 && *range.end() <= store.last_seq(),
             _ => continue,
         };
@@ -61,12 +96,83 @@ fn check_row(world: &World, row: &StreamRow) -> Result<(), String> {
             return Err(format!("{name} says {} {}, and holds {held}", numbers.text, word.text));
         }
     }
+    // A range with harm, or without room, need not give its numbers.
+    let has_open_range =
+        !drawn.harm_ranges.is_empty() || drawn.range_labels.iter().any(|it| it.text == "…");
+    let ranges: Vec<_> = drawn.range_labels.iter().filter_map(|it| parse_range(&it.text)).collect();
+    let is_shown = |seq: u64| {
+        drawn.cells.iter().any(|it| it.seq == seq) || ranges.iter().any(|it| it.contains(&seq))
+    };
+    match store.iter_from(0).find(|message| !has_open_range && !is_shown(message.seq)) {
+        Some(message) => Err(format!("{name} leaves out #{}", message.seq)),
+        None => Ok(()),
+    }
+}
+
+fn check_consumer(world: &World, view: &StreamView<'_>, mark: &ConsumerMark) -> Result<(), String> {
+    let Entity::Consumer { cluster, stream, name } = &mark.entity else { return Ok(()) };
+    let consumer = world.consumer(*cluster, stream, name).unwrap();
+    let Some(best) = consumer.best() else { return Ok(()) };
+    let unacked: Vec<u64> = best.consumer.pending().map(|it| it.sseq).collect();
+    let next = best.consumer.next_sequence();
+    let own_replica = view.replicas.iter().find(|it| it.server == best.server);
+    let undelivered = own_replica.map_or(0, |it| it.stream.store().iter_from(next).count());
+    for words in mark.labels.iter().flat_map(|label| label.text.split(" · ")) {
+        let (number, rest) = words.split_once(' ').unwrap_or_default();
+        let is_true = match (number.parse::<usize>(), rest) {
+            (Ok(count), "waits for an ack" | "wait for an ack") => count == unacked.len(),
+            (Ok(count), "not yet delivered") => {
+                count == undelivered || best.consumer.config().filters().next().is_some()
+            }
+            _ => match words.strip_prefix("done up to ").and_then(parse_range) {
+                Some(done) => *done.end() < next && unacked.iter().all(|seq| seq > done.end()),
+                None => true,
+            },
+        };
+        if !is_true {
+            return Err(format!("{name} says {words:?}: {unacked:?} lack an ack, #{next} is next"));
+        }
+    }
+    Ok(())
+}
+
+fn check_stream(world: &World, row: &StreamRow) -> Result<(), String> {
+    let Entity::Stream { cluster, name } = &row.entity else { return Ok(()) };
+    let view = world.stream(*cluster, name).unwrap();
+    row.consumers.iter().try_for_each(|mark| check_consumer(world, &view, mark))?;
+    if row.replicas.is_empty() {
+        let best = view.best().unwrap();
+        // A bucket may show only its keys.
+        if row.cells.is_empty() && (row.card.is_some() || row.line.is_some()) {
+            return Ok(());
+        }
+        let StreamRow { cells, range_labels, harm_ranges, .. } = row;
+        return check_replica(world, &view, best, &Drawn { cells, range_labels, harm_ranges });
+    }
+    for own in &row.replicas {
+        let replica = view.replicas.iter().find(|it| it.server == own.server);
+        if own.exists != replica.is_some() {
+            return Err(format!("{name} has the row {own:?}"));
+        }
+        let Some(replica) = replica else { continue };
+        let drawn = Drawn {
+            cells: &own.cells,
+            range_labels: &own.range_labels,
+            harm_ranges: &own.harm_ranges,
+        };
+        check_replica(world, &view, replica, &drawn)?;
+        for cell in &own.cells {
+            if row.message_cells().any(|it| it.seq == cell.seq && it.rect.x != cell.rect.x) {
+                return Err(format!("#{} of {name} stands in two columns", cell.seq));
+            }
+        }
+    }
     Ok(())
 }
 
 /// Checks a stage, and returns the kinds of harm that it shows.
 fn check_stage(world: &World, stage: &Stage) -> Result<Vec<Count>, String> {
-    stage.stream_rows.iter().try_for_each(|row| check_row(world, row))?;
+    stage.stream_rows.iter().try_for_each(|row| check_stream(world, row))?;
     let results = world.results();
     let badges = || stage.clusters.iter().flat_map(|cluster| &cluster.harm);
     for count in Count::HARM {
@@ -98,8 +204,14 @@ fn visit(seed: u64) -> Result<Vec<Count>, String> {
         } else if let Some((index, values)) = visitor.choose_control() {
             visitor.use_control(index, values);
         }
+        if visitor.below(4) == 0 {
+            let regions = visitor.player.world().topology().clusters.len();
+            let region = ClusterId(visitor.below(regions));
+            visitor.player.dispatch(PlayerCommand::Fold(region));
+            visitor.log.push(format!("fold or unfold region {}", region.0));
+        }
         finish_work(&mut visitor.player);
-        let watch_ms = [300, 2_000, 8_000][visitor.below(3)];
+        let watch_ms = [300, 700, 2_000, 8_000][visitor.below(4)];
         visitor.pass(watch_ms);
         for (width, height) in SIZES {
             let size = LayoutHints { width, height, ..LayoutHints::default() };

@@ -98,7 +98,14 @@ impl ViewState {
         let mut slots = Slots::default();
         slots.fit(topology);
         slots.unfolding = unfolding;
+        slots.is_guided = lesson.is_some();
         Self { slots, unfolding, rows: DEFAULT_ROWS, ..Self::default() }
+    }
+
+    /// Unfolds all regions that the user has not folded.
+    pub(super) const fn show_servers(&mut self) {
+        self.unfolding = Unfolding::Always;
+        self.slots.unfolding = Unfolding::Always;
     }
 
     pub(super) const fn selection(&self) -> Option<&Entity> {

@@ -11,7 +11,7 @@ use windtunnel_engine::world::results::Measure;
 
 use super::Runs;
 use super::axis::{TimeAxis, round_up};
-use crate::base::format::{rounded, short};
+use crate::base::format::rounded;
 use crate::model::Point;
 use crate::shapes::Shape;
 
@@ -19,18 +19,8 @@ use crate::shapes::Shape;
 const MAX_INTERVALS: u64 = 160;
 /// The width and the height of the box in which the lines are drawn; it is stretched to fit.
 const BOX: f64 = 1000.0;
-/// The number of characters in a line of a fault's label.
-const FAULT_LABEL_CHARS: usize = 26;
-
-/// The part of the chart's width that a full line of such a label takes.
-const FAULT_LABEL_WIDTH: f64 = 0.7;
-/// The classes of the lines for labels, from the lowest up. The style sheet makes room for them.
-const LABEL_LINES: [&str; 4] = [
-    "chart-fault-label",
-    "chart-fault-label second",
-    "chart-fault-label third",
-    "chart-fault-label fourth",
-];
+/// The part of the chart's width within which faults share one label.
+const SHARED_LABEL_WIDTH: f64 = 0.1;
 
 /// The definition of a chart: its title, unit and measures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -291,51 +281,26 @@ impl Chart {
         })
     }
 
-    /// Returns the labels of the faults above the plot, each in the lowest line that has room for it.
-    fn fault_labels(&self) -> Vec<Shape> {
-        let mut free_from = [0.0; LABEL_LINES.len()];
-        let label = |FaultBand { from, what, .. }: &FaultBand| {
-            let x = self.axis.place(*from);
-            let lines = wrapped(what);
-            let width = FAULT_LABEL_WIDTH
-                * lines.iter().map(|line| line.chars().count()).max()? as f64
-                / FAULT_LABEL_CHARS as f64;
-            // The label begins or ends at its fault, if there is room.
-            let (at, anchor, left) = match x {
-                _ if x + width <= 1.0 => (x, "start", x),
-                _ if x >= width => (x, "end", x - width),
-                _ => (1.0, "end", 1.0 - width),
-            };
-            let lowest = free_from
-                .windows(lines.len())
-                .position(|ends| ends.iter().all(|end| *end <= left))?;
-            free_from[lowest..lowest + lines.len()].fill(left + width);
-            Some(lines.into_iter().zip(lowest..).map(move |(words, line)| {
-                let dy = format!("{}em", rounded(-0.4 - 1.15 * line as f64, 2));
-                text(LABEL_LINES[line], Point::new(at, 0.0), words)
-                    .attr("text-anchor", anchor)
-                    .attr("dy", dy)
-            }))
-        };
-        self.faults.iter().filter_map(label).flatten().collect()
+    /// Returns what each fault was, in the order of their numbers, which begin with 1.
+    pub fn fault_texts(&self) -> Vec<String> {
+        self.faults.iter().map(|fault| fault.what.to_string()).collect()
     }
-}
 
-/// Returns the lines of a fault's label, the last one first.
-fn wrapped(what: &str) -> Vec<String> {
-    let mut lines = Vec::<String>::new();
-    for word in what.split(' ') {
-        let is_last = lines.len() == LABEL_LINES.len();
-        match lines.last_mut() {
-            Some(line)
-                if is_last || line.chars().count() + word.chars().count() < FAULT_LABEL_CHARS =>
-            {
-                line.extend([" ", word]);
-            }
-            _ => lines.push(word.to_owned()),
+    /// Returns the numbers of the faults, each above the line at which it begins: "1", or "2–4".
+    fn fault_labels(&self) -> Vec<Shape> {
+        let places: Vec<f64> = self.faults.iter().map(|it| self.axis.place(it.from)).collect();
+        let mut labels = Vec::new();
+        let mut first = 0;
+        while let Some(&x) = places.get(first) {
+            let is_near = |other: &&f64| (**other - x).abs() < SHARED_LABEL_WIDTH;
+            let last = first + places[first..].iter().take_while(is_near).count().max(1);
+            let words =
+                if last > first + 1 { format!("{}–{last}", first + 1) } else { last.to_string() };
+            labels.push(text("chart-fault-label", Point::new(x, 0.0), words).attr("dy", "-0.4em"));
+            first = last;
         }
+        labels
     }
-    lines.iter().rev().map(|line| short(line, FAULT_LABEL_CHARS)).collect()
 }
 
 fn percent(place: f64) -> String {

@@ -144,11 +144,13 @@ fn only_charts_with_values_are_shown_and_their_data_can_be_read() {
 }
 
 #[test]
-fn a_long_label_of_a_fault_takes_more_lines() {
-    let shapes = format!("{:?}", runs(&[("now", &world(FirstAck::Lost))]).charts()[0].shapes());
-    for line in ["\"the next ack of checkout\"", "\"will get lost\""] {
-        assert!(shapes.contains(line), "{line}: {shapes}");
-    }
+fn a_chart_numbers_its_faults_and_lists_them() {
+    let chart = runs(&[("now", &world(FirstAck::Lost))]).charts().remove(0);
+    assert_eq!(chart.fault_texts(), ["the next ack of checkout will get lost"]);
+    let shapes = chart.shapes();
+    let labels = shapes.iter().flat_map(|group| &group.children);
+    let labels = labels.filter(|it| it.attributes.contains(&("class", "chart-fault-label".into())));
+    assert_eq!(labels.map(|label| label.text.as_str()).collect::<Vec<_>>(), ["1"]);
 }
 
 #[test]

@@ -17,7 +17,7 @@ pub(crate) const VALUE_LINE_HEIGHT: f64 = 15.0;
 /// The distance between two cards.
 pub(super) const CARD_GAP: f64 = 10.0;
 /// The minimum width of a card with a readable line of text.
-const MIN_CARD_WIDTH: f64 = 92.0;
+pub(super) const MIN_CARD_WIDTH: f64 = 92.0;
 /// The width of a task's sequence beside the app's name.
 const TASK_WIDTH: f64 = 32.0;
 /// The width of the count of the apps without a card.
@@ -151,7 +151,7 @@ pub(super) fn min_card_width(app: &AppSlot) -> f64 {
 }
 
 /// Returns the size that a card has if there is room.
-fn preferred_size(app: &AppSlot, cards: CardSize) -> Rect {
+pub(super) fn preferred_size(app: &AppSlot, cards: CardSize) -> Rect {
     let (w, h) = match app.body {
         // A console has only a short text.
         CardBody::Text if app.side == Side::Any => (96.0, TWO_LINE_CARD_HEIGHT),

@@ -7,7 +7,7 @@ use std::ops::Range;
 use super::cards::{self, CardGroup, name_order};
 use super::form::{Collapsed, Form, Stretch};
 use super::slots::{ClusterSlots, Side, StreamSlot};
-use super::streams::{LINE_HEIGHT, StreamRowPlace, TITLE_HEIGHT, USUAL_KEYS, key_rows};
+use super::streams::{LINE_GAP, StreamRowPlace, USUAL_KEYS, key_rows};
 use super::{ClusterLayout, FOLD_BUTTON_SIZE, Point, REGION_PADDING, Rect, readers};
 use crate::model::TextStyle;
 
@@ -33,10 +33,6 @@ const MIN_STREAM_WIDTH: f64 = 208.0;
 const MIN_BUCKET_WIDTH: f64 = 360.0;
 /// The horizontal space between two streams.
 const GUTTER: f64 = 24.0;
-/// The vertical space between two collapsed streams.
-const LINE_GAP: f64 = 3.0;
-/// The minimum width of a collapsed stream beside its name.
-const MIN_LINE_WIDTH: f64 = 80.0;
 /// The stream width below which cells have at least two lines, because one would not hold their text.
 const NARROW_STREAM_WIDTH: f64 = 400.0;
 /// The maximum padding at the bottom of the panel. A warning on the lower edge reaches into it.
@@ -145,7 +141,7 @@ impl<'a> Folded<'a> {
                 let stream = &cluster.streams[column.slot];
                 let corner = Point::new(left + column.x, top);
                 let stream_row = if row.are_lines {
-                    self.line(corner, column.w)
+                    StreamRowPlace::line(cluster, corner, column.w)
                 } else {
                     let cell_lines =
                         form.cell_lines.max(if column.w < NARROW_STREAM_WIDTH { 2 } else { 1 });
@@ -188,7 +184,7 @@ impl<'a> Folded<'a> {
                 .servers()
                 .map(|x| Point::new(cell.x + x, cell.y + self.head - 14.0))
                 .collect(),
-            row: true,
+            rows: Vec::new(),
             stream_rows,
             vacant,
             apps,
@@ -240,6 +236,8 @@ impl<'a> Folded<'a> {
                 Some(column) if x_between_arrows.is_none() || column.x > 0.0 => {
                     REGION_PADDING + column.x + column.w / 2.0
                 }
+                // The arrow from above turns left, and must not seem to come from this app.
+                None if regions_above == 1 => width,
                 _ => x_between_arrows.unwrap_or(width / 2.0),
             }
         };
@@ -306,22 +304,6 @@ impl<'a> Folded<'a> {
     /// Returns whether an arrow into one of the row's streams has a label.
     fn has_label(&self, row: &ColumnRow) -> bool {
         row.columns.iter().any(|column| self.cluster.streams[column.slot].needs.labels > 0)
-    }
-
-    /// Places a collapsed stream. If the longest name leaves too little room beside it, all names stand above
-    /// their lines.
-    fn line(&self, corner: Point, width: f64) -> StreamRowPlace {
-        let names = self.cluster.streams.iter().map(|it| TextStyle::Name.width(&it.name) + 8.0);
-        let longest = names.fold(0.0, f64::max);
-        let (beside, above) =
-            if longest > width - MIN_LINE_WIDTH { (0.0, TITLE_HEIGHT) } else { (longest, 0.0) };
-        StreamRowPlace {
-            rect: Rect::new(corner.x + beside, corner.y + above, width - beside, LINE_HEIGHT),
-            is_line: true,
-            beside,
-            cells_height: LINE_HEIGHT,
-            ..StreamRowPlace::default()
-        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! The forms in which a folded region draws its contents, from the most to the least detailed. The stage
+//! The forms in which a region draws its contents, from the most to the least detailed. The stage
 //! takes the first in which everything fits.
 
 /// The size of the cards of apps.
@@ -43,8 +43,8 @@ pub(super) struct Form {
     /// The minimum distance between two rows of regions.
     pub(super) link: f64,
     pub(super) lines: Collapsed,
-    /// The maximum number of columns of streams in an unfolded region.
-    pub(super) columns: usize,
+    /// The minimum distance between the rows of two servers in an unfolded region.
+    pub(super) row_gap: f64,
 }
 
 /// The maximum number of rows of keys or objects that a bucket ever has.
@@ -62,9 +62,10 @@ const ROOMY: Form = Form {
     arrow: 20.0,
     link: 76.0,
     lines: Collapsed::None,
-    columns: 1,
+    row_gap: 14.0,
 };
-const USUAL: Form = Form { key_row: 21.0, bar: 24.0, arrow: 14.0, link: 68.0, ..ROOMY };
+const USUAL: Form =
+    Form { key_row: 21.0, bar: 24.0, arrow: 14.0, link: 68.0, row_gap: 8.0, ..ROOMY };
 const SMALL_CARDS: Form =
     Form { cards: CardSize::TwoLines, key_row: 19.0, arrow: 12.0, link: 58.0, ..USUAL };
 const COMPACT: Form = Form { cell_lines: 2, key_row: 18.0, link: 48.0, ..SMALL_CARDS };
@@ -75,10 +76,10 @@ const LOW: Form = Form {
     bar: 20.0,
     arrow: 9.0,
     link: 34.0,
-    columns: 2,
+    row_gap: 4.0,
     ..COMPACT
 };
-const LOWEST: Form = Form { cell_lines: 1, max_key_rows: 5, link: 28.0, columns: 3, ..LOW };
+const LOWEST: Form = Form { cell_lines: 1, max_key_rows: 5, link: 28.0, row_gap: 1.0, ..LOW };
 
 /// The forms in which every stream shows its messages.
 pub(super) const DETAILED: [Form; 11] = [
@@ -102,7 +103,7 @@ pub(super) const WITH_COLLAPSED_STREAMS: [Form; 3] = [
     Form { lines: Collapsed::All, card_rows: 1, ..LOWEST },
 ];
 
-/// The share of the spare height that a folded region takes.
+/// The share of the spare height that a region takes.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Stretch {
     /// The space above its contents, in pixels.

@@ -1,12 +1,13 @@
 //! The geometry of the stage, computed only from the size of the drawing area and the things to place.
 //!
 //! A region is folded or unfolded. *Folded*, its servers are a compact row, and the room goes to its data,
-//! which flows from the top down. *Unfolded*, it shows the servers with their connections, for following
-//! hops.
+//! which flows from the top down. *Unfolded*, it shows each server with its connections, beside its own
+//! replica of a stream.
 //!
 //! The stage takes the most detailed form in which everything fits, and draws it as large as it fits.
 //! If none does, the picture grows beyond the stage.
 
+mod app_column;
 mod cards;
 mod folded;
 mod form;
@@ -19,8 +20,6 @@ pub(crate) mod routing;
 mod slots;
 mod streams;
 mod unfolded;
-mod unfolded_apps;
-mod unfolded_streams;
 
 use windtunnel_engine::world::ClusterId;
 
@@ -35,11 +34,9 @@ pub(crate) use slots::{CardBody, Row, StreamNeeds};
 pub use slots::{Side, Slots, Unfolding};
 pub use streams::{ConsumerBar, StreamRowPlace};
 pub(crate) use streams::{KEYS_HEADING_HEIGHT, KEYS_PAD, STATUS_ROW_HEIGHT, cells_height};
-pub(crate) use unfolded_streams::CONSUMER_ROW_HEIGHT;
 
-/// A stage is small if it is below both this width and this height.
+/// A stage is small if it is below this width.
 const SMALL_STAGE_WIDTH: f64 = 520.0;
-const SMALL_STAGE_HEIGHT: f64 = 400.0;
 /// The margin at the upper and lower edge of the stage.
 const VERTICAL_MARGIN: f64 = 8.0;
 /// The margin at the left and right edge of a small stage.
@@ -49,7 +46,13 @@ const REGION_PADDING: f64 = 16.0;
 /// The side of the square button that folds and unfolds a region.
 const FOLD_BUTTON_SIZE: f64 = 24.0;
 /// The maximum factor by which the stage is enlarged.
-const MAX_SCALE: f64 = 1.32;
+const MAX_SCALE: f64 = 1.72;
+/// The height that an enlarged picture keeps, in its own units, if the user is free to add things.
+const MIN_FREE_HEIGHT: f64 = 430.0;
+/// The number of cells up to which a stream counts as short.
+const FEW_CELLS: u64 = 4;
+/// The part of their extra length that arrows keep before a lesson's picture is enlarged further.
+const KEPT_STRETCH: Stretch = Stretch { margin: 0.0, above: 0.15, below: 0.1 };
 /// The step by which the scale is reduced until the picture fits.
 const SCALE_STEP: f64 = 0.08;
 /// The maximum number of streams that are never collapsed to lines; the stage scrolls instead.
@@ -77,8 +80,8 @@ pub struct ClusterLayout {
     pub radius: f64,
     /// The centres of its servers.
     pub servers: Vec<Point>,
-    /// True if the servers stand in one row, so that links between distant ones must bend.
-    pub row: bool,
+    /// The row beside each server, if it is unfolded.
+    pub rows: Vec<Rect>,
     /// Its streams by slot.
     pub stream_rows: Vec<StreamRowPlace>,
     /// The place of the placeholder "Add a stream", if the cluster has no stream.
@@ -115,10 +118,14 @@ impl Layout {
         let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
         let clusters = slots.clusters.as_slice();
         let layout_with = |is_folded_by_default: bool| {
-            let folded: Vec<bool> = clusters
+            let mut folded: Vec<bool> = clusters
                 .iter()
                 .map(|cluster| cluster.folded.unwrap_or(is_folded_by_default))
                 .collect();
+            let layout = Self::best(slots, &folded, stage);
+            if layout.fits() || !fold_all_but_one(slots, &mut folded) {
+                return layout;
+            }
             Self::best(slots, &folded, stage)
         };
         // In both, a region that the user has folded or unfolded stays so.
@@ -138,11 +145,11 @@ impl Layout {
     /// fits, the one with the least height is used.
     fn best(slots: &Slots, folded: &[bool], stage: Rect) -> Self {
         let clusters = &slots.clusters;
-        let rows = regions::rows(slots, stage.w);
+        let rows = regions::rows(slots, folded, stage.w);
         let window = |scale: f64| Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
-        let excess = |form: &Form, scale: f64| {
+        let excess = |form: &Form, scale: f64, stretch: Stretch| {
             let regions = Regions::new(clusters, folded, &rows, window(scale), form);
-            regions.height(Stretch::default()) - window(scale).h
+            regions.height(stretch) - window(scale).h
         };
         let has_many_streams = clusters.iter().map(|cluster| cluster.streams.len()).sum::<usize>()
             > MAX_UNCOLLAPSED_STREAMS;
@@ -151,7 +158,7 @@ impl Layout {
         let mut form = &DETAILED[0];
         let mut min_excess = f64::INFINITY;
         for candidate in forms {
-            let excess = excess(candidate, 1.0);
+            let excess = excess(candidate, 1.0, Stretch::default());
             if excess < min_excess {
                 (form, min_excess) = (candidate, excess);
             }
@@ -160,10 +167,11 @@ impl Layout {
             }
         }
         let max_per_row = rows.iter().map(Vec::len).max().unwrap_or(1);
-        let largest = largest_scale(max_per_row, folded.contains(&true), stage);
+        let largest = largest_scale(slots, folded, max_per_row, stage);
+        let kept = if slots.is_guided { KEPT_STRETCH } else { Stretch::default() };
         let scales = std::iter::successors(Some(largest), |scale| Some(scale - SCALE_STEP));
         let mut scales = scales.take_while(|scale| *scale > 1.0);
-        let window = window(scales.find(|scale| excess(form, *scale) <= 0.0).unwrap_or(1.0));
+        let window = window(scales.find(|scale| excess(form, *scale, kept) <= 0.0).unwrap_or(1.0));
         Self::around(Regions::new(clusters, folded, &rows, window, form).place(), window)
     }
 
@@ -185,17 +193,35 @@ impl Layout {
     }
 }
 
-/// Returns the maximum scale for a stage that has up to `regions_per_row` regions side by side.
-fn largest_scale(regions_per_row: usize, has_folded: bool, stage: Rect) -> f64 {
-    // Only a stage that exceeds both this width and this height is enlarged.
+/// Folds all unfolded regions but the one that the user has unfolded last, or that is the topic, or the
+/// first. Returns whether there were several.
+fn fold_all_but_one(slots: &Slots, folded: &mut [bool]) -> bool {
+    let unfolded = ClusterId::enumerate(&*folded).filter(|(_, is_folded)| !**is_folded);
+    let unfolded: Vec<ClusterId> = unfolded.map(|(cluster, _)| cluster).collect();
+    let [first, _, ..] = unfolded[..] else { return false };
+    let mut preferred = slots.last_unfolded.into_iter().chain(slots.topic_region);
+    folded.fill(true);
+    folded[preferred.find(|cluster| unfolded.contains(cluster)).unwrap_or(first).0] = false;
+    true
+}
+
+/// Returns the maximum scale for a stage that has up to `regions_per_row` regions side by side. The picture
+/// keeps a minimum size in its own units, which leaves room for more if the user is free to add it.
+fn largest_scale(slots: &Slots, folded: &[bool], regions_per_row: usize, stage: Rect) -> f64 {
+    let is_short = |cluster: &slots::ClusterSlots| match cluster.streams.as_slice() {
+        [only] => only.needs.cells <= FEW_CELLS && only.needs.keys <= 1,
+        _ => false,
+    };
+    let has_unfolded = folded.contains(&false);
     let width = match regions_per_row {
-        ..=1 if has_folded => 780.0,
-        ..=1 => 640.0,
+        ..=1 if has_unfolded || !slots.is_guided => 776.0,
+        ..=1 if !slots.clusters.iter().all(is_short) => 740.0,
+        ..=1 => 580.0,
         2 => 960.0,
         _ => 1100.0,
     };
-    let height = if has_folded { 430.0 } else { 390.0 };
-    (stage.w / width).min(stage.h / height).min(MAX_SCALE)
+    let scale = (stage.w / width).min(MAX_SCALE);
+    if slots.is_guided { scale } else { scale.min(stage.h / MIN_FREE_HEIGHT) }
 }
 
 #[cfg(test)]

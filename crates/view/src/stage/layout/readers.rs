@@ -45,7 +45,7 @@ pub(super) fn place(
     form: &Form,
     stretch: Stretch,
 ) -> Readers {
-    let width = frame.w * if stream.needs.is_origin { 1.0 - SHARE_FOR_COPIES } else { 1.0 };
+    let width = width_below(stream, frame);
     let mut readers = Readers { bottom: frame.bottom(), ..Readers::default() };
     for row in wrap_branches(branches(cluster, stream), width) {
         let top = readers.bottom + form.arrow;
@@ -76,6 +76,11 @@ pub(super) fn place(
         }
     }
     readers
+}
+
+/// Returns the width that the things below a stream's frame can take.
+pub(super) fn width_below(stream: &StreamSlot, frame: Rect) -> f64 {
+    if stream.needs.is_origin { frame.w * (1.0 - SHARE_FOR_COPIES) } else { frame.w }
 }
 
 /// Returns the branches below a stream, in the order of their names.

@@ -1,7 +1,7 @@
 //! The rows of regions, and the sharing of spare height among them.
 //!
-//! The rows depend only on the ranks of the regions and on the width, so neither a drawer nor unfolding a
-//! region rearranges them.
+//! The rows depend on the ranks of the regions and on the width, so a drawer does not rearrange them. An
+//! unfolded region takes width from its neighbours, or else a row of its own.
 
 use windtunnel_engine::world::ClusterId;
 
@@ -22,14 +22,16 @@ const LINKED_GAP: f64 = 64.0;
 const UNLINKED_GAP: f64 = 20.0;
 /// The extra length that spare room can add to the links between two rows.
 const LINK_STRETCH: f64 = 110.0;
-/// The gap between rows if any region is unfolded.
-const UNFOLDED_ROW_GAP: f64 = 40.0;
+/// The width that an unfolded region takes if its neighbours can spare it.
+const UNFOLDED_WIDTH: f64 = 620.0;
+/// The minimum width of an unfolded region that has a neighbour.
+const MIN_UNFOLDED_WIDTH: f64 = 420.0;
 /// The margin at the left and right, through which arrows pass; less on a small stage.
 const PAD: f64 = 26.0;
 const SMALL_PAD: f64 = 18.0;
 
 /// Returns the regions of each row. Those of one rank take several rows if they do not fit side by side.
-pub(super) fn rows(slots: &Slots, width: f64) -> Vec<Vec<ClusterId>> {
+pub(super) fn rows(slots: &Slots, is_folded: &[bool], width: f64) -> Vec<Vec<ClusterId>> {
     let clusters = &slots.clusters;
     let mut rows = Vec::new();
     for tier in slots.tiers() {
@@ -39,9 +41,34 @@ pub(super) fn rows(slots: &Slots, width: f64) -> Vec<Vec<ClusterId>> {
         let max_per_row =
             (((room + gap) / (min_width + gap)) as usize).clamp(1, MAX_PANELS_PER_ROW);
         let per_row = tier.len().div_ceil(tier.len().div_ceil(max_per_row));
-        rows.extend(tier.chunks(per_row).map(<[ClusterId]>::to_vec));
+        for row in tier.chunks(per_row) {
+            let has_room = Widths::new(row, is_folded, room, gap).unfolded >= MIN_UNFOLDED_WIDTH;
+            let parts = row.chunk_by(|a, b| has_room || is_folded[*a] && is_folded[*b]);
+            rows.extend(parts.map(<[ClusterId]>::to_vec));
+        }
     }
     rows
+}
+
+/// The widths of the panels in a row.
+struct Widths {
+    folded: f64,
+    unfolded: f64,
+}
+
+impl Widths {
+    fn new(row: &[ClusterId], is_folded: &[bool], room: f64, gap: f64) -> Self {
+        let total = room - gap * (row.len() - 1) as f64;
+        let equal = (total / row.len() as f64).max(MIN_PAIRED_PANEL_WIDTH);
+        let folded_count = row.iter().filter(|region| is_folded[**region]).count() as f64;
+        let unfolded_count = row.len() as f64 - folded_count;
+        if folded_count == 0.0 || unfolded_count == 0.0 {
+            return Self { folded: equal, unfolded: equal };
+        }
+        let left_over = (total - unfolded_count * UNFOLDED_WIDTH) / folded_count;
+        let folded = left_over.max(MIN_PANEL_WIDTH).min(equal);
+        Self { folded, unfolded: (total - folded_count * folded) / unfolded_count }
+    }
 }
 
 /// The regions in one form, in a window.
@@ -73,16 +100,17 @@ impl<'a> Regions<'a> {
             let regions_above =
                 rank.checked_sub(1).map_or(0, |it| rows[it].len().div_ceil(row.len()));
             let gap = gap(clusters, row);
-            let w =
-                ((window.w - 2.0 * pad + gap) / row.len() as f64 - gap).max(MIN_PAIRED_PANEL_WIDTH);
-            let region = |(n, &cluster): (usize, &ClusterId)| Region {
-                cluster,
-                x: pad + n as f64 * (w + gap),
-                w,
-                folded: is_folded[cluster]
-                    .then(|| Folded::new(&clusters[cluster], w, form, regions_above)),
+            let widths = Widths::new(row, is_folded, window.w - 2.0 * pad, gap);
+            let mut next_x = pad;
+            let region = |&cluster: &ClusterId| {
+                let w = if is_folded[cluster] { widths.folded } else { widths.unfolded };
+                let x = next_x;
+                next_x += w + gap;
+                let folded = is_folded[cluster]
+                    .then(|| Folded::new(&clusters[cluster], w, form, regions_above));
+                Region { cluster, x, w, folded }
             };
-            let mut row: Vec<Region<'a>> = row.iter().enumerate().map(region).collect();
+            let mut row: Vec<Region<'a>> = row.iter().map(region).collect();
             if row.iter().flat_map(|it| &it.folded).any(Folded::has_writers_below_head) {
                 for region in row.iter_mut().flat_map(|it| &mut it.folded) {
                     region.move_writers_below_head();
@@ -124,8 +152,7 @@ impl<'a> Regions<'a> {
         let none = Stretch::default();
         let min_height = self.height(none);
         let spare = self.window.h - min_height;
-        // An unfolded region uses all the height that it gets.
-        if spare <= 0.0 || self.has_unfolded() {
+        if spare <= 0.0 {
             return none;
         }
         let above = self.height(Stretch { above: 1.0, ..none }) - min_height;
@@ -145,16 +172,8 @@ impl<'a> Regions<'a> {
         }
     }
 
-    fn has_unfolded(&self) -> bool {
-        self.rows.iter().flatten().any(|region| region.folded.is_none())
-    }
-
     fn between_rows(&self, stretch: Stretch) -> f64 {
-        if self.has_unfolded() {
-            UNFOLDED_ROW_GAP
-        } else {
-            self.form.link + LINK_STRETCH * stretch.below
-        }
+        self.form.link + LINK_STRETCH * stretch.below
     }
 
     fn row_height(&self, row: &[Region<'_>], stretch: Stretch) -> f64 {
@@ -162,8 +181,7 @@ impl<'a> Regions<'a> {
         placed.iter().map(|region| region.panel.bottom()).fold(0.0, f64::max)
     }
 
-    /// Places a row. The streams of its folded regions are aligned at their tops, and so are those of its
-    /// unfolded regions.
+    /// Places a row. The streams of its folded regions are aligned at their tops.
     fn place_row(
         &self,
         row: &[Region<'_>],
@@ -173,20 +191,11 @@ impl<'a> Regions<'a> {
     ) -> Vec<ClusterLayout> {
         let top =
             row.iter().flat_map(|it| &it.folded).map(|it| it.top(stretch)).fold(0.0, f64::max);
-        let unfolded_clusters = row.iter().filter(|region| region.folded.is_none());
-        let unfolded_clusters: Vec<&ClusterSlots> =
-            unfolded_clusters.map(|region| &self.clusters[region.cluster]).collect();
         let place = |region: &Region<'_>| {
             let cell = Rect::new(region.x, y, region.w, h);
             match &region.folded {
                 Some(folded) => folded.place(cell, top, stretch),
-                None => unfolded::place(
-                    &self.clusters[region.cluster],
-                    &unfolded_clusters,
-                    cell,
-                    self.window,
-                    self.form,
-                ),
+                None => unfolded::place(&self.clusters[region.cluster], cell, self.form, stretch),
             }
         };
         row.iter().map(place).collect()

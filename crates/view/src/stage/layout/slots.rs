@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{ClusterId, Topology};
 
 use super::form::MAX_KEY_ROWS;
-use super::ranks::{CopyEdge, ranks};
+use super::ranks::{CopyEdge, RegionOutline, ranks, region_ranks};
 use crate::base::tints::Tints;
 use crate::query::app_streams::Reading;
 
@@ -58,7 +59,9 @@ pub(crate) struct AppSlot {
     pub(crate) is_below: bool,
     pub(crate) has_button: bool,
     pub(crate) body: CardBody,
-    /// True for a console that has not been used: a folded region leaves it out.
+    /// The index of the server that it was first connected to, beside which it stands in an unfolded region.
+    pub(crate) server: Option<usize>,
+    /// True for a console that has not been used, which is left out.
     pub(crate) is_unused: bool,
     /// True if it was removed, or has moved to another region.
     pub(super) is_gone: bool,
@@ -81,8 +84,10 @@ pub(crate) struct StreamNeeds {
     pub(crate) is_origin: bool,
     /// The number of readers for which the status of its messages is shown.
     pub(crate) statuses: usize,
-    /// The number of its consumers, which have a row each in an unfolded region.
+    /// The number of its consumers, which have a bar each in an unfolded region.
     pub(crate) consumers: usize,
+    /// The number of its messages, with the gaps between them.
+    pub(crate) cells: u64,
     /// The number of its keys or objects.
     pub(crate) keys: usize,
 }
@@ -95,8 +100,10 @@ pub(crate) struct StreamSlot {
     rows: Vec<Row>,
     /// The most room that it has needed so far, so that the layout does not shrink and grow repeatedly.
     pub(super) needs: StreamNeeds,
-    /// The names of the consumers that have a bar below it.
+    /// The names of the consumers that have a bar below it in a folded region.
     pub(crate) consumers: Vec<Arc<str>>,
+    /// The names of those that have one in an unfolded region, which has no arrows for watches and copies.
+    pub(crate) all_consumers: Vec<Arc<str>>,
     /// The streams of its region from which it has last copied.
     pub(crate) origins: Vec<Arc<str>>,
     /// Its rank among the streams of its region: it stands below those of a lower one.
@@ -124,6 +131,8 @@ pub(super) struct ClusterSlots {
     pub(super) apps: Vec<AppSlot>,
     /// True if the user folded it, false if the user unfolded it; none if neither.
     pub(super) folded: Option<bool>,
+    /// The stream whose replicas its rows show while it is unfolded.
+    in_rows: Option<Arc<str>>,
     /// The clusters to which it has a link.
     pub(super) links: Vec<ClusterId>,
 }
@@ -134,6 +143,12 @@ pub struct Slots {
     pub(super) clusters: Vec<ClusterSlots>,
     /// The rule for showing the servers of a cluster.
     pub unfolding: Unfolding,
+    /// True if a lesson decides what happens, so that a small world needs no room for growth.
+    pub is_guided: bool,
+    /// The region that the user has unfolded last.
+    pub(super) last_unfolded: Option<ClusterId>,
+    /// The region that the last action or the lesson's step is about.
+    pub(crate) topic_region: Option<ClusterId>,
     /// The ranks of the regions, keyed by the number of regions, and fixed when that number first occurs.
     region_ranks: BTreeMap<usize, Vec<usize>>,
     pub(crate) tints: Tints,
@@ -162,6 +177,7 @@ impl StreamSlot {
         // Of the status rows, only the first stays reserved when its reader has gone.
         needs.statuses = needs.statuses.min(1).max(current.statuses);
         needs.consumers = needs.consumers.max(current.consumers);
+        needs.cells = needs.cells.max(current.cells);
         needs.keys = needs.keys.max(current.keys);
     }
 
@@ -203,6 +219,12 @@ impl ClusterSlots {
     pub(super) fn stream_named(&self, name: &str) -> Option<usize> {
         self.streams.iter().position(|stream| *stream.name == *name)
     }
+
+    /// Returns the slot of the stream whose replicas its rows show; none if it has no stream.
+    pub(super) fn stream_in_rows(&self) -> Option<usize> {
+        let chosen = self.in_rows.as_ref().and_then(|name| self.stream_named(name));
+        chosen.or_else(|| (!self.streams.is_empty()).then_some(0))
+    }
 }
 
 impl Slots {
@@ -225,8 +247,26 @@ impl Slots {
         }
     }
 
+    /// Returns whether any region can be unfolded at the moment.
+    pub(crate) fn may_unfold(&self) -> bool {
+        self.unfolding != Unfolding::OnRequest || self.last_unfolded.is_some()
+    }
+
+    /// Shows one of these streams in the rows of a cluster: the one that is there already, or else the first.
+    pub(crate) fn show_in_rows(&mut self, cluster: ClusterId, streams: &[&Arc<str>]) {
+        let Some(cluster) = self.clusters.get_mut(cluster.0) else { return };
+        if cluster.in_rows.as_ref().is_none_or(|shown| !streams.contains(&shown))
+            && let Some(first) = streams.first()
+        {
+            cluster.in_rows = Some(Arc::clone(first));
+        }
+    }
+
     /// Folds or unfolds a cluster, whatever room there is.
     pub fn fold(&mut self, cluster: ClusterId, folded: bool) {
+        if !folded {
+            self.last_unfolded = Some(cluster);
+        }
         if let Some(cluster) = self.clusters.get_mut(cluster.0) {
             cluster.folded = Some(folded);
         }
@@ -235,6 +275,8 @@ impl Slots {
     /// Copies the ranks of the regions, and which of them the user has folded, from `other`.
     pub fn fold_like(&mut self, other: &Self) {
         self.region_ranks.clone_from(&other.region_ranks);
+        self.last_unfolded = other.last_unfolded;
+        self.is_guided = other.is_guided;
         for (own, other) in self.clusters.iter_mut().zip(&other.clusters) {
             own.folded = other.folded;
         }
@@ -255,6 +297,7 @@ impl Slots {
             rows: Vec::new(),
             needs: StreamNeeds::default(),
             consumers: Vec::new(),
+            all_consumers: Vec::new(),
             origins: Vec::new(),
             rank: 0,
             is_topic: false,
@@ -272,6 +315,17 @@ impl Slots {
         Some((index, cluster_slots.streams.get_mut(index)?))
     }
 
+    /// Returns the cluster and the slot of a stream that may no longer exist.
+    pub(crate) fn find_stream(
+        &self,
+        topology: &Topology,
+        key: &StreamKey,
+    ) -> Option<(ClusterId, usize)> {
+        let clusters = ClusterId::enumerate(&self.clusters);
+        let mut own = clusters.filter(|(id, _)| topology.jetstream_of(*id) == key.jetstream);
+        own.find_map(|(id, cluster)| Some((id, cluster.stream_named(&key.name)?)))
+    }
+
     /// Returns the slot of an app, with its index among those of its cluster. A new app gets one.
     pub(crate) fn app(
         &mut self,
@@ -287,6 +341,7 @@ impl Slots {
                 is_below: side == Side::Reader,
                 has_button: false,
                 body: CardBody::Text,
+                server: None,
                 is_unused: side == Side::Any,
                 is_gone: false,
                 writes: None,
@@ -324,14 +379,14 @@ impl Slots {
         let clusters = &self.clusters;
         self.region_ranks
             .entry(clusters.len())
-            .or_insert_with(|| region_ranks(clusters, between_regions));
+            .or_insert_with(|| region_ranks(&outlines(clusters), between_regions));
     }
 
     /// Returns the regions of each rank, from top to bottom.
     pub(super) fn tiers(&self) -> Vec<Vec<ClusterId>> {
         let known = self.region_ranks.get(&self.clusters.len()).cloned();
         let mut tiers: BTreeMap<usize, Vec<ClusterId>> = BTreeMap::new();
-        let ranks = known.unwrap_or_else(|| region_ranks(&self.clusters, &[]));
+        let ranks = known.unwrap_or_else(|| region_ranks(&outlines(&self.clusters), &[]));
         for (cluster, rank) in ClusterId::enumerate(ranks) {
             tiers.entry(rank).or_default().push(cluster);
         }
@@ -361,23 +416,10 @@ impl Slots {
     }
 }
 
-/// Ranks regions so that origins stand above their copies. If nothing is copied yet, the likeliest direction
-/// is assumed: a region without streams stands below those with some, the second of two below the first, and
-/// a hub below the others.
-fn region_ranks(regions: &[ClusterSlots], edges: &[CopyEdge]) -> Vec<usize> {
-    let mut ranks = ranks(regions.len(), edges);
-    if regions.iter().any(|region| !region.streams.is_empty()) {
-        let lowest = ranks.iter().copied().fold(1, usize::max);
-        for (rank, _) in ranks.iter_mut().zip(regions).filter(|(_, it)| it.streams.is_empty()) {
-            *rank = lowest;
-        }
-    }
-    if edges.is_empty() && ranks.iter().all(|rank| *rank == 0) {
-        let is_hub =
-            |region: &ClusterSlots| regions.len() == 2 || region.links.len() + 1 == regions.len();
-        if let Some(hub) = regions.iter().rposition(is_hub) {
-            ranks[hub] = 1;
-        }
-    }
-    ranks
+fn outlines(clusters: &[ClusterSlots]) -> Vec<RegionOutline> {
+    let outline = |it: &ClusterSlots| RegionOutline {
+        has_streams: !it.streams.is_empty(),
+        links: it.links.len(),
+    };
+    clusters.iter().map(outline).collect()
 }

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::form::Form;
-use super::slots::StreamSlot;
-use crate::model::{Point, Rect};
+use super::slots::{ClusterSlots, StreamSlot};
+use crate::model::{Point, Rect, TextStyle};
 
 /// The height of the line above a frame, with the stream's name.
 pub(crate) const TITLE_HEIGHT: f64 = 19.0;
@@ -17,7 +17,13 @@ pub(crate) const KEYS_PAD: f64 = 3.0;
 /// The number of keys that a bucket is expected to have.
 pub(super) const USUAL_KEYS: usize = 3;
 /// The height of a stream that is collapsed to a line.
-pub(super) const LINE_HEIGHT: f64 = 22.0;
+const LINE_HEIGHT: f64 = 22.0;
+/// The vertical space between two collapsed streams.
+pub(super) const LINE_GAP: f64 = 3.0;
+/// The minimum width of a collapsed stream beside its name.
+const MIN_LINE_WIDTH: f64 = 80.0;
+/// The space between the last replica and the statuses or keys.
+const BELOW_REPLICAS: f64 = 6.0;
 
 /// The place of a stream.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -38,13 +44,13 @@ pub struct StreamRowPlace {
     pub key_row: f64,
     /// The free height above its name, in which arrows turn.
     pub above: f64,
-    /// In an unfolded region: the number of rows below it for its consumers.
-    pub consumer_rows: usize,
-    /// In a folded region: its consumers.
+    /// The row of each server, if its replicas are shown. `cells_height` then covers all of them.
+    pub replicas: Vec<Rect>,
+    /// Its consumers.
     pub bars: Vec<ConsumerBar>,
 }
 
-/// The place of a consumer in a folded region.
+/// The place of a consumer.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ConsumerBar {
     /// The consumer's name.
@@ -74,20 +80,37 @@ impl StreamRowPlace {
         Self { rect: Rect::new(corner.x, corner.y + TITLE_HEIGHT, width, height), ..place }
     }
 
+    /// Places a stream that has a row on each server. Its statuses or keys follow once, below these rows.
+    pub(super) fn with_replicas(stream: &StreamSlot, replicas: Vec<Rect>, form: &Form) -> Self {
+        let rows = replicas.iter().copied().reduce(|all, row| all.union(&row)).unwrap_or_default();
+        let form = Form { shows_bucket_stream: true, ..*form };
+        let single = Self::new(stream, Point::default(), rows.w, &form);
+        let below = single.rect.h - single.cells_height;
+        let cells_height = if below > 0.0 { rows.h + BELOW_REPLICAS } else { rows.h };
+        Self { rect: Rect { h: cells_height + below, ..rows }, cells_height, replicas, ..single }
+    }
+
+    /// Places a collapsed stream. If the region's longest name leaves too little room beside it, all names
+    /// stand above their lines.
+    pub(super) fn line(cluster: &ClusterSlots, corner: Point, width: f64) -> Self {
+        let names = cluster.streams.iter().map(|it| TextStyle::Name.width(&it.name) + 8.0);
+        let longest = names.fold(0.0, f64::max);
+        let (beside, above) =
+            if longest > width - MIN_LINE_WIDTH { (0.0, TITLE_HEIGHT) } else { (longest, 0.0) };
+        Self {
+            rect: Rect::new(corner.x + beside, corner.y + above, width - beside, LINE_HEIGHT),
+            is_line: true,
+            beside,
+            cells_height: LINE_HEIGHT,
+            ..Self::default()
+        }
+    }
+
     /// Returns the box around its frame and its name.
     pub(crate) fn with_title(&self) -> Rect {
         let above = if self.beside > 0.0 { 0.0 } else { TITLE_HEIGHT - 2.0 };
         let Rect { x, y, w, h } = self.rect;
         Rect::new(x - self.beside, y - above, w + self.beside, h + above)
-    }
-
-    /// Returns it moved by this much.
-    pub(super) fn moved(mut self, by: Point) -> Self {
-        self.rect = self.rect.moved(by);
-        for bar in &mut self.bars {
-            bar.rect = bar.rect.moved(by);
-        }
-        self
     }
 }
 

@@ -115,15 +115,9 @@ fn nothing_overlaps_with_any_number_of_streams_and_apps() {
 }
 
 #[test]
-fn folding_or_unfolding_a_region_keeps_the_columns_of_all_regions() {
-    let columns = |layout: &Layout| -> Vec<f64> {
-        let scale = layout.window.w;
-        layout.clusters.iter().map(|it| (20.0 * it.panel.centre().x / scale).round()).collect()
-    };
+fn unfolded_regions_that_do_not_fit_together_take_turns() {
     for size in SIZES {
         let mut slots = slots_for_regions(&[3, 3, 3, 1], &["ORDERS", "TASKS", "KV_config"], 7);
-        let usual = columns(&laid_out(&slots, size));
-        assert_eq!(columns(&laid_out(&slots, (size.0, 200.0))), usual, "{size:?}, lower");
         for bits in 0..16 {
             let folded: Vec<bool> = (0..4).map(|n| bits >> n & 1 == 1).collect();
             for (cluster, is_folded) in ClusterId::enumerate(&folded) {
@@ -131,8 +125,10 @@ fn folding_or_unfolding_a_region_keeps_the_columns_of_all_regions() {
             }
             let layout = laid_out(&slots, size);
             let case = format!("{size:?}, {folded:?}");
-            assert_eq!(layout.clusters.iter().map(|it| it.folded).collect::<Vec<_>>(), folded);
-            assert_eq!(columns(&layout), usual, "{case}");
+            let shown: Vec<bool> = layout.clusters.iter().map(|it| it.folded).collect();
+            let last = folded.iter().rposition(|is_folded| !is_folded);
+            let only_last: Vec<bool> = (0..4).map(|n| Some(n) != last).collect();
+            assert!(shown == only_last || shown == folded && layout.fits(), "{case}: {shown:?}");
             check_layout(&layout, &case);
         }
     }
@@ -197,18 +193,20 @@ fn regions_keep_their_places_when_origin_and_copy_swap_roles() {
 }
 
 #[test]
-fn in_an_unfolded_region_one_more_app_or_stream_moves_nothing() {
-    for size in SIZES.into_iter().filter(|(_, height)| *height > 400.0) {
-        let [before, after] = [(&["A"][..], 1), (&["A", "B"][..], 2)].map(|(streams, apps)| {
-            let mut slots = slots_for_regions(&[3], streams, apps);
+fn an_unfolded_region_has_apps_then_servers_then_their_rows() {
+    for size in SIZES {
+        for servers in 1..=5 {
+            let mut slots = slots_for_regions(&[servers], &["A", "B"], 2);
             slots.unfolding = Unfolding::Always;
-            laid_out(&slots, size).clusters.remove(0)
-        });
-        assert_eq!((before.panel, &before.servers), (after.panel, &after.servers), "{size:?}");
-        assert_eq!(card(&before, 0), card(&after, 0), "{size:?}");
-        // The cells may get fewer lines.
-        let [before, after] = [before, after].map(|it| Rect { h: 0.0, ..it.stream_rows[0].rect });
-        assert_eq!(before, after, "{size:?}");
+            let region = laid_out(&slots, size).clusters.remove(0);
+            let [in_rows, other] = [&region.stream_rows[0], &region.stream_rows[1]];
+            assert_eq!(in_rows.replicas.len(), servers);
+            for (server, row) in region.servers.iter().zip(&in_rows.replicas) {
+                assert!(region.cards().all(|card| card.right() < server.x), "{size:?}");
+                assert!(server.x < row.x && server.y == row.centre().y, "{size:?}");
+            }
+            assert!(other.is_line && other.rect.y > in_rows.rect.bottom(), "{size:?}");
+        }
     }
 }
 
@@ -251,10 +249,10 @@ fn the_usual_scenes_fit_the_usual_stages() {
 }
 
 /// The sizes are those of the stage beside a lesson in a frame of 358 by 640, in one of 700 by 520 with the
-/// console open, and of a flat stage.
+/// console open, and of the flattest stage that has room for five rows.
 #[test]
 fn a_small_stage_shows_an_unfolded_cluster_whole() {
-    for size in [(358.0, 236.0), (428.0, 249.0), (1160.0, 196.0)] {
+    for size in [(358.0, 236.0), (428.0, 249.0), (1160.0, 210.0)] {
         for servers in 1..=5 {
             let mut slots = slots_for_regions(&[servers], &["A"], 4);
             slots.unfolding = Unfolding::Always;

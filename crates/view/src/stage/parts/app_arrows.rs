@@ -1,6 +1,7 @@
 //! The arrows of a folded region: from writers down to the cell that is being written, and from a stream down
 //! to its consumers and readers. Collapsed streams have no room for them.
 
+use windtunnel_engine::kernel::{Link, ProcId};
 use windtunnel_engine::world::StreamView;
 
 use super::consumer_words::{consumers_in_use, has_bar};
@@ -82,10 +83,19 @@ pub(super) fn draw(
                 app: Some(app.process),
                 path,
                 message_path,
-                is_idle: card.is_off || card.state != UpState::Up,
+                is_idle: card.is_off || card.state != UpState::Up || is_cut_off(cx, app.process),
             }));
         }
     }
+}
+
+/// Returns whether the link between an app and the server of its last connection is broken.
+fn is_cut_off(cx: StageContext<'_>, app: ProcId) -> bool {
+    let world = cx.names.world();
+    world
+        .last_server(app)
+        .and_then(|server| world.sim().link(app, server))
+        .is_some_and(Link::is_faulty)
 }
 
 /// Returns the arrow from one box straight down to the middle of another, if nothing is between them.

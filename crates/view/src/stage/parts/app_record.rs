@@ -8,6 +8,7 @@ use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::base::tints::MessageToTint;
 use crate::model::{Anchor, AppPill, Chip, ChipLook, Label, Point, TextStyle};
+use crate::stage::layout::TWO_LINE_CARD_HEIGHT;
 use crate::stage::layout::labels::chip;
 
 /// The space at the right of a card's first line.
@@ -17,8 +18,8 @@ const GAP: f64 = 4.0;
 /// The height of the chip of a finished task.
 const CHIP_HEIGHT: f64 = 17.0;
 
-/// Adds the number of an app's publishes that were rejected or got no answer: beside its name if there is
-/// room, and to its description.
+/// Adds the number of an app's publishes that were rejected or got no answer: beside its name, or else in
+/// place of its activity, and to its description.
 pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     let world = cx.names.world();
     let app = world.client(card.process).and_then(Client::app);
@@ -48,9 +49,24 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
         tone: Token::Deliver,
     };
     let name_end = card.name.rect().right() + GAP;
-    if card.words.is_empty() && card.chips.is_empty() {
-        let mut labels = [text, format!("{} not acked", grouped(total))].into_iter().map(label);
-        card.words.extend(labels.find(|label| label.rect().x > name_end));
+    let texts =
+        [text, format!("{} not acked", grouped(total)), format!("{} failed", grouped(total))];
+    let beside_name = texts.iter().take(2).cloned().map(label).find(|it| it.rect().x > name_end);
+    match (beside_name, &mut card.activity) {
+        (Some(label), _) if card.words.is_empty() && card.chips.is_empty() => {
+            card.words.push(label)
+        }
+        (_, Some(activity)) if card.rect.h <= TWO_LINE_CARD_HEIGHT => {
+            let mut labels = texts.into_iter().map(|text| Label {
+                at: activity.at,
+                anchor: Anchor::Start,
+                ..label(text)
+            });
+            if let Some(label) = labels.find(|it| it.rect().right() <= right) {
+                *activity = label;
+            }
+        }
+        _ => {}
     }
 }
 

@@ -2,13 +2,14 @@
 
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::kv::KvResult;
-use windtunnel_engine::client::{Behaviour, Call, Client, Outcome};
+use windtunnel_engine::client::{Activity, Behaviour, Call, Client, OpRecord, Outcome};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
 
 use crate::base::format::escaped;
 use crate::base::names::Names;
+use crate::base::palette::Token;
 use crate::model::caption_builder::inbox_owner;
 use crate::model::{AppIcon, ProgramState, TextStyle};
 use crate::query::activity;
@@ -96,6 +97,10 @@ fn activity_text(
     client: Option<&Client>,
     max_chars: usize,
 ) -> String {
+    let is_used_by_hand = client.is_some_and(|it| it.activity() == Some(Activity::Off));
+    if is_used_by_hand && let Some(words) = client.and_then(last_call_text) {
+        return words;
+    }
     if let Some(words) = client.and_then(|client| activity::short_description(client, max_chars)) {
         return words;
     }
@@ -137,10 +142,29 @@ fn program_state_text(world: &World, process: ProcId) -> Option<String> {
     })
 }
 
-/// Returns what an app's last call waits for, or its answer. Returns none after a publish ack, because the
-/// stream shows the message.
+fn last_call(client: &Client) -> Option<&OpRecord> {
+    client.ops().rev().map(|(_, op)| op).find(|op| op.part_of.is_none())
+}
+
+/// Returns the colour of an app's activity.
+pub(super) fn tone(client: &Client) -> Token {
+    let publish = last_call(client).filter(|op| matches!(*op.call, Call::JsPublish { .. }));
+    match (client.activity(), publish.map(|op| op.outcome.as_deref())) {
+        (Some(Activity::Crashed { .. }), _) => Token::Fault,
+        (Some(Activity::Working { .. }), _) => Token::Text,
+        (None | Some(Activity::Off), Some(Some(outcome @ Outcome::Acked { .. })))
+            if outcome.error().is_none() =>
+        {
+            Token::Ack
+        }
+        (None | Some(Activity::Off), Some(None | Some(Outcome::TimedOut { .. }))) => Token::Deliver,
+        _ => Token::Muted,
+    }
+}
+
+/// Returns what an app's last call waits for, or its answer.
 fn last_call_text(client: &Client) -> Option<String> {
-    let (_, op) = client.ops().rev().find(|(_, op)| op.part_of.is_none())?;
+    let op = last_call(client)?;
     let asks_for = match &*op.call {
         Call::JsPublish { .. } => "ack",
         Call::Request { .. } => "answer",
@@ -150,6 +174,7 @@ fn last_call_text(client: &Client) -> Option<String> {
     Some(match op.outcome.as_deref() {
         None => format!("no {asks_for} yet"),
         Some(outcome) if outcome.error().is_some() => "got an error".to_owned(),
+        Some(Outcome::Acked { .. }) => "got its ack".to_owned(),
         Some(Outcome::Kv(Ok(KvResult::Revision(revision)))) => format!("got revision {revision}"),
         Some(Outcome::Kv(Ok(KvResult::Entry(entry)))) => {
             format!("got {} = {}", entry.key, escaped(&entry.value, MAX_VALUE_CHARS))

@@ -1,10 +1,10 @@
 //! Applications: cards with their name, their activity, their contents, and a button to publish.
 
-use windtunnel_engine::client::{Activity, Client};
 use windtunnel_engine::kernel::ProcState;
-use windtunnel_engine::world::{ClientSpec, ClusterId};
+use windtunnel_engine::nats::subject;
+use windtunnel_engine::world::{ClientSpec, ClusterId, StreamView};
 
-use super::app_words::{activity_line, icon, received};
+use super::app_words::{activity_line, icon, received, tone};
 use super::context::StageContext;
 use super::fault_mark::mark;
 use super::places::AppPlace;
@@ -85,7 +85,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     };
     // The icon is left out if the name would have to be shortened for it.
     let name = world.short_name(process);
-    let has_icon = TextStyle::Name.width(name) <= right - rect.x - 32.0 && rect.w >= 130.0;
+    let has_icon = TextStyle::Name.width(name) <= right - rect.x - 32.0 && rect.w >= 160.0;
     let left = rect.x + if has_icon { 32.0 } else { 9.0 };
     let label = |text: &str, y: f64, style: TextStyle, tone: Token| Label {
         text: fit(text, style, right - left),
@@ -94,7 +94,9 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         style,
         tone,
     };
-    let activity_text = activity_line(cx.names, process, right - left);
+    let tone = client.map_or(Token::Muted, tone);
+    let activity_text = remote_target(cx, place, tone)
+        .unwrap_or_else(|| activity_line(cx.names, process, right - left));
     let entity = Entity::App(process);
     let leads = client.and_then(|client| client.app()?.kv_data()?.leads).is_some();
     let others = cx.layout.clusters[place.cluster].cards();
@@ -110,7 +112,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         icon_at: has_icon.then(|| Point::new(rect.x + 17.0, icon_y)),
         leads,
         name: label(name, name_y, TextStyle::Name, Token::Text),
-        activity: (!is_low).then(|| label(&activity_text, 34.0, TextStyle::Small, tone(client))),
+        activity: (!is_low).then(|| label(&activity_text, 34.0, TextStyle::Small, tone)),
         words: Vec::new(),
         chips: Vec::new(),
         timer: None,
@@ -148,13 +150,19 @@ fn fault_plate(rect: Rect, mut others: impl Iterator<Item = Rect>, text: &str) -
     if is_covered { at(rect.y - 1.0) } else { below }
 }
 
-/// Returns the colour of an app's activity.
-fn tone(client: Option<&Client>) -> Token {
-    match client.and_then(Client::activity) {
-        Some(Activity::Crashed { .. }) => Token::Fault,
-        Some(Activity::Working { .. }) => Token::Text,
-        _ => Token::Muted,
-    }
+/// Returns the words for an app whose button publishes to a stream of another region, to which it has no
+/// arrow. Returns none while a publish is open or has failed, which matters more.
+fn remote_target(cx: StageContext<'_>, place: &AppPlace, tone: Token) -> Option<String> {
+    let (subject, _) = cx.names.spec(place.process)?.publishes.as_ref()?;
+    let stores_it = |stream: &&StreamView<'_>| {
+        stream
+            .config()
+            .is_some_and(|it| it.subjects.iter().any(|own| subject::matches(own, subject)))
+    };
+    let stream = cx.streams.iter().find(stores_it).filter(|_| place.uses.writes.is_empty())?;
+    let has_called = cx.names.world().client(place.process)?.ops().next().is_some();
+    (!has_called || tone == Token::Ack)
+        .then(|| format!("writes to {}", cx.names.cluster(stream.cluster)))
 }
 
 /// Returns the button of an app that publishes.

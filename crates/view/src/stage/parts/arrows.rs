@@ -50,6 +50,10 @@ fn obstacles(cx: StageContext<'_>, stage: &Stage) -> Vec<Rect> {
             panel.fold.rect,
         ]);
         obstacles.extend(layout.cards());
+        // No arrow passes between the apps, the servers and their rows.
+        let left = layout.panel.x;
+        let rows = layout.rows.iter().copied().reduce(|all, row| all.union(&row));
+        obstacles.extend(rows.map(|rows| Rect { x: left, w: rows.x - left, ..rows }));
         let stream_rows = layout.stream_rows.iter();
         obstacles.extend(stream_rows.clone().map(|stream_row| stream_row.with_title()));
         obstacles.extend(stream_rows.flat_map(|stream_row| &stream_row.bars).map(|bar| bar.rect));

@@ -12,13 +12,14 @@ use super::cells::{self, CellRow};
 use super::context::StageContext;
 use super::key_rows::KeyColumns;
 use super::object_rows::ObjectColumns;
+use super::replica_rows;
 use super::sequences::Sequences;
 use crate::base::format::count;
 use crate::base::palette::Token;
 use crate::model::{
     Anchor, Card, CardRow, CellKind, Label, Point, Rect, StreamRow, TextStyle, ViewSwitch,
 };
-use crate::stage::layout::labels::{fit_name, in_row, pick_most_urgent};
+use crate::stage::layout::labels::{fit, fit_name, in_row, pick_most_urgent};
 use crate::stage::layout::{KEYS_HEADING_HEIGHT, KEYS_PAD, StreamRowPlace};
 
 /// The space at the left and right of the rows.
@@ -28,9 +29,9 @@ const MIN_ALIGNED_WIDTH: f64 = 470.0;
 
 /// Fills the frame of a bucket or store. Returns a description of its rows for screen readers, each after a
 /// semicolon.
-pub(super) fn fill(
-    cx: StageContext<'_>,
-    sequences: &Sequences<'_>,
+pub(super) fn fill<'a>(
+    cx: StageContext<'a>,
+    sequences: &Sequences<'a>,
     kind: BucketKind<'_>,
     contents: &Contents,
     place: &StreamRowPlace,
@@ -52,20 +53,32 @@ pub(super) fn fill(
     let (shown, hidden) = visible_rows(cx, contents, place.key_rows);
     let entries = || shown.iter().filter_map(|(_, entry)| *entry);
     let keys = KeyColumns::new(sequences.stream, entries(), row(0));
+    let has_strip = has_stream && place.replicas.is_empty();
     let is_aligned =
-        has_stream && rect.w >= MIN_ALIGNED_WIDTH && matches!(kind, BucketKind::Bucket(_));
+        has_strip && rect.w >= MIN_ALIGNED_WIDTH && matches!(kind, BucketKind::Bucket(_));
     let mut strip = CellRow { inlet_x: rect.centre().x, ..CellRow::default() };
-    if has_stream {
+    if has_strip {
         let left = if is_aligned { keys.revisions() } else { rect.x };
         let area = Rect::new(left, rect.y, rect.right() - left, place.cells_height);
         strip = cells::draw(cx, sequences, &[], area, 0.0);
-        for cell in strip.cells.iter_mut().filter(|cell| contents.is_orphan(cell.seq)) {
+        add_stream_heading(owner, Rect { h: place.cells_height, ..rect }, area.x, &mut card);
+    } else if has_stream {
+        replica_rows::add(cx, sequences, place, 0.0, stream_row);
+        strip.inlet_x = stream_row.inlet_x;
+    }
+    let of_replicas = stream_row.replicas.iter_mut().flat_map(|row| &mut row.cells);
+    for cell in strip.cells.iter_mut().chain(of_replicas) {
+        if cell.kind.is_held() && contents.is_orphan(cell.seq) {
             cell.kind = CellKind::Orphan;
             cell.tone = Token::Fault;
             cell.label.tone = Token::Fault;
             cell.topic = None;
         }
-        add_headings(owner, noun, Rect { h: place.cells_height, ..rect }, area.x, &mut card);
+    }
+    if has_stream {
+        let line = Rect { y: rect.y + place.cells_height + 3.0, h: KEYS_HEADING_HEIGHT, ..rect };
+        let text = fit(&format!("The same messages, by {noun}"), TextStyle::Small, rect.w - PAD);
+        card.headings.push(in_row(text, line, rect.x + PAD, TextStyle::Small, Token::Muted));
     }
     let objects = ObjectColumns::new(entries(), row(0), has_stream);
     let mut a11y = String::new();
@@ -131,9 +144,8 @@ fn visible_rows<'a>(
     (shown.into_iter().copied().collect(), hidden)
 }
 
-/// Adds the headings that say how the two parts of the frame are related. `cells_x` is where the messages
-/// begin.
-fn add_headings(owner: &StreamView<'_>, noun: &str, strip: Rect, cells_x: f64, card: &mut Card) {
+/// Adds the heading of the messages, which begin at `cells_x`, and the line below them.
+fn add_stream_heading(owner: &StreamView<'_>, strip: Rect, cells_x: f64, card: &mut Card) {
     let x = strip.x + PAD;
     let small = |text: String, row: Rect| in_row(text, row, x, TextStyle::Small, Token::Muted);
     if cells_x > x {
@@ -142,8 +154,6 @@ fn add_headings(owner: &StreamView<'_>, noun: &str, strip: Rect, cells_x: f64, c
         card.headings.push(small("Stored as the stream".to_owned(), line(-8.0)));
         card.headings.push(in_row(name, line(8.0), x, TextStyle::Mono, Token::Text));
     }
-    let heading = Rect::new(strip.x, strip.bottom() + 3.0, strip.w, KEYS_HEADING_HEIGHT);
-    card.headings.push(small(format!("The same messages, by {noun}"), heading));
     card.rules.push([strip.x, strip.right()].map(|x| Point::new(x, strip.bottom())));
 }
 

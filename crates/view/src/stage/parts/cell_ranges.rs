@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use super::cell_row::{CELL_GAP, Piece, range_text};
 use super::sequences::{Content, Sequences};
+use super::single_cell::centred;
 use crate::base::format::grouped;
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Point, Rect, TextStyle};
@@ -14,8 +15,12 @@ use crate::query::stream_content::last_seq;
 pub(super) const RANGE_WIDTH: f64 = 62.0;
 /// The width of a range with harm, at which its longest words fit.
 pub(super) const HARM_RANGE_WIDTH: f64 = 150.0;
+/// The width of the plate for lost messages whose sequences are used again.
+pub(super) const REUSED_WIDTH: f64 = 96.0;
 /// The most harmed messages that keep a cell each after their removal. More become a range.
 const MAX_REMOVED_CELLS: usize = 6;
+/// The label of a range that has no room for its numbers.
+const ELLIPSIS: &str = "…";
 /// The distance between two lines of a range's words.
 const LINE_HEIGHT: f64 = 15.0;
 
@@ -85,6 +90,40 @@ pub(super) fn harm_labels(
     Some(stacked(lines, rect, style, Token::Fault))
 }
 
+/// Returns the words for the lost messages whose sequences the stream has given to others; none if there are
+/// none.
+pub(super) fn reused_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<Label>> {
+    let style = TextStyle::Strong;
+    let range = sequences.reused().next()?..=sequences.reused().next_back()?;
+    let lost = sequences.reused().count() as u64;
+    let mut lines = vec![format!("{} lost", grouped(lost))];
+    let former = format!("{} {}", if lost == 1 { "was" } else { "were" }, numbers(&range));
+    let is_whole_range = range.end() - range.start() + 1 == lost;
+    if is_whole_range && rect.h >= 2.0 * LINE_HEIGHT && style.width(&former) + 4.0 <= rect.w {
+        lines.push(former);
+    }
+    Some(stacked(lines, rect, style, Token::Fault))
+}
+
+/// Returns the label of a range in a row of one line: the numbers of the part that the stream has reached.
+pub(super) fn low_label(
+    sequences: &Sequences<'_>,
+    range: &RangeInclusive<u64>,
+    rect: Rect,
+) -> Option<Label> {
+    let style = TextStyle::SmallMono;
+    let had = *range.start()..=last_seq(sequences.stream).min(*range.end());
+    let is_in_log =
+        matches!(sequences.at(*range.start()), Content::InLog(_) | Content::WithRival(..));
+    let text = match range_text(&had) {
+        _ if is_in_log => ELLIPSIS.to_owned(),
+        _ if had.is_empty() => return None,
+        text if style.width(&text) > rect.w => ELLIPSIS.to_owned(),
+        text => text,
+    };
+    Some(centred(text, rect, style, Token::Muted))
+}
+
 /// Returns the words for a range without harm. `end` is the last sequence of the row, and `follows_cell` is
 /// true if a cell stands before the range.
 pub(super) fn labels(
@@ -95,7 +134,16 @@ pub(super) fn labels(
     follows_cell: bool,
 ) -> Vec<Label> {
     let is_ahead = *range.start() > last_seq(sequences.stream);
+    let is_in_log =
+        |seq: &u64| matches!(sequences.at(*seq), Content::InLog(_) | Content::WithRival(..));
+    if is_in_log(range.start()) {
+        // Log entries have no sequences yet.
+        let in_log = range.clone().take_while(is_in_log).count() as u64;
+        let place = if sequences.replica.is_some() { "in its log" } else { "in a log" };
+        return small_lines([format!("{} more", grouped(in_log)), place.to_owned()], rect);
+    }
     let word = match sequences.at(*range.end()) {
+        Content::Missing if is_ahead => "missing",
         Content::Expected { .. } if is_ahead => "to copy",
         Content::Removed if !sequences.has_any(range) => sequences.gap_word(),
         // Only a relative has these sequences.
@@ -110,7 +158,14 @@ pub(super) fn labels(
 
 /// Returns two labels: a range of sequences, and below it a word that says what they are.
 pub(super) fn with_caption(range: &RangeInclusive<u64>, word: &str, rect: Rect) -> Vec<Label> {
-    stacked(vec![numbers(range), word.to_owned()], rect, TextStyle::Small, Token::Muted)
+    small_lines([numbers(range), word.to_owned()], rect)
+}
+
+/// Returns two lines in a box, or an ellipsis if the box is far too narrow for them.
+fn small_lines(lines: [String; 2], rect: Rect) -> Vec<Label> {
+    let style = TextStyle::Small;
+    let fits = lines.iter().all(|line| style.width(line) <= rect.w + 2.0 * CELL_GAP);
+    stacked(if fits { lines.into() } else { vec![ELLIPSIS.to_owned()] }, rect, style, Token::Muted)
 }
 
 /// Returns a range as it is written: "#1–12".

@@ -7,6 +7,8 @@ use crate::model::TextStyle;
 
 /// The space around a cell.
 pub(super) const CELL_GAP: f64 = 4.0;
+/// The width of a range that has room only for an ellipsis.
+const MIN_RANGE_WIDTH: f64 = 11.0;
 
 /// The widths that a message's cell can have.
 #[derive(Clone, Copy)]
@@ -73,8 +75,7 @@ pub(super) fn range_text(range: &RangeInclusive<u64>) -> String {
 }
 
 /// Returns the pieces of a stream row, oldest first. The `pinned` message gets a cell, however old it is.
-/// Without one, the first `kept` messages do. A range is left out if even a single cell leaves no room for
-/// it.
+/// Without one, the first `kept` messages do.
 pub(super) fn pieces(
     sequences: RangeInclusive<u64>,
     pinned: Option<u64>,
@@ -97,11 +98,13 @@ pub(super) fn pieces(
         }
         return with_kept(sequences, kept, room, widths);
     };
-    let later = room.range(pinned + 1..=*sequences.end());
+    let mut later = room.range(pinned + 1..=*sequences.end());
     let mut row =
         newest(*sequences.start()..=pinned, room.narrowed_by(CELL_GAP + later.span()), widths);
-    if row.is_empty() {
-        return newest(*sequences.start()..=pinned, room.narrowed_by(CELL_GAP), widths);
+    if !row.iter().any(|piece| matches!(piece, Piece::Cell { .. })) {
+        later = Piece::Range { range: pinned + 1..=*sequences.end(), width: MIN_RANGE_WIDTH };
+        row =
+            newest(*sequences.start()..=pinned, room.narrowed_by(CELL_GAP + later.span()), widths);
     }
     row.push(later);
     row
@@ -179,11 +182,10 @@ fn newest(
             && !has_details
             && !row.is_empty()
             && older_as_numbers + cell.span() > remaining;
-        if is_left_over
-            || cell.span() + if row.is_empty() { 0.0 } else { range.min(older_as_numbers) }
-                > remaining
-        {
-            row.extend(Some(room.range(first..=seq)).filter(|range| range.span() <= remaining));
+        let for_older = if row.is_empty() { MIN_RANGE_WIDTH + CELL_GAP } else { range };
+        if is_left_over || cell.span() + for_older.min(older_as_numbers) > remaining {
+            let width = room.range(first..=seq).span().min(remaining) - CELL_GAP;
+            row.push(Piece::Range { range: first..=seq, width: width.max(0.0) });
             break;
         }
         remaining -= cell.span();
@@ -222,7 +224,7 @@ mod tests {
     proptest! {
         #[test]
         fn every_sequence_appears_once_and_the_pieces_fit_the_row(
-            first in 1_u64..50, more in 0_u64..300, pinned in 1_u64..400, room in 150.0..900.0,
+            first in 1_u64..50, more in 0_u64..300, pinned in 1_u64..400, room in 70.0..900.0,
             kept in prop::collection::btree_set(1_u64..100, 0..6), has_pinned: bool,
         ) {
             let widths = |seq: u64| Widths { bare: 28.0, detailed: (seq % 5 != 1).then_some(90.0) };
@@ -243,7 +245,7 @@ mod tests {
             let first_kept = if room > 400.0 { kept.first().copied() } else { None };
             let shown = pinned.or(first_kept).unwrap_or(0);
             let is_folded = |it: &Piece| matches!(it, Piece::Range { range, .. } if range.contains(&shown));
-            prop_assert!(!row.iter().any(is_folded));
+            prop_assert!(room < 150.0 || !row.iter().any(is_folded));
         }
     }
 }

@@ -92,10 +92,12 @@ pub(super) fn add(
             });
         }
     }
+    let best_row = stream_row.replicas.iter().find(|row| row.server == best.server);
+    let cells = best_row.map_or(&stream_row.cells, |row| &row.cells);
     if place.status_rows > 0 {
-        stream_row.statuses.extend(gap_labels(&stream_row.cells, top(0) + BASE_LINE));
+        stream_row.statuses.extend(gap_labels(cells, top(0) + BASE_LINE));
     }
-    for cell in &stream_row.cells {
+    for cell in cells {
         let Some(message) = get(best.stream, cell.seq) else { continue };
         let status = |reader: &Reader<'_>| reader.status(cx, message);
         if place.status_rows == 0 {

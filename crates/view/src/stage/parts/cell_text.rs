@@ -68,6 +68,7 @@ impl CellWords {
             ..=1 => [0, 0, 0],
             2 if self.detail.is_empty() && self.note.is_none() && self.harm.is_none() => [1, 1, 1],
             2 => [0, 1, 1],
+            _ if self.title.is_empty() && self.harm.is_none() => [1, 1, usize::from(is_bare)],
             _ => [1, 2, usize::from(is_bare)],
         };
         let (role, remark) = match self.harm {

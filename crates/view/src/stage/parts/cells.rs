@@ -1,22 +1,21 @@
 //! The cells of a stream: the newest messages that fit, each with its notes. A mirror and its origin share
-//! their columns, so that equal sequences are aligned.
+//! their columns, and so do replicas, so that equal sequences are aligned.
 
 use std::ops::RangeInclusive;
 
 use windtunnel_engine::nats::subject;
-use windtunnel_engine::world::StreamView;
 
 use super::cell_ranges::{HARM_RANGE_WIDTH, RANGE_WIDTH, numbers};
-use super::cell_row::{CELL_GAP, Piece, Room, Widths, fill, pieces, range_text};
+use super::cell_row::{CELL_GAP, Piece, Room, Widths, fill, pieces};
 use super::cell_text::CellWords;
-use super::context::{StageContext, message_entity, stream_key};
-use super::sequences::{Content, Sequences};
+use super::context::StageContext;
+use super::sequences::Sequences;
+use super::single_cell::{add_signs, cell, last_flushed_seq};
 use super::{cell_ranges, divergence, flow_status};
 use crate::base::format::count;
 use crate::base::palette::Token;
-use crate::base::tints::MessageToTint;
 use crate::model::{Anchor, Cell, CellKind, Label, Point, Rect, TextStyle};
-use crate::query::stream_content::{self, is_tombstone, last_seq};
+use crate::query::stream_content::last_seq;
 use crate::stage::layout::cells_height;
 
 /// The room that is kept after the last cell for a [`remark`], on a stream row at least three times as wide.
@@ -26,6 +25,8 @@ const REMARK_WIDTH: f64 = 190.0;
 const NUMBERS_SHARE: f64 = 0.3;
 /// The minimum width of a cell with several lines, if there is room.
 const ROOMY_CELL_WIDTH: f64 = 124.0;
+/// The width of such a cell if the row would stay half empty otherwise.
+const WIDE_CELL_WIDTH: f64 = 170.0;
 /// The fraction of a stream row that harmed messages can take after their removal, if others need the rest.
 const REMOVED_HARM_SHARE: f64 = 0.5;
 
@@ -43,8 +44,8 @@ pub(super) struct CellRow {
     pub(super) inlet_x: f64,
 }
 
-/// Returns the cells that fit into a box. `relatives` are the streams that share its columns, and `indent` is
-/// the minimum room before the first cell.
+/// Returns the cells that fit into a box. `relatives` are the streams that share its columns, or all replicas.
+/// `indent` is the minimum room before the first cell.
 pub(super) fn draw(
     cx: StageContext<'_>,
     sequences: &Sequences<'_>,
@@ -52,13 +53,27 @@ pub(super) fn draw(
     rect: Rect,
     indent: f64,
 ) -> CellRow {
-    let family: Vec<&Sequences<'_>> = std::iter::once(sequences).chain(relatives).collect();
+    let family: Vec<&Sequences<'_>> = match sequences.replica {
+        Some(_) => relatives.iter().collect(),
+        None => std::iter::once(sequences).chain(relatives).collect(),
+    };
     let first = family.iter().map(|it| it.first).min().unwrap_or(1);
     let end = family.iter().map(|it| it.end()).max().unwrap_or(0);
     let inset = CELL_GAP.min((rect.h - 16.0) / 2.0);
     let is_tall = rect.h >= cells_height(2);
     let mut place = Rect::new(rect.x + CELL_GAP, rect.y + inset, 0.0, rect.h - 2.0 * inset);
     let mut row = CellRow::default();
+    let mut indent = indent;
+    if rect.h >= cells_height(1) && family.iter().any(|it| it.reused().next().is_some()) {
+        let w = cell_ranges::REUSED_WIDTH.min(rect.w / 3.0);
+        let plate = Rect { x: place.x + indent, w, ..place };
+        if let Some(labels) = cell_ranges::reused_labels(sequences, plate) {
+            row.range_labels = labels;
+            row.harm_ranges.push(plate);
+        }
+        indent += w + CELL_GAP;
+        place.x += indent;
+    }
     let removed_harm = removed_harm(&family, first..=end, rect, indent);
     if removed_harm.is_empty()
         && let Some(removed) = family.iter().find_map(|it| removed_before(it, first))
@@ -67,9 +82,9 @@ pub(super) fn draw(
         // With a message limit, the cells get the whole row, so that a full stream looks full.
         let has_limit = family.iter().any(|it| it.stream.config().max_msgs > 0);
         if is_tall && (rect.w >= 6.0 * w || first > end) && !has_limit {
-            if sequences.began_at_one() {
-                row.range_labels =
-                    cell_ranges::with_caption(&removed, "removed", Rect { w, ..place });
+            if sequences.began_at_one() && last_seq(sequences.stream) >= *removed.end() {
+                let labels = cell_ranges::with_caption(&removed, "removed", Rect { w, ..place });
+                row.range_labels.extend(labels);
             }
             place.x += w + CELL_GAP;
         }
@@ -78,7 +93,7 @@ pub(super) fn draw(
     let left = place.x - CELL_GAP + removed_harm.iter().map(Piece::span).sum::<f64>();
     let room = Rect { x: left, w: rect.right() - left, ..rect };
     let origins = flow_status::origins(cx, sequences.owner);
-    let flushed = last_flushed_seq(cx, sequences.owner);
+    let flushed = last_flushed_seq(cx, sequences);
     let mut next = Rect { w: ROOMY_CELL_WIDTH, ..place };
     for piece in removed_harm.into_iter().chain(columns(cx, &family, first..=end, room, place.h)) {
         place.w = piece.span() - CELL_GAP;
@@ -101,12 +116,7 @@ pub(super) fn draw(
                 row.range.get_or_insert(place);
             }
             Piece::Range { range, .. } => {
-                row.range_labels.push(centred(
-                    range_text(&range),
-                    place,
-                    TextStyle::SmallMono,
-                    Token::Muted,
-                ));
+                row.range_labels.extend(cell_ranges::low_label(sequences, &range, place));
             }
             Piece::Cell { seq, is_detailed, .. } => {
                 if let Some(mut cell) = cell(cx, sequences, seq, place) {
@@ -185,15 +195,18 @@ fn columns(
     let width_at_limit = limit.filter(|limit| *limit > 0).max();
     let width_at_limit =
         width_at_limit.map_or(0.0, |limit| cell_width_for(limit.max(total) as f64, rect.w));
-    let has_remark = family.iter().any(|it| {
-        it.reused().next().is_some()
-            || last_flushed_seq(cx, it.owner).is_some_and(|seq| seq < last_seq(it.stream))
-            || !divergence::words(cx, it.owner).is_empty()
-    });
+    let are_replicas = family.iter().any(|it| it.replica.is_some());
+    let has_remark = !are_replicas
+        && family.iter().any(|it| {
+            last_flushed_seq(cx, it).is_some_and(|seq| seq < last_seq(it.stream))
+                || !divergence::words(cx, it.owner).is_empty()
+        });
     let keeps_room = has_remark && width_at_limit < number_width && rect.w >= 3.0 * REMARK_WIDTH;
     let room = if keeps_room { rect.w - REMARK_WIDTH } else { rect.w };
-    let roomy =
-        if is_tall { ROOMY_CELL_WIDTH.min(cell_width_for(total as f64, room)) } else { 0.0 };
+    // Wide cells leave room for the next message to land in.
+    let wide = cell_width_for(total.saturating_add(1).max(3) as f64, room).min(WIDE_CELL_WIDTH);
+    let roomy = ROOMY_CELL_WIDTH.min(cell_width_for(total as f64, room)).max(wide);
+    let roomy = if is_tall { roomy } else { 0.0 };
     let widest = |words: &dyn Fn(&Sequences<'_>) -> Option<CellWords>| {
         let widths = family.iter().filter_map(|it| words(it)).map(|words| words.width(height));
         widths.reduce(f64::max).map(|width| width.min(room - 2.0 * CELL_GAP))
@@ -219,11 +232,11 @@ fn columns(
     let mut kept: Vec<u64> = Vec::new();
     if is_tall {
         kept.extend(family.iter().flat_map(|it| it.few_harmed(*seqs.start())));
-        kept.extend(family.iter().flat_map(|it| it.copied_last()));
+        kept.extend(family.iter().flat_map(|it| it.before_lag()));
         kept.extend(family.iter().flat_map(|it| divergence::first_differing(cx, it.owner)));
         // Relatives show their newest messages side by side instead.
-        if let [only] = family {
-            kept.extend(only.in_progress());
+        if family.len() == 1 || are_replicas {
+            kept.extend(family.iter().flat_map(|it| it.in_progress()));
         }
     }
     kept.sort_unstable();
@@ -264,138 +277,8 @@ fn inlet_x(
     Some(place.centre().x)
 }
 
-/// Returns the cell of a sequence with only its number; none if nothing is there.
-fn cell(cx: StageContext<'_>, sequences: &Sequences<'_>, seq: u64, rect: Rect) -> Option<Cell> {
-    let content = sequences.at(seq);
-    let (kind, description) = match content {
-        Content::Stored(message) => {
-            let kind = if is_tombstone(message) { CellKind::Tombstone } else { CellKind::Live };
-            (kind, format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte")))
-        }
-        Content::Removed => (CellKind::Gap, "removed".to_owned()),
-        Content::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
-        Content::WithRival => (CellKind::Appended, String::new()),
-        Content::Lost => (CellKind::Lost, "acknowledged".to_owned()),
-        Content::Expected { .. } => (CellKind::Expected, "not copied yet".to_owned()),
-        Content::Nothing => return None,
-    };
-    let mut cell = plain_cell(cx, sequences.owner, seq, kind, rect);
-    cell.a11y = format!("sequence {seq}, {description}");
-    cell.harm = sequences.harm_at(seq);
-    let stream = &stream_key(sequences.owner);
-    let tinted = match content {
-        Content::Stored(it) => Some(MessageToTint {
-            stream,
-            seq: Some(seq),
-            subject: &it.subject,
-            payload: &it.payload,
-        }),
-        Content::InLog(Some(it)) => {
-            // A mirror's message has the colour that it has in the origin.
-            let origin = cx
-                .flows
-                .iter()
-                .find(|flow| flow.is_mirror() && flow.has_destination(sequences.owner));
-            let origin = origin.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
-            let (key, seq) =
-                origin.map_or((stream.clone(), None), |it| (stream_key(it), Some(seq)));
-            cell.tone = cx
-                .tint(MessageToTint {
-                    stream: &key,
-                    seq,
-                    subject: &it.subject,
-                    payload: &it.payload,
-                })
-                .0;
-            None
-        }
-        _ => None,
-    };
-    if let Some(message) = tinted {
-        let (tone, topic) = cx.tint(message);
-        cell.tone = tone;
-        cell.topic = Some(topic);
-    }
-    cell.label.tone = match kind {
-        _ if cell.harm.is_some() => Token::Fault,
-        CellKind::Gap | CellKind::Expected => Token::Faint,
-        _ if cell.tone == Token::Edge => Token::Text,
-        _ => cell.tone,
-    };
-    if matches!(content, Content::WithRival) {
-        cell.label.text.clear();
-        cell.a11y = "a message in the log of a leader without a majority".to_owned();
-    }
-    Some(cell)
-}
-
-/// Returns a grey cell with its number.
-pub(super) fn plain_cell(
-    cx: StageContext<'_>,
-    stream: &StreamView<'_>,
-    seq: u64,
-    kind: CellKind,
-    rect: Rect,
-) -> Cell {
-    let entity = message_entity(stream, seq);
-    Cell {
-        selected: cx.selected.is_focus(&entity),
-        is_lit: cx.attention.solid().contains(&entity),
-        entity,
-        seq,
-        rect,
-        kind,
-        harm: None,
-        label: centred(seq.to_string(), rect, TextStyle::Mono, Token::Text),
-        content: Vec::new(),
-        note: None,
-        differs: false,
-        topic: None,
-        tone: Token::Edge,
-        a11y: format!("sequence {seq}"),
-    }
-}
-
-/// Marks a stored message that its origin has removed, that is on no disk, or that a server cannot read.
-fn add_signs(
-    cx: StageContext<'_>,
-    sequences: &Sequences<'_>,
-    origins: &flow_status::Origins<'_>,
-    flushed: Option<u64>,
-    cell: &mut Cell,
-) {
-    let Content::Stored(message) = sequences.at(cell.seq) else { return };
-    let mut damaged = sequences
-        .owner
-        .replicas
-        .iter()
-        .filter(|it| stream_content::is_damaged(it.stream, cell.seq));
-    if let Some(replica) = damaged.next() {
-        cell.kind = CellKind::Damaged;
-        let server = cx.names.name(replica.server);
-        cell.a11y.push_str(&format!(", which {server} cannot read on its disk"));
-    } else if cell.kind == CellKind::Live && flow_status::is_retained(origins, message) {
-        cell.kind = CellKind::Retained;
-        cell.a11y.push_str(", which its origin no longer has");
-    } else if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| cell.seq > flushed) {
-        cell.kind = CellKind::Unflushed;
-        cell.a11y.push_str(", only in memory");
-    }
-}
-
-/// Returns the last sequence that some server has flushed to its disk. Before the first flush there is none:
-/// all messages are alike then, and a mark on each would only distract.
-fn last_flushed_seq(cx: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64> {
-    let world = cx.names.world();
-    let on_disks = owner.replicas.iter().filter_map(|replica| {
-        let server = world.server(replica.server)?;
-        Some((last_seq(replica.stream), server.unsynced(world.now(), server.stream(owner.name)?)))
-    });
-    on_disks.map(|(last, unsynced)| last.saturating_sub(unsynced)).max().filter(|seq| *seq > 0)
-}
-
-/// Returns the remark after the last cell. In order of priority, it names the messages that are lost and
-/// have no cell, differ from another stream, are only in memory, or were removed before the first cell.
+/// Returns the remark after the last cell. In order of priority, it names the messages that differ from
+/// another stream, are not yet on disk, or were removed before the first cell.
 pub(super) fn remark(
     sequences: &Sequences<'_>,
     row: &CellRow,
@@ -403,28 +286,20 @@ pub(super) fn remark(
     differing: &[String],
 ) -> Option<Label> {
     let of_kind = |kind: CellKind| row.cells.iter().filter(|cell| cell.kind == kind).count() as u64;
-    let unflushed = of_kind(CellKind::Unflushed);
-    let reused = sequences.reused();
-    let (texts, tone) =
-        if let Some((first, last)) = reused.clone().next().zip(reused.clone().next_back()) {
-            let lost = reused.count() as u64;
-            let mut texts = vec![format!("{} lost", count(lost, "earlier message"))];
-            if last - first + 1 == lost {
-                texts.insert(0, format!("lost: the earlier {}", numbers(&(first..=last))));
-            }
-            (texts, Token::Fault)
-        } else if !differing.is_empty() {
-            (differing.to_vec(), Token::Fault)
-        } else if unflushed > 0 {
-            (vec![format!("{} only in memory", count(unflushed, "message"))], Token::Muted)
-        } else if sequences.end() == 0 {
-            (vec!["no messages yet".to_owned()], Token::Faint)
-        } else if row.range_labels.is_empty() {
-            let first = row.cells.first().map_or(sequences.first, |cell| cell.seq);
-            (vec![format!("{} removed", numbers(&removed_before(sequences, first)?))], Token::Muted)
-        } else {
-            return None;
-        };
+    // The words beside a server count what its replica has not flushed.
+    let unflushed = if sequences.replica.is_none() { of_kind(CellKind::Unflushed) } else { 0 };
+    let (texts, tone) = if !differing.is_empty() {
+        (differing.to_vec(), Token::Fault)
+    } else if unflushed > 0 {
+        (vec![format!("{} not yet on disk", count(unflushed, "message"))], Token::Muted)
+    } else if sequences.end() == 0 && row.harm_ranges.is_empty() {
+        (vec!["no messages yet".to_owned()], Token::Faint)
+    } else if row.range_labels.is_empty() {
+        let first = row.cells.first().map_or(sequences.first, |cell| cell.seq.min(sequences.first));
+        (vec![format!("{} removed", numbers(&removed_before(sequences, first)?))], Token::Muted)
+    } else {
+        return None;
+    };
     let taken = row
         .cells
         .iter()
@@ -440,9 +315,4 @@ pub(super) fn remark(
 /// Returns the sequences before `first`, unless the stream may never have had them.
 fn removed_before(sequences: &Sequences<'_>, first: u64) -> Option<RangeInclusive<u64>> {
     (first > 1 && sequences.began_at_one()).then(|| 1..=first - 1)
-}
-
-fn centred(text: String, rect: Rect, style: TextStyle, tone: Token) -> Label {
-    let at = Point::new(rect.centre().x, rect.centre().y + 4.0);
-    Label { text, at, anchor: Anchor::Middle, style, tone }
 }

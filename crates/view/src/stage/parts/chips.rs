@@ -1,4 +1,4 @@
-//! Messages in flight in a folded region: chips with the message's colour, sequence, and subject or key.
+//! Messages in flight: chips with the message's colour, sequence, and subject or key.
 
 use std::sync::Arc;
 
@@ -48,8 +48,7 @@ pub(super) fn message_chip(
         Some(SubjectKind::Chunk { .. }) => {
             // Its cell knows which of the object's chunks it is.
             let cell = stream_row
-                .cells
-                .iter()
+                .message_cells()
                 .find(|cell| Some(cell.seq) == seq && stream_row.card.is_some());
             cell.and_then(|cell| cell.content.first()).map_or("chunk", |it| &it.text).to_owned()
         }

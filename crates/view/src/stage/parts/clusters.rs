@@ -68,8 +68,8 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
     ClusterId::enumerate(&cx.layout.clusters).map(panel).collect()
 }
 
-/// Adds a region's state in words, once everything else in its first line has a place. A healthy folded
-/// region needs none, because its row of servers shows that.
+/// Adds a region's state in words, once everything else in its first line has a place. A healthy
+/// region needs none, because its servers show that.
 pub(super) fn add_note(
     cx: StageContext<'_>,
     cluster: ClusterId,
@@ -77,28 +77,16 @@ pub(super) fn add_note(
     placer: &mut LabelPlacer,
 ) {
     let tone = match panel.health {
-        Health::Well if panel.fold.folded => return add_app_latency(cx, cluster, panel, placer),
-        Health::Well => Token::Faint,
+        Health::Well => return add_app_latency(cx, cluster, panel, placer),
         Health::Ailing => Token::Deliver,
         Health::Dark => Token::Fault,
     };
     let words = region_status(cx, cluster).words;
-    let (x, anchor) = if panel.fold.folded {
-        (panel.name.rect().right() + 10.0, Anchor::Start)
-    } else {
-        (panel.fold.rect.x - 6.0, Anchor::End)
-    };
-    let at = Point::new(x, panel.name.at.y);
-    let note = Label { text: words.join(" · "), at, anchor, style: TextStyle::Small, tone };
+    let at = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
+    let style = TextStyle::Small;
+    let note = Label { text: words.join(" · "), at, anchor: Anchor::Start, style, tone };
     let below_name = Label { at: Point::new(panel.name.at.x, at.y + 14.0), ..note.clone() };
-    panel.note = placer.label(note);
-    if panel.note.is_none() {
-        // The place below the name is reserved in any region, but only a folded one shows the note there.
-        let below_name = placer.label(below_name);
-        if panel.fold.folded {
-            panel.note = below_name;
-        }
-    }
+    panel.note = placer.label(note).or_else(|| placer.label(below_name));
     let warning = if panel.health == Health::Dark {
         region_down_plate(&format!("{} is down", panel.name.text))
     } else if let [_, problem] = words.as_slice()

@@ -71,12 +71,6 @@ pub(super) fn name(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> String 
     watcher.or_else(sourcing).unwrap_or_else(|| consumer.name.to_string())
 }
 
-/// Returns the name of the consumer of a mirror or source in another domain, without that domain.
-pub(super) fn short_name(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<String> {
-    let served = consumer.serves().filter(|served| served.domain.is_some())?;
-    Some(sourcing_name(cx, consumer, ServedStream { domain: None, ..served }))
-}
-
 /// Describes the consumer of a mirror or source: "feeds GLOBAL in analytics". It outlives a mirror that is
 /// promoted or a source that is removed, until it expires.
 fn sourcing_name(

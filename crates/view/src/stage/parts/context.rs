@@ -62,6 +62,8 @@ pub(super) struct StageContext<'a> {
     pub(super) hovered: &'a Related,
     pub(super) attention: Attention<'a>,
     pub(super) streams: &'a [StreamView<'a>],
+    /// The streams that have lost all their replicas, each with the number of its lost messages.
+    pub(super) lost_streams: &'a [(&'a StreamKey, u64)],
     /// The slots of the streams.
     pub(super) placed: &'a [StreamPlace<'a>],
     /// The consumers of all streams.
@@ -114,6 +116,13 @@ impl<'a> StageContext<'a> {
             |it: &&StreamPlace<'_>| it.stream.cluster == cluster && **it.stream.name == *name;
         let StreamPlace { stream, slot } = self.placed.iter().find(is_wanted)?;
         Some((stream, self.layout.cluster(cluster)?.stream_rows.get(*slot)?))
+    }
+
+    /// Returns the stream whose replicas the rows of an unfolded region show.
+    pub(super) fn stream_in_rows(&self, cluster: ClusterId) -> Option<&'a StreamView<'a>> {
+        let places = &self.layout.cluster(cluster)?.stream_rows;
+        let mut own = self.placed.iter().filter(|it| it.stream.cluster == cluster);
+        Some(own.find(|it| !places[it.slot].replicas.is_empty())?.stream)
     }
 
     /// Returns the colour of a message, and the topic that the colour stands for.

@@ -290,13 +290,15 @@ pub(super) fn add_counts(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
     }
 }
 
-/// Returns a text that counts the origin's messages that a flow's filter takes and leaves out; none if it
-/// takes all.
+/// Returns a text that counts the origin's messages that a flow's filter takes; none if it takes all.
 fn match_count_text(cx: StageContext<'_>, flow: &Flow<'_>) -> Option<String> {
     let origin = cx.streams.iter().find(|stream| flow.has_origin(stream))?.best()?.stream.store();
     let matched = origin.pending_of_any(&flow.view?.sourcing.filters(), 0);
-    let left_out = origin.len().checked_sub(matched).filter(|count| *count > 0)?;
-    Some(format!("{} matched, {} did not", grouped(matched), grouped(left_out)))
+    if matched >= origin.len() {
+        return None;
+    }
+    // The statuses below the cells tell what an earlier filter did.
+    Some(format!("now matches {} of {}", grouped(matched), grouped(origin.len())))
 }
 
 /// Returns whether a flow, or the stream at one of its ends, is the focus of `things`.

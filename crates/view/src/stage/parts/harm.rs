@@ -2,14 +2,16 @@
 
 use std::ops::RangeInclusive;
 
-use windtunnel_engine::world::results::{Count, StreamHarm};
+use windtunnel_engine::world::results::{Count, StreamHarm, StreamKey};
 use windtunnel_engine::world::{ClusterId, StreamView};
 
 use super::context::{StageContext, stream_key};
-use crate::base::format::grouped;
+use super::single_cell::centred;
+use crate::base::format::{count, grouped};
 use crate::base::palette::Token;
 use crate::model::{Anchor, ClusterPanel, HarmBadge, Label, Pill, Point, Rect, TextStyle};
-use crate::stage::layout::labels::{LabelPlacer, in_row};
+use crate::stage::layout::Slots;
+use crate::stage::layout::labels::{LabelPlacer, fit, in_row};
 
 /// The usual size of a badge.
 const LARGE: BadgeSize = BadgeSize { style: TextStyle::Name, height: 22.0, pad: 10.0 };
@@ -73,11 +75,39 @@ fn in_region(cx: StageContext<'_>, cluster: ClusterId) -> Vec<Tally> {
     Tally::all(|count| {
         if count == Count::Lost {
             let streams = cx.streams.iter().filter(|stream| stream.cluster == cluster);
-            return streams.map(|stream| world.lost_sequences(stream).len() as u64).sum();
+            let in_streams = streams.map(|stream| world.lost_sequences(stream).len() as u64);
+            let with_streams = cx.lost_streams.iter().filter(|(key, _)| is_here(*key));
+            return in_streams.chain(with_streams.map(|(_, lost)| *lost)).sum();
         }
         let harmed = world.harmed_streams().filter(|(key, _)| is_here(*key));
         harmed.map(|(_, harm)| harm.count(count)).sum()
     })
+}
+
+/// Returns a red plate in the place of each stream that was lost with all its replicas.
+pub(super) fn lost_streams(
+    cx: StageContext<'_>,
+    slots: &Slots,
+    placer: &mut LabelPlacer,
+) -> Vec<Pill> {
+    let plate = |(key, lost): &(&StreamKey, u64)| {
+        let (cluster, slot) = slots.find_stream(cx.names.world().topology(), key)?;
+        let rect = cx.layout.cluster(cluster)?.stream_rows.get(slot)?.rect;
+        placer.take(rect);
+        let style = TextStyle::Name;
+        let texts = [
+            format!(
+                "{} is lost with its {}: no server has a replica",
+                key.name,
+                count(*lost, "message")
+            ),
+            format!("{} is lost: no server has it", key.name),
+        ];
+        let text = texts.into_iter().find(|text| style.width(text) < rect.w);
+        let text = text.unwrap_or_else(|| fit(&format!("{} is lost", key.name), style, rect.w));
+        Some(Pill { rect, label: centred(text, rect, style, Token::Fault) })
+    };
+    cx.lost_streams.iter().filter_map(plate).collect()
 }
 
 impl BadgeSize {

@@ -8,9 +8,10 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::{Key, Revision};
 
 use super::bucket_rows::Entry;
-use super::cells::{CellRow, plain_cell};
+use super::cells::CellRow;
 use super::context::{StageContext, message_entity};
 use super::sequences::Sequences;
+use super::single_cell::plain_cell;
 use crate::base::format::escaped;
 use crate::base::palette::Token;
 use crate::model::{
@@ -118,6 +119,10 @@ impl KeyColumns {
             Some(strip) => below_messages(key, strip, room),
             None => side_by_side(key, room, !too_late.is_empty()),
         };
+        if above.is_none() && places.len() < key.revisions.len() {
+            let more = format!("+{}", key.revisions.len() - places.len());
+            drawn.words.push(in_row(more, room, room.x, TextStyle::Small, Token::Muted));
+        }
         let tint = cx.tints.borrow_mut().assign(&key.name);
         drawn.cells =
             places.into_iter().map(|(it, rect)| revision(cx, owner, key, it, rect, tint)).collect();
@@ -188,11 +193,18 @@ fn below_messages<'a>(key: &'a Key, strip: &CellRow, room: Rect) -> Vec<(&'a Rev
     key.revisions.iter().filter_map(place).collect()
 }
 
-/// Returns the places of the newest revisions that fit, with room for the sign of a refusal.
-fn side_by_side(key: &Key, room: Rect, has_refusal: bool) -> Vec<(&Revision, Rect)> {
-    let width =
+/// Returns the places of the newest revisions that fit, with room for the number of the others and for the
+/// sign of a refusal.
+fn side_by_side(key: &Key, mut room: Rect, has_refusal: bool) -> Vec<(&Revision, Rect)> {
+    let mut width =
         room.w - if has_refusal { (room.w - MIN_REVISION_WIDTH).clamp(0.0, 110.0) } else { 0.0 };
-    let shown = ((width / MIN_REVISION_WIDTH) as usize).clamp(1, key.revisions.len().max(1));
+    let fitting = |width: f64| ((width / MIN_REVISION_WIDTH) as usize).max(1);
+    if fitting(width) < key.revisions.len() {
+        let for_count = TextStyle::Small.width(&format!("+{}", key.revisions.len())) + REVISION_GAP;
+        room.x += for_count;
+        width -= for_count;
+    }
+    let shown = fitting(width).min(key.revisions.len().max(1));
     let span = (width / shown as f64).min(MAX_REVISION_WIDTH);
     let newest = key.revisions.iter().skip(key.revisions.len().saturating_sub(shown));
     let place = |n: usize| Rect { x: room.x + n as f64 * span, w: span - REVISION_GAP, ..room };

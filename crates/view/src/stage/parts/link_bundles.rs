@@ -1,5 +1,4 @@
-//! One line for all links between two regions, from panel to panel. Leaf links have a line each only if both
-//! regions are unfolded.
+//! One line for all links between two regions, from panel to panel.
 
 use windtunnel_engine::kernel::{LinkSpec, ProcId};
 use windtunnel_engine::world::{self, ClusterId, ClusterLink, World};
@@ -32,7 +31,7 @@ impl Join<'_> {
     }
 }
 
-/// Returns the pairs of regions whose links are drawn as one line.
+/// Returns the pairs of regions that have links.
 pub(super) fn joins<'a>(cx: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<'a>> {
     let world = cx.names.world();
     let layouts = &cx.layout.clusters;
@@ -43,10 +42,7 @@ pub(super) fn joins<'a>(cx: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<'a
         .filter_map(|link| {
             let a = world.cluster_id(&link.from)?;
             let b = world.cluster_id(&link.to)?;
-            let is_one_line = link.kind == world::LinkKind::Gateway
-                || cx.layout.cluster(a)?.folded
-                || cx.layout.cluster(b)?.folded;
-            is_one_line.then_some((link, (a.min(b), a.max(b))))
+            Some((link, (a.min(b), a.max(b))))
         })
         .unzip();
     let panels: Vec<Rect> = layouts.iter().map(|cluster| cluster.panel).collect();
@@ -60,7 +56,7 @@ pub(super) fn joins<'a>(cx: StageContext<'a>, flows: &[FlowLine]) -> Vec<Join<'a
     links_with_paths.map(join).collect()
 }
 
-/// Returns the line from one folded region to another above or below it, if an arrow between their streams
+/// Returns the line from one region to another above or below it, if an arrow between their streams
 /// goes straight across the gap. Arrows of collapsed streams do not count, because they appear only while
 /// highlighted.
 fn along_flow(
@@ -82,7 +78,7 @@ fn along_flow(
     };
     let is_across = |leg: &Rect| {
         edges.iter().all(|y| leg.y < *y && *y < leg.bottom())
-            && [a, b].iter().all(|it| it.folded && it.panel.x < leg.x && leg.x < it.panel.right())
+            && [a, b].iter().all(|it| it.panel.x < leg.x && leg.x < it.panel.right())
     };
     flows.iter().filter(joins_them).find_map(|flow| {
         let leg = flow.path.legs().map(|[from, to]| Rect::between(from, to)).find(is_across)?;

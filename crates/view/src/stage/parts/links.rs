@@ -1,6 +1,5 @@
 //! Links: the connections of servers and apps, and their state.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Link, LinkSpec, ProcId};
@@ -11,42 +10,52 @@ use crate::base::entity::Entity;
 use crate::base::format::{link_properties, loss};
 use crate::base::palette::Token;
 use crate::model::{
-    AppPill, Band, LinkKind, LinkLine, LinkState, Path, Pill, Point, Rect, ServerHex, UpState,
+    AppPill, Band, LinkKind, LinkLine, LinkState, Path, Pill, Point, Rect, ServerHex, Stage,
+    UpState,
 };
 use crate::stage::layout::labels::{LabelPlacer, plate};
 use crate::text::caption::a11y;
 
 /// The minimum distance from the middle of a band to its label.
 pub(super) const MIN_BAND_CLEARANCE: f64 = 24.0;
+/// The minimum length of a straight link between two servers. A shorter one could not show its fault.
+const MIN_STRAIGHT_LENGTH: f64 = 18.0;
+/// The width of a hexagon, relative to the distance between its upper and its lower corner.
+const HEXAGON_RATIO: f64 = 0.866;
+/// The fraction of the room between apps and servers that the widest arc takes.
+const ARC_SHARE: f64 = 0.5;
+/// The length of the link of an app that has no arrow, in a folded region.
+const STUB_LENGTH: f64 = 22.0;
 
-/// Draws the links between single processes. In a folded region, only broken and selected ones are drawn.
-pub(super) fn draw(
-    cx: StageContext<'_>,
-    placer: &mut LabelPlacer,
-    servers: &[ServerHex],
-    apps: &[AppPill],
-) -> Vec<LinkLine> {
+/// Draws the links within regions. In a folded region, only broken and selected ones are drawn.
+pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer, stage: &Stage) -> Vec<LinkLine> {
+    let world = cx.names.world();
     let mut lines = Vec::new();
-    let mut joined = BTreeMap::new();
-    for (n, a) in servers.iter().enumerate() {
-        for b in servers.iter().skip(n + 1) {
-            let line = between_servers(cx, placer, servers, a, b, &joined);
-            let cluster = |hex: &ServerHex| cx.names.world().cluster_of(hex.process);
-            if let (Some(_), Some(a_in), Some(b_in)) = (&line, cluster(a), cluster(b)) {
-                let link = cx.names.world().sim().link(a.process, b.process);
-                joined.entry((a_in, b_in)).or_insert(link.map(|link| link.spec));
+    for cluster in world.topology().cluster_ids() {
+        let own = stage.servers.iter().filter(|it| world.cluster_of(it.process) == Some(cluster));
+        let servers: Vec<&ServerHex> = own.collect();
+        for (n, a) in servers.iter().enumerate() {
+            for (m, b) in servers.iter().enumerate().skip(n + 1) {
+                if !is_drawn(cx, a.process, b.process) {
+                    continue;
+                }
+                let path = route_path(cx, cluster, [a, b], m - n);
+                lines.push(route(cx, placer, cluster, [a, b], path));
             }
-            lines.extend(line);
         }
     }
-    for app in apps {
-        let ends = access_ends(cx.names.world(), app);
-        let ends = servers
+    for app in &stage.apps {
+        let mut ends = access_ends(world, app);
+        // In a folded region, the app's arrow stands for its connection, and its other links are left out.
+        if cx.is_folded(app.process) {
+            ends.drain(..ends.len().saturating_sub(1));
+        }
+        let ends = stage
+            .servers
             .iter()
             .filter(|hex| ends.contains(&hex.process) && is_drawn(cx, app.process, hex.process));
-        lines.extend(ends.map(|server| access(cx, placer, servers, app, server)));
+        lines.extend(ends.map(|server| access(cx, placer, stage, app, server)));
     }
-
     lines
 }
 
@@ -78,64 +87,54 @@ fn is_drawn(cx: StageContext<'_>, a: ProcId, b: ProcId) -> bool {
         || link.is_some_and(|link| state(link, a < b) != LinkState::Ok)
 }
 
-/// Returns the line between two servers, if one is drawn. `joined` has, for each pair of clusters, the
-/// properties of the first line between them.
-fn between_servers(
+/// Returns the path between two servers of a region that are `steps` places apart. In an unfolded region, it
+/// is straight between neighbours, and otherwise an arc at their left.
+fn route_path(
+    cx: StageContext<'_>,
+    cluster: ClusterId,
+    [a, b]: [&ServerHex; 2],
+    steps: usize,
+) -> Path {
+    let layout = &cx.layout.clusters[cluster];
+    if layout.folded {
+        return packet_path::arc(a, b);
+    }
+    let Point { x, y: top } = a.centre;
+    let bottom = b.centre.y;
+    if steps == 1 && bottom - top - 2.0 * a.radius >= MIN_STRAIGHT_LENGTH {
+        let [from, to] = [top + a.radius, bottom - b.radius].map(|y| Point::new(x, y));
+        return Path::Curve([from, from.lerp(to, 0.5), to]);
+    }
+    let left = x - HEXAGON_RATIO * a.radius;
+    let apps_end = layout.cards().map(|card| card.right()).fold(layout.panel.x, f64::max);
+    let widest = (ARC_SHARE * (left - apps_end)).min(12.0 * layout.servers.len() as f64);
+    let depth = widest * steps as f64 / (layout.servers.len() - 1) as f64;
+    let [from, to] = [top + a.radius / 2.0, bottom - b.radius / 2.0].map(|y| Point::new(left, y));
+    Path::Curve([from, Point::new(left - 2.0 * depth, f64::midpoint(top, bottom)), to])
+}
+
+/// Returns the line between two servers of a region.
+fn route(
     cx: StageContext<'_>,
     placer: &mut LabelPlacer,
-    servers: &[ServerHex],
-    a: &ServerHex,
-    b: &ServerHex,
-    joined: &BTreeMap<(ClusterId, ClusterId), Option<LinkSpec>>,
-) -> Option<LinkLine> {
+    cluster: ClusterId,
+    [a, b]: [&ServerHex; 2],
+    path: Path,
+) -> LinkLine {
     let world = cx.names.world();
-    let cluster_a = world.cluster_of(a.process)?;
-    let cluster_b = world.cluster_of(b.process)?;
-    let is_gateway = world.gateway_between(a.process, b.process).is_some();
-    let is_same_cluster = cluster_a == cluster_b;
-    let is_folded = cx.is_folded(a.process) || cx.is_folded(b.process);
-    // Gateways, and the links from a folded region to another, are bundled into one line elsewhere.
-    if is_gateway || (is_folded && !(is_same_cluster && is_drawn(cx, a.process, b.process))) {
-        return None;
-    }
     let link = world.sim().link(a.process, b.process);
-
-    let is_always_drawn = is_same_cluster || has_leaf_line(world, a.process, b.process);
-    if !is_always_drawn
-        && (link.is_none() || !cx.selected.is_focus(&Entity::link(a.process, b.process)))
-    {
-        return None;
+    let is_peer =
+        world.server(a.process).is_some_and(|it| it.router().peers().any(|it| it == b.process));
+    let connected = is_peer && a.state != UpState::Down && b.state != UpState::Down;
+    let mut line = LinkLine { connected, ..line(cx, a.process, b.process, path, link) };
+    // The band of a server that is cut off says it for all its links.
+    let is_broken = matches!(line.state, LinkState::Cut | LinkState::BlockedBoth);
+    if is_broken && (a.cut_off.is_some() || b.cut_off.is_some()) {
+        line.a11y = a11y::link(cx.names, &line, None);
+        return line;
     }
-    let middle = a.centre.lerp(b.centre, 0.5);
-    let distance = a.centre.distance(b.centre);
-    let is_row = cx.layout.cluster(cluster_a).is_some_and(|c| c.row);
-    let bend = if is_same_cluster { 0.0 } else { 0.18 * distance.min(300.0) };
-    // In a ring, links are straight. Elsewhere they bend until they pass above the other servers.
-    let bends = (0..if is_same_cluster && !is_row { 1 } else { 8 })
-        .map(|more| bend + 24.0 * f64::from(more));
-    let controls = bends.map(|bend| Point::new(middle.x, middle.y - bend));
-    let control = best_control_point(servers, [a.centre, b.centre], controls).unwrap_or(middle);
-    let from = edge(a.centre, control, a.radius);
-    let to = edge(b.centre, control, b.radius);
-    let path = if is_folded { packet_path::arc(a, b) } else { Path::Curve([from, control, to]) };
-    let line = LinkLine {
-        kind: if is_same_cluster { LinkKind::Route } else { LinkKind::Leaf },
-        ..line(cx, a.process, b.process, path, link)
-    };
-    let is_up = |hex: &ServerHex| hex.state != UpState::Down;
-    let connected = world.server(a.process).is_some_and(|s| {
-        s.router().peers().any(|r| r == b.process)
-            || s.router().leafs().any(|leaf| leaf.peer == b.process)
-    });
-    // The first of several lines between two clusters is labelled with its properties. The others are
-    // labelled only if theirs differ.
-    let first = joined.get(&(cluster_a, cluster_b)).copied();
-    let usual = match world.cluster_link(a.process, b.process) {
-        Some(_) => first.flatten(),
-        None => world.topology().cluster(cluster_a).map(|cluster| cluster.route),
-    };
-    let line = LinkLine { connected: connected && is_up(a) && is_up(b), ..line };
-    Some(with_label(cx, placer, line, link, usual, None))
+    let usual = world.topology().cluster(cluster).map(|cluster| cluster.route);
+    with_label(cx, placer, line, link, usual, None)
 }
 
 /// Returns whether there is a line between two servers of different clusters: for their leaf connection or,
@@ -157,55 +156,39 @@ pub(super) fn has_leaf_line(world: &World, a: ProcId, b: ProcId) -> bool {
     is_leaf_of(a, b) || is_leaf_of(b, a)
 }
 
-/// Returns the first of these control points with which a curve between two points passes under the fewest
-/// other servers and their crowns.
-fn best_control_point(
-    servers: &[ServerHex],
-    [from, to]: [Point; 2],
-    controls: impl Iterator<Item = Point>,
-) -> Option<Point> {
-    const SAMPLES: u8 = 40;
-    let others = servers.iter().filter(|hex| hex.centre != from && hex.centre != to);
-    let mut best: Option<(usize, Point)> = None;
-    for control in controls {
-        let at = |n: u8| {
-            let t = f64::from(n) / f64::from(SAMPLES);
-            let Point { x, y } = from.lerp(control, t).lerp(control.lerp(to, t), t);
-            Rect::new(x, y, 0.0, 0.0).grow(3.0)
-        };
-        let crossed =
-            others.clone().filter(|hex| (1..SAMPLES).any(|n| hex.rect().overlaps(&at(n)))).count();
-        if best.is_none_or(|(fewest, _)| crossed < fewest) {
-            best = Some((crossed, control));
+/// Returns the path from an app towards its server. In a folded region, it lies on the app's arrow.
+fn access_path(cx: StageContext<'_>, stage: &Stage, app: &AppPill, server: &ServerHex) -> Path {
+    let card = app.rect;
+    let straight = |from: Point, to: Point| Path::Curve([from, from.lerp(to, 0.5), to]);
+    if !cx.is_folded(app.process) {
+        let to = Point::new(server.centre.x - HEXAGON_RATIO * server.radius - 1.0, server.centre.y);
+        return straight(Point::new(card.right(), card.centre().y), to);
+    }
+    match stage.arrows.iter().find(|arrow| arrow.app == Some(app.process)) {
+        Some(arrow) if card.grow(1.0).overlaps(&Rect::around(arrow.path.point(0.0), 1.0)) => {
+            arrow.path.clone()
         }
-        if crossed == 0 {
-            break;
+        Some(arrow) => arrow.path.clone().reversed(),
+        None => {
+            let from = Point::new(card.right(), card.centre().y);
+            straight(from, Point::new(from.x + STUB_LENGTH, from.y))
         }
     }
-    best.map(|(_, control)| control)
 }
 
 /// Returns the line between an app and a server.
 fn access(
     cx: StageContext<'_>,
     placer: &mut LabelPlacer,
-    servers: &[ServerHex],
+    stage: &Stage,
     app: &AppPill,
     server: &ServerHex,
 ) -> LinkLine {
     let link = cx.names.world().sim().link(app.process, server.process);
-    let from =
-        Point::new(app.rect.centre().x, server.centre.y.clamp(app.rect.y, app.rect.bottom()));
-    // If other servers are in its way, the line stays high until it is past them.
-    let middle = from.lerp(server.centre, 0.5);
-    let above = Point::new(server.centre.x, from.y);
-    let controls = [0.0, 0.4, 0.7, 1.0].into_iter().map(|t| middle.lerp(above, t));
-    let control = best_control_point(servers, [from, server.centre], controls).unwrap_or(middle);
-    let to = edge(server.centre, control, server.radius);
     let line = LinkLine {
         kind: LinkKind::Access,
         connected: app.connected_to == Some(server.process) && app.state != UpState::Down,
-        ..line(cx, app.process, server.process, Path::Curve([from, control, to]), link)
+        ..line(cx, app.process, server.process, access_path(cx, stage, app, server), link)
     };
     let world = cx.names.world();
     let cluster = world.cluster_of(server.process);
@@ -367,10 +350,4 @@ fn between_panels(cx: StageContext<'_>, line: &LinkLine) -> Vec<f64> {
     let mut places: Vec<f64> = places.filter(|t| room(*t) > 0.0).collect();
     places.sort_by(|a, b| room(*b).total_cmp(&room(*a)));
     places
-}
-
-/// Returns the point at which a line from a server's centre towards a point leaves its hexagon.
-fn edge(centre: Point, towards: Point, radius: f64) -> Point {
-    let distance = centre.distance(towards).max(0.001);
-    centre.lerp(towards, ((radius + 1.0) / distance).min(1.0))
 }

@@ -35,8 +35,11 @@ pub mod motion;
 mod object_rows;
 mod packet_path;
 mod places;
+mod replica_rows;
 mod sequences;
+mod server_roles;
 mod servers;
+mod single_cell;
 mod stream_health;
 mod stream_line;
 mod stream_rows;
@@ -109,6 +112,7 @@ pub fn build(
         hovered: &hovered,
         attention,
         streams: &streams,
+        lost_streams: &world.lost_streams(&streams),
         placed: &placed,
         consumers: &consumers,
         flows: &flows,
@@ -125,6 +129,7 @@ pub fn build(
     stage.clusters = clusters::draw(cx, &mut placer);
     stage.servers = servers::draw(cx, &mut placer, selection.as_ref());
     stage.stream_rows = stream_rows::draw(cx, &mut placer, &contents);
+    stage.lost_streams = harm::lost_streams(cx, slots, &mut placer);
     apps::draw(cx, &mut placer, &app_places, &mut stage);
     // Labels are placed after the arrows, so that they can avoid them.
     arrows::draw(cx, &mut placer, &app_places, &mut stage);
@@ -136,7 +141,8 @@ pub fn build(
     let joins = link_bundles::joins(cx, &stage.flows);
     stage.links = gateways::draw(cx, &mut placer, &joins);
     stage.links.extend(link_bundles::draw(cx, &mut placer, &joins));
-    stage.links.extend(links::draw(cx, &mut placer, &stage.servers, &stage.apps));
+    let within_regions = links::draw(cx, &mut placer, &stage);
+    stage.links.extend(within_regions);
     for link in stage.links.iter().filter(|link| link.band.is_some()) {
         let [from, to] = [0.0, 1.0].map(|end| link.path.point(end));
         let middle = Rect::between(from, to);

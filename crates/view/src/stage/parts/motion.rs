@@ -15,7 +15,7 @@ use crate::base::palette::Token;
 use crate::base::traffic_class::Class;
 use crate::events::filter::{Appearance, Filter};
 use crate::events::related::Related;
-use crate::model::{Chip, Packet, Path, Point, Pulse, Rect, Stage};
+use crate::model::{Chip, Packet, Path, Point, Pulse, Rect, ServerHex, Stage};
 use crate::stage::layout::labels::LabelPlacer;
 use crate::text::caption::{AckMessage, Pull, a11y, api_name};
 
@@ -103,6 +103,16 @@ pub fn packets(
             continue;
         };
         let held = flight.arrives == Time::MAX;
+        // What piles up at a server that is cut off would hide the breaks in its links.
+        let is_cut_off =
+            |hex: &ServerHex| hex.cut_off.is_some() && [from, to].contains(&hex.process);
+        if held
+            && names.is_server(from)
+            && names.is_server(to)
+            && stage.servers.iter().any(is_cut_off)
+        {
+            continue;
+        }
         let progress = if held { HELD_AT } else { progress(flight, now) };
         let place = match (held, reduced_motion) {
             (true, _) => HELD_AT,
@@ -117,7 +127,7 @@ pub fn packets(
         let mut chip = None;
         let mut tone = flight.class.token();
         let mut arrows = Vec::new();
-        if let (Some(stream_row), Some(message)) = (stream, frame.message()) {
+        if let (Some(stream_row), Some(message)) = (stream, packet_path::carried_message(frame)) {
             at = path.advanced(CHIP_CLEARANCE, -CHIP_CLEARANCE).point_in_time(place);
             chip = chips::message_chip(world, stage, stream_row, message, at, is_brief);
             tone = chip.as_ref().map_or(tone, |chip| chip.tone);
@@ -229,7 +239,9 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
     }
     for server in &stage.servers {
         placer.take(Rect::around(server.centre, server.radius));
-        placer.take_label(server.leads.as_ref());
+        for label in server.leads.iter().chain(&server.words) {
+            placer.take(label.rect());
+        }
     }
     for app in &stage.apps {
         placer.take(app.rect);
@@ -308,6 +320,8 @@ pub fn pulse(world: &World, stage: &Stage, event: EventId, age: f64) -> Option<P
     let place = event.place;
     let server = stage.servers.iter().find(|hex| hex.process == place);
     let (at, radius, pill) = match server {
+        // The servers of a folded region stand so close that a ring would cover their names.
+        Some(_) if packet_path::is_folded(names, stage, place) => return None,
         Some(hex) => (hex.centre, hex.radius, None),
         None => {
             let app = stage.apps.iter().find(|app| app.process == place)?;

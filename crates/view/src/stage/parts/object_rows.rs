@@ -4,9 +4,9 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::Object;
 
 use super::bucket_rows::Entry;
-use super::cells::plain_cell;
 use super::chunk_bar::runs;
 use super::context::{StageContext, message_entity};
+use super::single_cell::plain_cell;
 use crate::base::format::{count, escaped, short, size};
 use crate::base::palette::Token;
 use crate::model::{Anchor, CardRow, CellKind, Label, Rect, TextStyle};

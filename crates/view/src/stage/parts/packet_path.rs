@@ -1,18 +1,22 @@
-//! The path of a frame over the stage. In an unfolded region, that is its link. In a folded one, a message
-//! travels between the app and the stream that it concerns, and a copy along the arrow of its mirror.
+//! The path of a frame over the stage. In an unfolded region, that is its link, except that a message is
+//! replicated from row to row. In a folded one, a message travels between the app and the stream that it
+//! concerns, and a copy along the arrow of its mirror.
 
 use std::ops::Range;
 
 use windtunnel_engine::client::Delivery;
+use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::{Message, subject};
+use windtunnel_engine::server::{Frame, RouteOp};
 use windtunnel_engine::world::ClusterId;
 
 use crate::base::entity::Entity;
 use crate::base::names::{Names, SentFrame};
 use crate::base::traffic_class::Class;
 use crate::model::{AppArrow, Path, Point, Rect, ServerHex, Stage, StreamRow};
+use crate::query::stream_content;
 use crate::text::caption::Pull;
 
 /// The depth of the arc between two servers of a compact row.
@@ -53,6 +57,7 @@ pub(super) fn route_frame<'a>(
     match (hex(from), hex(sent.to)) {
         (Some(a), Some(b)) => {
             route_along_flow(names, stage, sent)
+                .or_else(|| route_between_rows(names, stage, sent))
                 .or_else(|| wait_at_inlet(names, stage, sent))
                 .or_else(|| {
                     let path = match on_link() {
@@ -78,6 +83,38 @@ pub(super) fn route_frame<'a>(
         }),
         (None, None) => None,
     }
+}
+
+/// Returns the message of a frame or, if it replicates messages of a stream, the last of them.
+pub(super) fn carried_message(frame: &Frame) -> Option<&Message> {
+    let Frame::Route(RouteOp::Raft(raft)) = frame else { return frame.message() };
+    let raft::Message::Append { entries, .. } = &raft.message else { return None };
+    entries.iter().filter_map(|entry| stream_content::published_in(entry)).last()
+}
+
+/// Returns the path from the leader's row to a follower's, for a frame that replicates a message of the
+/// stream in the rows. If its link is blocked, it stays on that link.
+fn route_between_rows<'a>(
+    names: Names<'_>,
+    stage: &'a Stage,
+    sent: &SentFrame<'_>,
+) -> Option<PacketPath<'a>> {
+    let Frame::Route(RouteOp::Raft(raft)) = sent.frame else { return None };
+    let world = names.world();
+    let leader = sent.event.place;
+    let (stream_row, from) = stage.stream_rows.iter().find_map(|stream_row| {
+        Some((stream_row, stream_row.replicas.iter().find(|row| row.server == leader)?))
+    })?;
+    let to = stream_row.replicas.iter().find(|row| row.server == sent.to)?;
+    let (group, _) = world.server(leader)?.stream(stream_row.stream_name())?.group.as_ref()?;
+    if *group != raft.group || world.sim().link(leader, sent.to)?.is_faulty() {
+        return None;
+    }
+    carried_message(sent.frame)?;
+    let x = from.cells.iter().rfind(|cell| cell.kind.is_held())?.rect.centre().x;
+    let start = if from.rect.y < to.rect.y { from.rect.bottom() } else { from.rect.y };
+    let path = Path::Legs(vec![Point::new(x, start), Point::new(x, to.rect.centre().y)]);
+    Some(PacketPath { stream: Some(stream_row), ..PacketPath::along(path) })
 }
 
 /// Returns the path from an app to the stream that a frame concerns, or else to its server.
@@ -155,7 +192,8 @@ pub(super) fn arc(a: &ServerHex, b: &ServerHex) -> Path {
     Path::Curve([from, Point::new(from.lerp(to, 0.5).x, from.y + 2.0 * ARC_DEPTH), to])
 }
 
-fn is_folded(names: Names<'_>, stage: &Stage, process: ProcId) -> bool {
+/// Returns whether a process belongs to a folded region.
+pub(super) fn is_folded(names: Names<'_>, stage: &Stage, process: ProcId) -> bool {
     let cluster = names.world().cluster_of(process).and_then(|n| stage.cluster(n));
     cluster.is_some_and(|cluster| cluster.fold.folded)
 }

@@ -14,12 +14,13 @@ use crate::base::entity::Entity;
 use crate::base::names::Names;
 use crate::base::tints::Origin;
 use crate::query::app_streams::Uses;
+use crate::query::bucket::Watcher;
 use crate::query::flow::Flow;
 use crate::query::holding::Holding;
 use crate::query::in_use::last_stream;
 use crate::stage::layout::{CardBody, CopyEdge, MAX_UNCOLLAPSED_STREAMS, Side, Slots, StreamNeeds};
 
-/// The maximum number of a stream's consumers that get a bar or a row, and of arrow labels that get room.
+/// The maximum number of a stream's consumers that get a bar, and of arrow labels that get room.
 const MAX_ROWS: usize = 6;
 /// The minimum and maximum number of lines with values on a card.
 const MIN_VALUE_LINES: usize = 2;
@@ -73,6 +74,10 @@ impl<'a> SlotAssigner<'a> {
             if slot.is_unused {
                 return Some(place);
             }
+            if slot.server.is_none() {
+                let server = world.last_server(process);
+                slot.server = world.processes_of(cluster).position(|it| Some(it) == server);
+            }
             place.uses = Uses::new(self.names, process, self.streams, self.consumers);
             place.holding = Holding::from_app(world, process);
             slot.has_button = spec.is_some_and(|spec| spec.publishes.is_some());
@@ -107,7 +112,12 @@ impl<'a> SlotAssigner<'a> {
             names.sort_by_key(|name| BucketKind::from_stream_name(name).is_some());
             slots.place_streams(cluster, &names);
         }
-        let topics = self.topics(attention);
+        let may_unfold = slots.may_unfold();
+        let has_choice = self.streams.len() > if may_unfold { 1 } else { MAX_UNCOLLAPSED_STREAMS };
+        let topics = if has_choice { self.topics(attention) } else { Vec::new() };
+        if may_unfold {
+            self.choose_streams_in_rows(slots, &topics, attention);
+        }
         let mut placed = Vec::new();
         for stream in self.streams {
             let Some((index, slot)) = slots.stream(stream.cluster, stream.name) else { continue };
@@ -115,6 +125,11 @@ impl<'a> SlotAssigner<'a> {
             let consumers = consumers_in_use(self.consumers, stream);
             let bars = consumers.iter().filter(|it| has_bar(it)).map(|it| it.name);
             let mut leaving = self.flows.iter().filter(|flow| flow.has_origin(stream));
+            if may_unfold {
+                let shown = consumers.iter().filter(|it| !self.is_of_ended_watch(it));
+                slot.all_consumers = shown.take(MAX_ROWS).map(|it| Arc::clone(it.name)).collect();
+            }
+            let store = stream.best().map(|best| best.stream.store());
             slot.reserve(StreamNeeds {
                 is_copy: entering.clone().next().is_some(),
                 has_remote_origin: entering
@@ -124,7 +139,10 @@ impl<'a> SlotAssigner<'a> {
                 is_origin: leaving.next().is_some(),
                 statuses: bars.clone().count()
                     + filtered_copies(self.flows, self.streams, stream).count(),
-                consumers: consumers.len().min(MAX_ROWS),
+                consumers: slot.all_consumers.len(),
+                cells: store.map_or(0, |it| {
+                    it.last_seq().saturating_add(1).saturating_sub(it.first_seq().max(1))
+                }),
                 keys: 0,
             });
             let local = entering.filter(|flow| flow.origin_cluster == Some(stream.cluster));
@@ -163,25 +181,43 @@ impl<'a> SlotAssigner<'a> {
         placed
     }
 
-    /// Returns the streams that the lesson's step is about, or else the stream of the last action. Returns
-    /// none if there are so few streams that none is collapsed.
-    fn topics(self, attention: Attention<'_>) -> Vec<(ClusterId, Arc<str>)> {
-        if self.streams.len() <= MAX_UNCOLLAPSED_STREAMS {
-            return Vec::new();
+    /// Returns whether a consumer was made for a watch that has ended. It stays for a while.
+    fn is_of_ended_watch(self, consumer: &ConsumerView<'_>) -> bool {
+        BucketKind::from_stream_name(consumer.stream).is_some()
+            && Watcher::from_consumer(self.names, consumer).is_some_and(|it| it.app.is_none())
+    }
+
+    /// Chooses for each region the stream whose replicas it shows: the selected one, or else a topic, or else
+    /// the one that it has shown so far.
+    fn choose_streams_in_rows(
+        self,
+        slots: &mut Slots,
+        topics: &[(ClusterId, Arc<str>)],
+        attention: Attention<'_>,
+    ) {
+        let selected = attention.selection.and_then(stream_of);
+        for cluster in self.names.world().topology().cluster_ids() {
+            let own = self.streams.iter().filter(|it| it.cluster == cluster).map(|it| it.name);
+            let own: Vec<&Arc<str>> = own.collect();
+            slots.show_in_rows(cluster, &own);
+            for wanted in [topics, selected.as_slice()] {
+                let here = wanted.iter().filter(|(at, name)| *at == cluster && own.contains(&name));
+                slots.show_in_rows(cluster, &here.map(|(_, name)| name).collect::<Vec<_>>());
+            }
         }
-        let stream = |entity: &Entity| match entity {
-            Entity::Stream { cluster, name: stream }
-            | Entity::Message { cluster, stream, .. }
-            | Entity::Consumer { cluster, stream, .. }
-            | Entity::Flow { cluster, stream, .. } => Some((*cluster, Arc::clone(stream))),
-            _ => None,
-        };
-        let of_step: Vec<_> = attention.topics.iter().filter_map(stream).collect();
+        if let Some((cluster, _)) = topics.first() {
+            slots.topic_region = Some(*cluster);
+        }
+    }
+
+    /// Returns the streams that the lesson's step is about, or else the stream of the last action.
+    fn topics(self, attention: Attention<'_>) -> Vec<(ClusterId, Arc<str>)> {
+        let of_step: Vec<_> = attention.topics.iter().filter_map(stream_of).collect();
         if !of_step.is_empty() {
             return of_step;
         }
         let used = attention.actor.and_then(|app| last_stream(self.names.world(), app));
-        used.iter().filter_map(stream).collect()
+        used.iter().filter_map(stream_of).collect()
     }
 
     /// Returns the origins of the streams that have several.
@@ -203,6 +239,17 @@ impl<'a> SlotAssigner<'a> {
             }
         }
         origins
+    }
+}
+
+/// Returns the stream that an entity is, or is a part of.
+fn stream_of(entity: &Entity) -> Option<(ClusterId, Arc<str>)> {
+    match entity {
+        Entity::Stream { cluster, name: stream }
+        | Entity::Message { cluster, stream, .. }
+        | Entity::Consumer { cluster, stream, .. }
+        | Entity::Flow { cluster, stream, .. } => Some((*cluster, Arc::clone(stream))),
+        _ => None,
     }
 }
 

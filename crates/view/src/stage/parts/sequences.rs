@@ -1,13 +1,14 @@
 //! What a stream has under each sequence: a message, a gap, or one that is lost, in a log, or still to come.
+//! The same is known for each of its replicas.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::results::{Count, StreamHarm};
-use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView};
+use windtunnel_engine::world::{MessageStatus, Replica, StreamReader, StreamView};
 
 use super::bucket_rows::Contents;
 use super::cell_notes;
@@ -36,7 +37,9 @@ pub(super) enum Content<'a> {
     /// A message that is in the log of a server, and not stored yet.
     InLog(Option<&'a Message>),
     /// A message in the log of a leader without a majority, which the stream will never get.
-    WithRival,
+    WithRival(ProcId, Option<&'a Message>),
+    /// A message that another replica has stored, and this one has not even in its log.
+    Missing,
     /// A message that was acknowledged, and that no server has.
     Lost,
     /// A message that the origin of a mirror has, and the mirror has yet to copy.
@@ -46,11 +49,15 @@ pub(super) enum Content<'a> {
     Nothing,
 }
 
-/// The sequences of a stream.
+/// The sequences of a stream, or of one of its replicas.
+#[derive(Clone)]
 pub(super) struct Sequences<'a> {
     cx: StageContext<'a>,
     pub(super) owner: &'a StreamView<'a>,
+    /// The messages of the replica, or else of the best one.
     pub(super) stream: &'a Stream,
+    /// None if it stands for the stream as a whole.
+    pub(super) replica: Option<&'a Replica<'a>>,
     /// The keys or objects, if it is shown as a bucket or store.
     contents: Option<&'a Contents>,
     /// The first sequence that is not removed.
@@ -62,8 +69,8 @@ pub(super) struct Sequences<'a> {
     /// The sequences that lost messages had. The stream may have given them to other messages since.
     lost: BTreeSet<u64>,
     pub(super) harm: &'a StreamHarm,
-    /// The last sequence, counting the entries of leaders without a majority.
-    last_with_rival: u64,
+    /// The leaders without a majority. Their log entries follow the last sequence.
+    rivals: Vec<&'a Replica<'a>>,
     /// The flow and the origin, if it is a mirror.
     origin: Option<(&'a Flow<'a>, &'a Stream)>,
     /// The number of deliveries of each message that was redelivered and is not acknowledged.
@@ -81,13 +88,12 @@ impl<'a> Sequences<'a> {
         let stream = owner.best()?.stream;
         let rivals = rivals(owner);
         let mut last_in_log = last_seq(stream);
-        let mut rival_entries = 0_u64;
+        let mut without_majority = Vec::new();
         for replica in &owner.replicas {
             let last_held = stream_content::last_seq_with_log(replica);
             let is_rival = rivals.iter().any(|rival| rival.server == replica.server);
             if is_rival && !std::ptr::eq(replica.stream, stream) {
-                rival_entries = rival_entries
-                    .saturating_add(last_held.saturating_sub(last_seq(replica.stream)));
+                without_majority.push(replica);
             } else {
                 last_in_log = last_in_log.max(last_held);
             }
@@ -101,21 +107,39 @@ impl<'a> Sequences<'a> {
             cx,
             owner,
             stream,
+            replica: None,
             contents,
             first: stream.store().first_seq().max(1),
             last_in_log,
             last_lost,
             lost,
             harm: world.harm_in(&stream_key(owner)),
-            last_with_rival: last_lost.saturating_add(rival_entries),
+            rivals: without_majority,
             origin,
             deliveries: cell_notes::deliveries(cx, owner),
         })
     }
 
+    /// Returns the sequences as one replica has them.
+    pub(super) fn on_replica(&self, replica: &'a Replica<'a>) -> Self {
+        let last_in_log = self.last_in_log.max(stream_content::last_seq_with_log(replica));
+        Self {
+            stream: replica.stream,
+            replica: Some(replica),
+            first: replica.stream.store().first_seq().max(1),
+            last_in_log,
+            last_lost: self.last_lost.max(last_in_log),
+            rivals: Vec::new(),
+            ..self.clone()
+        }
+    }
+
     /// Returns the last sequence that has any content.
     pub(super) fn end(&self) -> u64 {
-        self.last_with_rival.max(self.origin.map_or(0, |(_, origin)| last_seq(origin)))
+        let entries = self.rivals.iter().map(|rival| entries_in_log(rival));
+        entries
+            .fold(self.last_lost, u64::saturating_add)
+            .max(self.origin.map_or(0, |(_, origin)| last_seq(origin)))
     }
 
     /// Returns whether the stream has a message in a range.
@@ -160,21 +184,30 @@ impl<'a> Sequences<'a> {
         seqs
     }
 
-    /// Returns the last messages of a mirror that lacks later ones.
-    pub(super) fn copied_last(&self) -> Vec<u64> {
-        if self.origin.is_none_or(|(_, origin)| last_seq(origin) <= last_seq(self.stream)) {
+    /// Returns the last messages of a mirror or a replica that lacks later ones. The first entry of that
+    /// replica's log follows them.
+    pub(super) fn before_lag(&self) -> Vec<u64> {
+        let own = last_seq(self.stream);
+        let replicas = self.owner.replicas.iter().filter(|_| self.replica.is_some());
+        let mut others = replicas.map(|it| it.stream).chain(self.origin.map(|(_, origin)| origin));
+        if others.all(|other| last_seq(other) <= own) {
             return Vec::new();
         }
-        let last = self.stream.store().iter_back_from(u64::MAX).take(EDGE_MESSAGES);
-        last.map(|message| message.seq).collect()
+        let count = if self.replica.is_some() { 1 } else { EDGE_MESSAGES };
+        let last = self.stream.store().iter_back_from(u64::MAX).take(count);
+        let in_log = self.replica.filter(|it| entries_in_log(it) > 0).map(|_| own + 1);
+        last.map(|message| message.seq).chain(in_log).collect()
     }
 
     /// Returns the worst harm at a sequence.
     pub(super) fn harm_at(&self, seq: u64) -> Option<Count> {
-        if seq <= last_seq(self.stream) {
-            return self.harm.at(seq);
+        if seq > last_seq(self.stream) {
+            return (seq > self.last_in_log && self.lost.contains(&seq)).then_some(Count::Lost);
         }
-        (seq > self.last_in_log && self.lost.contains(&seq)).then_some(Count::Lost)
+        // A server that is down may still have an earlier message under this sequence.
+        let stored_at = |stream: &Stream| stream_content::get(stream, seq).map(|it| it.at);
+        let times = || stored_at(self.stream).zip(stored_at(self.owner.best()?.stream));
+        self.harm.at(seq).filter(|_| times().is_none_or(|(own, best)| own == best))
     }
 
     /// Returns the harm among some sequences.
@@ -199,16 +232,40 @@ impl<'a> Sequences<'a> {
         } else if seq <= last_seq(self.stream) {
             Content::Removed
         } else if seq <= self.last_in_log {
-            Content::InLog(
-                self.owner.replicas.iter().find_map(|it| stream_content::in_log(it, seq)),
-            )
+            self.not_stored(seq)
         } else if seq <= self.last_lost {
             if self.lost.contains(&seq) { Content::Lost } else { Content::Nothing }
-        } else if seq <= self.last_with_rival {
-            Content::WithRival
         } else {
-            self.expected(seq).unwrap_or(Content::Nothing)
+            self.with_rival(seq).or_else(|| self.expected(seq)).unwrap_or(Content::Nothing)
         }
+    }
+
+    /// Returns what is at a sequence after the last stored one, up to which some log reaches.
+    fn not_stored(&self, seq: u64) -> Content<'a> {
+        let mut replicas = self.owner.replicas.iter();
+        let Some(own) = self.replica else {
+            return Content::InLog(replicas.find_map(|it| stream_content::in_log(it, seq)));
+        };
+        if seq <= stream_content::last_seq_with_log(own) {
+            Content::InLog(stream_content::in_log(own, seq))
+        } else if replicas.any(|it| stream_content::get(it.stream, seq).is_some()) {
+            Content::Missing
+        } else {
+            Content::Nothing
+        }
+    }
+
+    /// Returns [`Content::WithRival`] if the entry of a leader without a majority has this place.
+    fn with_rival(&self, seq: u64) -> Option<Content<'a>> {
+        let mut nth = seq - self.last_lost;
+        for rival in &self.rivals {
+            if nth <= entries_in_log(rival) {
+                let message = stream_content::in_log(rival, last_seq(rival.stream) + nth);
+                return Some(Content::WithRival(rival.server, message));
+            }
+            nth -= entries_in_log(rival);
+        }
+        None
     }
 
     /// Returns [`Content::Expected`] if a mirror has yet to copy this sequence.
@@ -241,8 +298,17 @@ impl<'a> Sequences<'a> {
                     Some(contents) => contents.explain(seq, &mut words),
                     None => words.note = self.redelivery_note(seq).or_else(relation),
                 }
+                words.note = self.damage_note(seq).or(words.note);
                 words
             }
+            Content::InLog(message) if self.replica.is_some() => {
+                self.without_sequence("only in its log".to_owned(), message)
+            }
+            Content::WithRival(server, message) => {
+                let server = cx.names.world().short_name(server);
+                self.without_sequence(format!("only in {server}'s log"), message)
+            }
+            Content::Missing => with_title("missing"),
             Content::InLog(message) => {
                 let words = message.map(|it| self.describe(seq, &it.subject, &it.payload));
                 CellWords {
@@ -262,11 +328,17 @@ impl<'a> Sequences<'a> {
             }
             Content::Expected { is_in_flight: true } => with_title("on its way"),
             Content::Expected { is_in_flight: false } => with_title("not copied"),
-            Content::Lost | Content::Removed | Content::WithRival | Content::Nothing => {
+            Content::Lost | Content::Removed | Content::Nothing => {
                 return None;
             }
         };
         Some(CellWords { harm: self.harm_at(seq).map(Count::state), ..words })
+    }
+
+    /// Returns the words for a log entry, which gets its sequence only when it is stored.
+    fn without_sequence(&self, heading: String, message: Option<&Message>) -> CellWords {
+        let detail = message.map(|it| self.describe(0, &it.subject, &it.payload).detail);
+        CellWords { number: heading, detail: detail.unwrap_or_default(), ..CellWords::default() }
     }
 
     fn describe(&self, seq: u64, subject: &str, bytes: &[u8]) -> CellWords {
@@ -276,10 +348,10 @@ impl<'a> Sequences<'a> {
         }
     }
 
-    /// Returns the words that even a narrow cell shows: for harm, or for a redelivery.
+    /// Returns the words that even a narrow cell shows: for harm, damage or a redelivery.
     pub(super) fn trouble_words(&self, seq: u64) -> Option<CellWords> {
         let harm = self.harm_at(seq).map(Count::state);
-        let note = self.redelivery_note(seq);
+        let note = self.damage_note(seq).or_else(|| self.redelivery_note(seq));
         (harm.is_some() || note.is_some()).then(|| CellWords {
             harm,
             note,
@@ -287,8 +359,17 @@ impl<'a> Sequences<'a> {
         })
     }
 
+    fn damage_note(&self, seq: u64) -> Option<String> {
+        stream_content::is_damaged(self.replica?.stream, seq).then(|| "damaged".to_owned())
+    }
+
     fn redelivery_note(&self, seq: u64) -> Option<String> {
         stream_content::get(self.stream, seq)?;
         Some(format!("delivered {}×", self.deliveries.get(&seq)?))
     }
+}
+
+/// Returns the number of messages that a replica has in its log, and not in its stream.
+fn entries_in_log(replica: &Replica<'_>) -> u64 {
+    stream_content::last_seq_with_log(replica).saturating_sub(last_seq(replica.stream))
 }

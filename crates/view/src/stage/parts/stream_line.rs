@@ -108,7 +108,8 @@ fn names(contents: &Contents) -> String {
         Entry::Object { object, .. } if !object.info.deleted => Some(object.name.clone()),
         _ => None,
     };
-    let names: Vec<String> =
-        contents.entries.iter().filter_map(name).take(MAX_LISTED_ENTRIES).collect();
+    let mut all = contents.entries.iter().filter_map(name);
+    let mut names: Vec<String> = all.by_ref().take(MAX_LISTED_ENTRIES).collect();
+    names.extend(all.next().map(|_| "…".to_owned()));
     if names.is_empty() { "empty".to_owned() } else { names.join(", ") }
 }

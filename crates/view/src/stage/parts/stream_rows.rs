@@ -1,5 +1,7 @@
 //! Streams: a frame of numbered cells below the name or, if the stream is collapsed, a line beside the name.
 
+use std::collections::BTreeMap;
+
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 
@@ -8,7 +10,7 @@ use super::context::{StageContext, StreamPlace, stream_entity};
 use super::fullness::Usage;
 use super::sequences::Sequences;
 use super::stream_health::stream_health;
-use super::{cards, cell_status, cells, consumers, divergence, stream_line};
+use super::{cards, cell_status, cells, consumers, divergence, replica_rows, stream_line};
 use crate::base::palette::Token;
 use crate::model::{Anchor, Label, Pill, Point, Rect, StreamRow, TextStyle};
 use crate::query::flow::Flow;
@@ -43,7 +45,7 @@ pub(super) fn draw(
     // All names take their places before the first consumer's label looks for one.
     for (stream_row, &StreamPlace { stream, slot }) in stream_rows.iter_mut().zip(cx.placed) {
         let place = &cx.layout.clusters[stream.cluster].stream_rows[slot];
-        stream_row.consumers = consumers::draw(cx, placer, stream, place, stream_row);
+        stream_row.consumers = consumers::draw(cx, placer, stream, place);
     }
     stream_rows
 }
@@ -86,6 +88,11 @@ fn stream_row<'a>(
         (Some(sequences), Some((kind, contents))) => {
             contents_a11y = cards::fill(cx, &sequences, kind, contents, place, &mut stream_row);
         }
+        (Some(sequences), None) if !place.replicas.is_empty() => {
+            let indent = cell_status::names_width(cx, stream, place);
+            replica_rows::add(cx, &sequences, place, indent, &mut stream_row);
+            cell_status::add(cx, stream, place, &mut stream_row);
+        }
         (Some(sequences), None) => {
             // A plain stream with a bucket's name has the tall frame of a bucket.
             let height = if place.key_rows > 0 {
@@ -127,8 +134,10 @@ fn stream_row<'a>(
     let remarks = remark.into_iter().chain(difference);
     stream_row.a11y.extend(remarks.map(|text| format!(", {text}")));
     // Cells cannot be focused, so their notes are read with the stream.
-    let notes = stream_row.cells.iter().filter_map(|cell| Some((cell.seq, cell.note.as_ref()?)));
-    stream_row.a11y.extend(notes.map(|(seq, note)| format!("; message {seq}: {}", note.text)));
+    let notes = stream_row.message_cells().filter_map(|it| Some((it.seq, it.note.as_ref()?)));
+    let notes: BTreeMap<u64, String> =
+        notes.map(|(seq, note)| (seq, format!("; message {seq}: {}", note.text))).collect();
+    stream_row.a11y.extend(notes.into_values());
     stream_row
 }
 
@@ -171,6 +180,7 @@ fn frame(
         is_offline,
         remark: None,
         cells: Vec::new(),
+        replicas: Vec::new(),
         range_labels: Vec::new(),
         harm_ranges: Vec::new(),
         statuses: Vec::new(),

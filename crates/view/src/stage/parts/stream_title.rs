@@ -7,6 +7,7 @@ use windtunnel_engine::nats::api::{Retention, Storage, StreamConfig};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 
+use super::consumer_words::shortened;
 use super::context::StageContext;
 use super::flow_status;
 use super::fullness::Usage;
@@ -55,27 +56,25 @@ pub(super) fn add(
         Some(kind) if stream_row.card.is_some() => bucket_words(kind, config, usage, stream_row),
         _ => usage.into_iter().chain(stream_words(config)).collect(),
     };
-    let mut words = words.into_iter().peekable();
-    let last = free.len().saturating_sub(1);
-    for (n, room) in free.into_iter().enumerate() {
-        let width = room.end - room.start;
-        let mut text = String::new();
-        let joined =
-            |text: &str, word: &str| [text, word].join(if text.is_empty() { "" } else { " · " });
-        while let Some(word) = words.next_if(|word| style.width(&joined(&text, word)) <= width) {
-            text = joined(&text, &word);
-        }
-        if let Some(word) =
-            words.next_if(|_| n == last && width - style.width(&text) >= MIN_TRUNCATED_WIDTH)
-        {
-            text = fit(&joined(&text, &word), style, width);
-        }
-        let at = Point::new(room.start, stream_row.name.at.y);
-        let label = Label { text, at, anchor: Anchor::Start, style, tone: Token::Muted };
-        if !label.text.is_empty() {
-            stream_row.kind.extend(placer.label(label));
-        }
-    }
+    // The words stay in one piece: after the name if they fit there, and otherwise in the widest gap.
+    let whole = style.width(&words.join(" · "));
+    let first = free.first().filter(|room| room.end - room.start >= whole);
+    let Some(room) = first.or(free.iter().find(|room| room.end - room.start >= widest)) else {
+        return;
+    };
+    let width = room.end - room.start;
+    let text = shortened(&words).find(|text| style.width(text) <= width);
+    let truncated =
+        || words.first().filter(|_| width >= MIN_TRUNCATED_WIDTH).map(|it| fit(it, style, width));
+    let Some(text) = text.or_else(truncated) else { return };
+    // Behind an arrow they keep away from it, so that it does not seem to run through the heading.
+    let (x, anchor) = if room.start > name_end + TEXT_GAP {
+        (room.end, Anchor::End)
+    } else {
+        (room.start, Anchor::Start)
+    };
+    let at = Point::new(x, stream_row.name.at.y);
+    stream_row.kind.extend(placer.label(Label { text, at, anchor, style, tone: Token::Muted }));
 }
 
 /// Returns the parts of a range between arrows, from left to right.

@@ -55,12 +55,13 @@ pub(crate) fn summary(names: Names<'_>, stage: &Stage) -> String {
     text
 }
 
-/// Describes a server and its state.
+/// Describes a server and its state. `replica` has the words for its row, if it has one.
 pub(crate) fn server(
     names: Names<'_>,
     streams: &[StreamView<'_>],
     faults: &[Fault],
     hex: &ServerHex,
+    replica: Vec<String>,
 ) -> String {
     let state = state_word(hex.state);
     let mut parts = vec![format!("server {}", names.name(hex.process)), state.to_owned()];
@@ -78,7 +79,7 @@ pub(crate) fn server(
     }
     // Faults are always spelled out here, even if the server's label has room only for a symbol.
     parts.extend(words_besides_state(names, faults, hex.process));
-    parts.extend(hex.bars.iter().map(|bar| bar.a11y.clone()));
+    parts.extend(replica);
     parts.join(", ")
 }
 

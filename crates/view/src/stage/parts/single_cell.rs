@@ -1,0 +1,165 @@
+//! The cell of one sequence: its kind, its colour, and its signs. Its place and its words are decided
+//! elsewhere.
+
+use windtunnel_engine::world::{Replica, StreamView};
+
+use super::context::{StageContext, message_entity, stream_key};
+use super::flow_status;
+use super::sequences::{Content, Sequences};
+use crate::base::entity::Entity;
+use crate::base::format::count;
+use crate::base::palette::Token;
+use crate::base::tints::MessageToTint;
+use crate::model::{Anchor, Cell, CellKind, Label, Point, Rect, TextStyle};
+use crate::query::stream_content::{self, is_tombstone, last_seq, unsynced};
+
+/// Returns the cell of a sequence with only its number; none if nothing is there.
+pub(super) fn cell(
+    cx: StageContext<'_>,
+    sequences: &Sequences<'_>,
+    seq: u64,
+    rect: Rect,
+) -> Option<Cell> {
+    let content = sequences.at(seq);
+    let (kind, description) = match content {
+        Content::Stored(message) => {
+            let kind = if is_tombstone(message) { CellKind::Tombstone } else { CellKind::Live };
+            (kind, format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte")))
+        }
+        Content::Removed => (CellKind::Gap, "removed".to_owned()),
+        Content::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
+        Content::WithRival(..) => (CellKind::Appended, String::new()),
+        Content::Missing => (CellKind::Missing, "missing".to_owned()),
+        Content::Lost => (CellKind::Lost, "acknowledged".to_owned()),
+        Content::Expected { .. } => (CellKind::Expected, "not copied yet".to_owned()),
+        Content::Nothing => return None,
+    };
+    let mut cell = plain_cell(cx, sequences.owner, seq, kind, rect);
+    cell.a11y = format!("sequence {seq}, {description}");
+    cell.harm = sequences.harm_at(seq);
+    let stream = &stream_key(sequences.owner);
+    let tinted = match content {
+        Content::Stored(it) => Some(MessageToTint {
+            stream,
+            seq: Some(seq),
+            subject: &it.subject,
+            payload: &it.payload,
+        }),
+        Content::InLog(Some(it)) | Content::WithRival(_, Some(it)) => {
+            // A mirror's message has the colour that it has in the origin.
+            let origin = cx
+                .flows
+                .iter()
+                .find(|flow| flow.is_mirror() && flow.has_destination(sequences.owner));
+            let origin = origin.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
+            let (key, seq) =
+                origin.map_or((stream.clone(), None), |it| (stream_key(it), Some(seq)));
+            cell.tone = cx
+                .tint(MessageToTint {
+                    stream: &key,
+                    seq,
+                    subject: &it.subject,
+                    payload: &it.payload,
+                })
+                .0;
+            None
+        }
+        _ => None,
+    };
+    if let Some(message) = tinted {
+        let (tone, topic) = cx.tint(message);
+        cell.tone = tone;
+        cell.topic = Some(topic);
+    }
+    cell.label.tone = match kind {
+        _ if cell.harm.is_some() => Token::Fault,
+        CellKind::Gap | CellKind::Expected => Token::Faint,
+        CellKind::Missing => Token::Deliver,
+        _ if cell.tone == Token::Edge => Token::Text,
+        _ => cell.tone,
+    };
+    let in_log_of = match content {
+        Content::WithRival(server, _) => Some(server),
+        Content::InLog(_) => sequences.replica.map(|it| it.server),
+        _ => None,
+    };
+    if let Some(server) = in_log_of {
+        "log".clone_into(&mut cell.label.text);
+        cell.a11y = format!("a message that is only in the log of {}", cx.names.name(server));
+        // The stream may have another message under this sequence.
+        cell.is_lit = false;
+        cell.selected = false;
+        cell.entity = Entity::Server(server);
+    }
+    Some(cell)
+}
+
+/// Returns a grey cell with its number.
+pub(super) fn plain_cell(
+    cx: StageContext<'_>,
+    stream: &StreamView<'_>,
+    seq: u64,
+    kind: CellKind,
+    rect: Rect,
+) -> Cell {
+    let entity = message_entity(stream, seq);
+    Cell {
+        selected: cx.selected.is_focus(&entity),
+        is_lit: cx.attention.solid().contains(&entity),
+        entity,
+        seq,
+        rect,
+        kind,
+        harm: None,
+        label: centred(seq.to_string(), rect, TextStyle::Mono, Token::Text),
+        content: Vec::new(),
+        note: None,
+        differs: false,
+        topic: None,
+        tone: Token::Edge,
+        a11y: format!("sequence {seq}"),
+    }
+}
+
+/// Marks a stored message that its origin has removed, that is on no disk, or that a server cannot read.
+pub(super) fn add_signs(
+    cx: StageContext<'_>,
+    sequences: &Sequences<'_>,
+    origins: &flow_status::Origins<'_>,
+    flushed: Option<u64>,
+    cell: &mut Cell,
+) {
+    let Content::Stored(message) = sequences.at(cell.seq) else { return };
+    let replicas = sequences.replica.map_or(&*sequences.owner.replicas, std::slice::from_ref);
+    let mut damaged = replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
+    if let Some(replica) = damaged.next() {
+        cell.kind = CellKind::Damaged;
+        let server = cx.names.name(replica.server);
+        cell.a11y.push_str(&format!(", which {server} cannot read on its disk"));
+    } else if cell.kind == CellKind::Live && flow_status::is_retained(origins, message) {
+        cell.kind = CellKind::Retained;
+        cell.a11y.push_str(", which its origin no longer has");
+    } else if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| cell.seq > flushed) {
+        cell.kind = CellKind::Unflushed;
+        cell.a11y.push_str(", not yet on disk");
+    }
+}
+
+/// Returns the last sequence that a replica has flushed to its disk. For a whole stream, it is the last that
+/// some server has flushed, and none before the first flush: all messages are alike then, and a mark on each
+/// would only distract.
+pub(super) fn last_flushed_seq(cx: StageContext<'_>, sequences: &Sequences<'_>) -> Option<u64> {
+    let world = cx.names.world();
+    let on_disk =
+        |replica: &Replica<'_>| last_seq(replica.stream).saturating_sub(unsynced(world, replica));
+    match sequences.replica {
+        Some(replica) => Some(on_disk(replica)),
+        None => sequences.owner.replicas.iter().map(on_disk).max().filter(|seq| *seq > 0),
+    }
+}
+
+/// Returns a label in the middle of a box.
+pub(super) fn centred(text: String, rect: Rect, style: TextStyle, tone: Token) -> Label {
+    let at = Point::new(rect.centre().x, rect.centre().y + 4.0);
+    Label { text, at, anchor: Anchor::Middle, style, tone }
+}
