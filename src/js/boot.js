@@ -354,6 +354,7 @@
     // An embed opens another third-party lesson in place, as the author's preview needs.
     const needsReload = isEmbed ? /^#s=/ : /^#(s|md)=/;
     addEventListener("hashchange", () => needsReload.test(location.hash) && location.reload());
-    if (!isEmbed || options.get("start") === "auto") load();
+    // A talk has to be ready when its slide appears.
+    if (!isEmbed || options.get("start") === "auto" || isOn("present")) load();
   }
 }

@@ -8,6 +8,9 @@ export interface Envelope {
 
 export type Theme = "light" | "dark" | "auto";
 
+/** A key of a remote control: Page down or Page up. */
+export type Direction = "next" | "previous";
+
 /** Something to show: by its name, as a link from Share, or as the text of a lesson from `base`. */
 export type Content =
   | { lesson: string }
@@ -17,12 +20,14 @@ export type Content =
   | { link: string }
   | { markdown: string; base?: string };
 
-/** A message to the frame. Only `getState` has a reply, unless something is wrong. */
+/** A message to the frame. Only `getState` always has a reply. */
 export type Request = Envelope &
   (
     | { type: "play" }
     | { type: "pause" }
     | { type: "step"; step?: number }
+    /** The two keys of a remote control. Their reply is `end` if the talk has no further step. */
+    | { type: Direction }
     | ({ type: "open" } & Content)
     | { type: "theme"; theme: Theme }
     | { type: "getState" }
@@ -40,6 +45,8 @@ export type Report = Envelope &
     | { type: "answered"; lesson: string; step: number; correct: boolean }
     /** The learner is at the end. The score counts first answers, of all the lesson's questions. */
     | { type: "completed"; lesson: string; score: { correct: number; of: number } }
+    /** A key has found no further step in the talk, so a deck should go to another slide. */
+    | { type: "end"; direction: Direction }
     /** The height in pixels that suits the frame's width. */
     | { type: "height"; height: number }
     /** What `setState` needs to continue here: at most 4,096 characters, safe in a URL. */
@@ -59,7 +66,8 @@ export type WindTunnelEventMap = {
  * - `lesson`, `scene`, `demo`, `playground`, `link` or `src` (a Markdown file of your own): what it shows.
  * - `theme`: `light` or `dark`. Without it, the frame follows the page.
  * - `panels`: `none`, or some of `results,sequence,wire,console,program,legend`.
- * - `start="auto"` loads the engine at once, and `present="1"` opens the mode for talks.
+ * - `start="auto"` loads the engine at once.
+ * - `present` opens the mode for talks. On the current slide of a deck, it takes Page down and Page up.
  * - `tick` shows a tick below the lesson when it is completed, which the learner's browser remembers.
  * - `title`: the frame's name for screen readers.
  *
@@ -70,6 +78,9 @@ export interface WindTunnelElement extends HTMLElement {
   pause(): void;
   /** Goes to a step of the lesson; without one, to the next moment. */
   step(step?: number): void;
+  /** Do what Page down and Page up do in a talk. */
+  next(): void;
+  previous(): void;
   open(content: Content): void;
   /** Sets the attribute `theme`. */
   setTheme(theme: Theme): void;

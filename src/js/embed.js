@@ -2,7 +2,7 @@
 // own height, follows the page's dark mode and fires DOM events. embed.d.ts describes it.
 // It loads as a classic script or as a module, and needs nothing inline, so it suits a strict policy.
 
-/** @import { Content, Report, Theme, WindTunnelElement } from "./embed.js" */
+/** @import { Content, Direction, Report, Theme, WindTunnelElement } from "./embed.js" */
 
 (() => {
   if (!globalThis.customElements || customElements.get("wind-tunnel")) return;
@@ -28,6 +28,7 @@
   const STYLE = `
     :host { display: block; width: 100% }
     :host([hidden]), [hidden] { display: none }
+    :host([present]) { aspect-ratio: 16 / 9 }
     :host([tick]) { --tick: 2em }
     iframe {
       display: block; width: 100%; height: calc(100% - var(--tick, 0px)); border: 0; border-radius: inherit
@@ -35,12 +36,17 @@
     [role=status] { line-height: var(--tick) }
     p { margin: 0; padding: 1em; border: 1px solid; white-space: pre-line; overflow-wrap: anywhere }`;
 
-  /** The switches of MkDocs Material; Docusaurus and Sphinx themes; Bootstrap; mdBook and others. */
+  /** @type {Record<Direction, { key: string, keyCode: number }>} The keys of a remote control. */
+  const REMOTE = { next: { key: "PageDown", keyCode: 34 }, previous: { key: "PageUp", keyCode: 33 } };
+  /** The keys with which decks go on to the next slide. */
+  const FORWARD_KEYS = ["PageDown", "ArrowRight", "ArrowDown", " "];
+
+  /** The switches of MkDocs Material; Docusaurus and Sphinx themes; Bootstrap; mdBook, VitePress and others. */
   const SWITCHES = {
     dark: `[data-md-color-scheme=slate], [data-theme=dark], [data-bs-theme=dark],
       html:is(.coal, .navy, .ayu, .dark), body.dark`,
     light: `[data-md-color-scheme=default], [data-theme=light], [data-bs-theme=light],
-      html:is(.light, .rust), body.light`,
+      html:is(.light, .rust), body.light, html:not(.dark) .VPContent`,
   };
   const prefersDark = matchMedia("(prefers-color-scheme: dark)");
 
@@ -70,6 +76,21 @@
     const schemes = ["dark", "light"].filter((scheme) => declared.includes(scheme));
     if (schemes.length === 1) return schemes[0];
     return prefersDark.matches ? "dark" : "light";
+  }
+
+  /**
+   * Returns whether an element is on the current slide of a deck. A page that scrolls is no deck.
+   * @param {Element} element
+   */
+  function isOnCurrentSlide(element) {
+    const { scrollHeight } = document.scrollingElement ?? document.documentElement;
+    const isHidden = selfAndAncestors(element).some((one) => one.matches("[hidden], [aria-hidden=true]"));
+    if (scrollHeight > innerHeight + 1 || isHidden) return false;
+    // In reveal.js, the current slide may still be on its way in.
+    if (element.closest(".reveal section")) return element.closest("section")?.matches(".present") === true;
+    const { x, y, width, height } = element.getBoundingClientRect();
+    const root = /** @type {Document | ShadowRoot} */ (element.getRootNode());
+    return root.elementsFromPoint(x + width / 2, y + height / 2).includes(element);
   }
 
   /**
@@ -148,6 +169,10 @@
     #ids = 0;
     /** @type {string | undefined} */
     #theme;
+    /** True once a key has moved the talk. */
+    #isUsed = false;
+    /** @type {Event | undefined} The key that the talk has handed on to the deck. */
+    #passedKey;
 
     constructor() {
       super();
@@ -160,6 +185,8 @@
       this.#connection = new AbortController();
       const { signal } = this.#connection;
       addEventListener("message", (event) => this.#receive(event), { signal });
+      // Before the deck hears of it.
+      addEventListener("keydown", (event) => this.#takeKey(event), { signal, capture: true });
       prefersDark.addEventListener("change", () => this.#sendTheme(), { signal });
       for (const around of selfAndAncestors(this)) this.#switches.observe(around, { attributes: true });
       this.#render();
@@ -193,6 +220,12 @@
     step(step) {
       this.#send({ type: "step", step });
     }
+    next() {
+      this.#send({ type: "next" });
+    }
+    previous() {
+      this.#send({ type: "previous" });
+    }
     /** @param {Content} what */
     open(what) {
       this.#send({ ...what, type: "open" });
@@ -214,6 +247,50 @@
       return new Promise((resolve, reject) => this.#stateRequests.set(id, { resolve, reject }));
     }
 
+    #isTalk() {
+      return (this.getAttribute("present") ?? "0") !== "0";
+    }
+
+    /**
+     * Gives the keys of a remote control to the talk while its slide is shown.
+     * @param {KeyboardEvent} event
+     */
+    #takeKey(event) {
+      const hasModifier = event.ctrlKey || event.metaKey || event.altKey || event.shiftKey;
+      if (!this.#isTalk() || !this.#frame || hasModifier || event === this.#passedKey) return;
+      if (!isOnCurrentSlide(this)) {
+        if (FORWARD_KEYS.includes(event.key)) setTimeout(() => this.#restartIfEntered());
+        return;
+      }
+      const direction = Object.entries(REMOTE).find(([, { key }]) => key === event.key)?.[0];
+      if (!direction) return;
+      event.preventDefault();
+      event.stopImmediatePropagation();
+      this.#isUsed = true;
+      this.#send({ type: direction, id: direction });
+    }
+
+    /** Begins the talk anew if its slide has just been entered from the one before. */
+    #restartIfEntered() {
+      if (!this.#isUsed || !isOnCurrentSlide(this)) return;
+      this.#isUsed = false;
+      this.setState("");
+    }
+
+    /**
+     * Presses a key for the deck, as if the talk had not taken it.
+     * @param {Direction} direction
+     */
+    #passKey(direction) {
+      // After a click into the frame, the deck would not hear the next key.
+      this.#frame?.blur();
+      const { key, keyCode } = REMOTE[direction];
+      const options = { key, code: key, keyCode, which: keyCode, bubbles: true, cancelable: true };
+      this.#passedKey = new KeyboardEvent("keydown", options);
+      document.body.dispatchEvent(this.#passedKey);
+      document.body.dispatchEvent(new KeyboardEvent("keyup", options));
+    }
+
     /** Shows a new frame. A new address for the old one would add to the page's history. */
     #render() {
       if (this.#frame) this.#clear("The element shows something else now.");
@@ -224,7 +301,7 @@
       const src = this.getAttribute("src");
       frame.name = `${nameOf(this)} ${src ?? ""}`;
       frame.title = this.#title();
-      frame.loading = this.#outbox.length > 0 ? "eager" : "lazy";
+      frame.loading = this.#outbox.length > 0 || this.#isTalk() ? "eager" : "lazy";
       frame.allow = "fullscreen; clipboard-write";
       frame.src = this.#address();
       const check = () => {
@@ -288,7 +365,7 @@
       const alert = document.createElement("p");
       alert.setAttribute("role", "alert");
       alert.textContent = message;
-      this.#size.replaceSync("");
+      this.#size.replaceSync(":host([present]) { aspect-ratio: auto }");
       this.#root.append(alert);
       this.#fire({ windtunnel: 1, type: "error", message });
     }
@@ -333,6 +410,8 @@
 
     /** @param {number} height */
     #setHeight(height) {
+      // A talk has the shape of a slide instead.
+      if (this.#isTalk()) return this.#size.replaceSync("");
       this.#size.replaceSync(`:host { height: calc(${Number(height)}px + var(--tick, 0px)) }`);
     }
 
@@ -383,13 +462,23 @@
       this.#stateRequests.delete(message.id);
       if (message.type === "state") request?.resolve(message.state);
       else if (message.type === "error") request?.reject(new Error(message.message));
-      this.#fire(message);
+      if (message.type === "answered" || (message.type === "step" && message.step > 1)) this.#isUsed = true;
+      const isHandled = !this.#fire(message);
+      if (isHandled || !this.#isTalk()) return;
+      // The reply to a key is `end`, or an error: a talk that cannot start must not trap the remote control.
+      const sentKey = message.id === "next" || message.id === "previous" ? message.id : undefined;
+      const isTakenKey = sentKey !== undefined || this.#root.activeElement === this.#frame;
+      const direction = message.type === "end" ? message.direction : sentKey;
+      if (direction && isTakenKey) this.#passKey(direction);
     }
 
-    /** @param {Report} detail */
+    /**
+     * Fires a message as an event. Returns false if a listener has prevented its default.
+     * @param {Report} detail
+     */
     #fire(detail) {
-      const options = { detail, bubbles: true, composed: true };
-      this.dispatchEvent(new CustomEvent(`windtunnel-${detail.type}`, options));
+      const options = { detail, bubbles: true, composed: true, cancelable: detail.type === "end" };
+      return this.dispatchEvent(new CustomEvent(`windtunnel-${detail.type}`, options));
     }
   }
 

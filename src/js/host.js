@@ -36,6 +36,8 @@
     play: {},
     pause: { inStill: () => true },
     step: { fields: { step: count }, optional: true },
+    next: {},
+    previous: {},
     open: {
       fields: { lesson: text, scene: text, demo: text, playground: text, link: text, markdown: text },
       inStill: announce,
@@ -118,13 +120,13 @@
     if (markdown === undefined || "opens" in root.dataset) return false;
     waiting.push(message);
     /** @param {string} key */
-    const value = (key) => new RegExp(`^${key}:[ \\t]*(.+)`, "m").exec(markdown)?.[1].slice(0, 200);
+    const value = (key) =>
+      new RegExp(`^${key}:[ \\t]*(["']?)(.+)\\1[ \\t]*$`, "m").exec(markdown)?.[2].slice(0, 200);
     const heading = document.querySelector("#still h1");
     if (heading) heading.textContent = value("title") ?? heading.textContent;
     const summary = document.createElement("p");
     summary.className = "still__summary";
-    const kind = /^```controls/m.test(markdown) && !/^## /m.test(markdown) ? "playground" : "lesson";
-    summary.textContent = `${value("summary") ?? ""}\nA third-party ${kind}, played by Windtunnel.`;
+    summary.textContent = value("summary") ?? "";
     document.querySelector(".still__summary")?.remove();
     document.querySelector("#still .still__picture")?.append(summary);
     return true;
@@ -150,7 +152,10 @@
   // the same embed on another page, so it keeps the step in its own entry of the history, for Back and
   // Forward.
   const options = new URLSearchParams(location.search);
-  const isEmbed = (options.get("embed") ?? "0") !== "0";
+  /** @param {string} option */
+  const isOn = (option) => (options.get(option) ?? "0") !== "0";
+  // A talk keeps nothing, so that it begins without the answers of its rehearsal.
+  const keepsState = isOn("embed") && !isOn("present");
   for (const option of ["theme", "start"]) options.delete(option);
   const key = `windtunnel.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
   /** @type {{ read(): string | null, write(state: string): void }} */
@@ -165,7 +170,7 @@
    */
   function withStore(use) {
     try {
-      return isEmbed ? use() : undefined;
+      return keepsState ? use() : undefined;
     } catch {
       // The storage is full, or the frame is sandboxed and has none.
       return undefined;

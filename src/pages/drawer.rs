@@ -85,7 +85,7 @@ pub(super) fn Drawer(
             .collect::<Vec<_>>()
     });
     let is_beside = Memo::new(move |_| {
-        screen.is_wide_and_low() && (player.presenting.get() || !in_lesson.get())
+        player.presenting.get() || (screen.is_wide_and_low() && !in_lesson.get())
     });
     let is_open = Memo::new(move |_| open_tab.get().is_some());
     let close = move |_| {

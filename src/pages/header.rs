@@ -9,6 +9,7 @@ use windtunnel_view::shapes::LOGO;
 use super::about_scene::AboutScene;
 use super::lesson::Steps;
 use super::scene_menu::SceneMenu;
+use super::talk::RemoteButtons;
 use crate::actions::add_menu::AddMenu;
 use crate::actions::faults::FaultsMenu;
 use crate::actions::present::PresentButton;
@@ -32,7 +33,8 @@ pub(crate) fn Header(
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let panels = expect_context::<Panels>();
-    let LessonLoader { lesson, in_lesson, playground, .. } = expect_context::<LessonLoader>();
+    let loader = expect_context::<LessonLoader>();
+    let LessonLoader { lesson, in_lesson, playground, .. } = loader;
     let is_comparing = Memo::new(move |_| player.what_if.read().has_other_run());
     let title = Memo::new(move |before: Option<&String>| {
         let is_lesson = in_lesson.get();
@@ -78,9 +80,9 @@ pub(crate) fn Header(
                         view! { <RunSwitch/> }.into_any()
                     } else if is_lesson {
                         view! { <Steps lesson/> }.into_any()
-                    } else if let Some(playground) = playground.get() {
+                    } else if playground.read().is_some() {
                         let mark = || view! { <span class="header__mark quiet">"Third-party"</span> };
-                        playground.is_third_party.then(mark).into_any()
+                        loader.is_from_link().then(mark).into_any()
                     } else {
                         player.opened.track();
                         view! { <AboutScene/> }.into_any()
@@ -92,7 +94,7 @@ pub(crate) fn Header(
                 <FaultsMenu/>
                 <WhatIfMenu/>
             </div>
-            <div class="header__page">{page_buttons}</div>
+            <div class="header__page"><RemoteButtons/>{page_buttons}</div>
         </header>
     }
     .into_any()

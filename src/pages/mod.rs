@@ -13,4 +13,5 @@ pub(crate) mod scene_menu;
 pub(crate) mod shell;
 mod splitter;
 pub(crate) mod start;
-pub(crate) mod workspace;
+pub(crate) mod talk;
+mod workspace;

@@ -9,15 +9,15 @@ use wasm_bindgen::JsCast;
 use windtunnel_player::drawer::{DrawerTab, OpenPanels};
 use windtunnel_player::saved::SavedSession;
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{Opened, PlayerCommand};
+use windtunnel_player::{Direction, Opened, PlayerCommand};
 
 use super::header::Header;
 use super::help::HelpDialog;
-use super::lesson::go_to_next_lesson;
 use super::lesson_cards::LessonsDialog;
 use super::lesson_editor::WritePage;
 use super::print;
 use super::start::Start;
+use super::talk;
 use super::workspace::Workspace;
 use crate::actions::blocked::BlockedDialog;
 use crate::actions::present;
@@ -127,6 +127,8 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
     provide_context(overlays);
     let embed = options.embed;
     let author = options.author;
+    let is_hosted_talk = options.present && is_framed();
+    let shows_tools = talk::watch_pointer(player);
 
     let loader = LessonLoader::new(player, &options);
     provide_context(loader);
@@ -166,19 +168,16 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             return;
         }
         match action {
-            // In a talk, the *next* key ends a finished comparison: a remote control has no other key for
-            // that.
-            KeyAction::Command(PlayerCommand::NextPart)
-                if player.presenting.get_untracked()
-                    && untrack(|| player.what_if_answer()).is_some() =>
-            {
-                player.command_what_if(WhatIf::end);
+            KeyAction::Command(PlayerCommand::NextPart) if player.presenting.get_untracked() => {
+                overlays.menu.set(None);
+                talk::press(player, loader, Direction::Next);
             }
-            // At the end of a demonstration, a remote control leads to the next one.
-            KeyAction::Command(PlayerCommand::NextPart)
-                if player.presenting.get_untracked() && go_to_next_lesson(player) => {}
             KeyAction::Command(PlayerCommand::PreviousPart)
-                if player.presenting.get_untracked() && loader.go_back() => {}
+                if player.presenting.get_untracked() =>
+            {
+                overlays.menu.set(None);
+                talk::press(player, loader, Direction::Previous);
+            }
             KeyAction::Command(command) => {
                 overlays.menu.set(None);
                 player.dispatch(command);
@@ -201,7 +200,8 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             KeyAction::SwitchRun => popover::toggle("what-if"),
             KeyAction::Menu(class) => popover::toggle(class),
             KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
-            KeyAction::Escape if player.presenting.get_untracked() => {
+            // A talk that its host has asked for remains one.
+            KeyAction::Escape if player.presenting.get_untracked() && !is_hosted_talk => {
                 present::set_presenting(player, false)
             }
             KeyAction::Escape if player.selection().is_some() => player.select(None),
@@ -217,7 +217,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
         focus::move_to_stage();
     };
     view! {
-        <div class="page" class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting>
+        <div class="page" class:embed=embed class:in-lesson=loader.in_lesson class:present=player.presenting class:shows-tools=shows_tools>
             <a class="skip" href="#stage" on:click=skip>"Skip to the stage"</a>
             <Header embed theme/>
             <Workspace author/>

@@ -1,11 +1,11 @@
 //! The one layout of sandbox, lesson, talk and embed: stage, caption, playback bar and drawer, one below the
-//! other. A lesson or a playground adds its column; a talk and an embed differ only in the style sheet.
+//! other. A lesson or a playground adds its column; a talk adds its slide in the place of the caption.
 
 use leptos::prelude::*;
 
 use super::about_scene::FirstStepHint;
 use super::drawer::Drawer;
-use super::lesson::{LessonColumn, TaskReminder};
+use super::lesson::{LessonColumn, TalkSlide, TaskReminder};
 use super::playground::{PlaygroundColumn, StepControls};
 use crate::actions::files::FileState;
 use crate::inspector::side_panel::SidePanel;
@@ -74,7 +74,10 @@ pub(super) fn Workspace(
             }}
             <SidePanel><TaskReminder lesson/></SidePanel>
             <Show when=move || !is_playground.get()><StepControls/></Show>
-            <div class="work__caption"><Caption/></div>
+            <div class="work__caption">
+                <Show when=move || player.presenting.get()><TalkSlide lesson/></Show>
+                <Caption/>
+            </div>
             <div class="work__bar"><PlaybackBar/></div>
             <Drawer diagram/>
             <DefinitionPopup/>

@@ -7,13 +7,13 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
-use windtunnel_player::host::{PreparedContent, Report, Reporter, Request, step_command};
+use windtunnel_player::host::{Content, PreparedContent, Report, Reporter, Request, step_command};
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{LessonStart, PlayerCommand, Source};
+use windtunnel_player::{Direction, LessonStart, PlayerCommand, Source};
 
 use super::catalog;
 use super::handle::PlayerHandle;
-use super::lesson_loader::LessonLoader;
+use super::lesson_loader::{LessonLoader, Supplier};
 use crate::browser::host;
 use crate::browser::url_options::UrlOptions;
 
@@ -51,6 +51,11 @@ pub(crate) fn serve(player: PlayerHandle, loader: LessonLoader, options: &UrlOpt
             }
         }
     });
+}
+
+/// Tells the host that a key which was pressed in the frame has found no further step.
+pub(crate) fn report_end(direction: Direction) {
+    host::report(&to_json(&Report::End { direction }));
 }
 
 fn to_json(report: &Report) -> String {
@@ -100,8 +105,12 @@ impl Connection {
                 // The host's next message must find the lesson at that step.
                 player.finish_work().await;
             }
+            Request::Next => return Ok(self.move_talk(Direction::Next).await),
+            Request::Previous => return Ok(self.move_talk(Direction::Previous).await),
             Request::Open { content, base } => {
-                self.open(content.prepare()?).await?;
+                let is_link = matches!(content, Content::Link(_));
+                let supplier = if is_link { Supplier::Link } else { Supplier::Host };
+                self.open(content.prepare()?, supplier).await?;
                 self.loader.base.set(base);
                 self.loader.error.set(None);
                 self.is_blank.set_value(false);
@@ -125,7 +134,15 @@ impl Connection {
         Ok(None)
     }
 
-    async fn open(self, wanted: PreparedContent) -> Result<(), String> {
+    /// Presses a key of the remote control. Returns the reply if there is no further step.
+    async fn move_talk(self, direction: Direction) -> Option<Report> {
+        let has_moved = self.player.move_talk(direction);
+        // The host's next key must find the talk where this one has left it.
+        self.player.finish_work().await;
+        (!has_moved).then_some(Report::End { direction })
+    }
+
+    async fn open(self, wanted: PreparedContent, supplier: Supplier) -> Result<(), String> {
         let Self { player, loader, .. } = self;
         match wanted {
             PreparedContent::File(file) => {
@@ -134,7 +151,7 @@ impl Connection {
             }
             PreparedContent::Markdown(text, step) => {
                 let earlier_error = loader.error.get_untracked();
-                loader.open_third_party(text, step, None);
+                loader.open_third_party(text, supplier, step, None);
                 let opened = self.wait_until_loaded().await;
                 // A frame that already shows something keeps it, without the error. Only a blank frame shows
                 // the error.

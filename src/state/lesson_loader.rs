@@ -30,6 +30,16 @@ pub(crate) struct ThirdParty {
     pub(crate) text: String,
     /// The errors that the review has found in the lesson.
     pub(crate) errors: Vec<Finding>,
+    pub(crate) supplier: Supplier,
+}
+
+/// The way by which a third-party lesson has arrived.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Supplier {
+    /// A link, which anyone can make. The lesson must not pass for one of ours.
+    Link,
+    /// The page around the frame, whose own content it is.
+    Host,
 }
 
 /// A demonstration that a talk can return to, with the state in which it was left.
@@ -105,7 +115,9 @@ impl LessonLoader {
             spawn_local(async move {
                 let opened = async {
                     let lesson = catalog::lesson(&file).await?;
-                    let progress = if is_first { progress.get(&lesson.file) } else { None };
+                    // A talk begins without the answers of its rehearsal.
+                    let is_new_talk = player.presenting.get_untracked() && !is_revisit();
+                    let progress = progress.get(&lesson.file).filter(|_| is_first && !is_new_talk);
                     // A link to a finished lesson leads to its beginning.
                     let unfinished = matches!(progress, Some(LessonProgress::Reached { .. }));
                     let continues = if lesson.is_playground {
@@ -157,22 +169,34 @@ impl LessonLoader {
         if is_shown { self.third_party.get() } else { None }
     }
 
+    /// Returns whether the lesson that is shown has arrived in a link.
+    pub(crate) fn is_from_link(self) -> bool {
+        self.shown_third_party().is_some_and(|lesson| lesson.supplier == Supplier::Link)
+    }
+
     /// Opens the third-party lesson in the fragment of an address.
     fn open_fragment(self, fragment: &str, saved: Option<SavedLesson>) {
         match third_party::link::decode(fragment) {
-            Ok((text, step)) => self.open_third_party(text, step, saved),
+            Ok((text, step)) => self.open_third_party(text, Supplier::Link, step, saved),
             Err(why) => self.error.set(Some(why)),
         }
     }
 
     /// Checks a third-party lesson, then opens it as it was saved, or else at a step. If it cannot be played,
     /// `error` says why, and the page stays as it is.
-    pub(crate) fn open_third_party(self, text: String, step: usize, saved: Option<SavedLesson>) {
+    pub(crate) fn open_third_party(
+        self,
+        text: String,
+        supplier: Supplier,
+        step: usize,
+        saved: Option<SavedLesson>,
+    ) {
         self.loading.set(true);
         self.error.set(None);
         self.reviewer.start(text.clone(), Audience::Learner, move |verdict| {
             spawn_local(async move {
-                self.error.set(self.open_reviewed(verdict, text, step, saved).await.err());
+                self.error
+                    .set(self.open_reviewed(verdict, text, supplier, step, saved).await.err());
                 self.loading.set(false);
             });
         });
@@ -182,6 +206,7 @@ impl LessonLoader {
         self,
         verdict: Option<Verdict>,
         text: String,
+        supplier: Supplier,
         step: usize,
         saved: Option<SavedLesson>,
     ) -> Result<(), String> {
@@ -193,7 +218,7 @@ impl LessonLoader {
         let opened = self.player.open_lesson(lesson, saved, None, Some(progress)).await;
         opened.map_err(|why| format!("This lesson cannot be played: {why}."))?;
         self.file.set(None);
-        self.third_party.set(Some(ThirdParty { text, errors }));
+        self.third_party.set(Some(ThirdParty { text, errors, supplier }));
         Ok(())
     }
 
@@ -225,18 +250,13 @@ impl LessonLoader {
         self.show(file);
     }
 
-    /// Returns to the demonstration before, if this one is at its first step. Returns whether it does.
-    pub(crate) fn go_back(self) -> bool {
-        if self.lesson.with_untracked(|view| view.as_ref().map(|view| view.step)) != Some(0) {
-            return false;
+    /// Returns to the demonstration that has led to this one, if there is one.
+    pub(crate) fn go_back(self) {
+        if let Some(EarlierDemo { file, saved }) = self.earlier.try_update_value(Vec::pop).flatten()
+        {
+            self.returning.set_value(saved);
+            self.show(file);
         }
-        let Some(EarlierDemo { file, saved }) = self.earlier.try_update_value(Vec::pop).flatten()
-        else {
-            return false;
-        };
-        self.returning.set_value(saved);
-        self.show(file);
-        true
     }
 
     /// Loads a lesson, and puts it into the address for a reload.

@@ -9,8 +9,13 @@ use windtunnel_view::LayoutHints;
 
 use super::handle::PlayerHandle;
 
-/// The factor in a talk on a screen of 1920 by 1080, which makes the smallest text 18 px high.
-const TALK_ZOOM: f64 = 1.65;
+/// The window for which the stage of a talk is laid out. In another one, it is scaled as a whole.
+const TALK_WIDTH: f64 = 1280.0;
+const TALK_HEIGHT: f64 = 720.0;
+/// The least factor of that scaling. In a smaller window, the text would be too small.
+const MIN_TALK_ZOOM: f64 = 0.74;
+/// The factor by which a talk enlarges the diagram and the timeline beyond that.
+const TALK_PANEL_ZOOM: f64 = 1.1;
 
 /// Gives the player the size of stage and diagram, now and whenever it changes.
 pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<Div>) {
@@ -47,12 +52,16 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
         if let Some(width) = timeline.map(|it| it.client_width()).filter(|width| *width > 0) {
             hints.timeline_width = f64::from(width);
         }
-        let zoom = zoom(player);
-        hints.timeline_width /= zoom;
-        hints.width /= zoom;
-        hints.height /= zoom;
-        hints.diagram_width /= zoom;
-        hints.diagram_height /= zoom;
+        hints.is_talk = player.presenting.get_untracked();
+        if hints.is_talk {
+            let zoom = talk_zoom();
+            hints.width /= zoom;
+            hints.height /= zoom;
+            let panel_zoom = (zoom * TALK_PANEL_ZOOM).max(1.0);
+            hints.timeline_width /= panel_zoom;
+            hints.diagram_width /= panel_zoom;
+            hints.diagram_height /= panel_zoom;
+        }
         if last_hints.get_value() != Some(hints) {
             last_hints.set_value(Some(hints));
             player.dispatch(PlayerCommand::SetHints(hints));
@@ -69,16 +78,11 @@ pub(crate) fn watch(player: PlayerHandle, stage: NodeRef<Div>, diagram: NodeRef<
     }
 }
 
-/// Returns the factor by which stage and diagram are drawn larger than usual: a talk should be readable from
-/// the last row.
-fn zoom(player: PlayerHandle) -> f64 {
-    if !player.presenting.get_untracked() {
-        return 1.0;
-    }
+/// Returns the factor by which the stage of a talk is scaled in this window.
+fn talk_zoom() -> f64 {
     let size = |size: Result<JsValue, JsValue>| size.ok().and_then(|size| size.as_f64());
-    let width = size(window().inner_width());
-    let height = size(window().inner_height());
-    let relative_screen_size =
-        (width.unwrap_or(1920.0) / 1920.0).min(height.unwrap_or(1080.0) / 1080.0);
-    (TALK_ZOOM * relative_screen_size).max(1.0)
+    let width = size(window().inner_width()).unwrap_or(TALK_WIDTH);
+    let height = size(window().inner_height()).unwrap_or(TALK_HEIGHT);
+    let zoom = (width / TALK_WIDTH).min(height / TALK_HEIGHT);
+    if zoom < MIN_TALK_ZOOM { 1.0 } else { zoom }
 }

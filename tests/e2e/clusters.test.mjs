@@ -6,6 +6,7 @@ import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
   add,
   button,
+  cells,
   closeDrawer,
   enter,
   inspector,
@@ -27,7 +28,7 @@ const badge = (page) => page.locator(".stream-row__badge text").first();
 /** Publishes an order in us-east. The action lasts until the mirror has it. */
 async function mirrored(page) {
   await publish(page);
-  await expect(page.locator(".cell.live").nth(1)).toBeVisible();
+  await expect(cells(page).nth(1)).toBeVisible();
   await rest(page);
 }
 

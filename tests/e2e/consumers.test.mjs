@@ -41,14 +41,12 @@ test("a consumer shows what it has delivered, and what comes again", async ({ pa
     await expect(page.locator(".consumer"), "it was not there yet").toHaveCount(0);
   });
 
-  await test.step("a consumer stands at its next message; a bar runs out below what is out", async () => {
+  await test.step("a consumer counts what it has to do; a bar runs out below what is out", async () => {
     await toEnd(page);
-    const caret = () => page.locator(".consumer__caret").boundingBox();
-    const before = await caret();
+    await expect(page.locator(".consumer")).toContainText("3 not yet delivered");
     await enter(page, "consumer next ORDERS reports --no-ack");
     await page.locator("#console-input").press("Escape");
-    await drawn(page);
-    expect((await caret()).x, "it goes on").toBeGreaterThan(before.x);
+    await expect(page.locator(".consumer")).toContainText("1 waits for an ack · 2 not yet delivered");
     await expect(page.locator(".countdown.ack-wait")).toHaveCount(1);
     await select(page, ".consumer [data-stop]", "reports");
     const stats = inspector(page).locator(".stats");

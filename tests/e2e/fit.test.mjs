@@ -183,15 +183,15 @@ test("in a frame that is too low for a question, a button leads to its choices",
   }
 });
 
-test("a demonstration fits both frames, and its button Next covers nothing", async ({ page }) => {
+test("a talk fits both frames, and its buttons lead through it", async ({ page }) => {
   await open(page, `demo-split-brain.html?present=1&${EMBED}`);
-  for (let step = 1; step <= 3; step += 1) {
+  for (let press = 0; press < 3; press += 1) {
     await rest(page);
-    await expectFits(page, `after ${step} presses`, ".way__next", ".playback .round", ".drawer__tabs button");
-    const stage = await page.locator("#stage").boundingBox();
-    expect((await button(page, "Next").boundingBox()).y).toBeGreaterThanOrEqual(stage.y + stage.height);
+    await expectFits(page, `after ${press} presses`, ".slide p", ".header__page .btn", ".playback .round");
     await button(page, "Next").click();
   }
+  await rest(page);
+  await expectFits(page, "at the question", ".slide h2", ".slide__choice");
 });
 
 test("a scene fits both frames, with its menus and the drawer", async ({ page }) => {

@@ -7,6 +7,7 @@ import {
   add,
   button,
   caption,
+  cells,
   fault,
   inspector,
   open,
@@ -68,7 +69,7 @@ for (const [width, height] of SIZES.slice(0, 2)) {
     );
     expect(await accessibilityFindings(page)).toEqual([]);
     await button(page, "Publish an order").click();
-    await expect(page.locator(".cell.live")).toBeVisible();
+    await expect(cells(page)).toBeVisible();
     await drawn(page);
     expect(await page.locator("#stage").boundingBox(), "the stage stays as it is").toEqual(stage);
   });

@@ -2,7 +2,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
-import { button, caption, open, publish, rest, restart, seconds } from "./support/page.mjs";
+import { button, caption, cells, open, publish, rest, restart, seconds } from "./support/page.mjs";
 import { appears, drawn } from "./support/wait.mjs";
 
 async function publishAndWatch(page) {
@@ -41,7 +41,7 @@ test("an order is stepped through, paused on its way, and played by the clock", 
     for (let n = 0; n < 25; n += 1) await drawn(page);
     expect(await places()).toEqual(before);
     await button(page, "Play").click();
-    await expect(page.locator(".cell.live")).toBeVisible();
+    await expect(cells(page)).toBeVisible();
   });
 
   await test.step("the pace can be that of a clock", async () => {

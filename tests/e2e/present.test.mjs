@@ -1,115 +1,119 @@
-// Talks: everything can be read from the last row, one key leads through a demonstration, and no panel
-// covers the caption or the playback bar.
+// Talks: everything can be read from the last row, one key leads through a demonstration, and nothing shifts
+// when tools or panels appear. The order of the slides is tested natively, in tests/scenarios/lessons.
 
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
-import { button, open, publish, rest } from "./support/page.mjs";
+import { button, cells, open, publish, rest } from "./support/page.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const DEMOS = JSON.parse(readFileSync(new URL("../../demos/index.json", import.meta.url), "utf8"));
-/** The screens, with the least height of a label on the stage and of the caption, in pixels. */
-const SCREENS = [
-  { width: 1920, height: 1080, label: 18, caption: 28 },
-  { width: 1280, height: 720, label: 12, caption: 18.6 },
-];
+const slide = (page) => page.getByTestId("slide");
+const takeaway = (page) => page.locator(".slide__takeaway");
 
-const ended = (page) => page.locator(".step.over.here, .step.over:last-of-type");
+/** Presses a key, and waits until its effects have been shown. */
+async function press(page, key) {
+  await page.keyboard.press(key);
+  await drawn(page);
+  await rest(page);
+}
 
-/** The sizes of the texts on the stage as they are on the screen, and that of the caption. */
+/** Presses Page down until the takeaway is shown, and calls `look` at every slide. */
+async function toTakeaway(page, look) {
+  for (let presses = 0; presses <= 12; presses += 1) {
+    await expect(slide(page)).not.toBeEmpty();
+    await look?.(presses);
+    if (await takeaway(page).count()) return;
+    await press(page, "PageDown");
+  }
+  throw new Error("no takeaway after twelve presses");
+}
+
+/** The size of the smallest text on the stage and that of the slide, as they are on the screen. */
 const sizes = (page) =>
   page.evaluate(() => {
     const texts = [...document.querySelectorAll(".stage__svg text")].filter(
       (text) => text.textContent.trim() && text.getClientRects().length,
     );
     const size = (element) => parseFloat(getComputedStyle(element).fontSize);
-    const captions = [...document.querySelectorAll(".caption__text, .part p")].filter(
-      (text) => text.textContent.trim() && text.offsetParent,
-    );
+    const slide = document.querySelector(".slide");
     return {
       label: Math.min(...texts.map((text) => size(text) * text.getScreenCTM().a)),
-      caption: Math.min(...captions.map(size)),
-      words: captions.map((text) => text.textContent).join(" "),
+      regions: document.querySelectorAll(".cluster").length,
+      slide: size(slide.querySelector("h2, p")),
+      isCutOff: slide.scrollHeight > slide.clientHeight + 1 || slide.scrollWidth > slide.clientWidth + 1,
     };
   });
 
-/** The parts of the page that cover another one, or are cut off. Only the inspector lies over the stage. */
-const misplaced = (page) =>
-  page.evaluate(() => {
-    const box = (element) => element.getBoundingClientRect();
-    const shown = (parts) => [...document.querySelectorAll(parts)].filter((part) => box(part).height > 0);
-    const overlap = (a, b) =>
-      a.left < b.right - 1 && a.right > b.left + 1 && a.top < b.bottom - 1 && a.bottom > b.top + 1;
-    const covering = (upper, lower) =>
-      shown(upper).filter((part) => shown(lower).some((other) => overlap(box(part), box(other))));
-    const isOutside = (part) => box(part).right > innerWidth + 1 || box(part).bottom > innerHeight + 1;
-    return [
-      ...covering(".caption, .text, .playback, .drawer", "#stage"),
-      ...covering(".inspector, .drawer", ".caption, .playback"),
-      ...shown(".caption, .text, .playback, .drawer, .inspector").filter(isOutside),
-      ...shown(".caption__lines").filter((part) => part.scrollHeight > part.clientHeight + 1),
-    ].map((part) => part.className);
-  });
-
-for (const { width, height, label, caption } of SCREENS) {
-  test(
-    `every demonstration can be read at ${width}x${height}`,
-    fullUnless(width === 1920),
-    async ({ page }) => {
-      const first = `demo-${basename(DEMOS[0].file, ".md")}.html?present=1`;
-      await page.setViewportSize({ width, height });
-      await open(page, first);
-      for (const demo of DEMOS) {
-        const stem = demo.file.replace(".md", "");
-        if (demo !== DEMOS[0]) {
-          await expect(page.getByTestId("next-lesson")).toBeVisible();
-          await page.keyboard.press("PageDown");
-        }
-        await expect(page.locator("h1", { hasText: demo.title })).toBeAttached();
-        await expect(page.locator(".step").first()).toBeAttached();
-        const steps = await page.locator(".step").count();
-        expect(steps, `the steps of ${stem}`).toBeLessThanOrEqual(12);
-        for (let press = 0; press < steps; press += 1) {
-          await rest(page);
-          const found = await sizes(page);
-          const where = `${stem}, step ${press + 1}`;
-          expect(found.label, `${where}: the smallest label`).toBeGreaterThanOrEqual(label);
-          expect(found.caption, `${where}: the caption`).toBeGreaterThanOrEqual(caption);
-          expect(found.words.length, `${where}: ${found.words}`).toBeGreaterThan(10);
-          expect(await misplaced(page), where).toEqual([]);
-          if (press < steps - 1) await page.keyboard.press("PageDown");
-        }
-        await expect(ended(page), `${stem} is over`).not.toHaveCount(0);
-      }
-    },
+/** The places of the parts that an audience looks at. */
+const places = (page) =>
+  page.evaluate(() =>
+    [...document.querySelectorAll("h1, .slide, .cluster__panel, .server__hex")].map((part) =>
+      part.getBoundingClientRect().toJSON(),
+    ),
   );
+
+for (const height of [720, 1080]) {
+  test(`every demonstration can be read on ${height} lines`, fullUnless(height === 720), async ({ page }) => {
+    const factor = height / 720;
+    await page.setViewportSize({ width: 1280 * factor, height });
+    await open(page, `demo-${basename(DEMOS[0].file, ".md")}.html?present=1`);
+    for (const demo of DEMOS) {
+      if (demo !== DEMOS[0]) {
+        await expect(page.getByTestId("next-lesson")).toBeAttached();
+        await page.keyboard.press("PageDown");
+      }
+      await expect(page.locator("h1", { hasText: demo.title })).toBeAttached();
+      await rest(page);
+      await toTakeaway(page, async (presses) => {
+        const found = await sizes(page);
+        const where = `${demo.file} after ${presses} presses`;
+        expect(found.label / factor, where).toBeGreaterThanOrEqual(found.regions > 1 ? 14 : 18);
+        expect(found.slide / factor, where).toBeGreaterThanOrEqual(30);
+        expect(found.isCutOff, where).toBe(false);
+      });
+    }
+  });
 }
+
+test("a question is marked only after its event, and open again after Page up", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "demo-workers-away.html?present=1");
+  await press(page, "PageDown");
+  const right = slide(page).getByRole("button", { name: /This is what happened/ });
+  await expect(slide(page).getByRole("button")).toHaveText([/^A/, /^B/, /^C/]);
+  await expect(right).toHaveCount(0);
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await press(page, "PageDown");
+  await expect(right).toContainText("orders 3 to 5");
+  await expect(page.locator(".harm-badge")).toContainText("2 removed unread");
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await press(page, "PageUp");
+  await expect(slide(page).getByRole("button")).toHaveCount(3);
+  await expect(right).toHaveCount(0);
+  await expect(page.locator(".harm-badge")).toHaveCount(0);
+  // The presenter may enter the audience's vote.
+  await slide(page)
+    .getByRole("button", { name: /all five/ })
+    .click();
+  await expect(right).toBeVisible();
+  await expect(slide(page).getByRole("button", { pressed: true })).toContainText("all five");
+});
 
 test("after the last moment of a demonstration, the same key leads to the next one", {
   tag: "@main",
 }, async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "demo-leader-dies-before-the-ack.html?present=1");
-  await expect(page.locator(".step").first()).toBeAttached();
-  for (let step = await page.locator(".step").count(); step > 1; step -= 1) {
-    await rest(page);
-    await page.keyboard.press("PageDown");
-  }
-  await expect(page.getByTestId("next-lesson")).toBeVisible();
-  await rest(page);
-  // Shown once more, the last moment or the last step is followed by nothing else.
-  for (const [back, is] of [
-    ["ArrowLeft", ".timeline__mark:not(.past, .now)"],
-    ["PageUp", ".step.here:nth-last-of-type(2)"],
-  ]) {
-    await page.keyboard.press(back);
-    await expect(page.locator(is).first()).toBeAttached();
-    await page.keyboard.press("PageDown");
-    await expect(page.locator(is)).toHaveCount(0);
-    await rest(page);
-    await expect(page).toHaveURL(/leader-dies/);
-  }
+  await toTakeaway(page);
+  await expect(page.getByTestId("next-lesson")).toBeAttached();
+  // Shown once more, the last moment is followed by nothing else.
+  await press(page, "ArrowLeft");
+  await expect(takeaway(page)).toHaveCount(0);
+  await press(page, "PageDown");
+  await expect(takeaway(page)).toBeVisible();
+  await expect(page).toHaveURL(/leader-dies/);
   await page.keyboard.press("PageDown");
   await page.waitForURL(/quorum-lost/);
   await expect(page.locator(".page.present")).toHaveCount(1);
@@ -117,11 +121,11 @@ test("after the last moment of a demonstration, the same key leads to the next o
   await page.waitForFunction(() => document.fullscreenElement);
   // One press too many is taken back with the other key.
   await started(page);
-  await expect(page.locator(".step").first()).toBeAttached();
+  await expect(slide(page)).toContainText("the same three orders");
   await page.keyboard.press("PageUp");
   await page.waitForURL(/leader-dies/);
   await started(page);
-  await expect(page.getByTestId("next-lesson")).toBeVisible();
+  await expect(takeaway(page)).toBeVisible();
 });
 
 for (const query of ["demo-worker-dies.html?present=1", "scene-one-order.html?present=1"]) {
@@ -150,11 +154,22 @@ for (const query of ["demo-worker-dies.html?present=1", "scene-one-order.html?pr
   });
 }
 
-test("a key for each panel shows it, covering neither caption nor bar, and hides it", async ({ page }) => {
+test("tools appear with the pointer and panels with their keys, and nothing shifts", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "demo-worker-dies.html?present=1");
   await expect(page.locator(".step").first()).toBeAttached();
   await rest(page);
+  const before = await places(page);
+  const bar = page.locator(".work__bar");
+  await expect(bar).toHaveCSS("opacity", "0");
+  await expect(async () => {
+    await page.mouse.move(600, 20, { steps: 2 });
+    await expect(bar).toHaveCSS("opacity", "1", { timeout: 1000 });
+  }).toPass();
+  expect(await places(page)).toEqual(before);
+  await expect(bar).toHaveCSS("opacity", "0");
+  await page.getByTestId("play").focus();
+  await expect(bar, "the keyboard asks for them too").toHaveCSS("opacity", "1");
   await page.locator(".server").first().click();
   await drawn(page);
   await page.keyboard.press("Escape");
@@ -172,7 +187,7 @@ test("a key for each panel shows it, covering neither caption nor bar, and hides
     await page.keyboard.press(key);
     await expect(panel).toBeVisible();
     await drawn(page);
-    expect(await misplaced(page), `with ${panel}`).toEqual([]);
+    expect(await places(page), `with ${panel}`).toEqual(before);
     await page.keyboard.press(key);
     await expect(panel).toBeHidden();
   }
@@ -224,7 +239,7 @@ test("the sandbox has the keys for faults and for a talk", async ({ page }) => {
 test("a link from the beginning plays everything that was done", async ({ page }) => {
   await open(page, "scene-one-order.html");
   await publish(page);
-  await expect(page.locator(".cell.live").first()).toBeVisible();
+  await expect(cells(page).first()).toBeVisible();
   await rest(page);
   await page.getByRole("button", { name: "Share", exact: true }).click();
   const here = await page.getByTestId("share-link").inputValue();
@@ -232,15 +247,15 @@ test("a link from the beginning plays everything that was done", async ({ page }
   const link = await page.getByTestId("share-link").inputValue();
   await Promise.all([page.waitForEvent("load"), page.goto(here)]);
   await started(page);
-  await expect(page.locator(".cell.live").first()).toBeVisible();
+  await expect(cells(page).first()).toBeVisible();
   // A link that is pasted into the same tab replaces what was there.
   await Promise.all([page.waitForEvent("load"), page.goto(link)]);
   await started(page);
   await expect(page.locator(".server").first()).toBeVisible();
-  await expect(page.locator(".cell.live"), "it opens at the beginning").toHaveCount(0);
-  for (let press = 0; press < 4 && !(await page.locator(".cell.live").count()); press += 1) {
+  await expect(cells(page), "it opens at the beginning").toHaveCount(0);
+  for (let press = 0; press < 4 && !(await cells(page).count()); press += 1) {
     await page.keyboard.press("PageDown");
     await rest(page);
   }
-  await expect(page.locator(".cell.live"), "a few presses later, the order is stored").toHaveCount(1);
+  await expect(cells(page), "a few presses later, the order is stored").toHaveCount(1);
 });

@@ -92,7 +92,7 @@ async function course(page) {
 
 async function inClass(page) {
   await go(page, "demo-leader-dies-before-the-ack.html", "&present=1");
-  for (let n = 0; n < 3; n += 1) {
+  for (let n = 0; n < 4; n += 1) {
     await page.keyboard.press("PageDown");
     await rest(page);
   }

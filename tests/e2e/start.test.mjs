@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
-import { caption, visit } from "./support/page.mjs";
+import { caption, cells, visit } from "./support/page.mjs";
 import { appears, drawn, started } from "./support/wait.mjs";
 
 const LESSONS = JSON.parse(readFileSync(new URL("../../lessons/index.json", import.meta.url), "utf8"));
@@ -20,9 +20,9 @@ test("the start page shows an order on its way, and fits every window", async ({
     await expect(caption(page)).toHaveText(/Nothing is happening/, AS_SHOWN);
     const publish = () => page.getByRole("button", { name: "Publish an order, and watch it" }).click();
     await appears(page, 'body:has(.packet) #hero-play[aria-label="Pause"]', publish);
-    await expect(page.locator(".cell.live")).toBeVisible();
+    await expect(cells(page)).toBeVisible();
     await expect(page.getByRole("button", { name: "Publish an order, and watch it" })).toBeVisible();
-    await expect(page.locator(".cell.live")).toHaveCount(1);
+    await expect(cells(page)).toHaveCount(1);
   });
 
   for (const [width, height] of [

@@ -207,6 +207,12 @@ impl Checker {
         let mut failures = self.failures.clone();
         failures.extend(play.failures().map(|(line, what)| Diagnostic::new(line, what)));
         failures.extend(unexpected_answers(&play));
+        // A command that has failed is the likeliest cause of the first failure.
+        if let Some(first) = failures.iter_mut().min_by_key(|failure| failure.line)
+            && let Some(Diagnostic { line, what }) = play.command_error_before(first.line)
+        {
+            first.what += &format!("; the command in line {line} had failed: {what}");
+        }
         failures.extend(ambiguous_names(&play));
         failures.extend(goals_reached_early(&play, &self.awaited_goals));
         if play.waiting() != Some(WaitReason::End) && failures.is_empty() {

@@ -58,6 +58,7 @@ pub use autoplay::Autoplay;
 pub use compare::first_difference;
 pub use error::{Diagnostic, LessonError};
 pub use model::{Item, ItemId, Lesson, Part, Step};
+pub use parse::unquoted;
 pub use play::{
     EngineAnswer, ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason,
     Playthrough, PollResult, PredictionState, WaitReason,

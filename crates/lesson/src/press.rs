@@ -2,16 +2,16 @@
 //!
 //! Like a console session, a press sends nothing by itself. The caller polls it for inputs.
 
-use windtunnel_console::{LineKind, Session, capitalized};
+use windtunnel_console::{Session, capitalized};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Growth, Input, World};
 
-use crate::condition::Context;
+use crate::condition::{Condition, Context, EVENTS, Query, Test};
 use crate::controls::{
     Argument, Control, ControlAction, ControlKind, ControlState, Controls, Values,
 };
 use crate::model::{ActionKind, LessonAction};
-use crate::script::{Script, ScriptError, Timeouts};
+use crate::script::{Script, ScriptError, Timeouts, error_of};
 
 /// The most characters of a value.
 const MAX_VALUE_CHARS: usize = 255;
@@ -219,12 +219,9 @@ impl Press {
         let late = |what: &str| format!("This did not happen in time: {what}");
         let why = match error {
             ScriptError::Refused(why) => PressError::new(self.control, &why).why,
-            ScriptError::CommandFailed(output) => {
-                let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
-                error.map_or("The command has failed.", |line| line.without_prefix()).to_owned()
-            }
+            ScriptError::CommandFailed(output) => error_of(&output).to_owned(),
             ScriptError::NoAnswer(line) => late(&line),
-            ScriptError::NotMet(condition) => late(&condition.text),
+            ScriptError::NotMet(condition) => not_met(&condition),
             ScriptError::NotReady => late("the servers are ready"),
         };
         PressError { control: self.control, why, is_answer: true }
@@ -238,5 +235,22 @@ impl Press {
     /// Returns whether it waits for a condition, which any event may make true.
     pub fn awaits_condition(&self) -> bool {
         self.script.awaits_condition()
+    }
+}
+
+/// Says that a wait was in vain, in words for a learner, who does not know the syntax of conditions.
+fn not_met(condition: &Condition) -> String {
+    let event = match condition.tests.as_slice() {
+        [Test { negated: false, left: Query::Event { kind, words }, right: None }]
+            if !condition.negated && words.is_empty() =>
+        {
+            EVENTS.iter().find(|event| event.name == *kind)
+        }
+        _ => None,
+    };
+    let limit = TIMEOUTS.condition;
+    match event.and_then(|event| event.help.split(';').next()) {
+        Some(meaning) => format!("Within {limit}, this did not happen: {meaning}."),
+        None => format!("What this control waits for did not happen within {limit}."),
     }
 }

@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use windtunnel_console::{self as console, CommandState, Output, Session};
+use windtunnel_console::{self as console, CommandState, LineKind, Output, Session};
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::kernel::{ProcState, Span, Time};
 use windtunnel_engine::world::{Input, Role, World};
@@ -199,6 +199,12 @@ impl Wait {
             Awaited::Condition(_) | Awaited::Ready => Ok(false),
         }
     }
+}
+
+/// Returns the error in the output of a command that has failed.
+pub(crate) fn error_of(output: &Output) -> &str {
+    let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
+    error.map_or("The command has failed.", |line| line.without_prefix())
 }
 
 /// Returns whether the servers have found each other, and all consoles that run are connected.

@@ -24,7 +24,7 @@ mod view_tests;
 pub mod what_if;
 
 pub use pacing::{MAX_READER_WAIT_MS, Pacing, Wait, pacing};
-pub use player::command::{LessonCommand, PlayerCommand, ProgramCommand};
+pub use player::command::{Direction, LessonCommand, PlayerCommand, ProgramCommand};
 pub use player::{
     LessonStart, OpenError, Opened, Opening, Playback, Player, Revision, Runner, SavedLesson,
     Source, ViewState, is_talk,

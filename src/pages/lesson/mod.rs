@@ -2,7 +2,7 @@
 //! the header.
 //!
 //! Reading order: `text` (with `parts`, `exercise`, `inline`, `code` and `reminder`), `navigation`,
-//! `steps`, `third_party`.
+//! `steps`, `third_party`, `slide`.
 
 mod code;
 mod exercise;
@@ -11,6 +11,7 @@ mod navigation;
 mod parts;
 pub(super) mod prose;
 mod reminder;
+mod slide;
 mod steps;
 mod text;
 mod third_party;
@@ -29,6 +30,7 @@ use text::Text;
 
 pub(super) use navigation::go_to_next_lesson;
 pub(super) use reminder::TaskReminder;
+pub(super) use slide::TalkSlide;
 pub(super) use steps::Steps;
 pub(super) use third_party::ThirdPartyNotes;
 

@@ -6,8 +6,8 @@ use windtunnel_player::saved::LessonProgress;
 use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_view::model::lesson::{NextStep, TestState};
 
+use super::CurrentLesson;
 use super::text::go_to_open_part;
-use super::{CurrentLesson, is_at_rest};
 use crate::browser::dom::query;
 use crate::browser::url_options::{UrlOptions, is_framed};
 use crate::state::catalog;
@@ -152,15 +152,11 @@ fn end_bar(player: PlayerHandle, following: Option<Option<LessonSummary>>) -> im
     }
 }
 
-/// Follows the link to the next lesson, if this one is over. Returns whether it does.
-pub(crate) fn go_to_next_lesson(player: PlayerHandle) -> bool {
-    let link = query::<web_sys::HtmlElement>("[data-testid=next-lesson]");
-    let Some(link) = link else { return false };
-    if !is_at_rest(&player.model.read_untracked()) {
-        return false;
+/// Follows the link to the next lesson, if there is one.
+pub(crate) fn go_to_next_lesson() {
+    if let Some(link) = query::<web_sys::HtmlElement>("[data-testid=next-lesson]") {
+        link.click();
     }
-    link.click();
-    true
 }
 
 /// Returns the link to the next lesson, once it is known.

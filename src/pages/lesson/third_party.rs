@@ -5,14 +5,14 @@ use leptos::prelude::*;
 use crate::state::lesson_loader::LessonLoader;
 use crate::widgets::translation::replaced;
 
-/// The progress of the check, the mark of such a lesson, and a warning if the check has found errors.
+/// The progress of the check, the mark of a lesson from a link, and a warning if the check has found errors.
 #[component]
 pub(in crate::pages) fn ThirdPartyNotes() -> impl IntoView {
     let loader = expect_context::<LessonLoader>();
     let errors = Memo::new(move |_| loader.shown_third_party().map(|lesson| lesson.errors));
     let kind = move || if loader.playground.read().is_some() { "playground" } else { "lesson" };
     let mark = move || {
-        errors.read().is_some().then(|| {
+        loader.is_from_link().then(|| {
             view! { <p class="third-party"><b>"Third-party "{kind()}</b>", played by Windtunnel"</p> }
         })
     };

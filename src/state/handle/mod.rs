@@ -21,7 +21,7 @@ use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::{WhatIf, WhatIfModel};
-use windtunnel_player::{LessonStart, Opened, Player, PlayerCommand, Revision, Source};
+use windtunnel_player::{Direction, LessonStart, Opened, Player, PlayerCommand, Revision, Source};
 use windtunnel_view::actions::run_until;
 use windtunnel_view::actions::table::MenuAction;
 use windtunnel_view::query::calls::Calls;
@@ -30,7 +30,7 @@ use windtunnel_view::query::last_call::{Answer, last_call};
 use windtunnel_view::{Entity, ViewModel};
 
 use super::opener::Opener;
-use crate::browser::url_options::{UrlOptions, was_presenting};
+use crate::browser::url_options::{UrlOptions, is_framed, was_presenting};
 use workers::Workers;
 
 /// The player, and the scene it began in.
@@ -110,7 +110,8 @@ impl PlayerHandle {
             console_version: RwSignal::new(0),
             reduced_motion: RwSignal::new(reduced_motion),
             presenting: RwSignal::new(was_presenting().unwrap_or(options.present)),
-            asked_for_fullscreen: RwSignal::new(false),
+            // The screen around a frame belongs to its host.
+            asked_for_fullscreen: RwSignal::new(is_framed()),
             prompt: RwSignal::new(None),
             drawer_tab: RwSignal::new(None),
             runtime_progress: RwSignal::new(None),
@@ -212,6 +213,22 @@ impl PlayerHandle {
             state.player.dispatch(command);
         });
         self.refresh();
+    }
+
+    /// Does what a key of a remote control does in a talk. Returns false if there is no further step in that
+    /// direction.
+    pub(crate) fn move_talk(self, direction: Direction) -> bool {
+        let is_comparing = self.what_if.read_untracked().has_other_run();
+        let has_step = self.state.with_value(|state| state.player.has_talk_step(direction));
+        // A remote control has no other key to end a finished comparison.
+        if direction == Direction::Next && untrack(|| self.what_if_answer()).is_some() {
+            self.command_what_if(WhatIf::end);
+        } else if has_step || is_comparing {
+            self.dispatch(PlayerCommand::Talk(direction));
+        } else {
+            return false;
+        }
+        true
     }
 
     /// Reduces motion, or shows all of it again.

@@ -17,7 +17,9 @@ export async function open(page, address) {
 export const caption = (page) => page.getByTestId("caption").locator(".caption__text");
 export const clock = (page) => page.getByTestId("clock");
 export const button = (page, name) => page.getByRole("button", { name, exact: true }).first();
-export const cells = (page) => page.locator(".cell.live");
+/** Each message once: of a stream that has a row on each server, only those of the first replica. */
+export const ONCE = ":is(:not(.replica *), .replica:nth-child(1 of .replica:not(.absent)) *)";
+export const cells = (page) => page.locator(`.cell.live${ONCE}`);
 export const timeline = (page) => page.getByRole("slider", { name: "Timeline" });
 /** The console's output. It exists only while its tab is open. */
 export const output = (page) => page.getByTestId("console-output");
@@ -151,7 +153,7 @@ export async function publishAndRest(page) {
   const before = await cells(page).count();
   await publish(page);
   await run(page);
-  await page.locator(".cell.live").nth(before).waitFor({ state: "attached" });
+  await cells(page).nth(before).waitFor({ state: "attached" });
 }
 
 /** Publishes one order, and stays at the moment at which it is sent, to follow it hop by hop. */

@@ -1,4 +1,5 @@
-//! The demonstrations: each needs only one key of a remote control, and ends with its point.
+//! The demonstrations: each needs only one key of a remote control, asks for a prediction, and ends with
+//! its takeaway.
 
 use std::fs;
 use std::path::Path;
@@ -11,9 +12,9 @@ use windtunnel_engine::world::results::{Count, Downtime, Measure};
 use windtunnel_lesson::index::{self, DEMO_FOLDER, LessonSummary};
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{Autoplay, Lesson, Part};
-use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
-use windtunnel_view::model::lesson::{LessonItem, NextStep};
-use windtunnel_view::model::{Cell, CellKind};
+use windtunnel_player::{Direction, LessonCommand, LessonStart, Player, PlayerCommand, Source};
+use windtunnel_view::model::lesson::{LessonItem, NextStep, Slide};
+use windtunnel_view::model::{Cell, CellKind, LayoutHints};
 
 use super::learner::Learner;
 
@@ -22,22 +23,34 @@ const MAX_PRESSES: usize = 12;
 /// The number of characters that the back row of an audience can read at once.
 const MAX_READABLE_CHARS: usize = 170;
 
-/// The demonstrations, in order, with the point that each ends with.
-const POINTS: [(&str, &str); 11] = [
-    ("leader-dies-before-the-ack", "A message can be stored even if no ack arrives."),
-    ("quorum-lost", "A stream needs a majority to write. A direct get needs only one replica."),
-    ("region-goes-dark", "It catches up by itself, and misses nothing."),
-    ("duplicate-after-a-timeout", "With an ID, you can safely publish again within two minutes."),
-    ("worker-dies", "A task stays in the queue until a worker has acknowledged it."),
-    ("power-cut", "Three acknowledged orders are lost."),
-    (
-        "split-brain",
-        "Only a leader with a majority can send an ack: no election loses an acknowledged order.",
-    ),
-    ("full-stream", "A full stream drops its oldest message, or rejects the new one."),
-    ("two-candidates", "The key never has two owners."),
-    ("poison-task", "The task is still there, but no worker gets it again."),
-    ("one-ack-two-queues", "Use different names in each domain, or keep the acks off the link."),
+/// The stage of a talk in a window of 1280 by 720.
+const TALK_STAGE: LayoutHints = LayoutHints {
+    width: 1_280.0,
+    height: 505.0,
+    diagram_width: 0.0,
+    diagram_height: 0.0,
+    timeline_width: 400.0,
+    is_talk: true,
+};
+/// The size of the smallest text on a stage that is not enlarged, in pixels.
+const SMALLEST_TEXT: f64 = 11.0;
+
+/// The demonstrations, in order.
+const NAMES: [&str; 14] = [
+    "leader-dies-before-the-ack",
+    "quorum-lost",
+    "region-goes-dark",
+    "duplicate-after-a-timeout",
+    "worker-dies",
+    "power-cut",
+    "split-brain",
+    "full-stream",
+    "two-candidates",
+    "poison-task",
+    "one-ack-two-queues",
+    "workers-away",
+    "slow-worker",
+    "broken-upload",
 ];
 
 fn read(name: &str) -> Arc<Lesson> {
@@ -56,26 +69,109 @@ fn last_paragraph(learner: &mut Learner) -> (String, String) {
     (words.iter().map(|words| &*words.text).collect(), bold.map(|words| &*words.text).collect())
 }
 
+/// What an audience sees between two presses.
+#[derive(Debug, PartialEq)]
+struct Screen {
+    step: usize,
+    slide: Shown,
+    digest: u64,
+}
+
+#[derive(Debug, PartialEq)]
+enum Shown {
+    Text(String),
+    Question,
+    Answer,
+    Takeaway,
+}
+
+fn screen(learner: &mut Learner) -> Screen {
+    let model = learner.player.view_model();
+    let lesson = model.lesson.unwrap();
+    let slide = match model.slide {
+        Some(Slide::Takeaway) => Shown::Takeaway,
+        Some(Slide::Item(n)) => match &lesson.items[n] {
+            LessonItem::Prose(Block::Paragraph(words)) => {
+                Shown::Text(words.iter().map(|words| &*words.text).collect())
+            }
+            LessonItem::Ask(ask) if ask.choices.iter().all(|it| it.right.is_none()) => {
+                Shown::Question
+            }
+            LessonItem::Ask(_) => Shown::Answer,
+            other => panic!("{}: {other:?}", lesson.file),
+        },
+        other => panic!("{}: {other:?} after {:#?}", lesson.file, learner.did),
+    };
+    Screen { step: lesson.step, slide, digest: learner.player.world().digest() }
+}
+
+/// Presses a key until the talk has no further step, and returns every screen, the first included.
+fn walk(learner: &mut Learner, direction: Direction) -> Vec<Screen> {
+    let mut screens = vec![screen(learner)];
+    while learner.player.has_talk_step(direction) {
+        learner.dispatch(PlayerCommand::Talk(direction));
+        screens.push(screen(learner));
+        assert!(screens.len() <= MAX_PRESSES, "not over after {MAX_PRESSES} presses: {screens:#?}");
+    }
+    screens
+}
+
 #[test]
-fn each_demonstration_makes_its_point_within_twelve_presses() {
-    for (name, point) in POINTS {
+fn each_demonstration_asks_before_its_event_and_ends_with_its_takeaway() {
+    for name in NAMES {
         let lesson = read(name);
         let last = lesson.steps.last().unwrap();
         let checks =
             last.items.iter().any(|item| matches!(item.part, Part::Check(_) | Part::Until(_)));
         assert!(checks, "{name}: a condition must hold at the end");
-        let mut learner = Learner::new(&lesson);
-        let mut presses = 0;
-        while learner.panel().next != NextStep::End {
-            let (text, _) = last_paragraph(&mut learner);
+        let screens = walk(&mut Learner::new(&lesson), Direction::Next);
+        let asked = screens.iter().position(|it| it.slide == Shown::Question).expect(name);
+        let [before, question, answer] = &screens[asked - 1..=asked + 1] else { panic!() };
+        assert_eq!(before.digest, question.digest, "{name}: nothing happens before the question");
+        assert_ne!(question.digest, answer.digest, "{name}: the event comes with the answer");
+        assert_eq!(answer.slide, Shown::Answer, "{name}");
+        assert_eq!(screens.last().unwrap().slide, Shown::Takeaway, "{name}");
+        for Screen { slide, .. } in &screens {
+            let Shown::Text(text) = slide else { continue };
             assert!(text.chars().count() <= MAX_READABLE_CHARS, "{name}: too long to read: {text}");
-            learner.dispatch(PlayerCommand::NextPart);
-            presses += 1;
-            assert!(presses <= MAX_PRESSES, "{name}: not over after {MAX_PRESSES} presses");
+            assert!(text.matches(". ").count() < 2, "{name}: more than two sentences: {text}");
         }
-        let (text, bold) = last_paragraph(&mut learner);
-        assert!(text.chars().count() <= MAX_READABLE_CHARS, "{name}: too long to read: {text}");
-        assert_eq!(bold, point, "{name}");
+    }
+}
+
+#[test]
+fn a_question_stays_unmarked_while_its_event_is_played() {
+    let mut learner = Learner::new(&read("split-brain"));
+    while screen(&mut learner).slide != Shown::Question {
+        learner.dispatch(PlayerCommand::Talk(Direction::Next));
+    }
+    learner.player.dispatch(PlayerCommand::Talk(Direction::Next));
+    let mut frames = 0;
+    while learner.player.runner().is_showing() {
+        assert_eq!(screen(&mut learner).slide, Shown::Question, "frame {frames}");
+        learner.player.tick(100.0);
+        frames += 1;
+    }
+    assert!(frames > 10);
+    assert_eq!(screen(&mut learner).slide, Shown::Answer);
+}
+
+#[test]
+fn the_stage_of_a_demonstration_can_be_read_from_the_last_row() {
+    for name in NAMES {
+        let mut learner = Learner::new(&read(name));
+        learner.dispatch(PlayerCommand::SetHints(TALK_STAGE));
+        loop {
+            let stage = learner.player.view_model().stage;
+            let at = format!("{name}, {:?}", screen(&mut learner));
+            let wanted = if stage.clusters.len() > 1 { 14.0 } else { 18.0 };
+            assert!(SMALLEST_TEXT * TALK_STAGE.width / stage.bounds.w >= wanted, "{at}");
+            assert!(stage.bounds.h <= stage.window.h, "{at}: a part is out of view");
+            if !learner.player.has_talk_step(Direction::Next) {
+                break;
+            }
+            learner.dispatch(PlayerCommand::Talk(Direction::Next));
+        }
     }
 }
 
@@ -112,11 +208,14 @@ fn lessons_that_are_demonstrations_need_one_key_and_end_with_their_point() {
 
 #[test]
 fn a_demonstration_goes_on_after_a_jump_and_hops_back() {
-    for (name, _) in POINTS {
+    for name in NAMES {
         let lesson = read(name);
         let end = lesson.steps.len() - 1;
         let mut learner = Learner::new(&lesson);
         learner.lesson(LessonCommand::GoTo(end));
+        if learner.panel().next == NextStep::Choose {
+            learner.dispatch(PlayerCommand::NextPart);
+        }
         assert_eq!((learner.panel().step, learner.panel().next), (end, NextStep::End), "{name}");
         let at_end = last_paragraph(&mut learner);
         for _ in 0..3 {
@@ -129,42 +228,28 @@ fn a_demonstration_goes_on_after_a_jump_and_hops_back() {
     }
 }
 
-/// With two keys, each step is shown as often as one likes, with its own sentence and its own end.
+/// With two keys, each slide is shown as often as one likes, and a question is open whenever one comes to it.
 #[test]
-fn two_keys_lead_back_and_forth_by_whole_steps() {
-    for (name, _) in POINTS {
-        let lesson = read(name);
-        let mut learner = Learner::new(&lesson);
-        let shown =
-            |learner: &mut Learner| (last_paragraph(learner), learner.player.world().digest());
-        let mut steps = vec![shown(&mut learner)];
-        while learner.panel().next != NextStep::End {
-            learner.dispatch(PlayerCommand::NextPart);
-            steps.push(shown(&mut learner));
+fn two_keys_lead_through_the_same_slides_in_both_directions() {
+    for name in NAMES {
+        let mut learner = Learner::new(&read(name));
+        let forwards = walk(&mut learner, Direction::Next);
+        for round in 1..=2 {
+            let mut backwards = walk(&mut learner, Direction::Previous);
+            backwards.reverse();
+            assert_eq!(backwards, forwards, "{name}, backwards in round {round}");
+            // After an experiment, the talk goes on where it was left.
+            learner.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));
+            learner.dispatch(PlayerCommand::Talk(Direction::Next));
+            assert_eq!(walk(&mut learner, Direction::Next), forwards, "{name}, round {round}");
         }
-        assert_eq!(steps.len(), lesson.steps.len(), "{name}: a press a step");
-        for (n, step) in steps.iter().enumerate().rev().skip(1) {
-            learner.dispatch(PlayerCommand::PreviousPart);
-            assert_eq!(shown(&mut learner), *step, "{name}, back to step {}", n + 1);
-        }
-        // After an experiment, the talk goes on where it was left.
-        learner.dispatch(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));
-        learner.dispatch(PlayerCommand::NextPart);
-        assert_eq!(shown(&mut learner), steps[0], "{name}, after an experiment");
-        for (n, step) in steps.iter().enumerate().skip(1) {
-            learner.dispatch(PlayerCommand::NextPart);
-            assert_eq!(shown(&mut learner), *step, "{name}, on to step {}", n + 1);
-        }
-        learner.dispatch(PlayerCommand::PreviousPart);
-        learner.player.dispatch(PlayerCommand::NextPart);
-        assert!(learner.player.runner().is_showing(), "{name}: the last step is played again");
     }
 }
 
 /// A page that is loaded again while a step is being shown does not give its end away.
 #[test]
 fn a_step_begins_again_after_a_reload() {
-    let lesson = read("leader-dies-before-the-ack");
+    let lesson = read("full-stream");
     let mut learner = Learner::new(&lesson);
     for _ in 0..2 {
         learner.dispatch(PlayerCommand::NextPart);
@@ -206,7 +291,7 @@ fn lost_and_uncommitted_messages_have_their_own_kinds_of_cells() {
     let of_majority = ["order 1 in its stream", "order 3 in its stream"];
     let of_old_leader = ["order 1 in its stream", "order 2 in its log"];
     assert_eq!(payloads(2), [of_majority, of_old_leader, of_majority].concat());
-    assert_eq!(payloads(3), [of_majority; 3].concat());
+    assert_eq!(payloads(4), [of_majority; 3].concat());
     assert_eq!(
         after("leader-dies-before-the-ack", 1).stream_rows[0].replicas[0].cells[0].kind,
         CellKind::Appended
@@ -217,11 +302,11 @@ fn lost_and_uncommitted_messages_have_their_own_kinds_of_cells() {
 /// majority can elect one.
 #[test]
 fn a_question_from_the_audience_gets_its_whole_answer() {
-    for (name, _) in POINTS {
+    for name in NAMES {
         let lesson = read(name);
         for step in 0..lesson.steps.len() {
             let mut learner = Learner::new(&lesson);
-            for _ in 0..step {
+            while learner.panel().step < step || learner.panel().next == NextStep::Choose {
                 learner.dispatch(PlayerCommand::NextPart);
             }
             let world = learner.player.world();
@@ -247,7 +332,7 @@ fn a_question_from_the_audience_gets_its_whole_answer() {
 fn the_index_of_demonstrations_matches_their_files() {
     let path = Path::new(env!("CARGO_WORKSPACE_DIR")).join("demos/index.json");
     let listed = index::read(&fs::read_to_string(path).unwrap()).unwrap();
-    let files = POINTS.iter().map(|(name, _)| {
+    let files = NAMES.iter().map(|name| {
         let lesson = read(name);
         LessonSummary {
             file: lesson.file.to_string(),
@@ -268,21 +353,24 @@ fn the_index_of_demonstrations_matches_their_files() {
 fn the_results_show_the_point_of_each_demonstration() {
     use Count::*;
     // The counts of messages that are not zero in the end.
-    let expected: [&[(Count, u64)]; 11] = [
+    let expected: [&[(Count, u64)]; NAMES.len()] = [
         &[(Published, 1), (Unanswered, 1), (StoredAnyway, 1)],
         &[(Published, 4), (Acknowledged, 4)],
         &[(Published, 6), (Acknowledged, 6)],
         &[(Published, 2), (Acknowledged, 2), (StoredTwice, 1)],
         &[(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1)],
         &[(Published, 7), (Acknowledged, 7), (Lost, 3)],
-        &[(Published, 2), (Acknowledged, 1), (Unanswered, 1)],
+        &[(Published, 3), (Acknowledged, 2), (Unanswered, 1)],
         &[(Published, 8), (Acknowledged, 7), (Rejected, 1), (RemovedUnread, 1)],
         &[(Published, 6), (Acknowledged, 2), (Rejected, 4)],
         &[(Published, 1), (Acknowledged, 1), (DeliveredAgain, 1), (GivenUp, 1)],
         &[(Published, 4), (Acknowledged, 4), (Undone, 1), (DeliveredAgain, 1)],
+        &[(Published, 5), (Acknowledged, 5), (RemovedUnread, 2)],
+        &[(Published, 2), (Acknowledged, 2), (DeliveredAgain, 1), (DoneTwice, 1)],
+        &[(Published, 5), (Acknowledged, 4), (Unanswered, 1), (StoredAnyway, 1)],
     ];
     let mut wrong = Vec::new();
-    for ((name, _), expected) in POINTS.into_iter().zip(expected) {
+    for (name, expected) in NAMES.into_iter().zip(expected) {
         let mut play = Autoplay::new(&read(name)).unwrap();
         while play.advance(&mut |_| {}) {}
         let results = play.history().cursor().results();

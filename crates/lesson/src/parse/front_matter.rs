@@ -55,12 +55,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         if entry.value.is_empty() {
             return Err(Diagnostic::new(entry.line, format!("{key} needs a value on its line")));
         }
-        // As in YAML, a text may stand in quotes.
-        let quoted = entry.value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
-        Ok(quoted
-            .filter(|text| !text.is_empty() && !text.contains('"'))
-            .unwrap_or(entry.value)
-            .to_owned())
+        Ok(unquoted(entry.value).to_owned())
     };
     let number = |key: &str| {
         let text = text(key)?;
@@ -340,4 +335,13 @@ fn add_consoles(topology: &mut Topology) {
             topology.clients.push(ClientSpec::new(&name, &cluster.name, Role::Console));
         }
     }
+}
+
+/// Returns a value of the front matter without the quotes in which, as in YAML, it may stand.
+pub fn unquoted(value: &str) -> &str {
+    let inside = |quote: char| {
+        let text = value.strip_prefix(quote)?.strip_suffix(quote)?;
+        (!text.is_empty() && !text.contains(quote)).then_some(text)
+    };
+    inside('"').or_else(|| inside('\'')).unwrap_or(value)
 }

@@ -13,6 +13,8 @@ mod steps;
 use crate::error::{Diagnostic, LessonError};
 use crate::model::Lesson;
 
+pub use front_matter::unquoted;
+
 /// A line and its number.
 pub(super) type Line<'a> = (u32, &'a str);
 

@@ -3,8 +3,9 @@
 use windtunnel_console::{self as console, Parsed};
 use windtunnel_engine::world::{Input, World};
 
+use crate::error::Diagnostic;
 use crate::model::{ActionKind, DEFAULT_TIMEOUT, Goal, ItemId, LessonAction, Part};
-use crate::script::{Script, ScriptError, Timeouts};
+use crate::script::{Script, ScriptError, Timeouts, error_of};
 
 use super::{LessonEvent, Playthrough};
 
@@ -38,8 +39,13 @@ impl Playthrough {
             let what = match script.poll(&mut self.session, world, &context) {
                 Ok(inputs) if inputs.is_empty() && script.is_over() => break,
                 Ok(inputs) => return Some(inputs),
-                // A lesson may show an error on purpose, and does not wait for the servers.
-                Err(ScriptError::CommandFailed(_) | ScriptError::NotReady) => continue,
+                // A lesson may show an error on purpose.
+                Err(ScriptError::CommandFailed(output)) => {
+                    self.command_errors.push(Diagnostic::new(script.line(), error_of(&output)));
+                    continue;
+                }
+                // A lesson does not wait for the servers.
+                Err(ScriptError::NotReady) => continue,
                 Err(ScriptError::Refused(why)) => why,
                 Err(ScriptError::NoAnswer(line)) => {
                     format!("{line:?} gets no answer within {DEFAULT_TIMEOUT}")

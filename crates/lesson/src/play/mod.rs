@@ -120,6 +120,8 @@ pub struct Playthrough {
     attempt: Option<Context>,
     /// The time until which the lesson waits for the replicas after a task; none once they have caught up.
     replicates_until: Option<Time>,
+    /// The errors with which its commands have ended. They may be intended.
+    command_errors: Vec<Diagnostic>,
 }
 
 impl Playthrough {
@@ -140,6 +142,7 @@ impl Playthrough {
             viewed: Vec::new(),
             attempt: None,
             replicates_until: None,
+            command_errors: Vec::new(),
         };
         play.record(world, LessonEvent::Entered(0));
         play
@@ -172,6 +175,11 @@ impl Playthrough {
             LessonEvent::Failed { line, what, .. } => Some((*line, what.as_str())),
             _ => None,
         })
+    }
+
+    /// Returns the error of the last command above a line of the file that has ended with one.
+    pub(crate) fn command_error_before(&self, line: u32) -> Option<&Diagnostic> {
+        self.command_errors.iter().rfind(|error| error.line < line)
     }
 
     /// Records that the learner looked at something. Poll the lesson afterwards, as after any action.

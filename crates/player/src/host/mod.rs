@@ -12,7 +12,7 @@ use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::{page, third_party};
 
-use super::player::command::{LessonCommand, PlayerCommand};
+use super::player::command::{Direction, LessonCommand, PlayerCommand};
 use super::player::{Player, Source};
 
 pub use reporter::Reporter;
@@ -30,6 +30,10 @@ pub enum Request {
         /// The step, from 1.
         step: Option<usize>,
     },
+    /// Does what Page down does in a talk, or else reports [`Report::End`].
+    Next,
+    /// Does what Page up does in a talk, or else reports [`Report::End`].
+    Previous,
     /// Replaces the content of the embed.
     Open {
         /// The content to show.
@@ -95,6 +99,11 @@ pub enum Report {
         lesson: String,
         /// The learner's score.
         score: Score,
+    },
+    /// A key of the remote control found no further step, so the host may go to another slide.
+    End {
+        /// The key.
+        direction: Direction,
     },
     /// The state, for [`Request::SetState`].
     State {

@@ -48,7 +48,7 @@ impl Drafts {
 /// Returns the title in a text, even if the text has errors.
 pub fn title(text: &str) -> &str {
     let title = text.lines().find_map(|line| line.strip_prefix("title:")).map(str::trim);
-    title.filter(|title| !title.is_empty()).unwrap_or("My lesson")
+    title.filter(|title| !title.is_empty()).map_or("My lesson", windtunnel_lesson::unquoted)
 }
 
 /// Returns the name of the file for a text, made from its title.

@@ -73,6 +73,8 @@ pub enum PlayerCommand {
     NextPart,
     /// Goes back to the end of the part before.
     PreviousPart,
+    /// Goes to the next or the previous slide of a talk, which are finer than its parts.
+    Talk(Direction),
     /// Runs to the end of the client operation under way.
     StepOver,
     /// Runs until no client operation is open.
@@ -193,8 +195,25 @@ impl PlayerCommand {
 
     /// Returns whether the command goes to the next or previous step or part.
     pub(crate) const fn is_step(&self) -> bool {
-        matches!(self, Self::StepForward | Self::StepBack | Self::NextPart | Self::PreviousPart)
+        matches!(
+            self,
+            Self::StepForward
+                | Self::StepBack
+                | Self::NextPart
+                | Self::PreviousPart
+                | Self::Talk(_)
+        )
     }
+}
+
+/// One of the two keys of a remote control.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Direction {
+    /// Page down.
+    Next,
+    /// Page up.
+    Previous,
 }
 
 /// A command about a user's program. Code runs only because of one of these, so each must come from a press

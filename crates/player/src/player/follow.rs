@@ -94,7 +94,10 @@ impl Player {
                 self.runner.then("play the journey", Self::play_followed);
             }
             // These are meant for the present, not for the past of the message.
-            PlayerCommand::Lesson(_) | PlayerCommand::Undo | PlayerCommand::SwitchBranch(_) => {
+            PlayerCommand::Lesson(_)
+            | PlayerCommand::Talk(_)
+            | PlayerCommand::Undo
+            | PlayerCommand::SwitchBranch(_) => {
                 self.stop_following();
                 self.runner.then("execute", |player| player.execute(command));
             }

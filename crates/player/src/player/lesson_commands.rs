@@ -26,6 +26,9 @@ impl Player {
         if !self.playback.lesson.is_active() {
             return;
         }
+        if command != LessonCommand::Return {
+            self.slide = 0;
+        }
         // Every lesson command runs on the lesson's branch, so end any test and return there first.
         let has_passed = self.playback.lesson.end_test();
         self.return_to_lesson();

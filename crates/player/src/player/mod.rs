@@ -40,6 +40,7 @@ mod runner;
 mod seek;
 mod session;
 mod summary;
+mod talk;
 mod terminal;
 mod timeline;
 mod timeline_scale;
@@ -98,6 +99,8 @@ pub struct Player {
     files: Vec<Content>,
     /// The screen time for which the player has waited for a worker's reply, in milliseconds.
     worker_wait_ms: f64,
+    /// The index of the slide that a talk shows where the lesson waits. Beyond the last, it shows the last.
+    slide: usize,
 }
 
 impl Player {
@@ -121,6 +124,7 @@ impl Player {
             dismissed_notice: None,
             files: Vec::new(),
             worker_wait_ms: 0.0,
+            slide: 0,
         }
     }
 
@@ -210,6 +214,7 @@ impl Player {
             PlayerCommand::StepBack => self.step_back(),
             PlayerCommand::NextPart => self.next_part(),
             PlayerCommand::PreviousPart => self.previous_part(),
+            PlayerCommand::Talk(direction) => self.move_talk(direction),
             PlayerCommand::HopForward => self.hop_forward(),
             PlayerCommand::HopBack => self.hop_back(),
             PlayerCommand::StepOver => self.step_over(),
@@ -315,6 +320,7 @@ impl Player {
             Some(frozen) => frozen,
             None => self.picture(self.runner.is_playing()),
         };
+        model.slide = model.lesson.as_deref().and_then(|lesson| self.shown_slide(lesson));
         model.notice.clone_from(&self.notice);
         model.playback.busy = self.progress();
         self.show_worker(&mut model);

@@ -204,6 +204,9 @@ pub(crate) async fn open(
         }
         Source::Lesson(lesson, start) => Box::pin(opener.open_lesson(lesson, start)).await?,
     };
+    if is_users_own {
+        opened.player.show_last_slide();
+    }
     opened.is_whole = !status.is_stopped.get();
     if status.is_too_large.get() {
         let why = OpenError::TooLarge;

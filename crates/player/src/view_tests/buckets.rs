@@ -103,7 +103,7 @@ fn an_update_that_lost_is_marked_until_the_key_changes() {
         .iter()
         .any(|cell| cell.rect.grow(4.0).contains(&Rect::new(at.x, at.y, 0.0, 0.0)));
     assert!(!hidden, "the cross hides no number");
-    assert!(stage.stream_rows[0].a11y.contains("admin too late"), "{}", stage.stream_rows[0].a11y);
+    assert!(stage.stream_rows[0].a11y.contains("admin rejected"), "{}", stage.stream_rows[0].a11y);
     publish(&mut player, "$KV.config.db.host", &[(expected, "3")], "fresh");
     assert_eq!(losses(&player), []);
 }

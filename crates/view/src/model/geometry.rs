@@ -268,6 +268,9 @@ pub struct LayoutHints {
     pub diagram_height: f64,
     /// Width of the timeline in the playback bar.
     pub timeline_width: f64,
+    /// True if an audience must be able to read the stage: it is drawn large first, and then with as many
+    /// details as fit. Its size is that in a window of 1280 by 720.
+    pub is_talk: bool,
 }
 
 impl Default for LayoutHints {
@@ -278,6 +281,7 @@ impl Default for LayoutHints {
             diagram_width: 792.0,
             diagram_height: 224.0,
             timeline_width: 362.0,
+            is_talk: false,
         }
     }
 }

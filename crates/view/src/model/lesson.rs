@@ -88,6 +88,38 @@ impl LessonView {
         asked.into_iter().chain(words.filter_map(|words| words.entity.clone())).collect()
     }
 
+    /// Returns what a talk shows, one after the other, while the lesson waits: the answer to the question
+    /// that was just settled, the last paragraph, and then the open question or task, or the takeaway.
+    pub fn slides(&self) -> Vec<Slide> {
+        let is_open = self.open_task().is_some();
+        let past = &self.items[..self.items.len() - usize::from(is_open)];
+        let is_prose = |item: &LessonItem| matches!(item, LessonItem::Prose(_));
+        let is_stop = |item: &LessonItem| matches!(item, LessonItem::Ask(_) | LessonItem::Goal(_));
+        let since_stop = past.iter().rposition(is_stop).map_or(0, |last| last + 1);
+        // A task between a question and its answer belongs to the question.
+        let before_stop = past[..since_stop].iter().enumerate().rev();
+        let answered = before_stop
+            .take_while(|(_, item)| !is_prose(item))
+            .find(|(_, item)| matches!(item, LessonItem::Ask(ask) if ask.verdict.is_some()));
+        let paragraph = past.iter().rposition(is_prose).filter(|last| *last >= since_stop);
+        let items = [answered.map(|(n, _)| n), paragraph, is_open.then_some(past.len())];
+        let mut slides: Vec<Slide> = items.into_iter().flatten().map(Slide::Item).collect();
+        if slides.is_empty() {
+            slides.push(Slide::Heading);
+        }
+        if self.next == NextStep::End && !self.takeaway.is_empty() {
+            slides.push(Slide::Takeaway);
+        }
+        slides
+    }
+
+    /// Returns the index of the question whose outcome is being played.
+    pub fn unanswered_question(&self) -> Option<usize> {
+        self.items
+            .iter()
+            .rposition(|item| matches!(item, LessonItem::Ask(ask) if ask.verdict.is_none()))
+    }
+
     /// Returns the things that the step's paragraphs name, those of the last one first.
     pub fn text_entities(&self) -> Vec<Entity> {
         let words = self.items.iter().rev().flat_map(|item| match item {
@@ -96,6 +128,17 @@ impl LessonView {
         });
         words.flatten().filter_map(|words| words.entity.clone()).collect()
     }
+}
+
+/// The one thing that a talk shows below the stage.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Slide {
+    /// The paragraph, question or task with this index in [`LessonView::items`].
+    Item(usize),
+    /// The heading of a step that has no text.
+    Heading,
+    /// The lesson's takeaway.
+    Takeaway,
 }
 
 /// The panels a step needs beside text and stage.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use windtunnel_engine::client::app_config::{KvAppData, Publisher, Source};
+use windtunnel_engine::client::app_config::{Job, KvAppData, Publisher, Source};
 use windtunnel_engine::client::{Activity, App, Behaviour, Call, Client, Task};
 use windtunnel_engine::kernel::Time;
 
@@ -31,10 +31,17 @@ pub(crate) fn short_description(client: &Client, room: usize) -> Option<String> 
             {
                 settings_summary(values, room)
             }
+            // "Follower" is a role of a server.
+            _ if is_elector(client) => "does not lead".to_owned(),
             _ => what.to_string(),
         },
         _ => return words(client),
     })
+}
+
+fn is_elector(client: &Client) -> bool {
+    let behaviour = client.app().map(|app| &**app.behaviour());
+    matches!(behaviour, Some(Behaviour::Kv(app)) if app.job == Job::Elector)
 }
 
 /// Returns the settings that an app has read, each by the last word of its key. The longest values are

@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::forecast::{ConsumerName, EffectKind, Forecast, Unfinished};
 use windtunnel_engine::world::results::HistoryPoint;
-use windtunnel_engine::world::{StreamName, StreamView, World};
+use windtunnel_engine::world::{ClusterId, StreamName, StreamView, World};
 
 use super::promotion::Promoted;
 use super::stream_content::{get, last_seq};
@@ -95,6 +95,7 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
         let due = match work.deadline() {
             Some(at) if is_left_to_user(world, &work) => Due::Later(at),
             Some(at) => Due::at(at, now),
+            None if lacks_links(world, &work) => Due::Blocked,
             None => {
                 let forecast = forecast.get_or_insert_with(|| Forecast::new(world));
                 ready!(forecast.end_of(&work, now)).map_or(Due::Blocked, |at| Due::at(at, now))
@@ -122,6 +123,26 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
     // What ends soon stays in the order of the engine, which has the apps first.
     all.sort_by_key(|it| if it.due.is_soon() { Due::Soon(None) } else { it.due });
     Poll::Ready(all)
+}
+
+/// Returns whether work cannot succeed, because its servers are cut off. The forecast would still find an end,
+/// since the work is no longer listed once a leader has stepped down, or silent routes have timed out.
+fn lacks_links(world: &World, work: &Unfinished) -> bool {
+    let linked_servers = |server: ProcId, cluster: ClusterId| {
+        let is_linked =
+            |other: &ProcId| world.sim().link(server, *other).is_none_or(|it| !it.is_faulty());
+        world.processes_of(cluster).filter(is_linked).count()
+    };
+    match work {
+        Unfinished::Replica { server, .. } => world.cluster_of(*server).is_some_and(|cluster| {
+            !world.is_in_super_cluster(cluster) && linked_servers(*server, cluster) == 1
+        }),
+        Unfinished::MetaElection(cluster) if !world.is_in_super_cluster(*cluster) => {
+            let servers = || world.processes_of(*cluster);
+            servers().count() > 1 && servers().all(|server| linked_servers(server, *cluster) == 1)
+        }
+        _ => false,
+    }
 }
 
 /// Returns whether work belongs to the steady traffic of applications that run by themselves.

@@ -232,6 +232,7 @@ impl ViewState {
             journey: self.journey(timeline),
             following: following.unwrap_or(Following::Unavailable),
             lesson,
+            slide: None,
             playground: self.playground(playback),
             controls: self.controls(playback),
             sliders: self.sliders(timeline, &stage),

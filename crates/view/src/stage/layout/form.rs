@@ -81,6 +81,9 @@ const LOW: Form = Form {
 };
 const LOWEST: Form = Form { cell_lines: 1, max_key_rows: 5, link: 28.0, row_gap: 1.0, ..LOW };
 
+/// The form with the least that a talk must show. A talk whose world is too large for it has smaller text.
+pub(super) const SMALLEST_IN_TALK: Form = Form { cards: CardSize::TwoLines, ..LOW };
+
 /// The forms in which every stream shows its messages.
 pub(super) const DETAILED: [Form; 11] = [
     ROOMY,
@@ -88,7 +91,7 @@ pub(super) const DETAILED: [Form; 11] = [
     SMALL_CARDS,
     COMPACT,
     Form { cards: CardSize::Low, max_key_rows: 8, ..COMPACT },
-    Form { cards: CardSize::TwoLines, ..LOW },
+    SMALLEST_IN_TALK,
     LOW,
     Form { cards: CardSize::TwoLines, max_key_rows: 9, ..LOW },
     Form { max_key_rows: 5, ..LOW },

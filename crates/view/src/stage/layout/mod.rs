@@ -5,7 +5,7 @@
 //! replica of a stream.
 //!
 //! The stage takes the most detailed form in which everything fits, and draws it as large as it fits.
-//! If none does, the picture grows beyond the stage.
+//! If none does, the picture grows beyond the stage. In a talk, the size of the text comes before details.
 
 mod app_column;
 mod cards;
@@ -24,7 +24,7 @@ mod unfolded;
 use windtunnel_engine::world::ClusterId;
 
 use crate::model::{LayoutHints, Point, Rect};
-use form::{DETAILED, Form, Stretch, WITH_COLLAPSED_STREAMS};
+use form::{CardSize, DETAILED, Form, SMALLEST_IN_TALK, Stretch, WITH_COLLAPSED_STREAMS};
 use regions::Regions;
 
 pub use cards::CardGroup;
@@ -47,6 +47,9 @@ const REGION_PADDING: f64 = 16.0;
 const FOLD_BUTTON_SIZE: f64 = 24.0;
 /// The maximum factor by which the stage is enlarged.
 const MAX_SCALE: f64 = 1.72;
+/// The factor at which the smallest text of a talk has 18 px, and 14 px if there are several regions.
+const TALK_SCALE: f64 = 1.64;
+const TALK_SCALE_OF_REGIONS: f64 = 1.28;
 /// The height that an enlarged picture keeps, in its own units, if the user is free to add things.
 const MIN_FREE_HEIGHT: f64 = 430.0;
 /// The number of cells up to which a stream counts as short.
@@ -115,18 +118,17 @@ impl Layout {
 
     /// Computes the layout.
     pub fn new(slots: &Slots, hints: LayoutHints) -> Self {
-        let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
         let clusters = slots.clusters.as_slice();
         let layout_with = |is_folded_by_default: bool| {
             let mut folded: Vec<bool> = clusters
                 .iter()
                 .map(|cluster| cluster.folded.unwrap_or(is_folded_by_default))
                 .collect();
-            let layout = Self::best(slots, &folded, stage);
+            let layout = Self::best(slots, &folded, hints);
             if layout.fits() || !fold_all_but_one(slots, &mut folded) {
                 return layout;
             }
-            Self::best(slots, &folded, stage)
+            Self::best(slots, &folded, hints)
         };
         // In both, a region that the user has folded or unfolded stays so.
         let all_folded = || layout_with(true);
@@ -143,22 +145,33 @@ impl Layout {
 
     /// Returns the layout in the most detailed form that fits, at the largest scale that fits. If no form
     /// fits, the one with the least height is used.
-    fn best(slots: &Slots, folded: &[bool], stage: Rect) -> Self {
+    fn best(slots: &Slots, folded: &[bool], hints: LayoutHints) -> Self {
         let clusters = &slots.clusters;
-        let rows = regions::rows(slots, folded, stage.w);
+        let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
+        let tiers = if hints.is_talk { slots.tiers_in_talk() } else { slots.tiers() };
+        let talk_scale = if clusters.len() > 1 { TALK_SCALE_OF_REGIONS } else { TALK_SCALE };
+        let wanted_scale = if hints.is_talk { talk_scale } else { 1.0 };
+        let rows = regions::rows(clusters, tiers, folded, stage.w / wanted_scale);
         let window = |scale: f64| Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
         let excess = |form: &Form, scale: f64, stretch: Stretch| {
             let regions = Regions::new(clusters, folded, &rows, window(scale), form);
             regions.height(stretch) - window(scale).h
         };
+        let fits_talk = |scale: &f64| {
+            window(*scale).w >= SMALL_STAGE_WIDTH
+                && excess(&SMALLEST_IN_TALK, *scale, Stretch::default()) <= 0.0
+        };
+        let min_scale = scales(wanted_scale, 1.0).find(fits_talk).unwrap_or(1.0);
         let has_many_streams = clusters.iter().map(|cluster| cluster.streams.len()).sum::<usize>()
             > MAX_UNCOLLAPSED_STREAMS;
         let with_lines: &[Form] = if has_many_streams { &WITH_COLLAPSED_STREAMS } else { &[] };
-        let forms = DETAILED.iter().chain(with_lines);
+        // In a talk, a card keeps the line that says what has happened to its app.
+        let is_allowed = |form: &&Form| min_scale <= 1.0 || form.cards != CardSize::Low;
+        let forms = DETAILED.iter().chain(with_lines).filter(is_allowed);
         let mut form = &DETAILED[0];
         let mut min_excess = f64::INFINITY;
         for candidate in forms {
-            let excess = excess(candidate, 1.0, Stretch::default());
+            let excess = excess(candidate, min_scale, Stretch::default());
             if excess < min_excess {
                 (form, min_excess) = (candidate, excess);
             }
@@ -169,9 +182,8 @@ impl Layout {
         let max_per_row = rows.iter().map(Vec::len).max().unwrap_or(1);
         let largest = largest_scale(slots, folded, max_per_row, stage);
         let kept = if slots.is_guided { KEPT_STRETCH } else { Stretch::default() };
-        let scales = std::iter::successors(Some(largest), |scale| Some(scale - SCALE_STEP));
-        let mut scales = scales.take_while(|scale| *scale > 1.0);
-        let window = window(scales.find(|scale| excess(form, *scale, kept) <= 0.0).unwrap_or(1.0));
+        let scale = scales(largest, min_scale).find(|scale| excess(form, *scale, kept) <= 0.0);
+        let window = window(scale.unwrap_or(min_scale));
         Self::around(Regions::new(clusters, folded, &rows, window, form).place(), window)
     }
 
@@ -191,6 +203,12 @@ impl Layout {
     fn fits(&self) -> bool {
         self.window.contains(&self.bounds)
     }
+}
+
+/// Returns ever smaller scales from `largest` on, as long as they are above `floor`.
+fn scales(largest: f64, floor: f64) -> impl Iterator<Item = f64> {
+    let all = std::iter::successors(Some(largest), |scale| Some(scale - SCALE_STEP));
+    all.take_while(move |scale| *scale > floor)
 }
 
 /// Folds all unfolded regions but the one that the user has unfolded last, or that is the topic, or the

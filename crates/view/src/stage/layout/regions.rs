@@ -7,7 +7,7 @@ use windtunnel_engine::world::ClusterId;
 
 use super::folded::Folded;
 use super::form::{Form, Stretch};
-use super::slots::{ClusterSlots, Slots};
+use super::slots::ClusterSlots;
 use super::{ClusterLayout, NARROW_PAD, Rect, SMALL_STAGE_WIDTH, VERTICAL_MARGIN, unfolded};
 
 /// The minimum width of a panel.
@@ -31,10 +31,14 @@ const PAD: f64 = 26.0;
 const SMALL_PAD: f64 = 18.0;
 
 /// Returns the regions of each row. Those of one rank take several rows if they do not fit side by side.
-pub(super) fn rows(slots: &Slots, is_folded: &[bool], width: f64) -> Vec<Vec<ClusterId>> {
-    let clusters = &slots.clusters;
+pub(super) fn rows(
+    clusters: &[ClusterSlots],
+    tiers: Vec<Vec<ClusterId>>,
+    is_folded: &[bool],
+    width: f64,
+) -> Vec<Vec<ClusterId>> {
     let mut rows = Vec::new();
-    for tier in slots.tiers() {
+    for tier in tiers {
         let gap = gap(clusters, &tier);
         let room = width - 2.0 * pad(clusters.len(), width);
         let min_width = if tier.len() == 2 { MIN_PAIRED_PANEL_WIDTH } else { MIN_PANEL_WIDTH };

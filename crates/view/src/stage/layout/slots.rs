@@ -393,6 +393,17 @@ impl Slots {
         tiers.into_values().collect()
     }
 
+    /// Returns the regions of each rank in a talk. Its stage is wide and low, so regions that all have
+    /// streams and copy nothing stand side by side.
+    pub(super) fn tiers_in_talk(&self) -> Vec<Vec<ClusterId>> {
+        let is_independent = |cluster: &ClusterSlots| {
+            !cluster.streams.is_empty()
+                && cluster.streams.iter().all(|stream| !stream.needs.has_remote_origin)
+        };
+        let tiers = self.tiers();
+        if self.clusters.iter().all(is_independent) { vec![tiers.concat()] } else { tiers }
+    }
+
     /// Keeps only the slots of these streams and apps, because another branch of history may never have had
     /// the others. The remaining slots keep their order.
     pub(crate) fn retain(

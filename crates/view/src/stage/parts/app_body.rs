@@ -49,7 +49,9 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
         }
         Some(Holding::Object(transfer)) => add_transfer(cx, transfer, card),
         _ if card.activity.is_some() => {
-            add_summary(card.received.map(|count| format!("got {}", grouped(count))), card);
+            let texts =
+                |count| ["received", "got"].map(|verb| format!("{verb} {}", grouped(count)));
+            add_summary(card.received.into_iter().flat_map(texts), card);
         }
         _ => {}
     }
@@ -135,18 +137,33 @@ fn add_tasks(
         during,
         text: None,
     });
+    let finished = client.and_then(Client::app).map_or(0, |app| app.counters().finished);
     if rect.h <= TWO_LINE_CARD_HEIGHT {
-        // A card without a body shows its first few tasks beside its name.
+        // A card without a body shows its first few tasks beside its name, and those that it did below them.
         let free = card.name.rect().right() + CHIP_GAP..rect.right() - CHIP_GAP;
-        let row = Rect::new(free.start, card.name.at.y - 13.0, free.end - free.start, 17.0);
+        let row = Rect::new(free.start, card.name.at.y - 14.0, free.end - free.start, 16.0);
         add_chips(cx, place, tasks, row, card);
         let unused = card.chips.last().map_or(0.0, |last| free.end - last.rect.right());
         card.chips = card.chips.iter().map(|it| it.moved(Point::new(unused, 0.0))).collect();
+        if let Some(mut activity) = card.activity.take() {
+            let text = match client.and_then(Client::activity) {
+                Some(Activity::Idle) => Some("idle"),
+                Some(Activity::Crashed { tasks }) if !tasks.is_empty() => {
+                    Some("crashed before its ack")
+                }
+                _ => None,
+            };
+            let room = rect.right() - PAD - activity.at.x;
+            if let Some(text) = text.filter(|text| activity.style.width(text) <= room) {
+                text.clone_into(&mut activity.text);
+            }
+            add_finished_tasks(cx, finished, &activity, card);
+            card.activity = Some(activity);
+        }
         card.timer = timer;
         return;
     }
-    let finished = client.and_then(Client::app).map_or(0, |app| app.counters().finished);
-    add_finished_tasks(cx, finished, card);
+    add_finished_tasks(cx, finished, &card.name.clone(), card);
     add_chips(
         cx,
         place,

@@ -16,7 +16,7 @@ const PAD: f64 = 10.0;
 /// The space between two things in that line.
 const GAP: f64 = 4.0;
 /// The height of the chip of a finished task.
-const CHIP_HEIGHT: f64 = 17.0;
+const CHIP_HEIGHT: f64 = 16.0;
 
 /// Adds the number of an app's publishes that were rejected or got no answer: beside its name, or else in
 /// place of its activity, and to its description.
@@ -70,9 +70,14 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     }
 }
 
-/// Adds the latest tasks that a worker did beside its name, after the word "did". If none fits, their number
-/// takes the place. `finished` is the number of its acks.
-pub(super) fn add_finished_tasks(cx: StageContext<'_>, finished: u64, card: &mut AppPill) {
+/// Adds the latest tasks that a worker did, after the word "did", at the right of the label `beside`. If none
+/// fits, their number takes the place. `finished` is the number of its acks.
+pub(super) fn add_finished_tasks(
+    cx: StageContext<'_>,
+    finished: u64,
+    beside: &Label,
+    card: &mut AppPill,
+) {
     let world = cx.names.world();
     let is_done_twice =
         |task: &FinishedTask| world.harm_in(&task.stream).has(Count::DoneTwice, task.id.seq);
@@ -82,7 +87,7 @@ pub(super) fn add_finished_tasks(cx: StageContext<'_>, finished: u64, card: &mut
     let acked = tasks.iter().filter(|task| !task.has_crashed).count() as u64;
     let words = |text: String, right: f64| Label {
         text,
-        at: Point::new(right, card.name.at.y),
+        at: Point::new(right, beside.at.y),
         anchor: Anchor::End,
         style: TextStyle::Small,
         tone: Token::Muted,
@@ -103,11 +108,11 @@ pub(super) fn add_finished_tasks(cx: StageContext<'_>, finished: u64, card: &mut
             };
             (cx.tint(message).0, ChipLook::Pale)
         };
-        let at = Point::new(0.0, card.name.at.y - 4.0);
+        let at = Point::new(0.0, beside.at.y - 4.0);
         let chip = chip(at, &format!("#{}", task.id.seq), tone, look, CHIP_HEIGHT);
         chip.moved(Point::new(right - chip.rect.right(), 0.0))
     };
-    let name_end = card.name.rect().right() + GAP;
+    let name_end = beside.rect().right() + GAP;
     for shown in (0..=tasks.len()).rev() {
         let mut right = card.rect.right() - PAD;
         let mut chips: Vec<Chip> = Vec::new();

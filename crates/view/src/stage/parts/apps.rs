@@ -1,5 +1,6 @@
 //! Applications: cards with their name, their activity, their contents, and a button to publish.
 
+use windtunnel_engine::client::{Activity, Client};
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ClientSpec, ClusterId, StreamView};
@@ -9,6 +10,7 @@ use super::context::StageContext;
 use super::fault_mark::mark;
 use super::places::AppPlace;
 use super::{app_body, app_record, up_state};
+use crate::actions::faults;
 use crate::base::entity::Entity;
 use crate::base::format::count;
 use crate::base::palette::Token;
@@ -100,6 +102,10 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let entity = Entity::App(process);
     let leads = client.and_then(|client| client.app()?.kv_data()?.leads).is_some();
     let others = cx.layout.clusters[place.cluster].cards();
+    let has_crashed = matches!(client.and_then(Client::activity), Some(Activity::Crashed { .. }));
+    // The card's own line says so.
+    let is_fault_told =
+        has_crashed && !is_low && faults::words(cx.names, cx.faults, process).len() == 1;
     let name_y = if is_low { rect.h / 2.0 + 4.0 } else { 19.0 };
     let icon_y = rect.y + if has_body { 15.0 } else { rect.h / 2.0 };
     let mut pill = AppPill {
@@ -121,6 +127,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         connected_to: world.connected_to(process),
         button,
         mark: mark(cx.names, cx.faults, process, rect.w)
+            .filter(|_| !is_fault_told)
             .map(|text| fault_plate(rect, others, &text)),
         received: client.and_then(received),
         a11y: String::new(),

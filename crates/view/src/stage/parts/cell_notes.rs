@@ -34,7 +34,7 @@ pub(super) fn summary(cx: StageContext<'_>, owner: &StreamView<'_>) -> Option<St
 }
 
 /// Returns how a message relates to others: it had another sequence in its origin, or it was published
-/// more often than it is stored.
+/// more than once.
 pub(super) fn relation(
     cx: StageContext<'_>,
     owner: &StreamView<'_>,
@@ -57,10 +57,14 @@ pub(super) fn relation(
     }
     let key = StreamKey { jetstream: owner.jetstream, name: owner.name.clone() };
     let (_, tracked) = cx.names.world().tracked_at(&key, message.seq, message.at)?;
-    if tracked.tries < 2 || tracked.placements_in(owner).count() > 1 {
+    if tracked.tries < 2 {
         return None;
     }
-    // Without a deduplication, the other tries have not reached the stream.
-    let outcome = if tracked.is_deduplicated { ", stored once" } else { "" };
+    let first = tracked.placements_in(owner).map(|it| it.id.seq).min()?;
+    if first < message.seq {
+        return Some(format!("copy of #{first}"));
+    }
+    let is_stored_once = tracked.is_deduplicated && tracked.placements_in(owner).count() == 1;
+    let outcome = if is_stored_once { ", stored once" } else { "" };
     Some(format!("sent {}×{outcome}", tracked.tries))
 }

@@ -30,7 +30,7 @@ pub(super) struct CellWords {
     /// The payload, or its size.
     pub(super) detail: String,
     pub(super) note: Option<String>,
-    /// The harm of the message: "done twice". It takes the place of the note.
+    /// The harm of the message: "done twice". On a cell with one line, it takes the place of the note.
     pub(super) harm: Option<&'static str>,
     /// The minimum width of the cell in pixels, so that the revision below it fits.
     pub(super) min_width: f64,
@@ -63,30 +63,35 @@ impl CellWords {
 
     /// Returns the texts for a cell of this height, each with the index of its line.
     fn arranged(&self, height: f64) -> impl Iterator<Item = (Role, &str, usize)> + Clone {
-        let is_bare = self.title.is_empty() && self.detail.is_empty();
-        let [title, detail, note] = match (height / LINE_HEIGHT) as usize {
-            ..=1 => [0, 0, 0],
-            2 if self.detail.is_empty() && self.note.is_none() && self.harm.is_none() => [1, 1, 1],
-            2 => [0, 1, 1],
-            _ if self.title.is_empty() && self.harm.is_none() => [1, 1, usize::from(is_bare)],
-            _ => [1, 2, usize::from(is_bare)],
+        let lines = (height / LINE_HEIGHT) as usize;
+        let has_title = !self.title.is_empty();
+        let is_bare = !has_title && self.detail.is_empty();
+        let harm = self.harm.unwrap_or_default();
+        let note =
+            self.note.as_deref().filter(|_| harm.is_empty() || lines > 1).unwrap_or_default();
+        let (title_line, detail_line) = match lines {
+            ..=1 => (0, 0),
+            2 if self.detail.is_empty() && note.is_empty() && harm.is_empty() => (1, 1),
+            2 => (0, 1),
+            _ if !has_title && harm.is_empty() => (1, 1),
+            _ => (1, 2),
         };
-        let (role, remark) = match self.harm {
-            Some(harm) => (Role::Harm, harm),
-            None => (Role::Note, self.note.as_deref().unwrap_or_default()),
-        };
+        let first_remark_line = if lines > 2 { usize::from(is_bare) } else { detail_line };
         // Without a subject, the harm has that line.
-        let note = if role == Role::Harm && self.title.is_empty() { title } else { note };
-        let mut words = [
-            (Role::Number, self.number.as_str(), 0),
-            (Role::Title, &self.title, title),
-            (Role::Detail, &self.detail, detail),
-            (role, remark, note),
-        ];
+        let harm_line = if has_title { first_remark_line } else { title_line };
+        let note_line = match harm_line {
+            _ if harm.is_empty() => first_remark_line,
+            0 => detail_line,
+            _ => 0,
+        };
         // Harm comes right after the number, so that it is the last to be left out.
-        if role == Role::Harm {
-            words[1..].rotate_right(1);
-        }
+        let words = [
+            (Role::Number, self.number.as_str(), 0),
+            (Role::Harm, harm, harm_line),
+            (Role::Title, &self.title, title_line),
+            (Role::Detail, &self.detail, detail_line),
+            (Role::Note, note, note_line),
+        ];
         words.into_iter().filter(|(_, text, _)| !text.is_empty())
     }
 
@@ -117,6 +122,7 @@ impl CellWords {
             let label = |tone: Token| Label { text, at, anchor: Anchor::Start, style, tone };
             match role {
                 Role::Number => cell.label = label(cell.label.tone),
+                Role::Note if self.harm.is_some() => cell.content.push(label(Token::Muted)),
                 Role::Note => cell.note = Some(label(Token::Muted)),
                 Role::Harm => cell.note = Some(label(Token::Fault)),
                 Role::Title => cell.content.push(label(Token::Muted)),

@@ -165,7 +165,7 @@ fn removed_harm(
     let cell_width = |seq| {
         let has_room_for_relation = false;
         let words = family.iter().filter_map(|it| it.words(seq, has_room_for_relation));
-        words.map(|words| words.width(height)).fold(ROOMY_CELL_WIDTH, f64::max)
+        words.map(|words| words.width(height)).fold(ROOMY_CELL_WIDTH.min(rect.w / 4.0), f64::max)
     };
     cell_ranges::removed_harm(
         family,

@@ -83,6 +83,15 @@ pub(super) fn add_note(
     };
     let words = region_status(cx, cluster).words;
     let at = Point::new(panel.name.rect().right() + 10.0, panel.name.at.y);
+    if panel.health == Health::Dark {
+        let plate = region_down_plate("is down");
+        let plate = plate.moved(Point::new(at.x + plate.rect.w / 2.0 - 4.0, at.y - 4.0));
+        if placer.is_free(&plate.rect) {
+            placer.take(plate.rect);
+            panel.warning = Some(plate);
+            return;
+        }
+    }
     let style = TextStyle::Small;
     let note = Label { text: words.join(" · "), at, anchor: Anchor::Start, style, tone };
     let below_name = Label { at: Point::new(panel.name.at.x, at.y + 14.0), ..note.clone() };

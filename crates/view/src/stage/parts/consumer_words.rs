@@ -144,7 +144,7 @@ pub(super) fn progress(
     if has_acks {
         words.extend(info.config.filters().map(|filter| format!("takes {filter}")));
     }
-    if info.num_waiting > 0 {
+    if info.num_waiting > 0 && !cx.is_talk {
         words.push(format!("{} waiting", count(info.num_waiting, "pull")));
     }
     words

@@ -56,6 +56,8 @@ pub(super) struct StreamPlace<'a> {
 pub(super) struct StageContext<'a> {
     pub(super) names: Names<'a>,
     pub(super) layout: &'a Layout,
+    /// True in a talk, which leaves out the details that an audience does not need.
+    pub(super) is_talk: bool,
     /// The selected thing, and what is related to it.
     pub(super) selected: &'a Related,
     /// The thing under the pointer, and what is related to it.

@@ -39,6 +39,11 @@ impl Usage {
         Self { fraction: (used as f64 / max as f64).min(1.0), texts }
     }
 
+    /// Returns whether the limit is reached.
+    pub(super) fn is_full(&self) -> bool {
+        self.fraction >= 1.0
+    }
+
     /// Returns the usage in its long form: "3 of 5 messages".
     pub(super) fn long_text(&self) -> &str {
         &self.texts[0]

@@ -128,7 +128,7 @@ impl KeyColumns {
             places.into_iter().map(|(it, rect)| revision(cx, owner, key, it, rect, tint)).collect();
         if !too_late.is_empty() {
             let names: Vec<String> = too_late.iter().map(|app| cx.names.name(*app)).collect();
-            let words = format!("{} too late", names.join(", "));
+            let words = format!("{} rejected", names.join(", "));
             drawn.a11y.push_str(&format!(", {words}"));
             let after_value =
                 drawn.words.last().map_or(self.value, |value| value.rect().right())..self.expiry;

@@ -88,6 +88,9 @@ pub fn build(
     attention: Attention<'_>,
 ) -> Stage {
     slots.fit(world.topology());
+    // A solid message would draw the eyes of an audience away from what has gone wrong.
+    let attention =
+        if hints.is_talk { Attention { in_caption: &[], ..attention } } else { attention };
     let names = Names::new(world);
     let streams = world.streams();
     let flows = Flow::among(world, &streams);
@@ -108,6 +111,7 @@ pub fn build(
     let cx = StageContext {
         names,
         layout: &layout,
+        is_talk: hints.is_talk,
         selected: &selected,
         hovered: &hovered,
         attention,

@@ -299,10 +299,17 @@ impl<'a> Sequences<'a> {
                     None => words.note = self.redelivery_note(seq).or_else(relation),
                 }
                 words.note = self.damage_note(seq).or(words.note);
+                if cx.is_talk && self.contents.is_none() && !message.payload.is_empty() {
+                    words.title.clear();
+                }
                 words
             }
             Content::InLog(message) if self.replica.is_some() => {
-                self.without_sequence("only in its log".to_owned(), message)
+                let reaches_it = |it: &&Replica<'_>| stream_content::last_seq_with_log(it) >= seq;
+                let is_alone = owner.replicas.iter().filter(reaches_it).count() < 2
+                    || !rivals(owner).is_empty();
+                let heading = if is_alone { "only in its log" } else { "in its log" };
+                self.without_sequence(heading.to_owned(), message)
             }
             Content::WithRival(server, message) => {
                 let server = cx.names.world().short_name(server);
@@ -352,6 +359,7 @@ impl<'a> Sequences<'a> {
     pub(super) fn trouble_words(&self, seq: u64) -> Option<CellWords> {
         let harm = self.harm_at(seq).map(Count::state);
         let note = self.damage_note(seq).or_else(|| self.redelivery_note(seq));
+        let note = note.filter(|_| harm.is_none());
         (harm.is_some() || note.is_some()).then(|| CellWords {
             harm,
             note,

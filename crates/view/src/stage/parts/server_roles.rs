@@ -64,6 +64,10 @@ pub(super) fn add(
         let tone = if is_cut_off { Token::Fault } else { Token::Muted };
         details.push(Detail { text: reach.join(", "), tone });
     }
+    let has_led = replica.and_then(|it| it.raft).is_some_and(|it| it.role() == Role::Leader);
+    if hex.state == UpState::Down && has_led {
+        details.push(Detail { text: "was the leader".to_owned(), tone: Token::Muted });
+    }
     let faults = words_besides_state(cx.names, cx.faults, server);
     details.extend(faults.iter().map(|text| Detail { text: text.clone(), tone: Token::Fault }));
     if let Some(Entity::Consumer { cluster, stream, name }) = selection

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use windtunnel_engine::nats::api::{Retention, Storage, StreamConfig};
+use windtunnel_engine::nats::api::{Discard, Retention, Storage, StreamConfig};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 
@@ -46,15 +46,16 @@ pub(super) fn add(
     let Some(config) = stream.config() else { return };
     let style = TextStyle::Small;
     let widest = free.iter().map(|room| room.end - room.start).fold(0.0, f64::max);
-    let usage =
-        Usage::from_stream(stream).map(
-            |Usage { texts: [long, short], .. }| {
-                if style.width(&long) <= widest { long } else { short }
-            },
-        );
+    let usage = Usage::from_stream(stream);
+    let is_full = usage.as_ref().is_some_and(Usage::is_full);
+    let at_limit = is_full.then(|| discard_words(config).to_owned());
+    let usage = usage.map(|Usage { texts: [long, short], .. }| {
+        let with_policy = at_limit.as_ref().map_or(0.0, |it| style.width(&format!(" · {it}")));
+        if style.width(&long) + with_policy <= widest { long } else { short }
+    });
     let words = match BucketKind::from_config(config) {
         Some(kind) if stream_row.card.is_some() => bucket_words(kind, config, usage, stream_row),
-        _ => usage.into_iter().chain(stream_words(config)).collect(),
+        _ => usage.into_iter().chain(at_limit).chain(stream_words(config, cx.is_talk)).collect(),
     };
     // The words stay in one piece: after the name if they fit there, and otherwise in the widest gap.
     let whole = style.width(&words.join(" · "));
@@ -106,8 +107,17 @@ fn badge(texts: Vec<String>, tone: Token, frame_top: f64, free: &mut [Range<f64>
     })
 }
 
-/// Describes a stream, the most important first: "work queue", "3 replicas", "tasks.>".
-fn stream_words(config: &StreamConfig) -> Vec<String> {
+/// Returns what a full stream does with a new message.
+const fn discard_words(config: &StreamConfig) -> &'static str {
+    match config.discard {
+        Discard::Old => "discards old",
+        Discard::New => "discards new",
+    }
+}
+
+/// Describes a stream, the most important first: "work queue", "tasks.>", "3 replicas". A talk shows no
+/// subjects.
+fn stream_words(config: &StreamConfig, is_talk: bool) -> Vec<String> {
     let mut words = Vec::new();
     match (&config.mirror, config.sources.len()) {
         (Some(_), _) => words.push("mirror, read-only".to_owned()),
@@ -119,7 +129,7 @@ fn stream_words(config: &StreamConfig) -> Vec<String> {
         Retention::Interest => words.push("interest".to_owned()),
         Retention::WorkQueue => words.push("work queue".to_owned()),
     }
-    if !config.subjects.is_empty() {
+    if !config.subjects.is_empty() && !is_talk {
         words.push(config.subjects.join(", "));
     }
     words.push(replicas(config));

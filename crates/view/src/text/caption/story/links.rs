@@ -84,6 +84,19 @@ fn affected_links(cx: &Context<'_>) -> usize {
     links.count()
 }
 
+/// Returns the process at which all links end that change in this step, if there is one.
+fn common_end(cx: &Context<'_>, peer: ProcId) -> Option<ProcId> {
+    let is_end_of_all = |end: &ProcId| {
+        cx.step.events().all(|event| match event.kind {
+            EventKind::LinkCut { peer }
+            | EventKind::LinkHealed { peer }
+            | EventKind::LinkBlocked { peer } => [event.place, peer].contains(end),
+            _ => true,
+        })
+    };
+    [cx.event.place, peer].into_iter().find(is_end_of_all)
+}
+
 fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
     let here = cx.cluster();
     let there = cx.names().world().cluster_of(peer).unwrap_or(ClusterId::FIRST);
@@ -92,19 +105,11 @@ fn links<'a>(cx: &Context<'a>, peer: ProcId) -> Links<'a> {
     if world.gateway_between(cx.event.place, peer).is_some() && cx.alike().len() == pairs {
         return Links::Gateway(Word::Cluster(here), Word::Cluster(there));
     }
-    let is_end_of_all = |end: &ProcId| {
-        cx.step.events().all(|event| match event.kind {
-            EventKind::LinkCut { peer } | EventKind::LinkHealed { peer } => {
-                [event.place, peer].contains(end)
-            }
-            _ => true,
-        })
-    };
     let count = affected_links(cx);
     if count == 1 {
         return Links::One(Word::Me, Word::Who(peer));
     }
-    match [cx.event.place, peer].into_iter().find(is_end_of_all) {
+    match common_end(cx, peer) {
         // The only server of a cluster stands for that cluster.
         Some(end) if here == there || count != pairs || world.server(end).is_none() => {
             Links::Of(Word::Spelled(count as u64), Word::Who(end))
@@ -125,6 +130,14 @@ fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
     let count = affected_links(cx) / if is_both_ways { 2 } else { 1 };
     if is_both_ways && count > 1 && matches!(from, Word::Me) {
         let count = Word::Spelled(count as u64);
+        if let Some(end) = common_end(cx, peer) {
+            return tell!(
+                Topic::LinkBlocked,
+                "Nothing gets through {} links of {}, and neither side notices",
+                count,
+                Word::Who(end)
+            );
+        }
         return tell!(
             Topic::LinkBlocked,
             "Nothing gets through {} links, and neither side notices",

@@ -1,0 +1,119 @@
+// Talks on the slides of a deck, with only the two keys of a remote control: in the real reveal.js, and in a
+// deck that speaks the protocol itself. Both are examples of docs/embedding.md.
+
+import { symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { coursePage, example, folderWith, frameOf } from "./support/course.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { DIST } from "./support/host.mjs";
+import { rest } from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
+
+const REVEAL = fileURLToPath(new URL("../../node_modules/reveal.js", import.meta.url));
+
+test.use({ viewport: { width: 1280, height: 720 } });
+
+/** Serves a deck from one folder, with Windtunnel and reveal.js beside it. Any other request is an error. */
+async function openDeck(page, serve, html, files) {
+  const folder = folderWith({ "index.html": html, "favicon.ico": "", ...files });
+  symlinkSync(resolve(DIST), join(folder, "windtunnel"), "junction");
+  symlinkSync(REVEAL, join(folder, "reveal.js"), "junction");
+  await page.goto((await serve({ dist: folder, prefix: "/", cors: false })).url);
+}
+
+/** Returns what the audience sees: the heading of an ordinary slide, or else the slide of the talk. */
+async function seen(page) {
+  const section = page.locator(".slides > section.present");
+  if ((await section.locator("iframe").count()) === 0) return section.innerText();
+  const frame = await (await section.locator("iframe").elementHandle()).contentFrame();
+  if (await frame.locator("[data-testid=playback][data-busy]").count()) return "";
+  return frame.getByTestId("slide").evaluate((it) => (it.closest("[hidden]") ? "" : it.textContent));
+}
+
+/** Presses a key until a slide with this text is shown. Returns all that was seen, the first included. */
+async function walk(page, key, last) {
+  const screens = [await seen(page)];
+  while (screens.at(-1) !== last) {
+    await page.keyboard.press(key);
+    let screen;
+    await expect(async () => {
+      screen = await seen(page);
+      expect([screens.at(-1), ""]).not.toContain(screen);
+    }).toPass({ intervals: [50] });
+    screens.push(screen);
+    expect(screens.length).toBeLessThan(20);
+  }
+  return screens;
+}
+
+test("a remote control leads into two talks in reveal.js, through them, and out again", async ({
+  page,
+  serve,
+}) => {
+  await openDeck(page, serve, example("reveal"), { "my-failure.md": example("small-lesson") });
+  const talks = [await frameOf(page, 0), await frameOf(page, 1)];
+  // They load while the first slide is shown.
+  for (const talk of talks) await started(talk);
+
+  const forwards = await walk(page, "PageDown", "Questions?");
+  expect(forwards).toEqual(
+    [
+      "When messages go missing",
+      "The billing workers are switched off",
+      /Which are billed\?(?!.*✓)/,
+      /Which are billed\?.*✓/,
+      "never billed",
+      "Make room for your longest outage",
+      /How many servers store it\?(?!.*✓)/,
+      /How many servers store it\?.*✓/,
+      "NATS dropped the order",
+      "Questions?",
+    ].map((text) => (text instanceof RegExp ? expect.stringMatching(text) : expect.stringContaining(text))),
+  );
+  await expect(talks[1].getByText("Third-party"), "the deck has supplied it").toHaveCount(0);
+  expect((await walk(page, "PageUp", forwards[0])).reverse()).toEqual(forwards);
+
+  await test.step("after a click into the talk, the keys still lead out of it", async () => {
+    await walk(page, "PageDown", forwards[4]);
+    await talks[0].locator("h1").click();
+    expect(await walk(page, "PageDown", "Questions?")).toEqual(forwards.slice(4));
+    expect(await page.evaluate(() => document.fullscreenElement)).toBeNull();
+  });
+
+  await test.step("a talk begins anew from the slide before it, and after a reload", async () => {
+    await page.keyboard.press("Home");
+    await page.keyboard.press("PageDown");
+    await expect.poll(() => seen(page)).toBe(forwards[1]);
+    await walk(page, "PageDown", forwards[3]);
+    await page.reload();
+    await started(await frameOf(page));
+    await expect.poll(() => seen(page)).toBe(forwards[1]);
+    expect(await walk(page, "PageDown", forwards[2])).toEqual(forwards.slice(1, 3));
+  });
+});
+
+test("a page that scrolls keeps its keys", async ({ page, serve }) => {
+  const html = `<script src="windtunnel/embed.js"></script>
+    <wind-tunnel demo="workers-away" present></wind-tunnel><p style="height: 2000px">Text</p>`;
+  await openDeck(page, serve, coursePage(html));
+  await page.keyboard.press("PageDown");
+  await page.waitForFunction(() => scrollY > 0);
+});
+
+test("another deck sends the two keys as messages, and hears of both ends", async ({ page, serve }) => {
+  await openDeck(page, serve, coursePage(example("deck", "windtunnel/")));
+  const talk = await frameOf(page);
+  await started(talk);
+  await page.keyboard.press("PageUp");
+  await expect(page.getByRole("status")).toHaveText("Go to the previous slide");
+  for (let press = 0; press < 4; press += 1) {
+    const before = await talk.getByTestId("slide").textContent();
+    await page.keyboard.press("PageDown");
+    await expect(talk.getByTestId("slide")).not.toHaveText(before);
+    await rest(talk);
+  }
+  await expect(page.getByRole("status")).toHaveText("Go to the previous slide");
+  await page.keyboard.press("PageDown");
+  await expect(page.getByRole("status")).toHaveText("Go to the next slide");
+});
