@@ -96,9 +96,11 @@ fn two_clusters_stand_apart_and_are_joined_by_the_links_in_use() {
         let model = player.view_model();
         let stage = &model.stage;
         let leafs: Vec<_> = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).collect();
-        assert_eq!(leafs.len(), 3, "each server of the leaf has one");
+        assert_eq!(leafs.len(), 1, "one line stands for the connections of all servers");
         assert!(leafs.iter().all(|link| link.connected));
-        assert_eq!(stage.links.iter().filter(|l| l.kind == LinkKind::Route).count(), 6);
+        let unfolded = stage.clusters.iter().filter(|cluster| !cluster.fold.folded).count();
+        assert!(unfolded > 0);
+        assert_eq!(stage.links.iter().filter(|l| l.kind == LinkKind::Route).count(), 3 * unfolded);
         let world = player.world();
         let [a, b] = leafs[0].ends;
         for entity in [Entity::link(a, b), Entity::Server(a), Entity::Server(b)] {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::Call;
 use windtunnel_engine::client::object::{Content, Op};
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::faults::CRASH;
+use windtunnel_engine::world::faults::{CRASH, POWER_CUT};
 use windtunnel_engine::world::{ClusterId, Growth, Input, World, scenes};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::model::{AppIcon, CellKind, LayoutHints, LinkKind, Point, Rect, Sign, Stage};
@@ -252,8 +252,16 @@ fn a_transform_is_named_however_low_the_stage_is() {
 
 #[test]
 fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
+    let mut worlds = Vec::new();
+    play("demos/power-cut.md", |world| worlds.push(world.clone()));
+    // The demonstration does not rest while the power is off.
+    let mut without_power = worlds[worlds.len() - 2].clone();
+    for server in ["us-east/n1", "us-east/n2", "us-east/n3"] {
+        without_power.try_apply_input(&POWER_CUT.at(server)).unwrap();
+    }
+    worlds.insert(worlds.len() - 1, without_power);
     let mut seen = Vec::new();
-    play("demos/power-cut.md", |world| {
+    for world in &worlds {
         let stage = drawn(world, SIZES[0]);
         let stream_row = &stage.stream_rows[0];
         let letters = stream_row.cells.iter().map(|cell| match cell.kind {
@@ -270,7 +278,7 @@ fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
         }
         let remark = stream_row.remark.as_ref().map_or("", |remark| &remark.text);
         seen.push(format!("{letters} {remark}"));
-    });
+    }
     seen.dedup();
     let lost = ["uuuuxxx ", "....xxx "];
     assert_eq!(seen, [[".... ", "....mmm 3 messages not yet on disk"], lost].concat());
@@ -302,7 +310,7 @@ fn servers_show_their_copies_until_the_message_is_stored() {
     play("demos/leader-dies-before-the-ack.md", |world| {
         let rows = unfolded(world, SIZES[0]).stream_rows.remove(0).replicas;
         let cells = rows.iter().flat_map(|row| &row.cells);
-        copies.push(cells.filter(|cell| cell.label.text == "only in its log").count());
+        copies.push(cells.filter(|cell| cell.label.text == "in its log").count());
     });
     copies.dedup();
     assert_eq!(copies[..2], [0, 3]);

@@ -18,7 +18,7 @@ const ACROSS_SERVERS: f64 = 70.0;
 const CLEARANCE: f64 = 10.0;
 
 /// How many times the area of a server counts.
-const SERVER_WEIGHT: usize = 4;
+const SERVER_WEIGHT: usize = 30;
 
 /// Returns the sliders of the link between two processes. If the link joins two clusters, the sliders change
 /// all links between these: if only one were bad, a leaf node would use another.

@@ -125,8 +125,8 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
     Poll::Ready(all)
 }
 
-/// Returns whether work cannot succeed, because its servers are cut off. The forecast would still find an end,
-/// since the work is no longer listed once a leader has stepped down, or silent routes have timed out.
+/// Returns whether work cannot succeed, because its servers are cut off. The forecast would still find an
+/// end, since the work is no longer listed once a leader has stepped down, or silent routes have timed out.
 fn lacks_links(world: &World, work: &Unfinished) -> bool {
     let linked_servers = |server: ProcId, cluster: ClusterId| {
         let is_linked =

@@ -11,6 +11,9 @@ use windtunnel_view::query::last_call::Answer;
 
 use super::*;
 
+/// The label of the button that ends all faults, in a playground whose faults are buttons.
+const REPAIR_BUTTON: &str = "Restart and reconnect";
+
 /// The number of things that a visitor does in one run.
 const ACTIONS: usize = 40;
 
@@ -197,8 +200,16 @@ impl Visitor {
                 self.use_control(index, Values::new());
             }
         }
+        if let Some(repair) = self.controls.all.iter().position(|it| it.label == REPAIR_BUTTON) {
+            self.use_control(repair, Values::new());
+        }
         self.player.dispatch(PlayerCommand::Play);
         self.pass(30_000);
+        // Only *Reset* brings back a stream whose disks were all wiped.
+        let has_wiped = self.log.iter().any(|pressed| pressed.starts_with("Wipe"));
+        if has_wiped && self.player.world().streams().is_empty() {
+            return;
+        }
         let first = self.controls.all.iter().position(|it| it.kind == ControlKind::Button).unwrap();
         self.use_control(first, Values::new());
         self.finish_presses();
