@@ -49,6 +49,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
         .extend(third_party.map(|subject| Choice { subject, title: "This lesson".to_owned() }));
     let unlisted = player.scene().filter(|own| scenes::LISTED.iter().all(|it| it.name != own.name));
     let lessons = LocalResource::new(catalog::lessons);
+    let challenges = LocalResource::new(catalog::challenges);
     let demos = LocalResource::new(catalog::demonstrations);
     let groups = Memo::new(move |_| {
         let scene = |scene: &scenes::Scene| Choice {
@@ -63,6 +64,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
             ("Here", current_choices.clone()),
             ("Playgrounds", playground::ALL.map(playground_choice).into()),
             ("Lessons", lesson_choices(lessons.get())),
+            ("Challenges", lesson_choices(challenges.get())),
             ("Scenes", scenes::LISTED.iter().chain(unlisted).map(scene).collect()),
             ("Demonstrations", lesson_choices(demos.get())),
         ]

@@ -16,6 +16,7 @@ export type Content =
   | { lesson: string }
   | { scene: string }
   | { demo: string }
+  | { challenge: string }
   | { playground: string }
   | { link: string }
   | { markdown: string; base?: string };
@@ -34,6 +35,12 @@ export type Request = Envelope &
     | { type: "setState"; state: string }
   );
 
+/** Of all tasks of a lesson, or of those with tests: how many were done without a look at the solution. */
+export interface Solved {
+  solved: number;
+  of: number;
+}
+
 /** A message from the frame. Steps count from 1. */
 export type Report = Envelope &
   /** The frame listens. It says so again, with `started`, when its engine runs. */
@@ -44,7 +51,13 @@ export type Report = Envelope &
     /** The learner has answered a question for the first time. */
     | { type: "answered"; lesson: string; step: number; correct: boolean }
     /** The learner is at the end. The score counts first answers, of all the lesson's questions. */
-    | { type: "completed"; lesson: string; score: { correct: number; of: number } }
+    | {
+        type: "completed";
+        lesson: string;
+        score: { correct: number; of: number };
+        tasks: Solved;
+        tested: Solved;
+      }
     /** A key has found no further step in the talk, so a deck should go to another slide. */
     | { type: "end"; direction: Direction }
     /** The height in pixels that suits the frame's width. */
@@ -63,7 +76,7 @@ export type WindTunnelEventMap = {
 /**
  * `<wind-tunnel lesson="a-worker-dies">`. Its attributes:
  *
- * - `lesson`, `scene`, `demo`, `playground`, `link` or `src` (a Markdown file of your own): what it shows.
+ * - `lesson`, `scene`, `demo`, `challenge`, `playground`, `link` or `src` (your own file): what it shows.
  * - `theme`: `light` or `dark`. Without it, the frame follows the page.
  * - `panels`: `none`, or some of `results,sequence,wire,console,program,legend`.
  * - `start="auto"` loads the engine at once.

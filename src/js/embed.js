@@ -15,6 +15,7 @@
     "lesson",
     "scene",
     "demo",
+    "challenge",
     "playground",
     "link",
     "src",
@@ -330,19 +331,22 @@
       this.#tick = document.createElement("div");
       this.#tick.setAttribute("role", "status");
       this.#root.append(this.#tick);
-      if (withStorage((storage) => storage.getItem(this.#tickKey()))) this.#showTick();
+      const kept = withStorage((storage) => storage.getItem(this.#tickKey()));
+      if (kept) this.#showTick(kept === "helped");
     }
 
-    #showTick() {
+    /** @param {boolean} wasHelped True if a task was skipped, or done with a look at its solution. */
+    #showTick(wasHelped) {
       if (!this.#tick) return;
-      this.#tick.textContent = "\u2713 Lesson completed";
-      withStorage((storage) => storage.setItem(this.#tickKey(), "yes"));
+      this.#tick.textContent = `\u2713 Lesson completed${wasHelped ? ", with help" : ""}`;
+      withStorage((storage) => storage.setItem(this.#tickKey(), wasHelped ? "helped" : "yes"));
     }
 
     /** Returns the key of the tick. A lesson has the same one on all pages of a site. */
     #tickKey() {
       const src = this.getAttribute("src");
-      const lesson = this.getAttribute("lesson") ?? this.getAttribute("link");
+      const lesson =
+        this.getAttribute("lesson") ?? this.getAttribute("challenge") ?? this.getAttribute("link");
       return `windtunnel.completed ${src === null ? lesson : new URL(src, document.baseURI)}`;
     }
 
@@ -373,9 +377,11 @@
     #address() {
       // A link is a whole address from Share, or only what follows its "s=".
       const link = this.getAttribute("link") ?? "";
-      const kind = ["lesson", "demo", "scene", "playground"].find((kind) => this.hasAttribute(kind));
+      const kind = ["lesson", "demo", "challenge", "scene", "playground"].find((kind) =>
+        this.hasAttribute(kind),
+      );
       const name = kind && encodeURIComponent(this.getAttribute(kind)?.replace(/\.md$/, "") ?? "");
-      const linked = /\b(lesson|demo|scene|playground)-[\w-]+\.html/.exec(link)?.[0];
+      const linked = /\b(lesson|demo|challenge|scene|playground)-[\w-]+\.html/.exec(link)?.[0];
       const page = kind ? `${kind}-${name}.html` : (linked ?? "embed.html");
       const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
       url.search = `embed=1&theme=${this.#theme}`;
@@ -389,7 +395,7 @@
     }
 
     #title() {
-      const name = ["lesson", "demo", "scene", "playground", "src"]
+      const name = ["lesson", "demo", "challenge", "scene", "playground", "src"]
         .map((kind) => this.getAttribute(kind))
         .find(Boolean);
       const words = name?.replace(/^.*\/|\.\w+$/g, "").replaceAll("-", " ");
@@ -448,7 +454,7 @@
       // If the engine cannot start, the frame keeps its picture and says why.
       const isRefused = message.type === "error" && message.id === "src" && this.#isRunning;
       if (isRefused) return this.#fail(message.message);
-      if (message.type === "completed") this.#showTick();
+      if (message.type === "completed") this.#showTick(message.tasks.solved < message.tasks.of);
       if (message.type === "ready") this.#isRunning = message.started;
       if (this.#isRunning && this.#isReady) this.#outbox = [];
       if (message.type === "ready" && !message.started) {

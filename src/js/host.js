@@ -39,7 +39,15 @@
     next: {},
     previous: {},
     open: {
-      fields: { lesson: text, scene: text, demo: text, playground: text, link: text, markdown: text },
+      fields: {
+        lesson: text,
+        scene: text,
+        demo: text,
+        challenge: text,
+        playground: text,
+        link: text,
+        markdown: text,
+      },
       inStill: announce,
     },
     theme: { fields: { theme } },

@@ -81,8 +81,13 @@ fn lesson_links(names: Vec<String>) -> impl IntoView {
 /// The controls of a lesson's step, while it has any, with the answer to the last call.
 #[component]
 pub(super) fn StepControls() -> impl IntoView {
-    let view = controls::current(expect_context::<PlayerHandle>());
-    let has_controls = Memo::new(move |_| view.read().is_some());
+    let player = expect_context::<PlayerHandle>();
+    let view = controls::current(player);
+    let has_controls = Memo::new(move |_| {
+        // A design has its controls in its task, which a talk does not show.
+        let is_design = player.model.read().lesson.as_ref().is_some_and(|it| it.design.is_some());
+        view.read().is_some() && (!is_design || player.presenting.get())
+    });
     view! {
         <Show when=move || has_controls.get()>
             <div class="step-controls bar"><ControlList shows_answer=true/></div>

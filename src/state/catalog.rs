@@ -37,10 +37,20 @@ pub(crate) async fn demonstrations() -> Result<Vec<LessonSummary>, String> {
     index::read(&fetch(&format!("{}index.json", index::DEMO_FOLDER)).await?)
 }
 
-/// Returns the lesson or demonstration after the one with this file.
+/// Returns all challenges, in their order.
+pub(crate) async fn challenges() -> Result<Vec<LessonSummary>, String> {
+    index::read(&fetch(&format!("{}index.json", index::CHALLENGE_FOLDER)).await?)
+}
+
+/// Returns the lesson, challenge or demonstration after the one with this file.
 pub(crate) async fn lesson_after(file: &str) -> Option<LessonSummary> {
-    let list =
-        if file.starts_with(index::DEMO_FOLDER) { demonstrations().await } else { lessons().await };
+    let list = if file.starts_with(index::DEMO_FOLDER) {
+        demonstrations().await
+    } else if file.starts_with(index::CHALLENGE_FOLDER) {
+        challenges().await
+    } else {
+        lessons().await
+    };
     list.ok()?.into_iter().skip_while(|entry| entry.file != file).nth(1)
 }
 

@@ -84,7 +84,7 @@ test("a consumer shows what it has delivered, and what comes again", async ({ pa
     await expect(page.locator(".countdown.overdue")).toBeVisible();
     await enter(page, "consumer next ORDERS reports --no-ack");
     await page.locator("#console-input").press("Escape");
-    await expect(page.locator(".cell", { hasText: "delivered 2×" })).toBeVisible();
+    await expect(page.locator(".cell", { hasText: "delivered 2×" }).first()).toBeVisible();
     await select(page, ".consumer [data-stop]", "reports");
     await expect(await tab(page, "Ack pending")).toHaveText(/1\s+orders\.new\s+2\s+/, AS_SHOWN);
   });

@@ -98,7 +98,7 @@ test("a stream gets through lost acknowledgements, a cut link and a frozen leade
     await select(page, '.server:has-text("n1") [data-stop]', "n1");
     await button(page, "Kill n1").click();
     await run(page);
-    await expect(cells(page), "it is stored all the same").toHaveCount(1);
+    await expect(page.locator(".replica .cell.live"), "the two others store it").toHaveCount(2);
     await select(page, '.app:has-text("checkout") [data-stop]', "checkout");
     await expect(await tab(page, "Operations")).toHaveText(/connection lost|timed out|retry/, AS_SHOWN);
   });
@@ -146,7 +146,7 @@ test("a stream gets through lost acknowledgements, a cut link and a frozen leade
     await select(page, '.server:has-text("n3") [data-stop]', "n3");
     await inspector(page).getByText("More faults").click();
     await button(page, "Make it win the next election").click();
-    await expect(page.locator('.server:has-text("n3") .wrong', { hasText: "will win" })).toBeVisible();
+    await expect(page.locator('.server:has-text("n3") text', { hasText: "will win" })).toBeVisible();
     await fault(page, "Kill leader n2 of ORDERS");
     await rest(page);
     await select(page, ".stream-row [data-stop]", "ORDERS");
@@ -176,7 +176,7 @@ test("a server's disk and clock are set by pointer, by keyboard and on a phone",
     await page.locator('.server:has-text("n2") .server__hex').click({ button: "right" });
     const menu = page.getByRole("menu", { name: "Actions for n2" });
     await menu.getByRole("menuitemradio", { name: "Disk write takes 50 ms" }).click();
-    await expect(page.locator('.server:has-text("n2") .wrong', { hasText: "disk 50 ms" })).toBeVisible();
+    await expect(page.locator('.server:has-text("n2") text', { hasText: "disk 50 ms" })).toBeVisible();
     await expect(menu).toHaveCount(0);
     const n2 = page.locator('.server:has-text("n2") [data-stop]');
     await expect(n2).toHaveAttribute("aria-label", /disk 50 ms/);
@@ -184,10 +184,10 @@ test("a server's disk and clock are set by pointer, by keyboard and on a phone",
     await select(page, '.server:has-text("n3") [data-stop]', "n3");
     await inspector(page).getByText("More faults").press("Enter");
     await button(page, "Clock is +1 h").press("Enter");
-    await expect(page.locator('.server:has-text("n3") .wrong', { hasText: "clock +1 h" })).toBeVisible();
+    await expect(page.locator('.server:has-text("n3") text', { hasText: "clock +1 h" })).toBeVisible();
     // At the console.
     await type(page, "fault power-cut us-east/n1");
-    await expect(page.locator(".server.down .wrong", { hasText: "down" })).toBeVisible();
+    await expect(page.locator(".server.down text", { hasText: "down" })).toBeVisible();
     await rest(page);
     await undo(page);
     await stepUntil(page, /the power fails/, 3);
@@ -218,7 +218,7 @@ test("a server's disk and clock are set by pointer, by keyboard and on a phone",
 
   await test.step("how slow a disk is and how wrong a clock, chosen by keyboard alone", async () => {
     await restart(page);
-    const wrong = page.locator('.server:has-text("n2") .wrong');
+    const wrong = page.locator('.server:has-text("n2") text', { hasText: /disk|clock/ });
     const dial = (name) => inspector(page).getByRole("group", { name, exact: true }).getByRole("button");
     const pressed = (name) => dial(name).and(page.locator('[aria-pressed="true"]'));
     const server = page.locator('.server:has-text("n2") [data-stop]');
@@ -290,7 +290,7 @@ test("a server's disk and clock are set by pointer, by keyboard and on a phone",
     await drawn(page);
     expect(await inside(items)).toBeTruthy();
     await items.last().click();
-    await expect(page.locator('.server:has-text("n2") .wrong', { hasText: "clock +1 h" })).toBeVisible();
+    await expect(page.locator('.server:has-text("n2") text', { hasText: "clock +1 h" })).toBeVisible();
   });
 });
 
@@ -332,15 +332,14 @@ test("a cluster is partitioned, and goes dark", async ({ page }) => {
     await page.mouse.up();
     await drawn(page);
     await expect(note).toBeVisible();
-    // Across the ways from n1 to both others.
-    const far = { x: (b.x + c.x) / 2, y: (b.y + c.y) / 2 };
-    const at = { x: a.x + (far.x - a.x) * 0.45, y: a.y + (far.y - a.y) * 0.45 };
-    const [dx, dy] = [-(far.y - a.y), far.x - a.x];
-    await page.mouse.move(at.x + dx * 0.4, at.y + dy * 0.4);
+    // Across the ways from n1 to both others, and a little downwards.
+    const at = { x: a.x, y: (a.y + b.y) / 2 };
+    const reach = (c.y - a.y) * 0.35;
+    await page.mouse.move(at.x + reach * 0.3, at.y - 2);
     await page.mouse.down();
     await page.mouse.move(at.x, at.y, { steps: 4 });
     await expect(page.locator(".stage__cut")).toBeVisible();
-    await page.mouse.move(at.x - dx * 0.4, at.y - dy * 0.4, { steps: 4 });
+    await page.mouse.move(at.x - reach, at.y + 2, { steps: 4 });
     await page.mouse.up();
     await expect(page.locator(".link.route.cut").nth(1)).toBeVisible();
     await expect(note).toHaveCount(0);

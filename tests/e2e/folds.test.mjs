@@ -85,5 +85,5 @@ test("one line joins two regions, until one steps from hop to hop", async ({ pag
   await expect(page.locator(".link.leaf")).toHaveCount(1);
   await hopForward(page);
   await expect.poll(() => expanded(page)).toEqual(["true", "true"]);
-  await expect(page.locator(".link.leaf"), "a line from each server of the leaf").toHaveCount(3);
+  await expect(page.locator(".link.leaf"), "also between unfolded regions").toHaveCount(1);
 });

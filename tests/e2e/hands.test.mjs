@@ -20,7 +20,8 @@ async function uncover(page) {
 /** Selects something on the stage by a click. */
 async function pick(page, name) {
   await uncover(page);
-  await onStage(page, name).click();
+  // The words on a consumer's bar may take the click, with the same effect.
+  await onStage(page, name).click({ force: /consumer/.test(name) });
   await drawn(page);
 }
 

@@ -249,7 +249,7 @@ test("the keyboard alone is enough", async ({ page }) => {
   await expect(page.getByTestId("inspector")).toBeVisible();
   await page.keyboard.press("m");
   await drawn(page);
-  await expect(page.locator(".insp__actions:focus-within")).toBeAttached();
+  await expect(page.locator(".inspector :is(.insp__actions, .offers):focus-within")).toBeAttached();
   await page.locator(".press__plate").first().focus();
   await appears(page, ".packet", () => page.keyboard.press("Enter"));
   await drawn(page);

@@ -81,12 +81,13 @@ test("a question is marked only after its event, and open again after Page up", 
   await page.setViewportSize({ width: 1280, height: 720 });
   await open(page, "demo-workers-away.html?present=1");
   await press(page, "PageDown");
-  const right = slide(page).getByRole("button", { name: /This is what happened/ });
-  await expect(slide(page).getByRole("button")).toHaveText([/^A/, /^B/, /^C/]);
+  const right = page.locator(".slide__choice.right");
+  await expect(page.locator(".slide__choice")).toHaveText([/^A/, /^B/, /^C/]);
   await expect(right).toHaveCount(0);
   expect(await accessibilityFindings(page)).toEqual([]);
   await press(page, "PageDown");
   await expect(right).toContainText("orders 3 to 5");
+  await expect(right).toHaveAccessibleName(/This is what happened/);
   await expect(page.locator(".harm-badge")).toContainText("2 removed unread");
   expect(await accessibilityFindings(page)).toEqual([]);
   await press(page, "PageUp");
@@ -142,7 +143,7 @@ for (const query of ["demo-worker-dies.html?present=1", "scene-one-order.html?pr
     await drawn(page);
     expect(await panel.isVisible(), "it closes after use").toBe(false);
     // A click on a thing shows what can be done with it.
-    await page.locator(".server:not(.down)").first().click();
+    await page.locator(".server:not(.down) .server__hex").first().click();
     const menu = page.getByRole("menu");
     await expect(menu.getByRole("menuitem", { name: /^Kill n/ })).toBeVisible();
     await drawn(page);

@@ -15,9 +15,13 @@ async function toTheEnd(page) {
   await expect(button(page, "Published: 0")).toBeVisible();
   await drawn(page);
   for (const count of ["Unanswered but stored: 1", "Stored twice: 1", "Published: 2", "Acknowledged: 2"]) {
-    await rest(page);
-    await page.keyboard.press("PageDown");
-    await expect(button(page, count)).toBeVisible();
+    // Questions and answers take presses of their own.
+    await expect(async () => {
+      await rest(page);
+      if (!(await button(page, count).isVisible())) await page.keyboard.press("PageDown");
+      await rest(page);
+      expect(await button(page, count).isVisible()).toBe(true);
+    }).toPass({ intervals: [0] });
   }
 }
 

@@ -12,15 +12,18 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Parser;
+use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::attempt::{self, Attempt};
-use windtunnel_lesson::{Diagnostic, Lesson, Playthrough, advice, check, prose, wrong_answers};
+use windtunnel_lesson::{
+    Diagnostic, Lesson, Playthrough, advice, check, design, prose, wrong_answers,
+};
 use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
 
 /// Works with Windtunnel's lessons without the page.
 #[derive(Parser)]
 #[command(name = "lesson")]
 enum Cli {
-    /// Play lessons to their end, and print the conditions that fail
+    /// Play lessons to their end and their designs through the tests, and print what fails
     Check {
         /// The lessons' Markdown files
         #[arg(required = true)]
@@ -63,6 +66,10 @@ fn check_file(file: &str, wrong_answers: bool) -> Result<()> {
     let mut played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
     let misses = attempt::tasks(&played.play).into_iter().flat_map(|task| task.check_misses());
     played.report.outcomes.extend(misses);
+    let progress = design::Progress::default();
+    played.report.outcomes.extend(block_on(async |meter| {
+        design::check(&played.play, design::MAX_COMBINATIONS, &progress, meter).await
+    }));
     played.report.outcomes.sort();
     let report = &played.report;
     println!("{}. {} ({} min)", lesson.order, lesson.title, lesson.minutes);

@@ -57,7 +57,7 @@ pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
 /// Returns the warnings about tasks that explain no miss.
 pub fn for_misses(lesson: &Lesson) -> Vec<Diagnostic> {
     let items = lesson.steps.iter().flat_map(|step| &step.items);
-    let tasks = items.filter(|item| item.part.exercise().is_none());
+    let tasks = items.filter(|item| item.part.tests().is_empty());
     let without_misses =
         tasks.filter(|item| matches!(&item.part, Part::Goal(goal) if goal.misses.is_empty()));
     let what = "this task explains no mistake; add miss: with the reason for the likeliest one";

@@ -1,15 +1,16 @@
 //! A learner's try at a task, played without a page: does it get a tick, is the text after the tick true, and
 //! what reason does a miss get?
 
-use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::kernel::{Span, Time, block_on};
 use windtunnel_engine::world::World;
 
 use super::autoplay::Autoplay;
 use super::budget::Budget;
 use super::check::Outcome;
 use super::compare::first_difference;
+use super::design;
 use super::model::{ActionKind, DEFAULT_TIMEOUT, Goal, ItemId, LessonAction, Miss, Part};
-use super::play::{LessonEvent, MissReason, Playthrough, PollResult, WaitReason};
+use super::play::{Judgement, LessonEvent, MissReason, Playthrough, PollResult, WaitReason};
 use super::prose::plain;
 
 /// The time for the effects of a command.
@@ -28,7 +29,7 @@ pub struct OpenTask<'a> {
     /// The world at that moment.
     pub world: &'a World,
     /// The lesson at that moment.
-    pub(super) play: Playthrough,
+    pub play: Playthrough,
     /// The lesson as its author played it to the end.
     author: &'a Playthrough,
 }
@@ -118,9 +119,19 @@ impl AttemptRun {
 }
 
 impl OpenTask<'_> {
-    /// Plays these actions as the learner's, and lets their effects happen.
+    /// Plays these actions as the learner's, and lets their effects happen. A design is then tested.
     pub fn attempt(&self, actions: &[LessonAction]) -> Attempt {
-        self.result(&self.play_out(actions))
+        let run = self.play_out(actions);
+        if self.goal.tests.is_empty() {
+            return self.result(&run);
+        }
+        let design = run.lesson.history().cursor();
+        match block_on(async |meter| design::first_failure(&self.play, design, meter).await) {
+            Some(Judgement { text, .. }) => {
+                Attempt::Missed(Some(MissReason { text, is_dead_end: false, line: None }))
+            }
+            None => Attempt::Done,
+        }
     }
 
     fn play_out(&self, actions: &[LessonAction]) -> AttemptRun {

@@ -62,6 +62,7 @@ impl Allowance {
         Self { part: "the lesson", work: Limits::LESSON_STEPS, reads: 30_000_000 };
     pub(super) const MISSES: Self =
         Self { part: "trying the misses", work: Limits::LESSON_MISSES, ..Self::LESSON };
+    pub(super) const TEST: Self = Self { part: "the test", ..Self::LESSON };
     pub(super) const PAUSE: Self =
         Self { part: "a pause after this step", work: Limits::LESSON_PAUSE, ..Self::START };
 }

@@ -10,7 +10,7 @@ use super::autoplay::Autoplay;
 use super::budget::Budget;
 use super::error::Diagnostic;
 use super::model::{ItemId, Lesson, Part};
-use super::play::{ExerciseRun, LessonEvent, LogEntry, Playthrough, PollResult, WaitReason};
+use super::play::{LessonEvent, LogEntry, Playthrough, PollResult, TestRun, WaitReason};
 use super::prose::{self, StyledText, Target};
 
 /// The time for which an idle learner is simulated; no goal may be reached in it.
@@ -283,7 +283,7 @@ impl IdleLearner {
 /// The test of a program without code. It needs no runtime, and must fail.
 #[derive(Debug)]
 struct IdleProgram {
-    run: ExerciseRun,
+    run: TestRun,
     world: World,
     /// The line of the exercise.
     line: u32,
@@ -296,7 +296,7 @@ impl IdleProgram {
         if let Err(why) = world.check(&add) {
             return Some(Err(why.to_string()));
         }
-        let run = ExerciseRun::new(play, world)?;
+        let run = TestRun::of_program(play, world)?;
         let mut world = world.clone();
         world.try_apply_input(&add).ok()?;
         Some(Ok(Self { run, world, line: line(play) }))

@@ -51,7 +51,7 @@ impl Part {
             Self::Do(actions) | Self::Goal(Goal { actions, .. }) => actions.as_slice(),
             _ => &[],
         };
-        let script = self.exercise().into_iter().flat_map(|exercise| &exercise.script);
+        let script = self.tests().iter().flat_map(|test| &test.script);
         direct.iter().chain(script).chain(self.misses().iter().flat_map(|miss| &miss.example))
     }
 
@@ -65,7 +65,7 @@ impl Part {
 
     /// Returns all its conditions: the awaited ones, and those of its misses and of its test.
     pub(super) fn all_conditions(&self) -> impl Iterator<Item = &Condition> {
-        let criteria = self.exercise().into_iter().flat_map(|exercise| &exercise.criteria);
+        let criteria = self.tests().iter().flat_map(|test| &test.criteria);
         let misses = self.misses().iter().flat_map(|miss| &miss.when);
         self.awaited().chain(misses).chain(criteria.map(|criterion| &criterion.when))
     }

@@ -123,19 +123,23 @@ fn kind(config: &StreamConfig) -> &'static str {
 
 /// The folder of the demonstrations. The names of their files begin with it.
 pub const DEMO_FOLDER: &str = "demos/";
+/// The folder of the challenges, likewise.
+pub const CHALLENGE_FOLDER: &str = "challenges/";
 
-/// Returns the path in the site of a lesson, a demonstration, a playground or a list of them.
+/// Returns the path in the site of a lesson, a demonstration, a challenge, a playground or a list of them.
 pub fn path(file: &str) -> String {
-    if file.starts_with(DEMO_FOLDER) || file.starts_with(crate::playground::FOLDER) {
+    let folders = [DEMO_FOLDER, CHALLENGE_FOLDER, crate::playground::FOLDER];
+    if folders.iter().any(|folder| file.starts_with(folder)) {
         file.to_owned()
     } else {
         format!("lessons/{file}")
     }
 }
 
-/// Returns whether a name can be a lesson's file, which must be in the lessons' folder, or a demonstration's.
+/// Returns whether a name can be a lesson's file, or that of a demonstration or a challenge.
 pub fn is_file_name(name: &str) -> bool {
-    let name = name.strip_prefix(DEMO_FOLDER).unwrap_or(name);
+    let name =
+        name.strip_prefix(DEMO_FOLDER).or(name.strip_prefix(CHALLENGE_FOLDER)).unwrap_or(name);
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
     name.strip_suffix(".md").is_some_and(|stem| !stem.is_empty() && stem.chars().all(is_allowed))
 }

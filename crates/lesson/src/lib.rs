@@ -4,7 +4,7 @@
 //! * [`Lesson::parse`]: from the file to data ([`model`], [`prose`], [`condition`]).
 //! * [`Playthrough`]: a lesson being played. Like a console session, it sends nothing by itself: the caller
 //!   asks it for inputs after every step, so that page and tests play alike.
-//! * [`ExerciseRun`]: the test of a program that a learner has repaired.
+//! * [`TestRun`]: the test of a program that a learner has repaired.
 //! * [`controls`]: fields, sliders and buttons as data; [`playground`]: files with these and no steps.
 //! * [`Press`]: one use of a control.
 //! * [`Autoplay`]: a lesson that plays itself.
@@ -31,6 +31,7 @@ pub mod check;
 mod compare;
 pub mod condition;
 pub mod controls;
+pub mod design;
 mod error;
 mod focus;
 pub mod glossary;
@@ -60,8 +61,8 @@ pub use error::{Diagnostic, LessonError};
 pub use model::{Item, ItemId, Lesson, Part, Step};
 pub use parse::unquoted;
 pub use play::{
-    EngineAnswer, ExerciseRun, ItemState, Judgement, LessonEvent, LogEntry, MissReason,
-    Playthrough, PollResult, PredictionState, WaitReason,
+    EngineAnswer, ItemState, Judgement, LessonEvent, LogEntry, MissReason, Playthrough, PollResult,
+    PredictionState, TestRun, WaitReason,
 };
 pub use press::{Press, PressError};
 pub use start::is_allowed_in_setup;

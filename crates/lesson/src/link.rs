@@ -89,12 +89,18 @@ pub struct LessonPosition {
     /// The position at which the session left the lesson, if it did.
     #[serde(default)]
     pub left: Option<u64>,
+    /// The positions at which the tasks with a design were done. Their tests leave no inputs.
+    #[serde(default)]
+    pub designs: Vec<u64>,
 }
 
 impl Serialize for LessonPosition {
     /// Serializes it as an array, which is shorter; the derived `Deserialize` reads that too.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self.left {
+            left if !self.designs.is_empty() => {
+                (&self.file, self.marks, left, &self.designs).serialize(serializer)
+            }
             Some(left) => (&self.file, self.marks, left).serialize(serializer),
             None => (&self.file, self.marks).serialize(serializer),
         }
@@ -433,7 +439,12 @@ mod tests {
     fn a_link_can_lead_into_a_lesson() {
         let link = link_of(&session());
         for left in [None, Some(1_234)] {
-            let place = LessonPosition { file: "work-queue.md".to_owned(), marks: 7, left };
+            let place = LessonPosition {
+                file: "work-queue.md".to_owned(),
+                marks: 7,
+                left,
+                designs: Vec::new(),
+            };
             let text = link.clone().in_lesson(Some(place.clone())).encode();
             assert_eq!(Link::decode(&text).unwrap().lesson, Some(place));
         }

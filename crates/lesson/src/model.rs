@@ -5,6 +5,7 @@ use std::sync::Arc;
 use windtunnel_console::Change;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{Input, Topology};
 use windtunnel_samples::Snippet;
 
@@ -102,6 +103,19 @@ impl Part {
     pub fn exercise(&self) -> Option<&Exercise> {
         if let Self::Goal(goal) = self { goal.exercise.as_deref() } else { None }
     }
+
+    /// Returns its tests, if it is a task that has any: those of a design, or the one of a program.
+    pub fn tests(&self) -> &[Test] {
+        let Self::Goal(goal) = self else { return &[] };
+        goal.exercise.as_ref().map_or(&goal.tests, |it| std::slice::from_ref(&it.test))
+    }
+}
+
+impl Goal {
+    /// Returns whether tests decide if it is reached, and not its conditions.
+    pub const fn is_tested(&self) -> bool {
+        self.exercise.is_some() || !self.tests.is_empty()
+    }
 }
 
 /// Conditions for which a lesson waits.
@@ -142,6 +156,16 @@ impl Lesson {
         self.steps.get(id.step)?.items.get(id.item)
     }
 
+    /// Returns the lesson's tasks in order, each with its place.
+    pub fn goals(&self) -> impl Iterator<Item = (ItemId, &Goal)> {
+        self.steps.iter().enumerate().flat_map(|(n, step)| {
+            step.items.iter().enumerate().filter_map(move |(place, item)| match &item.part {
+                Part::Goal(goal) => Some((ItemId { step: n, item: place }, goal)),
+                _ => None,
+            })
+        })
+    }
+
     /// Returns the lesson's predictions in order, each with its place.
     pub fn predictions(&self) -> impl Iterator<Item = (ItemId, &Prediction)> {
         self.steps.iter().enumerate().flat_map(|(n, step)| {
@@ -180,6 +204,9 @@ pub struct Goal {
     /// The code to repair, if that is the task. Then it has no conditions, actions or misses, ends its step,
     /// and leaves the lesson's world as it is.
     pub exercise: Option<Box<Exercise>>,
+    /// The tests of the learner's design, if that is the task. Then it has no conditions or misses, and ends
+    /// its step.
+    pub tests: Vec<Test>,
 }
 
 /// Code that the learner repairs, and its test.
@@ -195,22 +222,33 @@ pub struct Exercise {
     pub start: String,
     /// Code that passes the test.
     pub solution: String,
-    /// The actions that are carried out while the program runs.
+    /// The test, which begins together with the program.
+    pub test: Test,
+}
+
+/// A test of a program or of a design: what happens, and what must be true afterwards.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Test {
+    /// Its name for the learner; empty for the test of a program.
+    pub name: String,
+    /// The actions that are carried out, in order.
     pub script: Vec<LessonAction>,
-    /// The virtual time after which the world is judged.
+    /// The virtual time for which it runs.
     pub lasts: Span,
     /// The criteria, at least one; all must be met.
     pub criteria: Vec<Criterion>,
-    /// The sentence for a program that passes.
+    /// The sentence for a success; it may be empty.
     pub pass: Vec<Phrase>,
 }
 
-/// A condition that must hold at the end of a test.
+/// A condition that must hold in a test.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Criterion {
     /// The condition; it counts from the beginning of the test.
     pub when: Condition,
-    /// The sentence for a program that fails it; empty if the author gives none.
+    /// The time after the beginning at which it must hold; none for the end.
+    pub at: Option<Span>,
+    /// The sentence for a failure; empty if the author gives none.
     pub otherwise: Vec<Phrase>,
 }
 
@@ -221,6 +259,8 @@ pub enum Phrase {
     Words(StyledText),
     /// The engine's answer to a query.
     Value(Query),
+    /// The names of the messages that the test has added to a count of *Results*.
+    Messages(Count),
 }
 
 /// A way to miss a goal, with the reason that the learner is given.

@@ -1,6 +1,6 @@
 //! The names of the site's static pages. They all lie beside `index.html`, so relative URLs hold on each.
 
-use super::index::DEMO_FOLDER;
+use super::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
 use super::playground;
 
 /// The page for an embed of something that has no page of its own.
@@ -11,11 +11,15 @@ pub fn name(file: &str) -> &str {
     file.strip_suffix(".md").unwrap_or(file)
 }
 
-/// Returns the page of a published lesson, demonstration or playground, given its file with or without `.md`.
+/// Returns the page of a published lesson, demonstration, challenge or playground, given its file with or
+/// without `.md`.
 pub fn for_lesson(file: &str) -> String {
     let stem = name(file);
     if let Some(name) = stem.strip_prefix(playground::FOLDER) {
         return format!("playground-{name}.html");
+    }
+    if let Some(name) = stem.strip_prefix(CHALLENGE_FOLDER) {
+        return format!("challenge-{name}.html");
     }
     match stem.strip_prefix(DEMO_FOLDER) {
         Some(demo) => format!("demo-{demo}.html"),

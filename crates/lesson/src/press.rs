@@ -162,7 +162,14 @@ impl Placeholders<'_> {
             return String::new();
         };
         match control.state(self.world, self.context) {
-            ControlState::Value(value) => value,
+            // A setting without a limit has no value, and only the slider knows how commands write that.
+            ControlState::Value(value) => match &control.kind {
+                ControlKind::Slider(steps) if value.is_empty() => {
+                    let step = steps.position(&value).and_then(|at| steps.all().get(at));
+                    step.map_or(value, |step| step.value.clone())
+                }
+                _ => value,
+            },
             ControlState::Local | ControlState::Switch(_) => control.start.clone(),
         }
     }
@@ -178,8 +185,13 @@ impl Press {
     pub fn from_lines(lines: Vec<String>, final_inputs: Vec<Input>, world: &World) -> Self {
         let typed = |line| ActionKind::Type { line, is_background: false };
         let actions = (1..).zip(lines).map(|(line, text)| LessonAction { line, kind: typed(text) });
-        let script = Script::new(actions.collect(), TIMEOUTS);
-        Self { control: None, script, final_inputs, context: Context::now(world) }
+        Self { final_inputs, ..Self::from_actions(actions.collect(), world) }
+    }
+
+    /// Creates a press without a control that carries out actions, such as the solution of a task.
+    pub fn from_actions(actions: Vec<LessonAction>, world: &World) -> Self {
+        let script = Script::new(actions, TIMEOUTS);
+        Self { control: None, script, final_inputs: Vec::new(), context: Context::now(world) }
     }
 
     /// Starts the next command if it is due, and returns its inputs. The caller applies them and polls again,

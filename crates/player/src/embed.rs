@@ -1,7 +1,7 @@
 //! The HTML with which another page shows a lesson, a scene or a moment: an `<iframe>`, or the element
 //! `<wind-tunnel>`. `site` is always the address of the site's folder, with a slash at its end.
 
-use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::{page, third_party};
@@ -75,6 +75,9 @@ impl Subject {
                 let name = page::name(file);
                 if let Some(playground_name) = name.strip_prefix(playground::FOLDER) {
                     return ("playground", playground_name.to_owned());
+                }
+                if let Some(challenge) = name.strip_prefix(CHALLENGE_FOLDER) {
+                    return ("challenge", challenge.to_owned());
                 }
                 let demo = name.strip_prefix(DEMO_FOLDER).map(|demo| ("demo", demo.to_owned()));
                 demo.unwrap_or_else(|| ("lesson", name.to_owned()))
@@ -223,7 +226,12 @@ mod tests {
         let touched = Link::up_to(named, &inputs, 5);
         let address = Embed::new(Subject::default_for(&touched.encode()), "").address("");
         assert_eq!(address, format!("scene-one-order.html?embed=1#s={}", touched.encode()));
-        let place = LessonPosition { file: "work-queue.md".to_owned(), marks: 1, left: None };
+        let place = LessonPosition {
+            file: "work-queue.md".to_owned(),
+            marks: 1,
+            left: None,
+            designs: Vec::new(),
+        };
         let in_lesson = touched.in_lesson(Some(place)).encode();
         assert_eq!(Subject::default_for(&in_lesson), Subject::Lesson("work-queue.md".to_owned()));
         assert_eq!(Subject::from_share_link(&in_lesson).page(), "lesson-work-queue.html");

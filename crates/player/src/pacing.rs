@@ -18,6 +18,8 @@ const TICK_MS: f64 = 16.0;
 const WORDS_A_MINUTE: f64 = 200.0;
 /// The time to repair a program, in milliseconds.
 const REPAIR_MS: f64 = 120_000.0;
+/// The time to understand a test of a design, and to pass it, in milliseconds.
+const TEST_MS: f64 = 60_000.0;
 /// The time to think about a question or to work on a task, in milliseconds.
 const THINKING_MS: f64 = 10_000.0;
 /// The limit of commands; a lesson that needs more is in an endless loop.
@@ -127,6 +129,7 @@ fn reading_ms(lesson: &Lesson) -> f64 {
             Part::Goal(goal) => {
                 word_count += words(&plain(&goal.task));
                 thinking_ms += if goal.exercise.is_some() { REPAIR_MS } else { THINKING_MS };
+                thinking_ms += goal.tests.len() as f64 * TEST_MS;
             }
             Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {}
         }

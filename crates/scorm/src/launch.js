@@ -137,7 +137,10 @@ const HANDLERS = {
       save({ "cmi.suspend_data": state });
     }
   },
-  completed({ score: { correct, of } }) {
+  completed({ score: questions, tested }) {
+    // A task with tests counts as a question.
+    const correct = questions.correct + tested.solved;
+    const of = questions.of + tested.of;
     // A learner who has kept only the step arrives without the answers that earned the score.
     const earned = Number(read("cmi.core.score.raw")) || 0;
     const score = {

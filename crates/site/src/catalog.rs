@@ -1,4 +1,4 @@
-//! The lessons, demonstrations and playgrounds that are published with the site.
+//! The lessons, challenges, demonstrations and playgrounds that are published with the site.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow};
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::index::{self, DEMO_FOLDER, LessonSummary};
+use windtunnel_lesson::index::{self, CHALLENGE_FOLDER, DEMO_FOLDER, LessonSummary};
 use windtunnel_lesson::playground::{self, Published};
 
-/// The three lists, each in its order.
+/// The four lists, each in its order.
 pub(crate) struct Catalog {
     folder: PathBuf,
     pub(crate) lessons: Vec<LessonSummary>,
+    pub(crate) challenges: Vec<LessonSummary>,
     pub(crate) demonstrations: Vec<LessonSummary>,
     pub(crate) playgrounds: Vec<Arc<Lesson>>,
 }
@@ -24,11 +25,12 @@ impl Catalog {
             index::read(&text(folder, file)?).map_err(|why| anyhow!("{}: {why}", index::path(file)))
         };
         let lessons = list("index.json")?;
+        let challenges = list(&format!("{CHALLENGE_FOLDER}index.json"))?;
         let demonstrations = list(&format!("{DEMO_FOLDER}index.json"))?;
         let parse = |it: Published| Lesson::parse(it.file, it.text).map(Arc::new);
         let playgrounds = playground::ALL.into_iter().map(parse).collect::<Result<_, _>>();
         let playgrounds = playgrounds.map_err(|why| anyhow!("{why}"))?;
-        Ok(Self { folder: folder.to_owned(), lessons, demonstrations, playgrounds })
+        Ok(Self { folder: folder.to_owned(), lessons, challenges, demonstrations, playgrounds })
     }
 
     /// Reads a lesson or a demonstration.

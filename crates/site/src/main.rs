@@ -58,7 +58,7 @@ fn main() -> Result<()> {
 /// Returns all pages of the site.
 fn pages(catalog: &Catalog, url: Option<&str>, is_draft: bool) -> Result<Vec<Page>> {
     let mut pages = vec![start::page(catalog, url)?, still::neutral()];
-    for entry in catalog.lessons.iter().chain(&catalog.demonstrations) {
+    for entry in catalog.lessons.iter().chain(&catalog.challenges).chain(&catalog.demonstrations) {
         pages.push(still::lesson(&catalog.lesson(entry)?, is_draft)?);
     }
     for playground in &catalog.playgrounds {

@@ -42,10 +42,13 @@ pub(crate) fn page(catalog: &Catalog, url: Option<&str>) -> Result<Page> {
                     @for (topic, entries) in index::by_topic(&catalog.lessons) {
                         h3 .cards__about { (topic) }
                         ol .cards.path[topic == index::FIRST_TOPIC] {
-                            @for entry in entries { (lesson_card(entry)) }
+                            @for entry in entries { (lesson_card(entry, &entry.label())) }
                         }
                     }
                     div #clear-progress {}
+                }))
+                (section("challenges", "Challenges", "design it yourself, and test it under faults", &html! {
+                    ul .cards { @for entry in &catalog.challenges { (lesson_card(entry, &entry.title)) } }
                 }))
                 (section("scenes", "Scenes", "break things, step back, and try again", &html! {
                     ul .cards { @for scene in scenes::LISTED { (scene_card(scene)) } }
@@ -81,6 +84,7 @@ fn header() -> Markup {
             nav .start__nav aria-label="Main" {
                 a .btn.ghost href="#playgrounds" { "Playgrounds" }
                 a .btn.ghost href="#lessons" { "Lessons" }
+                a .btn.ghost href="#challenges" { "Challenges" }
                 a .btn.ghost href="#scenes" { "Scenes" }
                 a .btn.ghost href="#talks" { "Demonstrations" }
                 a .btn.ghost href="#embed" { "Embed" }
@@ -155,12 +159,12 @@ fn playground_card(playground: &Arc<Lesson>) -> Result<Markup> {
     })
 }
 
-fn lesson_card(entry: &LessonSummary) -> Markup {
+fn lesson_card(entry: &LessonSummary, title: &str) -> Markup {
     html! {
         li {
             a .card href=(page::for_lesson(&entry.file)) data-file=(entry.file) {
                 (stream_rows(entry))
-                b { (entry.label()) }
+                b { (title) }
                 span { (entry.summary) }
                 small { span .card__progress {} (entry.minutes) " min" }
             }

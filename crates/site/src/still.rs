@@ -7,7 +7,7 @@ use maud::{Markup, html};
 use windtunnel_console::{self as console, split_commands};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::scenes::Scene;
-use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
 use windtunnel_lesson::prose::{Block, StyledText, Target};
 use windtunnel_lesson::{Lesson, Part, check, page};
 use windtunnel_player::{LessonCommand, Player, PlayerCommand};
@@ -29,6 +29,8 @@ const MOMENTS_BACK: usize = 20;
 pub(crate) fn lesson(lesson: &Arc<Lesson>, is_draft: bool) -> Result<Page> {
     let start_label = if lesson.file.starts_with(DEMO_FOLDER) {
         "Start the demonstration"
+    } else if lesson.file.starts_with(CHALLENGE_FOLDER) {
+        "Start the challenge"
     } else {
         "Start the lesson"
     };
@@ -246,6 +248,7 @@ fn part(part: &Part) -> Markup {
             Part::Goal(goal) => {
                 p { strong { "Your turn: " } (words(&goal.task)) }
                 @if let Some(exercise) = &goal.exercise { figure { pre { (exercise.start) } } }
+                @if !goal.tests.is_empty() { ul { @for test in &goal.tests { li { (test.name) } } } }
             },
             Part::Do(_) | Part::Until(_) | Part::Check(_) | Part::Code(_) | Part::Controls(_) => {},
         }

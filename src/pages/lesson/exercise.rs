@@ -57,6 +57,7 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
         exercise.as_ref().is_some_and(|exercise| exercise.solution == drafts.draft.read().code)
     };
     let toggle_solution = move |_| {
+        player.dispatch(PlayerCommand::NoteHelp);
         let exercise = drafts.exercise.get();
         open(exercise.map(|it| if shows_solution() { it.start } else { it.solution }));
     };

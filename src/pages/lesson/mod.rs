@@ -1,10 +1,11 @@
 //! A lesson's parts of the page: a column of text with the buttons that lead through it, and its steps in
 //! the header.
 //!
-//! Reading order: `text` (with `parts`, `exercise`, `inline`, `code` and `reminder`), `navigation`,
-//! `steps`, `third_party`, `slide`.
+//! Reading order: `text` (with `parts`, `design`, `exercise`, `inline`, `code` and `reminder`),
+//! `navigation`, `steps`, `third_party`, `slide`.
 
 mod code;
+mod design;
 mod exercise;
 mod inline;
 mod navigation;

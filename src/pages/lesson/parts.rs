@@ -6,6 +6,7 @@ use windtunnel_view::model::lesson::{
     ActionText, AskView, ChoiceView, GoalView, LessonItem, Verdict,
 };
 
+use super::design::design;
 use super::exercise::exercise;
 use super::inline::{plain, words};
 use super::prose::block;
@@ -28,6 +29,7 @@ pub(super) fn draw(player: PlayerHandle, item: LessonItem, is_old: bool) -> AnyV
         LessonItem::Actions(actions) => lesson_actions(player, actions),
         LessonItem::Ask(question) => ask(player, question, is_old),
         LessonItem::Goal(task) if task.is_exercise => exercise(player, task),
+        LessonItem::Goal(task) if task.is_design => design(player, task),
         LessonItem::Goal(task) => goal(player, task),
     }
 }
@@ -160,12 +162,15 @@ fn choice_button(
 
 /// Draws a task. Its buttons are hidden while *Do it for me* runs (`is_being_done`).
 fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
-    let GoalView { task, hint, reached, is_being_done, .. } = goal_view;
+    let GoalView { task, hint, reached, is_being_done, was_helped, .. } = goal_view;
     if reached {
         return view! {
             <p class="settled" data-testid="goal" role="status">
                 <span class="tick" aria-hidden="true">"✓"</span>
-                <span><span class="unseen">"Done: "</span>{words(player, task)}</span>
+                <span>
+                    <span class:unseen=!was_helped lang="en">{if was_helped { "Done for you: " } else { "Done: " }}</span>
+                    {words(player, task)}
+                </span>
             </p>
         }
         .into_any();

@@ -6,6 +6,7 @@ use windtunnel_lesson::third_party::{Finding, Severity, Verdict};
 use windtunnel_player::lesson_editor;
 
 use super::drafts::DraftStore;
+use super::test_check::TestCheck;
 use crate::browser::dom::query;
 use crate::state::review::Reviewer;
 use crate::widgets::translation::{phrase, replaced};
@@ -79,6 +80,7 @@ pub(super) fn Findings(
                 <p role="status">{move || phrase(summary())}</p>{reviewer.view()}
             </div>
             <ul>{replaced(rows)}</ul>
+            <TestCheck verdict/>
         </section>
     }
     .into_any()

@@ -1,6 +1,7 @@
 //! Every published lesson is played to its end with all checks; broken copies of it fail.
 
 mod after;
+mod challenges;
 mod demonstrations;
 mod fair;
 mod learner;

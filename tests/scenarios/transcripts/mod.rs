@@ -3,6 +3,7 @@
 //!
 //! `SNAPSHOTS=overwrite cargo test --test scenarios transcripts` renews them.
 
+mod challenge;
 mod lesson;
 mod script;
 mod what_if;
@@ -41,12 +42,12 @@ fn assert_transcript(name: &str, text: String) {
     assert_data_eq!(text, Data::read_from(&transcript_path(name), None).raw());
 }
 
-fn check_lessons(folder: &str) {
+fn check_lessons(folder: &str, transcribe: fn(Lesson) -> String) {
     let names = names_in(folder, "md");
     for name in &names {
         let file = format!("{folder}/{name}.md");
         let lesson = Lesson::parse(&file, &fs::read_to_string(in_repository(&file)).unwrap());
-        assert_transcript(&format!("{folder}/{name}"), lesson::transcribe(lesson.unwrap()));
+        assert_transcript(&format!("{folder}/{name}"), transcribe(lesson.unwrap()));
     }
     let transcripts = names_in(&format!("tests/transcripts/{folder}"), "txt");
     assert_eq!(transcripts, names, "a transcript has lost its lesson");
@@ -71,12 +72,17 @@ fn check_what_ifs(folder: &str) {
 
 #[test]
 fn each_lesson_matches_its_transcript() {
-    check_lessons("lessons");
+    check_lessons("lessons", lesson::transcribe);
 }
 
 #[test]
 fn each_demonstration_matches_its_transcript() {
-    check_lessons("demos");
+    check_lessons("demos", lesson::transcribe);
+}
+
+#[test]
+fn each_challenge_matches_its_transcript() {
+    check_lessons("challenges", challenge::transcribe);
 }
 
 #[test]

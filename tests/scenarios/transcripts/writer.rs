@@ -187,6 +187,11 @@ impl Writer {
         }
     }
 
+    /// Makes the next labels of the timeline begin at its start, as on another branch.
+    pub(super) const fn forget_timeline(&mut self) {
+        self.last_mark = None;
+    }
+
     fn finish_work(&mut self) {
         while self.player.runner().is_working() {
             self.player.tick(0.0);

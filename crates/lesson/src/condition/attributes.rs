@@ -189,6 +189,13 @@ pub const ATTRIBUTES: &[Attribute] = &[
         "how many messages it can hold per subject, or none; for a bucket, its history",
     ),
     span(SelectorKind::Stream, "max-age", "how long it keeps a message, or none"),
+    span(SelectorKind::Stream, "duplicate-window", "how long it remembers a message ID, or none"),
+    span(
+        SelectorKind::Stream,
+        "marker-ttl",
+        "how long it keeps the marker of an expired key, or none",
+    ),
+    text(SelectorKind::Stream, "storage", "where it keeps its messages: `file` or `memory`"),
     flag(SelectorKind::Message, "exists", "whether the stream still holds it"),
     text(SelectorKind::Message, "subject", "its subject"),
     text(SelectorKind::Message, "text", "its payload"),

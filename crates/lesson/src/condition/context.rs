@@ -69,6 +69,8 @@ pub struct Context {
     pub before: World,
     /// The things the learner has looked at since.
     pub looked: Vec<ViewedItem>,
+    /// True if the counts of *Results* begin at that moment too, and not with the run.
+    pub counts_results_anew: bool,
 }
 
 impl Context {
@@ -79,6 +81,7 @@ impl Context {
             at: world.now(),
             before: world.clone(),
             looked: Vec::new(),
+            counts_results_anew: false,
         }
     }
 }

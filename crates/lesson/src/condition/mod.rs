@@ -188,7 +188,9 @@ impl Test {
             Some((operator, term)) => {
                 let right = match term {
                     // The short name is enough: the servers that could be the answer have different ones.
-                    Term::Literal(Value::Text(short)) if self.is_short_name_of(short, &left) => {
+                    Term::Literal(Value::Text(short))
+                        if self.left.is_short_name_of(short, &left) =>
+                    {
                         left.clone()
                     }
                     Term::Literal(value) => value.clone(),
@@ -199,13 +201,6 @@ impl Test {
             }
         };
         holds != self.negated
-    }
-
-    /// Returns whether the test asks for a server, and `short` is the name of `found` without its cluster.
-    fn is_short_name_of(&self, short: &str, found: &Value) -> bool {
-        let (Query::Of(_, property), Value::Text(full)) = (&self.left, found) else { return false };
-        matches!(property.attribute.name, "leader" | "server")
-            && full.split_once('/').is_some_and(|(_, name)| name == short)
     }
 
     /// Returns the earlier value, plus `offset`. A number that did not exist counts as 0 in `<`, `>` and

@@ -28,7 +28,7 @@ pub enum Query {
     Elapsed,
     /// True if the learner has looked at a thing since the step began, or the task or question appeared.
     Looked(Selector),
-    /// A count of *Results*, for the whole run.
+    /// A count of *Results*, for the whole run, or for the test of a design.
     Result(Count),
 }
 
@@ -99,7 +99,11 @@ impl Query {
             Self::Event { kind, words } => {
                 Value::Number(events::count(world, kind, words, context.event))
             }
-            Self::Result(count) => Value::Number(world.results().count(*count)),
+            Self::Result(count) => {
+                let before =
+                    context.counts_results_anew.then(|| context.before.results().count(*count));
+                Value::Number(world.results().count(*count).saturating_sub(before.unwrap_or(0)))
+            }
             Self::Elapsed => Value::Span(world.now().since(context.at)),
             Self::Looked(thing) => Value::Flag(
                 thing
@@ -107,6 +111,13 @@ impl Query {
                     .is_ok_and(|thing| viewed::has_looked_at(world, context, &thing)),
             ),
         }
+    }
+
+    /// Returns whether it asks for a server, and `short` is the name of `found` without its cluster.
+    pub(crate) fn is_short_name_of(&self, short: &str, found: &Value) -> bool {
+        let (Self::Of(_, property), Value::Text(full)) = (self, found) else { return false };
+        matches!(property.attribute.name, "leader" | "server")
+            && full.split_once('/').is_some_and(|(_, name)| name == short)
     }
 
     /// Returns whether the query counts this event of the trace.

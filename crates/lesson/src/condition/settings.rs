@@ -48,6 +48,11 @@ pub(super) fn stream(world: &World, view: &StreamView<'_>, property: &Property) 
         "max-bytes" => limit(config.max_bytes),
         "max-per-subject" => limit(config.max_msgs_per_subject),
         "max-age" => span(config.max_age),
+        "duplicate-window" => span(config.duplicate_window),
+        "marker-ttl" => span(config.subject_delete_marker_ttl),
+        "storage" => Value::Text(
+            if config.storage == api::Storage::Memory { "memory" } else { "file" }.to_owned(),
+        ),
         _ => return None,
     })
 }

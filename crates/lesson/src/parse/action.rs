@@ -9,10 +9,16 @@ use windtunnel_engine::world::Input;
 
 use super::app;
 
-/// Parses a line of a goal's `do`: `run …`, `app …`, `set …`, `fault …` or `until …`.
+/// Parses a line `do:` of a goal or a test. As in a control, it is a line of the console, or `until …`. It may
+/// also be the name of a block and a line of that block: `run …`, `app …`, `set …` or `fault …`.
 pub(crate) fn any(line_number: u32, line: &str) -> ParseResult<LessonAction> {
     let (kind, rest) = line.split_once(' ').unwrap_or((line, ""));
-    parse_in_block(kind, line_number, rest.trim(), None)
+    let in_block = parse_in_block(kind, line_number, rest.trim(), None);
+    let is_console_line = match kind {
+        "app" => in_block.is_err() && matches!(console::parse(line), Ok(console::Parsed::Run(_))),
+        _ => matches!(kind, "nats" | "link" | "region") || kind.ends_with('>'),
+    };
+    if is_console_line { typed(line_number, line, None) } else { in_block }
 }
 
 /// Parses a line of a block of this kind.
@@ -41,7 +47,7 @@ pub(super) fn parse_in_block(
         }
         other => Err(Diagnostic::new(
             line_number,
-            unknown("what is done", other, ["run", "app", "set", "fault", "until"]),
+            unknown("what is done", other, ["run", "app", "set", "fault", "until", "nats", "link"]),
         )),
     }
 }

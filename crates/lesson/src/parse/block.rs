@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use crate::condition::{Condition, Query, Value};
 use crate::error::{Diagnostic, ParseResult, unknown};
-use crate::model::{Choice, DEFAULT_TIMEOUT, Goal, Miss, Part, Prediction, Until};
+use crate::model::{Choice, DEFAULT_TIMEOUT, Goal, Miss, Part, Prediction, Test, Until};
 use crate::model::{Panel, Show};
 use crate::prose;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::parse_duration;
 
-use super::{Line, action, controls, exercise, snippet};
+use super::{Line, action, controls, exercise, snippet, test};
 
 /// The names of the blocks that do something. Any other is code to show.
 pub(super) const BLOCKS: &[&str] = &[
@@ -245,11 +245,12 @@ fn split_author_choice(text: &str) -> (&str, &str) {
 
 fn parse_goal(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let mut lines = lines.to_vec();
+    let tests = take_tests(&mut lines)?;
     let within = take_within(&mut lines)?;
     let first_miss = lines.iter().position(|(_, text)| miss_reason(text).is_some());
     let misses = lines.split_off(first_miss.unwrap_or(lines.len()));
     let misses = misses.chunk_by(|_, (_, next)| miss_reason(next).is_none()).map(parse_miss);
-    let misses = misses.collect::<ParseResult<_>>()?;
+    let misses: Vec<Miss> = misses.collect::<ParseResult<_>>()?;
     let mut task = String::new();
     let mut when = Vec::new();
     let mut hint = None;
@@ -267,7 +268,7 @@ fn parse_goal(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         } else {
             return Err(Diagnostic::new(
                 line,
-                format!("{text:?} is none of when: hint: do: within: miss: dead-end:"),
+                format!("{text:?} is none of when: hint: do: within: miss: dead-end: test:"),
             ));
         }
     }
@@ -275,7 +276,12 @@ fn parse_goal(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     if task.is_empty() {
         return Err(missing("task to read"));
     }
-    if when.is_empty() {
+    if !tests.is_empty() && (!when.is_empty() || !misses.is_empty()) {
+        let what = "the tests of this goal decide whether it is reached; write each when: below a test:, \
+                    and no miss: or dead-end:";
+        return Err(Diagnostic::new(line_number, what));
+    }
+    if when.is_empty() && tests.is_empty() {
         return Err(missing(
             "when line. Add one that says when the task is done, such as \"when: server n2 state == down\"",
         ));
@@ -287,7 +293,23 @@ fn parse_goal(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
         ));
     }
     let task = prose::parse_inline(&task, line_number)?;
-    Ok(Part::Goal(Goal { task, when, hint, actions, within, misses, exercise: None }))
+    Ok(Part::Goal(Goal { task, when, hint, actions, within, misses, exercise: None, tests }))
+}
+
+/// Removes the tests from the end of a goal's lines, and parses them. Each begins with `test: NAME`.
+fn take_tests(lines: &mut Vec<Line<'_>>) -> ParseResult<Vec<Test>> {
+    let begins_test = |(_, text): &Line<'_>| value_of_key(text, "test").is_some();
+    let tests = lines.split_off(lines.iter().position(begins_test).unwrap_or(lines.len()));
+    let read = |lines: &[Line<'_>]| {
+        let (line, head) = lines[0];
+        match value_of_key(head, "test").unwrap_or_default() {
+            "" => {
+                Err(Diagnostic::new(line, "a test needs a name, such as \"test: A server dies\""))
+            }
+            name => test::read(name, line, &lines[1..]),
+        }
+    };
+    tests.chunk_by(|_, next| !begins_test(next)).map(read).collect()
 }
 
 /// Returns the reason on the first line of a miss, and whether it is a dead end.

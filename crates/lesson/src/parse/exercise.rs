@@ -1,18 +1,14 @@
 //! The `program` block: a task, its test, the code to repair and a solution.
 
-use crate::condition::Condition;
 use crate::error::{Diagnostic, ParseResult, unknown};
-use crate::model::{Criterion, DEFAULT_TIMEOUT, Exercise, Goal, Part, Phrase};
-use crate::prose::{self, StyledText};
+use crate::model::{DEFAULT_TIMEOUT, Exercise, Goal, Part};
+use crate::prose;
 use windtunnel_engine::client::user_program::Language;
-use windtunnel_engine::kernel::Span;
-use windtunnel_engine::nats::time::parse_duration;
 
-use super::{Line, action};
+use super::{Line, test};
 
 const START_MARKER: &str = "--- start";
 const SOLUTION_MARKER: &str = "--- solution";
-const KEYS: [&str; 7] = ["app", "hint", "for", "do", "when", "else", "pass"];
 
 /// Parses the block from the word after `program`, the number of that line, and the lines inside.
 pub(super) fn read(language: &str, line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
@@ -32,55 +28,29 @@ pub(super) fn read(language: &str, line_number: u32, lines: &[Line<'_>]) -> Pars
     let mut task = Vec::new();
     let mut hint = None;
     let mut app = None;
-    let mut lasts = None;
-    let mut script = Vec::new();
-    let mut criteria = Vec::<Criterion>::new();
-    let mut pass = Vec::new();
-    let mut has_keys = false;
+    let mut test_lines = Vec::new();
     let head = head.iter().map(|(line, text)| (*line, text.trim()));
     for (line, text) in head.filter(|(_, text)| !text.is_empty() && !text.starts_with("# ")) {
         let (key, value) = text.split_once(':').unwrap_or_default();
-        let value = value.trim();
-        has_keys |= KEYS.contains(&key);
+        let has_keys = app.is_some() || hint.is_some() || !test_lines.is_empty();
         match key {
-            "app" => app = Some(parse_app(line, value)?),
-            "hint" => hint = Some(prose::parse_inline(value, line)?),
-            "for" => lasts = Some(parse_test_duration(line, value)?),
-            "do" => script.push(action::any(line, value)?),
-            "when" => {
-                let when =
-                    Condition::parse(value, line).map_err(|why| Diagnostic::new(line, why))?;
-                criteria.push(Criterion { when, otherwise: Vec::new() });
-            }
-            "else" => match criteria.last_mut().filter(|last| last.otherwise.is_empty()) {
-                Some(last) => last.otherwise = parse_sentence(line, value)?,
-                None => return Err(Diagnostic::new(line, "each else: follows a when: of its own")),
-            },
-            "pass" => pass = parse_sentence(line, value)?,
-            _ if has_keys => {
-                return Err(Diagnostic::new(
-                    line,
-                    format!("{text:?} is none of {}:", KEYS.join(": ")),
-                ));
-            }
+            "app" => app = Some(parse_app(line, value.trim())?),
+            "hint" => hint = Some(prose::parse_inline(value.trim(), line)?),
+            _ if has_keys || test::KEYS.contains(&key) => test_lines.push((line, text)),
             _ => task.push(text),
         }
     }
     if task.is_empty() {
         return Err(missing("task to read"));
     }
-    if criteria.is_empty() {
-        return Err(missing("when line. Add one that says what must be true after the test"));
-    }
+    let test = test::read("", line_number, &test_lines)?;
     let (app, cluster) = app.ok_or_else(|| missing("app line, such as \"app: seller\""))?;
-    let lasts = lasts.ok_or_else(|| missing("for line, such as \"for: 10s\""))?;
     let start = text_of(start);
     let solution = text_of(solution);
     if solution.is_empty() {
         return Err(missing("solution"));
     }
-    let exercise =
-        Exercise { language, app, cluster, start, solution, script, lasts, criteria, pass };
+    let exercise = Exercise { language, app, cluster, start, solution, test };
     Ok(Part::Goal(Goal {
         task: prose::parse_inline(&task.join(" "), line_number)?,
         when: Vec::new(),
@@ -89,6 +59,7 @@ pub(super) fn read(language: &str, line_number: u32, lines: &[Line<'_>]) -> Pars
         within: DEFAULT_TIMEOUT,
         misses: Vec::new(),
         exercise: Some(Box::new(exercise)),
+        tests: Vec::new(),
     }))
 }
 
@@ -117,32 +88,4 @@ fn parse_app(line: u32, text: &str) -> ParseResult<(String, Option<String>)> {
             format!("write app: NAME, or app: NAME CLUSTER, not {text:?}"),
         )),
     }
-}
-
-fn parse_test_duration(line: u32, text: &str) -> ParseResult<Span> {
-    let span = parse_duration(text)
-        .map(Span)
-        .filter(|span| *span > Span::ZERO && *span <= DEFAULT_TIMEOUT);
-    span.ok_or_else(|| {
-        Diagnostic::new(
-            line,
-            format!("for needs a duration such as 10s, at most {DEFAULT_TIMEOUT}, not {text:?}"),
-        )
-    })
-}
-
-/// Parses a sentence in which code in braces is a query.
-fn parse_sentence(line: u32, text: &str) -> ParseResult<Vec<Phrase>> {
-    let phrase = |words: StyledText| {
-        if !words.code {
-            return Ok(Phrase::Words(words));
-        }
-        let query = words.text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
-        let Some(query) = query else { return Ok(Phrase::Words(words)) };
-        let query =
-            Condition::parse(query, line).map_err(|why| Diagnostic::new(line, why))?.into_query();
-        let wrong = "braces must name one value of one thing, without 'not', a comparison or *";
-        query.map(Phrase::Value).ok_or_else(|| Diagnostic::new(line, wrong))
-    };
-    prose::parse_inline(text, line)?.into_iter().map(phrase).collect()
 }

@@ -9,6 +9,7 @@ mod front_matter;
 mod markdown;
 mod snippet;
 mod steps;
+mod test;
 
 use crate::error::{Diagnostic, LessonError};
 use crate::model::Lesson;

@@ -82,12 +82,13 @@ pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Vec<Step>,
         } else if let Some(step) = steps.last_mut() {
             match read_part(&body, event, inside, source, &mut step.show) {
                 Ok(Some(_))
-                    if step.items.last().is_some_and(|last| last.part.exercise().is_some()) =>
+                    if let Some(last) =
+                        step.items.last().filter(|it| !it.part.tests().is_empty()) =>
                 {
-                    errors.push(Diagnostic::new(
-                        line,
-                        "a program block ends its step; begin another with ##",
-                    ));
+                    let is_program = last.part.exercise().is_some();
+                    let block = if is_program { "a program block" } else { "a goal with tests" };
+                    let what = format!("{block} ends its step; begin another with ##");
+                    errors.push(Diagnostic::new(line, what));
                 }
                 Ok(part) => step.items.extend(part.map(|part| Item { line, part })),
                 Err(why) => errors.push(why),

@@ -73,7 +73,7 @@ impl Playthrough {
     }
 
     /// Returns the goal that comes next, if any.
-    pub(super) fn goal(&self) -> Option<&Goal> {
+    pub fn goal(&self) -> Option<&Goal> {
         match &self.lesson.item(self.place())?.part {
             Part::Goal(goal) => Some(goal),
             _ => None,

@@ -9,9 +9,10 @@
 //! the caller keeps that on a separate branch.
 
 mod actions;
-mod exercise;
+mod judgement;
 mod miss;
 mod reader;
+mod test_run;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,9 +26,10 @@ use super::error::Diagnostic;
 use super::model::{ItemId, Lesson, Part, Prediction};
 
 use actions::ActionQueue;
-pub use exercise::{ExerciseRun, Judgement};
+pub use judgement::Judgement;
 pub use miss::MissReason;
 pub use reader::{EngineAnswer, ItemState, PredictionState};
+pub use test_run::TestRun;
 
 /// The longest time that the lesson waits, after a task is done, for its effects to reach all replicas.
 const MAX_REPLICATION_WAIT: Span = Span::secs(1);
@@ -122,6 +124,8 @@ pub struct Playthrough {
     replicates_until: Option<Time>,
     /// The errors with which its commands have ended. They may be intended.
     command_errors: Vec<Diagnostic>,
+    /// The moment from which conditions count, in the copy that carries out the test of a design.
+    test_context: Option<Context>,
 }
 
 impl Playthrough {
@@ -143,6 +147,7 @@ impl Playthrough {
             attempt: None,
             replicates_until: None,
             command_errors: Vec::new(),
+            test_context: None,
         };
         play.record(world, LessonEvent::Entered(0));
         play
@@ -268,7 +273,7 @@ impl Playthrough {
             Part::Goal(goal) => {
                 let waiting = WaitReason::Goal(at.item);
                 if !self.are_actions_done(at) {
-                    if goal.exercise.is_some() || !self.all_hold(world, &goal.when) {
+                    if goal.is_tested() || !self.all_hold(world, &goal.when) {
                         return Some(waiting);
                     }
                     self.pass(world, at);
@@ -359,7 +364,7 @@ impl Playthrough {
 
     /// Returns the context of the next item's conditions.
     fn context(&self, world: &World) -> Context {
-        self.context_of(world, self.place())
+        self.test_context.clone().unwrap_or_else(|| self.context_of(world, self.place()))
     }
 
     /// Returns the context of an item of the current step, from which it counts events and time. Tasks and
@@ -407,7 +412,7 @@ impl Playthrough {
         self.record(world, LessonEvent::Passed(item));
         let lesson = Arc::clone(&self.lesson);
         let Some(items) = lesson.steps.get(step).map(|step| &step.items) else { return };
-        let has_effects = |part: &Part| matches!(part, Part::Goal(goal) if goal.exercise.is_none());
+        let has_effects = |part: &Part| matches!(part, Part::Goal(goal) if !goal.is_tested());
         let is_goal = items.get(item).is_some_and(|item| has_effects(&item.part));
         self.replicates_until = is_goal.then(|| world.now() + MAX_REPLICATION_WAIT);
         for (n, asked) in items.iter().enumerate().take(item + 1) {
@@ -421,7 +426,12 @@ impl Playthrough {
 
     fn answer(&mut self, world: &World, at: ItemId, line: u32, ask: &Prediction) {
         let value = match &ask.answer {
-            Some(query) => query.answer(world, &self.context_of(world, at)),
+            Some(query) => {
+                let found = query.answer(world, &self.context_of(world, at));
+                let is_short_name = |value: &&Value| matches!(value, Value::Text(short) if query.is_short_name_of(short, &found));
+                let mut choices = ask.choices.iter().map(|choice| &choice.value);
+                choices.find(is_short_name).unwrap_or(&found).clone()
+            }
             None => {
                 ask.choices.get(ask.expected).map_or(Value::None, |choice| choice.value.clone())
             }
@@ -469,7 +479,7 @@ fn settles_at<'a>(items: impl Iterator<Item = &'a Part>, ask: usize) -> usize {
     let mut last = ask;
     for (n, part) in items.enumerate().skip(ask + 1) {
         match part {
-            _ if part.exercise().is_some() => break,
+            _ if !part.tests().is_empty() => break,
             Part::Do(_) | Part::Until(_) | Part::Goal(_) => last = n,
             Part::Ask(_) => break,
             Part::Prose(_) | Part::Check(_) | Part::Code(_) if last > ask => break,

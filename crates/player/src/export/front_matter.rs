@@ -31,8 +31,11 @@ pub(super) async fn from_topology(
     if let Some(scene) =
         scenes::ALL.iter().find(|it| Topology { seed, ..(it.topology)() } == *topology)
     {
+        // This scene opens unfolded, and a lesson only if it says so.
+        let is_unfolded = topology.clients == scenes::one_order().clients;
+        let servers = if is_unfolded { "servers: yes\n" } else { "" };
         return Ok(FrontMatter {
-            keys: format!("scene: {}\nseed: {seed}\n", scene.name),
+            keys: format!("scene: {}\nseed: {seed}\n{servers}", scene.name),
             ..FrontMatter::default()
         });
     }

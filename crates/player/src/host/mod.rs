@@ -6,7 +6,7 @@ mod state;
 
 use serde::{Deserialize, Serialize};
 use windtunnel_engine::world::scenes;
-use windtunnel_lesson::index::DEMO_FOLDER;
+use windtunnel_lesson::index::{CHALLENGE_FOLDER, DEMO_FOLDER};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::link::{Link, SceneRef};
 use windtunnel_lesson::playground;
@@ -61,6 +61,8 @@ pub enum Content {
     Scene(String),
     /// A demonstration, by its name.
     Demo(String),
+    /// A challenge, by its name.
+    Challenge(String),
     /// A playground, by its name.
     Playground(String),
     /// A shared moment or third-party lesson: its whole address, or the text after `s=`.
@@ -99,6 +101,10 @@ pub enum Report {
         lesson: String,
         /// The learner's score.
         score: Score,
+        /// All tasks of the lesson.
+        tasks: Solved,
+        /// Those of them that have tests.
+        tested: Solved,
     },
     /// A key of the remote control found no further step, so the host may go to another slide.
     End {
@@ -123,6 +129,15 @@ pub struct Score {
     /// The number of questions whose first answer was right.
     pub correct: usize,
     /// The number of the lesson's questions, answered or not.
+    pub of: usize,
+}
+
+/// The tasks that a learner has solved.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct Solved {
+    /// The number of tasks that they did themselves, before any look at the solution.
+    pub solved: usize,
+    /// The number of tasks, done or not.
     pub of: usize,
 }
 
@@ -159,6 +174,9 @@ impl Content {
         match self {
             Self::Lesson(name) => Ok(PreparedContent::File(file(&name))),
             Self::Demo(name) => Ok(PreparedContent::File(format!("{DEMO_FOLDER}{}", file(&name)))),
+            Self::Challenge(name) => {
+                Ok(PreparedContent::File(format!("{CHALLENGE_FOLDER}{}", file(&name))))
+            }
             Self::Playground(name) => {
                 Ok(PreparedContent::File(format!("{}{}", playground::FOLDER, file(&name))))
             }

@@ -7,7 +7,7 @@ use windtunnel_lesson::link::SceneRef;
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, WaitReason, page};
 
 use super::state::{self, Answers};
-use super::{Report, Score};
+use super::{Report, Score, Solved};
 use crate::player::{ActionState, Player, Revision, Source};
 
 /// The learner's progress in the lesson that is shown, as far as the host has heard of it.
@@ -15,20 +15,22 @@ use crate::player::{ActionState, Player, Revision, Source};
 pub struct Reporter {
     /// The lesson's file.
     file: Option<Arc<str>>,
-    /// The first answer to each question. These survive *Take this step again*, unlike the lesson's own
-    /// answers.
+    /// The first answer to each question, and the first outcome of each task. These survive *Take this step
+    /// again*, unlike the lesson's own answers.
     answers: Answers,
     /// The questions that had an answer at the previous call. Answers that come with a link are not the
     /// learner's.
     answered: BTreeSet<ItemId>,
+    /// The tasks that were done when the lesson was opened, likewise.
+    done_before: BTreeSet<ItemId>,
     /// The first answers whose result the learner has yet to see.
     unreported: Vec<Report>,
     /// The index of the step that was reported last.
     step: Option<usize>,
-    /// The length of the lesson's log when the state was last reported at rest.
-    logged: Option<usize>,
-    /// The score that was reported last.
-    score: Option<Score>,
+    /// The revision of the lesson when its state was last reported at rest.
+    logged: Option<Revision>,
+    /// The completion that was reported last.
+    completed: Option<Report>,
     /// The revision of a playground whose state was reported last.
     revision: Option<Revision>,
     /// True if the effects of an action were under way in that state.
@@ -36,11 +38,12 @@ pub struct Reporter {
 }
 
 impl Reporter {
-    fn new(play: &Playthrough, answers: Answers) -> Self {
+    fn new(player: &Player, play: &Playthrough, answers: Answers) -> Self {
         Self {
             file: Some(Arc::clone(&play.lesson().file)),
             answers,
             answered: play.verdicts().map(|(question, _)| question).collect(),
+            done_before: player.playback().task_outcomes().map(|(task, _)| task).collect(),
             ..Self::default()
         }
     }
@@ -56,7 +59,8 @@ impl Reporter {
             // A reporter that has seen no lesson yet may hold the answers from a restored state, which are
             // kept.
             let answers = std::mem::take(&mut self.answers);
-            *self = Self::new(play, if self.file.is_none() { answers } else { Answers::new() });
+            *self =
+                Self::new(player, play, if self.file.is_none() { answers } else { Answers::new() });
         }
         let name = || page::name(&lesson.file).to_owned();
         let verdicts: BTreeMap<_, _> = play.verdicts().collect();
@@ -68,6 +72,12 @@ impl Reporter {
             }
         }
         self.answered = verdicts.into_keys().collect();
+        for (task, is_solved) in player.playback().task_outcomes() {
+            if !self.done_before.contains(&task) && !self.answers.contains_key(&task) {
+                self.answers.insert(task, is_solved);
+                self.logged = None;
+            }
+        }
 
         let step = play.chosen_step();
         let is_at_rest = !player.runner().is_showing();
@@ -81,19 +91,32 @@ impl Reporter {
             let title = shown.title.clone();
             reports.push(Report::Step { lesson: name(), step: step + 1, of, title });
         }
-        let logged = is_at_rest.then(|| play.log().len());
+        let logged = is_at_rest.then(|| player.playback().revision());
         if std::mem::replace(&mut self.logged, logged) != logged || !reports.is_empty() {
             reports
                 .push(Report::State { state: state::encode_lesson(player, play, &self.answers) });
         }
         if is_at_rest && play.pending_wait() == Some(WaitReason::End) {
-            let correct = self.answers.values().filter(|correct| **correct).count();
-            let score = Score { correct, of: lesson.predictions().count() };
-            if self.score.replace(score) != Some(score) {
-                reports.push(Report::Completed { lesson: name(), score });
-            }
+            reports.extend(self.report_completion(lesson));
         }
         reports
+    }
+
+    /// Returns the report that a lesson is completed, unless the host has had the very same one.
+    fn report_completion(&mut self, lesson: &Lesson) -> Option<Report> {
+        let count = |places: Vec<ItemId>| Solved {
+            solved: places.iter().filter(|place| self.answers.get(place) == Some(&true)).count(),
+            of: places.len(),
+        };
+        let questions = count(lesson.predictions().map(|(place, _)| place).collect());
+        let tested = lesson.goals().filter(|(_, goal)| goal.is_tested());
+        let report = Report::Completed {
+            lesson: page::name(&lesson.file).to_owned(),
+            score: Score { correct: questions.solved, of: questions.of },
+            tasks: count(lesson.goals().map(|(place, _)| place).collect()),
+            tested: count(tested.map(|(place, _)| place).collect()),
+        };
+        (self.completed.replace(report.clone()).as_ref() != Some(&report)).then_some(report)
     }
 
     /// Reports the state of a playground after each action and again after its effects. The first action also
@@ -108,16 +131,15 @@ impl Reporter {
         let before = self.revision.replace(revision);
         if before.is_none() {
             let title = playground.title.clone();
-            reports.push(Report::Step { lesson: lesson.clone(), step: 1, of: 1, title });
+            reports.push(Report::Step { lesson, step: 1, of: 1, title });
         }
         let is_pending = player.playback().action_state() == ActionState::Spreading;
         let has_ended = std::mem::replace(&mut self.was_pending, is_pending) && !is_pending;
         if has_ended || before.is_none_or(|before| revision.has_action_since(before)) {
             reports.push(Report::State { state: state::encode_playground(player, playground) });
         }
-        let score = Score { correct: 0, of: 0 };
-        if !player.playback().inputs().is_empty() && self.score.replace(score).is_none() {
-            reports.push(Report::Completed { lesson, score });
+        if !player.playback().inputs().is_empty() {
+            reports.extend(self.report_completion(playground));
         }
         reports
     }

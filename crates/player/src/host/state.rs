@@ -12,7 +12,7 @@ use crate::player::{LessonStart, Player, SavedLesson, Source};
 
 const DAMAGED: &str = "The state is damaged. Pass the whole text of a state message, unchanged.";
 
-/// Whether the first answer was right, by the step and item of its question.
+/// Whether the first answer to a question was right, or a task was solved without help, by their places.
 pub(super) type Answers = BTreeMap<ItemId, bool>;
 
 /// The decoded state of an embed. Hosts keep states for a long time, so later versions must still read this
@@ -26,6 +26,9 @@ enum EmbedState {
         step: usize,
         /// The first answer to each question, if it has one.
         answers: Vec<Option<bool>>,
+        /// Whether each task was solved without help, if that is decided.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        tasks: Vec<Option<bool>>,
         /// The learner's actions in the lesson's world, if there is room for them.
         saved: Option<SavedLesson>,
     },
@@ -52,12 +55,14 @@ impl EmbedState {
 pub(super) fn encode_lesson(player: &Player, play: &Playthrough, answers: &Answers) -> String {
     let lesson = play.lesson();
     let encode_with = |saved| {
+        let tasks = lesson.goals().map(|(task, _)| answers.get(&task).copied()).collect();
         let answers =
             lesson.predictions().map(|(question, _)| answers.get(&question).copied()).collect();
         EmbedState::Lesson {
             file: lesson.file.to_string(),
             step: play.chosen_step(),
             answers,
+            tasks,
             saved,
         }
         .encode()
@@ -69,7 +74,14 @@ pub(super) fn encode_lesson(player: &Player, play: &Playthrough, answers: &Answe
 pub(super) fn encode_playground(player: &Player, playground: &Lesson) -> String {
     let file = playground.file.to_string();
     let encode_with = |saved| {
-        EmbedState::Lesson { file: file.clone(), step: 0, answers: Vec::new(), saved }.encode()
+        EmbedState::Lesson {
+            file: file.clone(),
+            step: 0,
+            answers: Vec::new(),
+            tasks: Vec::new(),
+            saved,
+        }
+        .encode()
     };
     encode_with(player.save_lesson()).or_else(|_| encode_with(None)).unwrap_or_default()
 }
@@ -94,14 +106,15 @@ pub(super) fn restore(
     ) {
         (None, Some(lesson)) => Ok((at_step(lesson, 0, None), Answers::new())),
         (None, None) => Ok((Source::Scene(scene.clone()), Answers::new())),
-        (Some(EmbedState::Lesson { file, step, answers, saved }), Some(lesson))
+        (Some(EmbedState::Lesson { file, step, answers, tasks, saved }), Some(lesson))
             if file == *lesson.file =>
         {
             let questions: Vec<_> = lesson.predictions().map(|(question, _)| question).collect();
             if step >= lesson.steps.len() || answers.len() != questions.len() {
                 return Err("The lesson has changed since this state was saved.".to_owned());
             }
-            let answers = questions.into_iter().zip(answers);
+            let tasks = lesson.goals().map(|(task, _)| task).zip(tasks);
+            let answers = questions.into_iter().zip(answers).chain(tasks);
             let answers =
                 answers.filter_map(|(question, answer)| Some((question, answer?))).collect();
             Ok((at_step(lesson, step, saved), answers))

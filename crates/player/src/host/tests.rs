@@ -89,7 +89,12 @@ fn answered(correct: bool) -> Report {
 }
 
 fn completed(correct: usize) -> Report {
-    Report::Completed { lesson: "test".to_owned(), score: Score { correct, of: 1 } }
+    Report::Completed {
+        lesson: "test".to_owned(),
+        score: Score { correct, of: 1 },
+        tasks: Solved { solved: 0, of: 1 },
+        tested: Solved::default(),
+    }
 }
 
 #[test]

@@ -118,6 +118,11 @@ pub fn summary(verdict: &Verdict) -> String {
     }
 }
 
+/// Returns whether a lesson has a design task, whose tests the review does not play.
+pub fn has_design_task(lesson: &Lesson) -> bool {
+    lesson.goals().any(|(_, goal)| !goal.tests.is_empty())
+}
+
 fn has_exercise(lesson: &Lesson) -> bool {
     lesson.steps.iter().flat_map(|step| &step.items).any(|item| item.part.exercise().is_some())
 }

@@ -73,6 +73,8 @@ pub enum PlayerCommand {
     NextPart,
     /// Goes back to the end of the part before.
     PreviousPart,
+    /// Notes that the learner has looked at the solution of the open task.
+    NoteHelp,
     /// Goes to the next or the previous slide of a talk, which are finer than its parts.
     Talk(Direction),
     /// Runs to the end of the client operation under way.
@@ -166,6 +168,7 @@ impl PlayerCommand {
             Self::SwitchView(_)
                 | Self::Fold(_)
                 | Self::MoreRows
+                | Self::NoteHelp
                 | Self::FoldLanes(..)
                 | Self::Select(_)
                 | Self::Hover(_)
@@ -276,6 +279,12 @@ pub enum LessonCommand {
     Choose(usize, Option<usize>),
     /// Does the open task for the learner.
     DoIt,
+    /// Tests the learner's design.
+    RunTests,
+    /// Plays the run of the test with this index on the stage. `Return` leads back to the design.
+    Watch(usize),
+    /// Applies the author's solution to the design. The tests still have to be run.
+    ShowSolution,
     /// Restarts the step from its beginning, with its questions and tasks open.
     Again,
     /// Returns to where the lesson was left.

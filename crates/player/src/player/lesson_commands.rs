@@ -1,7 +1,7 @@
 //! The commands of a lesson. When the lesson then waits for the engine, the player looks ahead until it waits
 //! for the learner again.
 
-use windtunnel_lesson::{LessonEvent, WaitReason};
+use windtunnel_lesson::{LessonEvent, Playthrough, WaitReason};
 
 use super::Player;
 use super::command::LessonCommand;
@@ -31,9 +31,23 @@ impl Player {
         }
         // Every lesson command runs on the lesson's branch, so end any test and return there first.
         let has_passed = self.playback.lesson.end_test();
+        let goes_on =
+            matches!(command, LessonCommand::Next | LessonCommand::GoTo(_) | LessonCommand::DoIt);
+        let lesson = &self.playback.lesson;
+        let has_passed_design = lesson.playthrough().is_some_and(Playthrough::waits_for_design)
+            && lesson.has_passed_design(&self.playback.timeline);
+        self.playback.lesson.end_watch();
         self.return_to_lesson();
         if has_passed && command != LessonCommand::Again {
+            self.playback.lesson.note_passed_tests();
             self.runner.then("pass the exercise", |player| player.playback.pass_exercise());
+        }
+        if has_passed_design && goes_on {
+            self.runner.then("go to the design", Self::go_to_lesson_head);
+            self.runner.then("accept the design", |player| {
+                player.playback.lesson.note_passed_tests();
+                player.playback.accept_design();
+            });
         }
         if command != LessonCommand::Return {
             self.runner.then("skip", Self::skip);
@@ -66,7 +80,13 @@ impl Player {
                     player.playback.poll_lesson();
                 });
             }),
-            LessonCommand::DoIt => self.act_in_working_world(step, Self::do_task),
+            LessonCommand::DoIt => {
+                self.playback.lesson.note_help();
+                self.act_in_working_world(step, Self::do_task);
+            }
+            LessonCommand::RunTests => self.run_tests(),
+            LessonCommand::Watch(test) => self.watch_test(test),
+            LessonCommand::ShowSolution => self.show_solution(),
             LessonCommand::Again => self.restart_step(),
             LessonCommand::Return => {}
         }
@@ -126,7 +146,7 @@ impl Player {
         }
     }
 
-    fn go_to_lesson_head(&mut self) {
+    pub(super) fn go_to_lesson_head(&mut self) {
         if let Some(head) = self.playback.lesson.read_all(&self.playback.timeline) {
             self.go_in_lesson(head);
         }
@@ -144,6 +164,7 @@ impl Player {
     fn restart_step(&mut self) {
         let Some(start) = self.playback.lesson.start_of_step() else { return };
         self.playback.remember_lesson();
+        self.playback.lesson.set_tested_design(None);
         self.go_in_lesson(start);
         self.runner.then("restart the step", |player| {
             player.playback.lesson.restart_step(&mut player.playback.timeline);

@@ -18,6 +18,7 @@
 
 mod action_state;
 pub(crate) mod command;
+mod design;
 mod feedback;
 mod follow;
 mod input;
@@ -215,6 +216,7 @@ impl Player {
             PlayerCommand::NextPart => self.next_part(),
             PlayerCommand::PreviousPart => self.previous_part(),
             PlayerCommand::Talk(direction) => self.move_talk(direction),
+            PlayerCommand::NoteHelp => self.playback.lesson.note_help(),
             PlayerCommand::HopForward => self.hop_forward(),
             PlayerCommand::HopBack => self.hop_back(),
             PlayerCommand::StepOver => self.step_over(),

@@ -14,6 +14,8 @@ const MAX_PER_LESSON_STEP: usize = 5;
 const MAX_PER_ACTION: usize = 6;
 /// The maximum number of moments for a run of the user's code, which makes many calls.
 const MAX_PER_PROGRAM_RUN: usize = 16;
+/// The maximum number of moments for a test of a design, which has several actions.
+const MAX_PER_TEST: usize = 10;
 /// The maximum number of moments for a message that an application sends by itself.
 const MAX_PER_ROUTINE_MESSAGE: usize = 4;
 /// The extra weight of a moment that must be told.
@@ -43,6 +45,11 @@ pub(super) fn for_action(moments: &[Moment], busy: bool) -> Vec<Moment> {
 /// another key or value is no repeat.
 pub(super) fn for_program_run(moments: &[Moment], busy: bool) -> Vec<Moment> {
     pick_by_weight(effects(moments, busy), MAX_PER_PROGRAM_RUN, have_same_words)
+}
+
+/// Returns the moments for a test of a design.
+pub(super) fn for_test(moments: &[Moment]) -> Vec<Moment> {
+    pick_by_weight(effects(moments, false), MAX_PER_TEST, have_same_kind)
 }
 
 /// Returns the moments that matter, and marks those that must be told.

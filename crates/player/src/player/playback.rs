@@ -70,7 +70,9 @@ impl Playback {
     pub(super) fn policy(&self) -> Policy {
         let content = if self.is_in_lesson() {
             Content::Lesson
-        } else if self.lesson.test_here(&self.timeline).is_some() {
+        } else if self.lesson.watched_test(&self.timeline).is_some() {
+            Content::DesignTest
+        } else if self.lesson.shows_test(&self.timeline) {
             Content::LessonTest
         } else if self.timeline.is_on_talk() {
             Content::Talk
@@ -202,6 +204,12 @@ impl Playback {
             self.lesson.do_task();
             self.poll_lesson();
         }
+    }
+
+    /// Marks the design task as done, if the lesson is waiting for it.
+    pub(super) fn accept_design(&mut self) {
+        self.lesson.accept_design(&self.timeline);
+        self.poll_lesson();
     }
 
     /// Applies the next inputs of the console's running commands.

@@ -16,6 +16,8 @@ pub(super) enum Content {
     Lesson,
     /// The test of a learner's program.
     LessonTest,
+    /// The run of a test of a learner's design, which they have asked to watch.
+    DesignTest,
     /// A recorded run that a speaker presents.
     Talk,
 }
@@ -59,6 +61,8 @@ pub(super) enum Telling {
     Highlights,
     /// The few moments of a lesson's step. Its outcome stays hidden until they were shown.
     LessonStep,
+    /// The faults of a test, and what they lead to.
+    Test,
     /// One caption for an action and all its effects.
     Summary,
 }
@@ -126,6 +130,13 @@ impl Policy {
             Content::Sandbox => sandbox,
             Content::Talk => Self { is_guided: true, ..sandbox },
             Content::LessonTest => Self { tells_lesson_topic: true, ..sandbox },
+            Content::DesignTest => Self {
+                timing: Timing::TEST,
+                telling: Telling::Test,
+                tells_lesson_topic: true,
+                is_guided: true,
+                ..sandbox
+            },
             Content::Lesson => Self {
                 effects: Effects::Highlights,
                 timing: Timing::LESSON,

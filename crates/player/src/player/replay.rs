@@ -90,6 +90,13 @@ impl Replay<'_> {
                 playback.pass_exercise();
                 continue;
             }
+            if !has_read
+                && play.waits_for_design()
+                && place.designs.get(play.accepted_designs().len()).is_some_and(|at| *at <= here)
+            {
+                playback.accept_design();
+                continue;
+            }
             if lets_time_pass && let Some(logged) = next {
                 playback.timeline.idle_until(logged.at);
                 let inputs =

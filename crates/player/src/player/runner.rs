@@ -163,6 +163,7 @@ impl Player {
             Mode::Lookahead(lookahead) => lookahead.run(playback, at_turn),
             Mode::Seek(seek) => seek.run(&mut playback.timeline),
             Mode::Prepare(until) => playback.lesson.play_ahead(*until, playback.timeline.filter()),
+            Mode::Test(testing) => testing.run(playback),
         };
         let makes_new_events =
             matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_) | Mode::Lookahead(_));
@@ -180,7 +181,7 @@ impl Player {
             Mode::Seek(_) => self.playback.show_arrival(),
             // The clock ends only at rest, where there is nothing to play on to.
             Mode::Clock(_) => self.runner.plays_on = false,
-            Mode::Paused | Mode::Stopped | Mode::Prepare(_) => {}
+            Mode::Paused | Mode::Stopped | Mode::Prepare(_) | Mode::Test(_) => {}
         }
         true
     }
@@ -241,6 +242,7 @@ impl Player {
         match &self.runner.mode {
             Mode::Run(run) => Some(run.progress(self.world())),
             Mode::Seek(seek) => seek.progress(),
+            Mode::Test(testing) => Some(testing.progress()),
             Mode::Lookahead(_) | Mode::Prepare(_) if waited_ms < PROGRESS_DELAY_MS => None,
             Mode::Lookahead(lookahead) => lookahead.progress(self.world(), waited_ms),
             Mode::Prepare(_) => {

@@ -81,6 +81,11 @@ impl Playback {
         }
     }
 
+    /// Returns each task that the learner has done or has had help with, and whether they did it without help.
+    pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
+        self.lesson.task_outcomes()
+    }
+
     /// Returns a link to the current moment. `scene` is the one in which the session began.
     pub fn link(&self, scene: SceneRef) -> Link {
         let timeline = &self.timeline;
@@ -162,6 +167,8 @@ impl Player {
         let lesson = &self.playback.lesson;
         let current = lesson.playthrough()?;
         let mut place = lesson.place(timeline)?;
+        // The run of a test can be made again, so the design is saved in its place.
+        place.left.take_if(|_| lesson.watched_test(timeline).is_some());
         let mut branch = timeline.branch();
         let mut position = timeline.world().position();
         // A step that is still being shown is saved as the end of the previous one, so that it plays again.
@@ -195,5 +202,5 @@ impl Player {
 
 /// Returns the place by which a link names a playground.
 fn playground_position(playground: &Lesson) -> LessonPosition {
-    LessonPosition { file: playground.file.to_string(), marks: 0, left: None }
+    LessonPosition { file: playground.file.to_string(), marks: 0, left: None, designs: Vec::new() }
 }

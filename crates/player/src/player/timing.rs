@@ -28,6 +28,8 @@ impl Timing {
     /// The timing while a lesson's reader waits for the text that follows.
     pub(super) const LESSON: Self =
         Self { first_ms: 0.0, max_total_ms: 4_300.0, is_unhurried: false, lingers: false };
+    /// The timing of a test that a learner watches to its end.
+    pub(super) const TEST: Self = Self { max_total_ms: 12_000.0, ..Self::LESSON };
     /// The timing while the user can act at any moment.
     pub(super) const FREE: Self =
         Self { max_total_ms: 7_000.0, is_unhurried: true, ..Self::LESSON };

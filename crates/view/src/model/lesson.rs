@@ -53,6 +53,8 @@ pub struct LessonView {
     pub exercise: Option<ExerciseView>,
     /// The state of the exercise's test.
     pub test: TestState,
+    /// The tests of the design in this step, once its task has appeared.
+    pub design: Option<DesignView>,
     /// The panels that the step needs beside the stage.
     pub panels: Panels,
     /// A text in the console's output to scroll to and mark.
@@ -296,6 +298,32 @@ pub struct GoalView {
     pub is_being_done: bool,
     /// True if it is done by repairing [`LessonView::exercise`].
     pub is_exercise: bool,
+    /// True if it is done by passing the tests of [`LessonView::design`].
+    pub is_design: bool,
+    /// True if the learner has asked for its solution, or has had it done for them.
+    pub was_helped: bool,
+}
+
+/// The tests of a learner's design.
+#[derive(Debug, Clone, PartialEq)]
+pub struct DesignView {
+    /// The tests, in order.
+    pub tests: Vec<TestView>,
+    /// True if the design has changed since its tests were run.
+    pub is_outdated: bool,
+    /// The index of the test whose run is on the stage.
+    pub watched: Option<usize>,
+    /// The author's solution.
+    pub solution: Vec<ActionText>,
+}
+
+/// A test of a design.
+#[derive(Debug, Clone, PartialEq)]
+pub struct TestView {
+    /// Its name.
+    pub name: String,
+    /// Its last result.
+    pub state: TestState,
 }
 
 /// Code that the learner repairs.
@@ -313,16 +341,16 @@ pub struct ExerciseView {
     pub solution: String,
 }
 
-/// The state of the test of an exercise.
+/// The state of a test.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub enum TestState {
-    /// There is no test.
+    /// It has not been run.
     #[default]
     None,
     /// The test is running or being shown; the value is the percentage of its time that has passed.
     Running(u64),
-    /// The program has failed the test; the value is the reason.
+    /// It has failed; the value is the reason.
     Failed(Vec<WordsView>),
-    /// The program has passed the test.
+    /// It has passed; the value is what the author says about that.
     Passed(Vec<WordsView>),
 }

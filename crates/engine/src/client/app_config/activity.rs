@@ -37,7 +37,7 @@ pub struct Counters {
     pub naks: u64,
     /// Messages terminated (`+TERM`).
     pub terminated: u64,
-    /// Crashes caused by the worker's `crash` setting.
+    /// Crashes caused by the worker's settings `crash` and `crash-on`.
     pub crashes: u64,
 }
 

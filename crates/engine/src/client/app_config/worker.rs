@@ -46,6 +46,10 @@ pub struct Worker {
     pub processing: Span,
     /// The probability of a crash after the processing, before the acknowledgement.
     pub crash: Ratio,
+    /// A text that makes a message poisonous: the worker always crashes after it has processed a message with
+    /// this text in its subject or payload. Empty for none.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub crash_on: String,
     /// The probability of a negative acknowledgement (`-NAK`) instead.
     pub nak: Ratio,
     /// The redelivery delay in its negative acknowledgements.
@@ -73,6 +77,7 @@ impl Default for Worker {
             create: Some(Box::default()),
             processing: Span::secs(1),
             crash: Ratio::ZERO,
+            crash_on: String::new(),
             nak: Ratio::ZERO,
             nak_delay: None,
             term: Ratio::ZERO,
@@ -89,6 +94,13 @@ impl Worker {
     pub(crate) const MAX_IN_HAND: u32 = 1000;
     /// The shortest interval between two `+WPI`.
     pub(crate) const MIN_IN_PROGRESS_INTERVAL: Span = Span::millis(1);
+
+    /// Returns whether a message makes it crash.
+    pub(crate) fn is_poison(&self, subject: &str, payload: &[u8]) -> bool {
+        let text = self.crash_on.as_bytes();
+        let has_text = |bytes: &[u8]| bytes.windows(text.len()).any(|part| part == text);
+        !text.is_empty() && (has_text(subject.as_bytes()) || has_text(payload))
+    }
 
     pub(super) fn check(&self) -> Result<(), String> {
         check_name("stream", &self.stream)?;

@@ -49,6 +49,8 @@ struct HeldMessage {
     task: Arc<Task>,
     /// The reply subject.
     reply: Subject,
+    /// True if the worker will crash on it.
+    is_poison: bool,
 }
 
 /// The processing of the first message.
@@ -217,7 +219,8 @@ impl RunningWorker<'_> {
             return;
         };
         self.counters.received += 1;
-        self.state.held.push_back(HeldMessage { task: Arc::new(task), reply });
+        let is_poison = self.settings.is_poison(&task.subject, &message.payload);
+        self.state.held.push_back(HeldMessage { task: Arc::new(task), reply, is_poison });
         self.start_work(cx);
         self.request_more(cx);
     }
@@ -254,7 +257,8 @@ impl RunningWorker<'_> {
     fn work_done(&mut self, cx: &mut Context<'_>) {
         self.state.work = None;
         PendingTimer::cancel(&mut self.state.still_working, cx);
-        if cx.rng().chance(self.settings.crash) {
+        let is_poison = self.state.held.front().is_some_and(|held| held.is_poison);
+        if cx.rng().chance(self.settings.crash) || is_poison {
             let note = cx.note(Note::WorkerCrashes { tasks: self.state.tasks() });
             cx.because(note);
             self.counters.crashes += 1;
@@ -271,7 +275,7 @@ impl RunningWorker<'_> {
         } else {
             Answer::Ack
         };
-        let Some(HeldMessage { task, reply }) = self.state.held.pop_front() else { return };
+        let Some(HeldMessage { task, reply, .. }) = self.state.held.pop_front() else { return };
         match answer {
             Answer::Nak { .. } => self.counters.naks += 1,
             Answer::Term { .. } => self.counters.terminated += 1,

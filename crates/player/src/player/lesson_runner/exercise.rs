@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::BranchId;
 use windtunnel_engine::world::Input;
-use windtunnel_lesson::{ExerciseRun, Judgement};
+use windtunnel_lesson::{Judgement, TestRun};
 
 use super::LessonRunner;
 use crate::player::timeline::Timeline;
@@ -10,11 +10,11 @@ use crate::player::timeline::Timeline;
 /// A test of the learner's program.
 #[derive(Debug)]
 pub(super) struct Test {
-    run: ExerciseRun,
+    run: TestRun,
     branch: BranchId,
     /// The position at which it was last polled before its result was known.
     reached: u64,
-    /// True once the learner has seen it up to its end.
+    /// True once the learner has been told its result.
     is_shown: bool,
 }
 
@@ -23,7 +23,7 @@ impl LessonRunner {
     pub(crate) fn begin_test(&mut self, timeline: &Timeline) {
         let branch = timeline.branch();
         let reached = timeline.world().position();
-        let run = self.playthrough().and_then(|play| ExerciseRun::new(play, timeline.world()));
+        let run = self.playthrough().and_then(|play| TestRun::of_program(play, timeline.world()));
         self.test = run.map(|run| Test { run, branch, reached, is_shown: false });
         self.clear_remarks();
     }
@@ -50,7 +50,7 @@ impl LessonRunner {
     }
 
     /// Returns the test on the current branch.
-    pub(crate) fn test_here(&self, timeline: &Timeline) -> Option<&ExerciseRun> {
+    pub(crate) fn test_here(&self, timeline: &Timeline) -> Option<&TestRun> {
         Some(&self.test.as_ref().filter(|test| test.branch == timeline.branch())?.run)
     }
 
@@ -75,12 +75,11 @@ impl LessonRunner {
         Some(test.run.poll(timeline.world())).filter(|inputs| !inputs.is_empty())
     }
 
-    /// Shows the result of the test if the cursor has come to its end.
+    /// Shows the result of the test as soon as it is known, while its run may still be playing.
     pub(super) fn reveal_judgement(&mut self, timeline: &Timeline) {
         if let Some(test) = self.test.as_mut().filter(|test| test.branch == timeline.branch())
             && !test.is_shown
             && test.run.judgement().is_some()
-            && timeline.world().position() >= test.reached
         {
             test.is_shown = true;
             self.clear_remarks();

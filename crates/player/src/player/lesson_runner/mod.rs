@@ -3,27 +3,31 @@
 //!
 //! The runner keeps the lesson and the timeline in step; it knows nothing of screen time.
 
+mod design;
 mod difference;
 mod exercise;
 mod reference_run;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::condition::ViewedItem;
 use windtunnel_lesson::link::LessonPosition;
-use windtunnel_lesson::{LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
+use windtunnel_lesson::{ItemId, LessonEvent, LogEntry, Playthrough, PollResult, Step, WaitReason};
 use windtunnel_view::base::entity::Entity;
 use windtunnel_view::events::step_index::Hop;
-use windtunnel_view::model::lesson::{LessonView, NextStep, TestState};
+use windtunnel_view::model::lesson::{LessonItem, LessonView, NextStep, TestState};
 use windtunnel_view::panels::lesson_panel::{panel, test_result};
 
 use super::moments::Moment;
 use super::timeline::{Cursor, Timeline};
+use design::Watch;
 use exercise::Test;
 use reference_run::{ReferenceRun, Trial};
 
+pub(super) use design::TestedDesign;
 pub(super) use reference_run::{Divergence, PrepareUntil};
 
 /// A lesson that is being played. Undo keeps a copy of it.
@@ -64,6 +68,14 @@ pub(crate) struct LessonRunner {
     divergence: Option<Divergence>,
     /// The latest test of the learner's program.
     test: Option<Test>,
+    /// The latest results of the tests of the learner's design.
+    design: Option<TestedDesign>,
+    /// The run of one of them, while it is played again.
+    watch: Option<Watch>,
+    /// The tasks that the learner has done, with or without a look at the solution.
+    solved: BTreeSet<ItemId>,
+    /// The tasks whose solution the learner has asked for.
+    helped: BTreeSet<ItemId>,
 }
 
 /// Reading.
@@ -156,10 +168,12 @@ impl LessonRunner {
     pub(super) fn place(&self, timeline: &Timeline) -> Option<LessonPosition> {
         let play = self.playthrough()?;
         let left = self.left_at(timeline);
+        let designs = play.accepted_designs();
         Some(LessonPosition {
             file: play.lesson().file.to_string(),
             marks: play.entries_read(),
             left,
+            designs,
         })
     }
 
@@ -178,6 +192,7 @@ impl LessonRunner {
             Some(WaitReason::Goal(_)) => {
                 self.playthrough().is_some_and(Playthrough::is_solving_goal)
             }
+            _ if self.watched_test(timeline).is_some() => self.watch_wakes_at(timeline).is_some(),
             _ => self.test_here(timeline).is_some_and(|test| test.judgement().is_none()),
         }
     }
@@ -200,7 +215,7 @@ impl LessonRunner {
             return test.wakes_at();
         }
         if !self.is_on_branch(timeline) {
-            return None;
+            return self.watch_wakes_at(timeline);
         }
         self.playthrough()?.wakes_at()
     }
@@ -224,8 +239,15 @@ impl LessonRunner {
     pub(super) fn view(&self, timeline: &Timeline) -> Option<Arc<LessonView>> {
         let active = self.active.as_ref()?;
         let test = self.test_here(timeline);
-        let mut view =
-            panel(&active.play, timeline.world(), !self.is_on_branch(timeline) && test.is_none());
+        let is_free = !self.is_on_branch(timeline) && !self.shows_test(timeline);
+        let mut view = panel(&active.play, timeline.world(), is_free);
+        self.add_test_results(timeline, &mut view);
+        for item in &mut view.items {
+            if let LessonItem::Goal(goal) = item {
+                goal.was_helped =
+                    self.helped.contains(&ItemId { step: view.step, item: goal.item });
+            }
+        }
         match self.judgement() {
             Some(judgement) => {
                 view.test = test_result(&active.play, timeline.world(), judgement);
@@ -244,6 +266,16 @@ impl LessonRunner {
             has_learner_acted: active.learner_acted,
             ..view
         }))
+    }
+
+    /// Returns whether the current branch is the run of a test.
+    pub(super) fn shows_test(&self, timeline: &Timeline) -> bool {
+        self.test_here(timeline).is_some() || self.watched_test(timeline).is_some()
+    }
+
+    /// Returns each task that the learner has done or has had help with, and whether they did it without help.
+    pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
+        self.solved.union(&self.helped).map(|task| (*task, !self.helped.contains(task)))
     }
 
     /// Returns a copy of the lesson's state for [`Self::restore`].
@@ -267,6 +299,20 @@ impl LessonRunner {
     /// Answers a question, or declines to. Returns false if it is not open.
     pub(super) fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {
         self.active.as_mut().is_some_and(|active| active.play.choose(item, choice))
+    }
+
+    /// Notes that the learner has asked for the solution of the open task, if there is one.
+    pub(super) fn note_help(&mut self) {
+        if let Some(active) = self.active.as_mut().filter(|active| active.play.goal().is_some()) {
+            self.helped.insert(active.play.place());
+            active.version += 1;
+        }
+    }
+
+    /// Notes that the learner has passed the tests of the open task, if there is one.
+    pub(super) fn note_passed_tests(&mut self) {
+        let open = self.playthrough().filter(|play| play.goal().is_some());
+        self.solved.extend(open.map(Playthrough::place));
     }
 
     /// Makes the next polls do the open task for the learner.
@@ -314,6 +360,7 @@ impl LessonRunner {
     /// been shown yet.
     pub(super) fn accept_input(&mut self, timeline: &Timeline, is_rest_unseen: bool) -> bool {
         self.abandon_test();
+        self.end_watch();
         let Some(active) = self.on_branch(timeline) else { return true };
         let accepted = active.play.allows_input_at(timeline.world().position(), is_rest_unseen);
         if accepted {
@@ -329,7 +376,9 @@ impl LessonRunner {
     pub(super) fn replay_task_input(&mut self, input: &Input, world: &World) -> Vec<Input> {
         let Some(active) = &mut self.active else { return Vec::new() };
         let mut solving = active.play.clone();
-        if solving.solve_goal()
+        // The same input would only begin a design, which still has to pass its tests.
+        if !solving.waits_for_design()
+            && solving.solve_goal()
             && let PollResult::Apply(inputs) = solving.poll(world)
             && inputs.first() == Some(input)
         {
@@ -349,13 +398,21 @@ impl LessonRunner {
 impl LessonRunner {
     /// Polls the lesson. Returns the inputs to apply before it is polled again; none if it waits.
     pub(super) fn poll(&mut self, timeline: &mut Timeline) -> Option<Vec<Input>> {
-        let Some(active) = self.on_branch(timeline) else { return self.poll_test(timeline) };
+        let Some(active) = self.active.as_mut().filter(|it| it.branch == timeline.branch()) else {
+            return self.poll_watch(timeline).or_else(|| self.poll_test(timeline));
+        };
         let previous_reason = active.play.waiting();
         active.play.follow_history(timeline.world().position());
         if !timeline.at_head() || !active.play.is_at_end() {
             return None;
         }
-        let reason = match active.play.poll(timeline.world()) {
+        let place = active.play.place();
+        let is_learners_turn = active.play.goal().is_some() && !active.play.is_solving_goal();
+        let polled = active.play.poll(timeline.world());
+        if is_learners_turn && active.play.place() != place {
+            self.solved.insert(place);
+        }
+        let reason = match polled {
             PollResult::Apply(inputs) => return Some(inputs),
             PollResult::Wait(reason) => reason,
         };

@@ -297,12 +297,16 @@ impl Lookahead {
                 return Outcome::Failed(divergence);
             }
         }
-        let moments = if playback.policy().telling == Telling::LessonStep {
-            // After a call, what happens by itself would only replace its caption.
-            moments.retain(|moment| !self.is_call || moment.is_notable());
-            pick_moments::for_lesson(moments, self.from)
-        } else {
-            playback.recorder.pick(&playback.timeline, &moments, self.busy)
+        let moments = match playback.policy().telling {
+            Telling::LessonStep => {
+                // After a call, what happens by itself would only replace its caption.
+                moments.retain(|moment| !self.is_call || moment.is_notable());
+                pick_moments::for_lesson(moments, self.from)
+            }
+            Telling::Test => pick_moments::for_test(&moments),
+            Telling::Highlights | Telling::Summary => {
+                playback.recorder.pick(&playback.timeline, &moments, self.busy)
+            }
         };
         Outcome::Moments { moments, to }
     }

@@ -6,6 +6,7 @@ mod highlights;
 mod lookahead;
 mod run;
 mod seek;
+mod testing;
 
 use super::lesson_runner::PrepareUntil;
 use super::recorder::Purpose;
@@ -15,6 +16,7 @@ pub(super) use highlights::Highlights;
 pub(super) use lookahead::{AtTurn, Lookahead, Outcome, Showing, Until};
 pub(super) use run::{CONDITION_LIMIT, Goal, Run};
 pub(super) use seek::Seek;
+pub(super) use testing::Testing;
 
 /// The player's current activity.
 #[derive(Debug, Default)]
@@ -36,13 +38,15 @@ pub(super) enum Mode {
     Seek(Box<Seek>),
     /// The lesson is played ahead off the stage: in the reference run, and in a copy of the learner's world.
     Prepare(PrepareUntil),
+    /// The tests of the learner's design are played off the stage.
+    Test(Box<Testing>),
 }
 
 impl Mode {
     /// Returns whether the mode is part of a request, so that later steps wait for its end.
     pub(super) fn is_work(&self) -> bool {
         match self {
-            Self::Lookahead(_) | Self::Seek(_) | Self::Prepare(_) => true,
+            Self::Lookahead(_) | Self::Seek(_) | Self::Prepare(_) | Self::Test(_) => true,
             Self::Run(run) => run.is_awaited(),
             Self::Paused | Self::Stopped | Self::Clock(_) | Self::Highlights(_) => false,
         }

@@ -12,8 +12,8 @@ use windtunnel_samples as samples;
 
 use crate::model::controls::PlaygroundView;
 use crate::model::lesson::{
-    AskView, ChoiceView, ExerciseView, GoalView, LessonItem, LessonView, MissView, NextStep,
-    Panels, StepDot, TestState, Verdict, WordsView,
+    AskView, ChoiceView, DesignView, ExerciseView, GoalView, LessonItem, LessonView, MissView,
+    NextStep, Panels, StepDot, TestState, TestView, Verdict, WordsView,
 };
 use actions::describe;
 pub use terms::TermMarker;
@@ -65,6 +65,7 @@ pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
         ),
         exercise,
         test: TestState::None,
+        design: design(play),
         line: lesson.steps.get(here).and_then(|step| step.show.line.clone()),
         has_learner_acted: false,
         trouble: Vec::new(),
@@ -119,6 +120,16 @@ pub fn playground(playground: &Lesson, world: &World) -> PlaygroundView {
         lessons: playground.lessons.clone(),
         is_third_party: playground.is_third_party,
     }
+}
+
+/// Returns the tests of the step's design task, without results.
+fn design(play: &Playthrough) -> Option<DesignView> {
+    let (task, tests) = play.design_task()?;
+    let Part::Goal(goal) = &play.lesson().item(task)?.part else { return None };
+    let tests =
+        tests.iter().map(|test| TestView { name: test.name.clone(), state: TestState::None });
+    let solution = goal.actions.iter().filter_map(describe).collect();
+    Some(DesignView { tests: tests.collect(), is_outdated: false, watched: None, solution })
 }
 
 /// Returns the state of a test that is over.
@@ -224,6 +235,8 @@ impl PanelContext<'_> {
             is_being_done: *state == ItemState::Current
                 && (self.play.is_solving_goal() || self.play.is_done_unrevealed(n)),
             is_exercise: goal.exercise.is_some(),
+            is_design: !goal.tests.is_empty(),
+            was_helped: false,
         }
     }
 

@@ -138,10 +138,13 @@ pub(super) fn row_width(cards: &[Rect]) -> f64 {
     cards.iter().map(|card| card.w + CARD_GAP).sum::<f64>() - CARD_GAP
 }
 
+/// The room that a card's button needs beside the name.
+const BUTTON_WIDTH: f64 = 32.0;
+
 /// Returns the width of a low card: its name, and its button or the number of its task.
 pub(super) fn min_card_width(app: &AppSlot) -> f64 {
     let extra = if app.has_button {
-        24.0
+        BUTTON_WIDTH
     } else if app.body == CardBody::Tasks {
         TASK_WIDTH
     } else {

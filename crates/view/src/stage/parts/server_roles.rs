@@ -4,6 +4,7 @@
 use windtunnel_engine::jetstream::raft::Role;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::server::Server;
+use windtunnel_engine::world::faults::WIN;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
 
 use super::{StageContext, stream_health};
@@ -68,7 +69,10 @@ pub(super) fn add(
     if hex.state == UpState::Down && has_led {
         details.push(Detail { text: "was the leader".to_owned(), tone: Token::Muted });
     }
-    let faults = words_besides_state(cx.names, cx.faults, server);
+    // In a talk, a fixed election would give away the answer to a question.
+    let mut faults = cx.faults.to_vec();
+    faults.retain(|fault| !(cx.is_talk && fault.kind == &WIN));
+    let faults = words_besides_state(cx.names, &faults, server);
     details.extend(faults.iter().map(|text| Detail { text: text.clone(), tone: Token::Fault }));
     if let Some(Entity::Consumer { cluster, stream, name }) = selection
         && world.consumer(*cluster, stream, name).is_some_and(|it| it.leader() == Some(server))

@@ -38,6 +38,13 @@ pub(super) static WORKER: &[SettingAccess<Worker>] = &[
         crash
     ),
     setting!(
+        "crash-on",
+        "Crash on",
+        SettingKind::Text,
+        "The worker crashes on every message that has this text in its subject or payload.",
+        crash_on
+    ),
+    setting!(
         "nak",
         "NAK",
         CHANCES,

@@ -311,7 +311,7 @@ pub(super) fn sourcing<'a>(
         SourcingNote::Duplicate { seq } => {
             tell!(
                 Topic::CopiedBefore,
-                "{} has message {} of {} already, so it is not stored again",
+                "{} has seen the ID of message {} of {} before, so it does not store that message",
                 name,
                 Word::Number(*seq),
                 from

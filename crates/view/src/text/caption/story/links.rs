@@ -129,19 +129,18 @@ fn blocked<'a>(cx: &Context<'a>, peer: ProcId) -> Option<Template<'a>> {
     // A link that is blocked both ways has two events.
     let count = affected_links(cx) / if is_both_ways { 2 } else { 1 };
     if is_both_ways && count > 1 && matches!(from, Word::Me) {
-        let count = Word::Spelled(count as u64);
         if let Some(end) = common_end(cx, peer) {
             return tell!(
                 Topic::LinkBlocked,
                 "Nothing gets through {} links of {}, and neither side notices",
-                count,
+                Word::Spelled(count as u64),
                 Word::Who(end)
             );
         }
+        // They are not counted: a partition also blocks unused links, which the stage does not draw.
         return tell!(
             Topic::LinkBlocked,
-            "Nothing gets through {} links, and neither side notices",
-            count
+            "Nothing gets through several links, and neither side notices"
         );
     }
     if is_both_ways {

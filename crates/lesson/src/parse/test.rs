@@ -1,0 +1,92 @@
+//! The lines of a test, which are the same in a `goal` block and in a `program` block.
+
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::time::parse_duration;
+use windtunnel_engine::world::results::Count;
+
+use super::{Line, action};
+use crate::condition::Condition;
+use crate::error::{Diagnostic, ParseResult, unknown};
+use crate::model::{Criterion, DEFAULT_TIMEOUT, Phrase, Test};
+use crate::prose::{self, StyledText};
+
+/// The keys of the lines of a test.
+pub(super) const KEYS: [&str; 6] = ["for", "do", "when", "at", "else", "pass"];
+
+/// Parses the lines of a test. `first_line` is the line of its name, or of its block.
+pub(super) fn read(name: &str, first_line: u32, lines: &[Line<'_>]) -> ParseResult<Test> {
+    let mut test = Test { name: name.to_owned(), ..Test::default() };
+    for &(line, text) in lines {
+        let (key, value) = text.split_once(':').unwrap_or_default();
+        let value = value.trim();
+        let misplaced = || Diagnostic::new(line, format!("each {key}: follows a when: of its own"));
+        match key {
+            "for" => test.lasts = parse_span(line, key, value)?,
+            "do" => test.script.push(action::any(line, value)?),
+            "when" => {
+                let when =
+                    Condition::parse(value, line).map_err(|why| Diagnostic::new(line, why))?;
+                test.criteria.push(Criterion { when, at: None, otherwise: Vec::new() });
+            }
+            "at" => {
+                let last = test.criteria.last_mut().filter(|last| last.at.is_none());
+                last.ok_or_else(misplaced)?.at = Some(parse_span(line, key, value)?);
+            }
+            "else" => {
+                let last = test.criteria.last_mut().filter(|last| last.otherwise.is_empty());
+                last.ok_or_else(misplaced)?.otherwise = parse_sentence(line, value)?;
+            }
+            "pass" => test.pass = parse_sentence(line, value)?,
+            _ => {
+                let keys = KEYS.join(": ");
+                return Err(Diagnostic::new(
+                    line,
+                    format!("in a test, {text:?} is none of {keys}:"),
+                ));
+            }
+        }
+    }
+    let missing = |what: &str| Diagnostic::new(first_line, format!("this test has no {what}"));
+    if test.criteria.is_empty() {
+        return Err(missing("when line. Add one that says what must be true after the test"));
+    }
+    if test.lasts == Span::ZERO {
+        return Err(missing("for line, such as \"for: 10s\""));
+    }
+    if let Some(late) = test.criteria.iter().find(|it| it.at.is_some_and(|at| at > test.lasts)) {
+        let what = format!("the test lasts only {}, so its at: cannot be later", test.lasts);
+        return Err(Diagnostic::new(late.when.line, what));
+    }
+    Ok(test)
+}
+
+fn parse_span(line: u32, key: &str, text: &str) -> ParseResult<Span> {
+    let span = parse_duration(text).map(Span);
+    span.filter(|span| *span > Span::ZERO && *span <= DEFAULT_TIMEOUT).ok_or_else(|| {
+        let what =
+            format!("{key} needs a duration such as 10s, at most {DEFAULT_TIMEOUT}, not {text:?}");
+        Diagnostic::new(line, what)
+    })
+}
+
+/// Parses a sentence in which code in braces is a query, or `which COUNT`.
+fn parse_sentence(line: u32, text: &str) -> ParseResult<Vec<Phrase>> {
+    let phrase = |words: StyledText| {
+        if !words.code {
+            return Ok(Phrase::Words(words));
+        }
+        let query = words.text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
+        let Some(query) = query else { return Ok(Phrase::Words(words)) };
+        if let Some(name) = query.strip_prefix("which ") {
+            let name = name.strip_prefix("results ").unwrap_or(name);
+            let wrong =
+                || Diagnostic::new(line, unknown("result", name, Count::ALL.map(Count::name)));
+            return Count::from_name(name).map(Phrase::Messages).ok_or_else(wrong);
+        }
+        let query =
+            Condition::parse(query, line).map_err(|why| Diagnostic::new(line, why))?.into_query();
+        let wrong = "braces must name one value of one thing, without 'not', a comparison or *";
+        query.map(Phrase::Value).ok_or_else(|| Diagnostic::new(line, wrong))
+    };
+    prose::parse_inline(text, line)?.into_iter().map(phrase).collect()
+}

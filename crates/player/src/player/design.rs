@@ -1,0 +1,63 @@
+//! The commands of a task with a design: running its tests, watching one, and showing a solution.
+
+use windtunnel_lesson::{Playthrough, Press};
+
+use super::Player;
+use super::input::Action;
+use super::modes::{Mode, Showing, Testing, Until};
+use super::timeline::Destination;
+
+impl Player {
+    /// Tests the design that the learner sees.
+    pub(super) fn run_tests(&mut self) {
+        self.go_to_design();
+        self.runner.then("run the tests", |player| {
+            if let Some(testing) = Testing::new(&player.playback) {
+                player.playback.lesson.set_tested_design(None);
+                player.set_mode(Mode::Test(Box::new(testing)));
+            }
+        });
+    }
+
+    /// Plays the run of a test on a new branch, from the moment of its design.
+    pub(super) fn watch_test(&mut self, test: usize) {
+        let design = self.playback.lesson.tested_design();
+        let Some(design) = design.filter(|design| test < design.results.len()) else { return };
+        let (branch, start) = (design.branch, design.start);
+        self.pause();
+        self.go_to(branch, Destination::Cursor(start));
+        self.runner.then("play the test", move |player| {
+            player.playback.leave_lesson();
+            player.playback.lesson.begin_watch(test, &player.playback.timeline);
+            player
+                .look_ahead(Until::LessonWaits, Showing::default(), |it| it.playback.poll_lesson());
+        });
+    }
+
+    /// Applies the author's solution to the design.
+    pub(super) fn show_solution(&mut self) {
+        self.go_to_design();
+        self.runner.then("apply the solution", |player| {
+            let play = player.playback.lesson.playthrough().filter(|play| play.waits_for_design());
+            let Some(goal) = play.and_then(|play| play.goal()) else { return };
+            let press = Press::from_actions(goal.actions.clone(), player.world());
+            player.playback.lesson.note_help();
+            player.act(Action::Press(press));
+        });
+    }
+
+    /// Goes to the end of the lesson's branch. If the learner has taken changes back, the lesson continues
+    /// without them.
+    fn go_to_design(&mut self) {
+        let here = self.world().position();
+        let has_later_inputs =
+            self.playback.inputs().last().is_some_and(|last| last.position >= here);
+        let is_in_task = |play: &Playthrough| play.allows_input_at(here, false);
+        if has_later_inputs && self.playback.lesson.playthrough().is_some_and(is_in_task) {
+            self.playback.prepare_for_input();
+            self.playback.poll_lesson();
+        } else {
+            self.go_to_lesson_head();
+        }
+    }
+}

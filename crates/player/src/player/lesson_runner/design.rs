@@ -1,0 +1,127 @@
+//! The results of the tests of a learner's design, and the replay of one of them on a branch beside the
+//! lesson's.
+
+use windtunnel_engine::kernel::{BranchId, Time};
+use windtunnel_engine::world::Input;
+use windtunnel_lesson::ItemId;
+use windtunnel_lesson::design::TestResult;
+use windtunnel_view::model::lesson::{LessonView, NextStep};
+use windtunnel_view::panels::lesson_panel::test_result;
+
+use super::LessonRunner;
+use crate::player::timeline::{Cursor, Timeline};
+
+/// A design, and the results of its tests.
+#[derive(Debug)]
+pub(crate) struct TestedDesign {
+    pub(crate) task: ItemId,
+    /// The branch and the moment of the world that was tested.
+    pub(crate) branch: BranchId,
+    pub(crate) start: Cursor,
+    /// The result of each test, in order.
+    pub(crate) results: Vec<TestResult>,
+}
+
+/// The run of a test that is played again.
+#[derive(Debug)]
+pub(super) struct Watch {
+    /// The index of the test.
+    test: usize,
+    branch: BranchId,
+    /// The number of its inputs that have been applied.
+    applied: usize,
+}
+
+impl LessonRunner {
+    /// Keeps the results of a design's tests, or forgets the last ones.
+    pub(crate) fn set_tested_design(&mut self, design: Option<TestedDesign>) {
+        self.design = design;
+        self.watch = None;
+        self.clear_remarks();
+    }
+
+    /// Returns the design that was tested last in the reader's step.
+    pub(crate) fn tested_design(&self) -> Option<&TestedDesign> {
+        self.design.as_ref().filter(|design| design.task.step == self.step())
+    }
+
+    /// Returns whether the design has passed all tests as it is now.
+    pub(crate) fn has_passed_design(&self, timeline: &Timeline) -> bool {
+        self.tested_design().is_some_and(|design| {
+            design.results.iter().all(|result| result.judgement.has_passed)
+                && !self.is_outdated(design, timeline)
+        })
+    }
+
+    /// Marks the open design task as done, at the end of the lesson's branch.
+    pub(crate) fn accept_design(&mut self, timeline: &Timeline) {
+        if let Some(active) = self.on_branch(timeline) {
+            active.play.accept_design(timeline.world());
+        }
+    }
+
+    /// Begins to play the run of a test again on the current branch, from the moment of its design.
+    pub(crate) fn begin_watch(&mut self, test: usize, timeline: &Timeline) {
+        self.watch = Some(Watch { test, branch: timeline.branch(), applied: 0 });
+        self.clear_remarks();
+    }
+
+    /// Stops treating a branch as the run of a test.
+    pub(crate) fn end_watch(&mut self) {
+        if self.watch.take().is_some() {
+            self.clear_remarks();
+        }
+    }
+
+    /// Returns the index of the test whose run the current branch is.
+    pub(crate) fn watched_test(&self, timeline: &Timeline) -> Option<usize> {
+        Some(self.watch.as_ref().filter(|watch| watch.branch == timeline.branch())?.test)
+    }
+
+    /// Returns the time of the next input of the watched run, or else of its end; none once it is over.
+    pub(super) fn watch_wakes_at(&self, timeline: &Timeline) -> Option<Time> {
+        let result = self.design.as_ref()?.results.get(self.watched_test(timeline)?)?;
+        let next = result.inputs.get(self.watch.as_ref()?.applied).map(|next| next.at);
+        let head = timeline.end();
+        let is_before_end = head.position < result.end.position || head.at < result.end.at;
+        next.or(is_before_end.then_some(result.end.at))
+    }
+
+    /// Returns the next input of the watched run, if it is due.
+    pub(super) fn poll_watch(&mut self, timeline: &Timeline) -> Option<Vec<Input>> {
+        let result = self.design.as_ref()?.results.get(self.watched_test(timeline)?)?;
+        let watch = self.watch.as_mut().filter(|_| timeline.at_head())?;
+        let here = timeline.cursor();
+        let next = result.inputs.get(watch.applied)?;
+        if next.position > here.position || next.at > here.at {
+            return None;
+        }
+        watch.applied += 1;
+        Some(vec![next.input.clone()])
+    }
+
+    /// Adds the results of the tests to the lesson's panel.
+    pub(super) fn add_test_results(&self, timeline: &Timeline, view: &mut LessonView) {
+        let (Some(play), Some(design)) = (self.playthrough(), self.tested_design()) else { return };
+        let Some(shown) = &mut view.design else { return };
+        for (test, result) in shown.tests.iter_mut().zip(&design.results) {
+            test.state = test_result(play, timeline.world(), &result.judgement);
+        }
+        shown.is_outdated = play.place() == design.task && self.is_outdated(design, timeline);
+        shown.watched = self.watched_test(timeline);
+        if view.next == NextStep::Do && self.has_passed_design(timeline) {
+            view.next = NextStep::Next;
+        }
+    }
+
+    /// Returns whether the learner has changed a design since its test, or has taken a change back.
+    fn is_outdated(&self, design: &TestedDesign, timeline: &Timeline) -> bool {
+        let branch = timeline.history().branches().get(design.branch.0);
+        let last_input = branch.and_then(|branch| branch.inputs.last()).map(|last| last.position);
+        let is_before_last_input =
+            self.is_on_branch(timeline) && last_input >= Some(timeline.world().position());
+        self.branch() != Some(design.branch)
+            || last_input >= Some(design.start.position)
+            || is_before_last_input
+    }
+}

@@ -1,0 +1,152 @@
+//! A task in which the learner designs something: its controls, the button that tests them, and the verdicts.
+
+use leptos::prelude::*;
+use windtunnel_player::{LessonCommand, PlayerCommand};
+use windtunnel_view::model::lesson::{ActionText, DesignView, GoalView, TestState, TestView};
+
+use super::inline::words;
+use crate::actions::command_link::whole_words;
+use crate::controls::ControlList;
+use crate::state::handle::PlayerHandle;
+use crate::widgets::translation::{phrase, replaced};
+
+/// Draws the task. It stays when it is done, so that the learner can still watch its tests.
+pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
+    let GoalView { task, hint, reached, was_helped, .. } = goal;
+    let design = Memo::new(move |_| player.model.read().lesson.as_ref()?.design.clone());
+    // While the controls work, a stream may be missing for a moment.
+    let miss = Memo::new(move |_| {
+        let model = player.model.read();
+        let lesson = model.lesson.as_ref().filter(|_| !model.playback.playing)?;
+        lesson
+            .miss
+            .clone()
+            .filter(|_| lesson.design.as_ref().is_some_and(|it| it.watched.is_none()))
+    });
+    let send = move |command: LessonCommand| player.dispatch(PlayerCommand::Lesson(command));
+    let count = Memo::new(move |_| design.read().as_ref().map_or(0, |it| it.tests.len()));
+    let rows = move || (0..count.get()).map(|index| test_row(player, design, index)).collect_view();
+    let shows_hint = RwSignal::new(false);
+    let has_hint = hint.is_some();
+    let solution =
+        design.get_untracked().filter(|_| was_helped).map(|it| solution_lines(it.solution));
+    view! {
+        <div class="sheet goal design" class:open=!reached role="group" aria-label="Your turn" data-testid="goal">
+            <h3>{words(player, task)}</h3>
+            <Show when=move || !reached && !player.presenting.get()><ControlList/></Show>
+            {replaced(move || miss.get().map(|miss| view! {
+                <p class="goal__missed" role="status">{words(player, miss.reason)}</p>
+                <button type="button" class="btn" hidden=!miss.is_dead_end on:click=move |_| send(LessonCommand::Again)>
+                    "Start again"
+                </button>
+            }))}
+            <button type="button" class="btn pri" lang="en" hidden=reached on:click=move |_| send(LessonCommand::RunTests)>
+                "Run the tests"
+            </button>
+            <p class="design__summary" lang="en" role="status" data-testid="test-result">
+                {move || design.read().as_ref().map(|design| phrase(summary(design, reached)))}
+            </p>
+            <ul class="design__tests" class:outdated=move || design.read().as_ref().is_some_and(|it| it.is_outdated)>
+                {rows}
+            </ul>
+            <div class="goal__help goal__help--wraps" lang="en" hidden=reached>
+                <button
+                    type="button"
+                    class="btn"
+                    hidden=!has_hint
+                    aria-expanded=move || shows_hint.get().to_string()
+                    on:click=move |_| shows_hint.update(|shown| *shown = !*shown)
+                >
+                    "Hint"
+                </button>
+                <button type="button" class="btn ghost" on:click=move |_| send(LessonCommand::ShowSolution)>
+                    "Show a solution"
+                </button>
+            </div>
+            {move || {
+                let text = hint.clone()?;
+                shows_hint.get().then(|| view! { <p class="hint">{words(player, text)}</p> })
+            }}
+            {solution}
+        </div>
+    }
+    .into_any()
+}
+
+/// Returns the sentence above the tests.
+fn summary(design: &DesignView, is_reached: bool) -> String {
+    let total = design.tests.len();
+    let passed = design.tests.iter().filter(|it| matches!(it.state, TestState::Passed(_))).count();
+    let is_untested = design.tests.iter().all(|test| test.state == TestState::None);
+    let tests = if total == 1 { "test" } else { "tests" };
+    if is_untested && is_reached {
+        "This task is done.".to_owned()
+    } else if is_untested {
+        format!("{total} {tests}, not run yet")
+    } else if design.is_outdated {
+        format!("Before your last change, {passed} of {total} passed")
+    } else {
+        format!("{passed} of {total} {tests} {}", if passed == 1 { "passes" } else { "pass" })
+    }
+}
+
+/// Draws a test with its verdict. Its button stays in place, so that it keeps the focus.
+fn test_row(player: PlayerHandle, design: Memo<Option<DesignView>>, index: usize) -> impl IntoView {
+    let test = Memo::new(move |_| design.read().as_ref()?.tests.get(index).cloned());
+    let is_watched =
+        Memo::new(move |_| design.read().as_ref().is_some_and(|it| it.watched == Some(index)));
+    let can_watch = move || {
+        let is_current = design.read().as_ref().is_some_and(|it| !it.is_outdated);
+        is_current && test.read().as_ref().is_some_and(|it| it.state != TestState::None)
+    };
+    let has_failed =
+        move || test.read().as_ref().is_some_and(|it| matches!(it.state, TestState::Failed(_)));
+    let verdict = move || {
+        let TestView { name, state } = test.get()?;
+        let (sign, word, reason) = match state {
+            TestState::Passed(why) => ("✓", "Passed: ", why),
+            TestState::Failed(why) => ("✕", "Failed: ", why),
+            TestState::None | TestState::Running(_) => ("·", "", Vec::new()),
+        };
+        Some(view! {
+            <b aria-hidden="true">{sign}</b>
+            <span class="design__name"><span class="unseen" lang="en">{word}</span>{name}</span>
+            {(!reason.is_empty()).then(|| view! { <span class="design__reason">{words(player, reason)}</span> })}
+        })
+    };
+    let toggle = move |_| {
+        let command =
+            if is_watched.get() { LessonCommand::Return } else { LessonCommand::Watch(index) };
+        player.dispatch(PlayerCommand::Lesson(command));
+    };
+    let label = move || {
+        let name = test.get().map(|test| test.name).unwrap_or_default();
+        if is_watched.get() { "Back to the design".to_owned() } else { format!("Watch: {name}") }
+    };
+    view! {
+        <li class:failed=has_failed class:watched=is_watched>
+            {replaced(verdict)}
+            <button type="button" class="design__watch" lang="en" hidden=move || !can_watch() aria-label=label on:click=toggle>
+                {move || phrase(if is_watched.get() { "Back" } else { "Watch" })}
+            </button>
+        </li>
+    }
+}
+
+/// Draws the commands of the solution.
+fn solution_lines(actions: Vec<ActionText>) -> impl IntoView {
+    let line = |action: ActionText| match action {
+        ActionText::Typed(line) => {
+            view! { <li><code translate="no">{whole_words(&line)}</code></li> }.into_any()
+        }
+        ActionText::Described(text) | ActionText::Fault(text) => {
+            view! { <li>{text}</li> }.into_any()
+        }
+    };
+    view! {
+        <details class="fold" lang="en">
+            <summary>"The commands of this solution"</summary>
+            <ul class="does">{actions.into_iter().map(line).collect_view()}</ul>
+        </details>
+    }
+}

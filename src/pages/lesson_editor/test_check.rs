@@ -1,0 +1,87 @@
+//! The check of a draft's design tasks. It plays many tests, so it runs only on request.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use windtunnel_engine::kernel::{Job, Meter};
+use windtunnel_engine::world::World;
+use windtunnel_lesson::check::Outcome;
+use windtunnel_lesson::third_party::Verdict;
+use windtunnel_lesson::{Autoplay, Lesson, Playthrough, design};
+use windtunnel_player::lesson_editor::has_design_task;
+
+use crate::state::slices::{now_ms, work_briefly, yield_to_browser};
+use crate::widgets::translation::{phrase, replaced};
+
+/// The button that checks the tests of a lesson, with the progress and the results.
+#[component]
+pub(super) fn TestCheck(verdict: RwSignal<Option<Verdict>>) -> impl IntoView {
+    let lesson = Memo::new(move |_| {
+        let lesson = verdict.read().as_ref()?.lesson.clone().ok()?;
+        has_design_task(&lesson).then_some(lesson)
+    });
+    // Another text gets a new check, which ends the work on the old one.
+    replaced(move || lesson.get().map(check_view))
+}
+
+fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
+    let percent = RwSignal::new(None::<usize>);
+    let outcomes = RwSignal::new(Vec::<Outcome>::new());
+    let runs = StoredValue::new(0_u64);
+    let toggle = move |_| {
+        runs.update_value(|runs| *runs += 1);
+        if percent.get_untracked().is_some() {
+            return percent.set(None);
+        }
+        percent.set(Some(0));
+        outcomes.set(Vec::new());
+        let run = runs.get_value();
+        let progress = Rc::new(design::Progress::default());
+        let mut job = check_job(Arc::clone(&lesson), Rc::clone(&progress));
+        spawn_local(async move {
+            while runs.try_get_value() == Some(run) {
+                if let Some(found) = work_briefly(|| job.run_slice()) {
+                    outcomes.set(found);
+                    return percent.set(None);
+                }
+                percent.set(Some(progress.percent.get()));
+                yield_to_browser().await;
+            }
+        });
+    };
+    let row = |Outcome { line, is_ok, what }: Outcome| {
+        let place =
+            if is_ok { format!("✓ Line {line}:") } else { format!("Error in line {line}:") };
+        view! { <li class:wrong=!is_ok><b>{place}</b>" "{what}</li> }
+    };
+    view! {
+        <div class="test-check">
+            <button type="button" class="btn" on:click=toggle>
+                {move || phrase(if percent.get().is_some() { "Stop" } else { "Check the tests" })}
+            </button>
+            <progress max="100" value=move || percent.get() hidden=move || percent.get().is_none() aria-label="The check of the tests"></progress>
+            <div role="status" data-testid="test-check">
+                <ul>{replaced(move || outcomes.get().into_iter().map(row).collect_view())}</ul>
+            </div>
+        </div>
+    }
+}
+
+/// Returns the work of playing a lesson that has passed its review, and of checking its tests.
+fn check_job(lesson: Arc<Lesson>, progress: Rc<design::Progress>) -> Job<Vec<Outcome>> {
+    let meter = Meter::default();
+    meter.set_clock(|| now_ms() as u64);
+    Job::new(meter, async move |meter| {
+        let world = match World::build(lesson.topology.clone(), meter, World::MAX_SETUP).await {
+            Ok(world) => world,
+            Err(why) => return vec![Outcome { line: 1, is_ok: false, what: why.to_string() }],
+        };
+        let mut author = Autoplay::from(Playthrough::new(lesson, &world), world);
+        while author.advance(&mut |_| {}) {
+            meter.pause().await;
+        }
+        design::check(author.play(), design::MAX_COMBINATIONS, &progress, meter).await
+    })
+}

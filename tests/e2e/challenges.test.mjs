@@ -1,0 +1,54 @@
+// A challenge as a learner meets it, and homework with tests as its author checks and collects it.
+
+import { readFileSync } from "node:fs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { button, open, rest, visit } from "./support/page.mjs";
+
+const GUIDE = readFileSync(new URL("../../docs/course.md", import.meta.url), "utf8");
+const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(GUIDE)[1];
+
+const result = (place) => place.getByTestId("test-result");
+
+/** Moves a slider by some steps with the keyboard. */
+async function slide(page, name, key, times) {
+  for (let step = 0; step < times; step += 1) {
+    await page.getByRole("slider", { name }).press(key);
+    await rest(page);
+  }
+}
+
+test("a challenge fails, shows its harm, and is solved with its controls", { tag: "@main" }, async ({
+  page,
+}) => {
+  await open(page, "challenge-bill-every-order.html");
+  await button(page, "Run the tests").click();
+  await expect(result(page)).toHaveText("1 of 4 tests passes");
+  await expect(page.getByTestId("goal")).toContainText("Order 1 was billed twice");
+
+  await button(page, "Watch: A payment takes 8 s").click();
+  await expect(page.locator(".harm-badge")).toContainText("1 done twice");
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await button(page, "Back to the design").click();
+  await expect(page.locator(".harm-badge")).toHaveCount(0);
+
+  await slide(page, "Ack wait", "ArrowRight", 1);
+  await expect(result(page)).toHaveText("Before your last change, 1 of 4 passed");
+  await slide(page, "Most deliveries", "ArrowLeft", 1);
+  await slide(page, "Most orders without", "ArrowLeft", 1);
+  await page.reload();
+  await button(page, "Run the tests").click();
+  await expect(result(page)).toHaveText("4 of 4 tests pass");
+  await button(page, "Next").click();
+  await expect(page.getByRole("heading", { name: "Why it works" })).toBeVisible();
+});
+
+test("the editor checks the homework of the guide", async ({ page }) => {
+  await visit(page, "./?write");
+  await page.getByRole("textbox").first().fill(HOMEWORK);
+  await expect(page.getByText("Keep the orders").first()).toBeVisible();
+  await button(page, "Check the tests").click();
+  await expect(page.getByText(/the start fails 2 of 2 tests/i)).toBeVisible();
+  await expect(page.getByText(/the solution passes 2 of 2 tests/i)).toBeVisible();
+  await expect(page.getByText(/of all 9 combinations of the controls, 2 pass/i)).toBeVisible();
+});

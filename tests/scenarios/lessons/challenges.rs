@@ -1,0 +1,217 @@
+//! The challenges: each fails at first and can be solved, a watched run is the one that was judged, and the
+//! host page learns who has solved it.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::block_on;
+use windtunnel_lesson::attempt::{self, Attempt};
+use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
+use windtunnel_lesson::index::{self, LessonSummary};
+use windtunnel_lesson::{Lesson, Part, design, wrong_answers};
+use windtunnel_player::host::{Report, Reporter, Solved};
+use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source, pacing};
+use windtunnel_view::model::lesson::{DesignView, NextStep, TestState};
+
+use super::learner::Learner;
+use super::{files_in, parts, play, read};
+
+/// The console's answer to *Bill every order*.
+const BILLING: &str =
+    "nats consumer edit ORDERS billing --wait 20s --max-deliver 2 --max-pending 2 -f";
+
+fn challenges() -> Vec<Arc<Lesson>> {
+    let files = files_in("challenges");
+    let mut all: Vec<_> = files.iter().map(|(name, text)| read(name, text)).collect();
+    all.sort_by_key(|lesson| lesson.order);
+    all
+}
+
+fn billing() -> Arc<Lesson> {
+    challenges().into_iter().find(|it| it.file.ends_with("bill-every-order.md")).unwrap()
+}
+
+fn design_of(learner: &mut Learner) -> DesignView {
+    learner.panel().design.unwrap()
+}
+
+/// Runs the tests, and returns which of them pass.
+fn run_tests(learner: &mut Learner) -> Vec<bool> {
+    learner.lesson(LessonCommand::RunTests);
+    let tests = design_of(learner).tests;
+    tests.iter().map(|test| matches!(test.state, TestState::Passed(_))).collect()
+}
+
+fn reloaded(learner: &Learner, lesson: &Arc<Lesson>) -> Learner {
+    let stored = serde_json::to_string(&learner.player.save_lesson().unwrap()).unwrap();
+    let start = LessonStart::Saved(serde_json::from_str(&stored).unwrap(), 0);
+    let player = Player::open(Source::Lesson(Arc::clone(lesson), start)).unwrap();
+    Learner { player, did: Vec::new() }
+}
+
+#[test]
+fn the_index_of_challenges_matches_their_files() {
+    let path = Path::new(env!("CARGO_WORKSPACE_DIR")).join("challenges/index.json");
+    let listed = index::read(&fs::read_to_string(path).unwrap()).unwrap();
+    let summary = |lesson: Arc<Lesson>| LessonSummary {
+        file: lesson.file.to_string(),
+        title: lesson.title.clone(),
+        summary: lesson.summary.clone(),
+        order: lesson.order,
+        topic: lesson.topic.clone(),
+        minutes: lesson.minutes,
+        demonstration: false,
+        stream_rows: index::stream_rows(&lesson).unwrap(),
+    };
+    let files: Vec<LessonSummary> = challenges().into_iter().map(summary).collect();
+    assert_eq!(listed, files, "{}", serde_json::to_string(&files).unwrap());
+}
+
+#[test]
+fn each_challenge_has_a_few_tests_a_hint_and_a_question_and_takes_its_minutes() {
+    for lesson in challenges() {
+        let file = &lesson.file;
+        let (_, goal) = lesson.goals().next().unwrap();
+        assert!((3..=5).contains(&goal.tests.len()) && goal.hint.is_some(), "{file}");
+        assert!(parts(&lesson).any(|part| matches!(part, Part::Ask(_))), "{file}");
+        let pacing = pacing(&lesson).unwrap();
+        assert!(pacing.ended && (5..=10).contains(&lesson.minutes), "{file}");
+        assert_eq!(f64::from(lesson.minutes), pacing.minutes.ceil(), "{file}");
+    }
+}
+
+#[test]
+fn each_challenge_fails_at_first_and_leads_on_only_when_all_tests_pass() {
+    for lesson in challenges() {
+        let mut learner = Learner::new(&lesson);
+        assert!(design_of(&mut learner).tests.iter().all(|test| test.state == TestState::None));
+        let before = learner.player.world().digest();
+        assert!(run_tests(&mut learner).contains(&false), "{}", lesson.file);
+        assert_eq!(learner.player.world().digest(), before, "tests leave the design alone");
+        assert_eq!(learner.panel().next, NextStep::Do);
+        learner.lesson(LessonCommand::ShowSolution);
+        assert!(design_of(&mut learner).is_outdated);
+        assert_eq!(learner.panel().next, NextStep::Do, "the solution is tested too");
+        assert!(!run_tests(&mut learner).contains(&false), "{}", lesson.file);
+        learner.finish();
+    }
+}
+
+#[test]
+fn a_watched_run_ends_in_the_world_that_was_judged_and_one_press_returns() {
+    for lesson in challenges() {
+        let mut learner = Learner::new(&lesson);
+        let start = learner.player.world().clone();
+        let play = learner.player.playback().playthrough().unwrap().clone();
+        run_tests(&mut learner);
+        for (index, test) in play.goal().unwrap().tests.iter().enumerate() {
+            let judged = block_on(async |meter| design::run_test(&play, test, &start, meter).await);
+            learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::Watch(index)));
+            while learner.player.tick(200.0) {}
+            assert_eq!(design_of(&mut learner).watched, Some(index));
+            assert_eq!(learner.player.world().digest(), judged.digest, "{}", test.name);
+            learner.lesson(LessonCommand::Return);
+            assert_eq!(learner.player.world().digest(), start.digest(), "{}", test.name);
+            assert!(!design_of(&mut learner).is_outdated);
+        }
+    }
+}
+
+#[test]
+fn every_control_can_be_set_to_each_value_and_back() {
+    for lesson in challenges() {
+        let mut learner = Learner::new(&lesson);
+        let controls = learner.player.view_model().controls.unwrap().controls.clone();
+        for (index, control) in controls.all.iter().enumerate() {
+            let ControlKind::Slider(steps) = &control.kind else { continue };
+            let there_and_back = (0..steps.all().len()).chain((0..steps.all().len()).rev().skip(1));
+            for position in there_and_back {
+                let value = steps.all()[position].value.clone();
+                let values = Values::from([(control.name.clone(), value)]);
+                learner.dispatch(PlayerCommand::UseControl { index, values });
+                let shown = learner.player.view_model().controls.unwrap();
+                assert!(shown.refusal.is_none(), "{:?} after {:#?}", shown.refusal, learner.did);
+                let ControlState::Value(now) = &shown.states[index] else {
+                    panic!("{} shows no value", control.label)
+                };
+                assert_eq!(steps.position(now), Some(position), "{:#?}", learner.did);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_design_from_the_console_counts_and_survives_a_reload() {
+    let lesson = billing();
+    let mut learner = Learner::new(&lesson);
+    learner.type_line(BILLING);
+    let mut learner = reloaded(&learner, &lesson);
+    assert_eq!(run_tests(&mut learner), [true; 4]);
+    learner.player.dispatch(PlayerCommand::Lesson(LessonCommand::Watch(0)));
+    while learner.player.tick(200.0) {}
+    let mut learner = reloaded(&learner, &lesson);
+    assert_eq!(run_tests(&mut learner), [true; 4], "a watched run is no part of the design");
+    learner.lesson(LessonCommand::Next);
+    assert_eq!(reloaded(&learner, &lesson).panel().step, 1);
+}
+
+#[test]
+fn a_change_after_the_tests_needs_them_again() {
+    let mut learner = Learner::new(&billing());
+    learner.type_line(BILLING);
+    assert_eq!(run_tests(&mut learner), [true; 4]);
+    learner.type_line("nats consumer edit ORDERS billing --wait 2s -f");
+    learner.lesson(LessonCommand::Next);
+    assert_eq!((learner.panel().step, learner.panel().next), (0, NextStep::Do));
+}
+
+#[test]
+fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
+    for (looks, solved) in [(false, 1), (true, 0)] {
+        let mut learner = Learner::new(&billing());
+        let mut reporter = Reporter::default();
+        let mut reports = reporter.poll(&learner.player);
+        if looks {
+            learner.lesson(LessonCommand::ShowSolution);
+            learner.lesson(LessonCommand::Again);
+        }
+        learner.type_line(BILLING);
+        run_tests(&mut learner);
+        while learner.go_on() {
+            reports.extend(reporter.poll(&learner.player));
+        }
+        let Some(Report::Completed { tasks, tested, .. }) = reports.pop() else {
+            panic!("{reports:?}")
+        };
+        assert_eq!([tasks, tested], [Solved { solved, of: 1 }; 2]);
+    }
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn exactly_one_combination_of_the_controls_passes_each_challenge() {
+    for lesson in challenges() {
+        let author = play(&lesson).play;
+        let progress = design::Progress::default();
+        let outcomes = block_on(async |meter| {
+            design::check(&author, design::MAX_COMBINATIONS, &progress, meter).await
+        });
+        assert!(outcomes.iter().all(|outcome| outcome.is_ok), "{outcomes:#?}");
+        let count = &outcomes.last().unwrap().what;
+        assert!(count.starts_with("of all") && count.contains(", 1 pass"), "{count}");
+        assert!(!count.contains("error"), "{count}");
+    }
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn a_destructive_or_lazy_answer_fails_a_challenge_with_a_reason() {
+    for lesson in challenges() {
+        let author = play(&lesson).play;
+        for (answer, attempt) in wrong_answers::play(&attempt::tasks(&author)[0]) {
+            let has_reason = matches!(&attempt, Attempt::Missed(Some(why)) if !why.text.is_empty());
+            assert!(has_reason, "{}: {answer}: {attempt:?}", lesson.file);
+        }
+    }
+}
